@@ -157,14 +157,19 @@ export function supervisionGroups(
       networkId: genesis.networkId,
       validators: genesisValidators(genesis).list,
     }),
-    // The mempool derives from the journal and the committed state, so utility restarts with persistence.
+    // The mempool is checked against the committed state, so utility restarts with persistence.
     child<PersistenceStart>(
       'pocket/persistence',
       { database, genesis, genesisSource: source, ...schedule, snapshots: homeLayout(home).snapshots, dataDirectory },
       ['utility'],
     ),
     child<P2pStart>('pocket/p2p', { p2p, genesis }),
-    child<UtilityStart>('pocket/utility', { utility, genesis, ...schedule }),
+    child<UtilityStart>('pocket/utility', {
+      utility,
+      journalFile: homeLayout(home).mempoolJournal,
+      genesis,
+      ...schedule,
+    }),
     child<ConsensusStart>('pocket/consensus', { consensus, genesis, ...schedule, version }),
   ];
   const { crashes } = homeLayout(home);

@@ -16,6 +16,8 @@ export interface HomeLayout {
   readonly deadLetters: string;
   /** Snapshots of the state, for nodes that are far behind. */
   readonly snapshots: string;
+  /** Accepted transactions that are not committed yet. */
+  readonly mempoolJournal: string;
   /** Files that are valid only while the node runs. */
   readonly run: string;
   /** Lock that one process at a time holds. */
@@ -55,6 +57,7 @@ export function homeLayout(directory: string): HomeLayout {
     crashes: join(home, 'crashes'),
     deadLetters: join(home, 'dead-letters'),
     snapshots: join(home, 'snapshots'),
+    mempoolJournal: join(home, 'mempool', 'journal'),
     run,
     lock: join(run, 'node.lock'),
     nodeFile: join(run, 'node.json'),

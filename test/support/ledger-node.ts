@@ -72,7 +72,12 @@ export class LedgerNode {
     await node.#store.ready?.();
     node.#ledger = await utility.start({
       ...context(),
-      config: { utility: utilityConfigSchema.parse({ verify_threads: 0, ...config }), genesis, relaysFrom: null },
+      config: {
+        journalFile: `${server.home}/${schema}.journal`,
+        utility: utilityConfigSchema.parse({ verify_threads: 0, ...config }),
+        genesis,
+        relaysFrom: null,
+      },
       emit: () => undefined,
     });
     await node.#ledger.ready?.();

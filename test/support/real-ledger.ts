@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { Registry } from 'prom-client';
 import { proveBeacon } from '../../actors/pocket/chain/blocks/beacon.ts';
 import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
@@ -47,6 +50,7 @@ export class RealLedger {
       name: 'utility',
       incarnation: 1,
       config: {
+        journalFile: join(mkdtempSync(join(tmpdir(), 'potoroo-journal-')), 'journal'),
         utility: utilityConfigSchema.parse({ verify_threads: 0 }),
         genesis: parseGenesis(genesis),
         relaysFrom,
@@ -71,6 +75,7 @@ export class RealLedger {
   async stop(): Promise<void> {
     await this.#utility.stop();
     await this.persistence.stop();
+    rmSync(dirname(this.#start.journalFile), { recursive: true, force: true });
   }
 
   /** Submits, proposes on the tip, and commits; replies with the block. `absent` do not sign it. */

@@ -7,7 +7,6 @@ export const PERSISTENCE_ERRORS = {
   BLOCK_NOT_STAGED: 'The decided block is not staged. Execute it again before committing it.',
   COMMIT_CONFLICT:
     'The database has a different block at this height. Either two nodes share a schema, or the chain forked.',
-  JOURNAL_FULL: 'Too many accepted transactions are waiting to be committed.',
   GENESIS_MISMATCH: 'The database was created from a different genesis file.',
   BLOCK_NOT_FOUND: 'No block is committed at this height yet.',
   PROOF_PRUNED:

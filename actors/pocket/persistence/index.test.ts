@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { hasCode } from '../../../runtime/errors.ts';
-import { until } from '../../../test/support/command.ts';
 import { sha3_256 } from '../../../wasm/hash/hash.ts';
 import { blockHash, decodeBlock, decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
@@ -57,31 +56,6 @@ describe('persistence', () => {
   after(async () => {
     for (const actor of actors) await actor.stop();
     await server.stop();
-  });
-
-  it('does not read more transaction rows per block as the table grows, although queries were planned when it was small', async () => {
-    const actor = await startFresh();
-    const sql = connect(server.url, `test_${schemas}`);
-    const [blocks, payments] = [30, Array.from({ length: 10 }, (_, index) => pay(index + 1, 5n))];
-    try {
-      for (let block = 0; block < blocks; block++) {
-        await actor.ask.journal(draft(await actor.ask.tip({}), { payments }));
-        await advance(actor, { payments });
-        if (block === 0) await sql`analyze tx, journal`;
-      }
-      // Sessions report what they have read when they end.
-      await actor.stop();
-      const read = await until('the statistics', async () => {
-        const [tx, journal] = await sql`
-          select n_tup_ins::int as written, seq_tup_read::int + (
-            select sum(idx_tup_read)::int from pg_stat_user_indexes i where i.relid = t.relid) as read
-          from pg_stat_user_tables t where relid in ('tx'::regclass, 'journal'::regclass) order by relname desc`;
-        return [tx, journal].every((table) => table?.written === blocks * payments.length) ? tx?.read : undefined;
-      });
-      assert.ok(read <= 2 * blocks * payments.length, `${read} rows read`);
-    } finally {
-      await sql.end();
-    }
   });
 
   it('starts with the genesis state as block 0', async () => {
@@ -272,30 +246,6 @@ describe('persistence', () => {
     assert.deepEqual(replayed.map(toHex), [toHex(keys[2] as Uint8Array)]);
   });
 
-  it('keeps accepted transactions until they are committed or forgotten', async () => {
-    const actor = await startFresh();
-    const body = draft(await actor.ask.tip({}), { payments: [pay(1, 1n), pay(2, 2n)] });
-    const others = Array.from({ length: 5 }, (_, index) => new TextEncoder().encode(`other ${index}`));
-    await Promise.all([...body.transactions, ...others].map((bytes) => actor.ask.journal({ transactions: [bytes] })));
-    await actor.ask.journal({ transactions: others });
-    const { blockHash: hash } = await actor.ask.stage(body);
-    await actor.ask.commit({ blockHash: hash, commitQc: qcOf(hash) });
-    // Committed while this write was in flight: nothing would remove it from the journal later.
-    await actor.ask.journal({ transactions: body.transactions });
-    await actor.ask.forget({ hashes: [sha3_256(others[1] as Uint8Array)] });
-    await actor.stop();
-    const restarted = await start();
-    const texts: string[] = [];
-    for (let after = -1n; ; ) {
-      const page = await restarted.ask.journaled({ after, limit: 2 });
-      if (page.transactions.length === 0) break;
-      texts.push(...page.transactions.map((bytes) => new TextDecoder().decode(bytes)));
-      after = page.last;
-    }
-    assert.deepEqual(texts, ['other 0', 'other 2', 'other 3', 'other 4']);
-    assert.match(await restarted.metrics.metrics(), /potoroo_persistence_journal_transactions 4/);
-  });
-
   it('rejects a different genesis, and reports modified rows as corruption', async () => {
     const actor = await startFresh();
     await advance(actor, { payments: [pay(2, 4n)] });
@@ -363,16 +313,13 @@ describe('persistence', () => {
     for (let round = 0; round < 3; round++) {
       const staged = await actor.ask.stage(draft(await actor.ask.tip({}), { payments: [pay(2, BigInt(round))] }));
       const commit = actor.ask.commit({ blockHash: staged.blockHash, commitQc: qcOf(staged.blockHash) });
-      const journal = actor.ask.journal({ transactions: [new TextEncoder().encode(`tx ${round}`)] });
       if (round > 0) await new Promise((resolve) => setTimeout(resolve, round * 2));
       process.kill(server.embedded.pid, 'SIGKILL');
       assert.equal((await commit).height, BigInt(round + 2));
-      await journal;
     }
     const tip = await actor.ask.tip({});
     await actor.stop();
     const restarted = await start();
     assert.deepEqual(plain(await restarted.ask.tip({})), plain(tip));
-    assert.equal((await restarted.ask.journaled({ after: 0n, limit: 10 })).transactions.length, 3);
   });
 });

@@ -2,7 +2,6 @@ import { defineActor } from '../../../runtime/actor/actor.ts';
 import type { PersistenceStart } from './config.ts';
 import { Committer } from './handlers/commit.ts';
 import { getBlock, getBlocks, getHeaders, getValidatorSetChanges } from './handlers/history.ts';
-import { addToJournal, removeFromJournal } from './handlers/journal.ts';
 import { prove } from './handlers/prove.ts';
 import { finishRestore, listSnapshots } from './handlers/snapshots.ts';
 import { stageBlock } from './handlers/stage.ts';
@@ -15,13 +14,11 @@ import {
   listSessions,
   readState,
 } from './handlers/state.ts';
+import { deleteFromJournal, readJournal } from './io/journal.ts';
 import { persistenceProtocol } from './protocol.ts';
 import { closeStore, openStore, type Store } from './store.ts';
 
-/**
- * Concurrent requests per lane. Blocks are read and executed while others are written, and concurrent journal requests share one
- * write.
- */
+/** Concurrent requests per lane. Blocks are read and executed while others are written. */
 const PARALLEL = { consensus: 8, bulk: 256, sync: 4 };
 
 export default defineActor<typeof persistenceProtocol, PersistenceStart>({
@@ -60,9 +57,9 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         }),
         restoreChunk: ({ index, chunk }) => store.snapshots.put(index, chunk).then(() => ({})),
         restoreEnd: (_, envelope) => finishRestore(store, envelope),
-        journal: (body, envelope) => addToJournal(store, body, envelope),
-        journaled: ({ after, limit }, { deadlineMs }) => store.journal.page(after, limit, deadlineMs),
-        forget: (body, envelope) => removeFromJournal(store, body, envelope),
+        journaled: ({ after, limit }, { deadlineMs }) =>
+          store.database.run(deadlineMs, (sql) => readJournal(sql, after, limit)),
+        forget: ({ hashes }, { deadlineMs }) => store.database.run(deadlineMs, (sql) => deleteFromJournal(sql, hashes)),
       },
       // Not in `start`: an unreachable database must not delay the restart of other actors.
       async ready() {

@@ -8,12 +8,10 @@ export interface PersistenceMetrics {
   readonly stageSeconds: Histogram;
   readonly hashSeconds: Histogram;
   readonly readSeconds: Histogram;
-  readonly journalSeconds: Histogram;
   readonly height: Gauge;
   readonly rows: Counter;
   readonly staged: Gauge;
   readonly evicted: Counter;
-  readonly journal: Gauge;
   readonly cacheLookups: Counter<'result'>;
   readonly trieLeaves: Gauge<'tree'>;
   readonly proofHeights: Gauge;
@@ -47,7 +45,6 @@ export function persistenceMetrics(registry: Registry): PersistenceMetrics {
     stageSeconds: seconds('stage', 'Time to hash and store a proposed block. Every vote waits for this'),
     hashSeconds: seconds('hash', 'Time to compute the state hash of a block; part of staging'),
     readSeconds: seconds('read', 'Time to read balances, from the cache or the database'),
-    journalSeconds: seconds('journal', 'Time to store accepted transactions before the client gets its response'),
     height: gauge('height', 'Height of the last block in the database'),
     rows: counter('rows', 'Rows written by commits'),
     staged: gauge(
@@ -57,10 +54,6 @@ export function persistenceMetrics(registry: Registry): PersistenceMetrics {
     evicted: counter(
       'evicted_blocks',
       'Staged blocks evicted to make room. They are executed again if they are decided',
-    ),
-    journal: gauge(
-      'journal_transactions',
-      'Accepted transactions that are not yet in a block; grows if blocks do not keep up',
     ),
     cacheLookups: new Counter({
       name: 'potoroo_persistence_cache_lookups_total',

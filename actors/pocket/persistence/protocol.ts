@@ -13,6 +13,9 @@ import type { SessionParam, SessionStart } from '../chain/state/session-start.ts
 import type { StateProof } from '../chain/state/state-proof.ts';
 import type { PackedReceipts, ReceiptRow } from '../chain/transactions/receipts.ts';
 
+/** The most transactions in the mempool journal, and the most that a rollback returns to it. */
+export const MAX_JOURNAL = 200_000;
+
 export interface AccountRow {
   /** 20 bytes. */
   address: Uint8Array;
@@ -365,16 +368,17 @@ export const persistenceProtocol = defineProtocol('persistence', {
       [],
       ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators', 'beacon'],
     ),
-    /** Stores accepted transactions durably before the client gets its response. */
-    journal: question<{ transactions: Uint8Array[] }, object>('bulk', 10_000, ['transactions'], []),
-    /** A page of journaled transactions, oldest first. Pass `last` as `after` for the next page. */
+    /**
+     * A page of the transactions that a rollback or an earlier release left for utility's journal, oldest first. Pass `last` as
+     * `after` for the next page.
+     */
     journaled: question<{ after: bigint; limit: number }, { transactions: Uint8Array[]; last: bigint }>(
       'bulk',
       10_000,
       ['after', 'limit'],
       ['transactions', 'last'],
     ),
-    /** Forgets journaled transactions (by SHA3-256 of their bytes) that can never be committed. */
+    /** Deletes those transactions, by SHA3-256 of their bytes, once utility has stored them. */
     forget: question<{ hashes: Uint8Array[] }, object>('bulk', 10_000, ['hashes'], []),
   },
   emit: {

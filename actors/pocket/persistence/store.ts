@@ -8,7 +8,6 @@ import { TREE_NAMES } from './core/tries.ts';
 import { type ValidatorRules, validatorRules } from './core/validators.ts';
 import { Database } from './io/database.ts';
 import { DatabaseMonitor } from './io/database-monitor.ts';
-import { Journal } from './io/journal.ts';
 import { migrate } from './io/migrate.ts';
 import { openChain } from './io/open-chain.ts';
 import { DiskGauges } from './io/pruning/disk-gauges.ts';
@@ -32,7 +31,6 @@ export interface Store {
   readonly chain: LiveChain;
   readonly database: Database;
   readonly monitor: DatabaseMonitor;
-  readonly journal: Journal;
   readonly snapshots: Snapshots;
   readonly disk: DiskGauges;
   readonly rules: ValidatorRules;
@@ -61,10 +59,8 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const chain = new LiveChain(
       await openChain(database, { genesis, genesisSource, relays, schedule: config, proofs, deadlineMs, log }),
     );
-    const journal = new Journal(database);
-    await journal.count(deadlineMs);
     const { height } = chain.tip;
-    const facts = { height, staged: chain.state.stagedBlocks, journaled: journal.size };
+    const facts = { height, staged: chain.state.stagedBlocks };
     log.info({ database: database.address, ...facts, took_ms: clock.monotonicMs() - startedMs }, 'chain opened');
     const snapshots = new Snapshots({
       ...{ genesis, relays, database, clock, log, metrics },
@@ -74,7 +70,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     });
     await snapshots.open(height, deadlineMs);
     const monitor = new DatabaseMonitor({
-      ...{ database, journal, clock, log },
+      ...{ database, clock, log },
       chain: () => (chain.isRestoring ? null : chain.state),
       reload: (reason) => context.fail(reason),
     });
@@ -83,7 +79,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const disk = new DiskGauges({ database, clock, metrics, volumes });
     void disk.start();
     const rules = validatorRules(genesis);
-    const store = { context, chain, database, monitor, journal, snapshots, disk, rules, relays, proofs, metrics };
+    const store = { context, chain, database, monitor, snapshots, disk, rules, relays, proofs, metrics };
     updateGauges(store);
     return store;
   } catch (error) {
@@ -99,11 +95,10 @@ export async function closeStore({ monitor, snapshots, disk, database }: Store):
   await database.close();
 }
 
-export function updateGauges({ chain: { state }, journal, metrics }: Store): void {
+export function updateGauges({ chain: { state }, metrics }: Store): void {
   const { header, tries } = state.tip;
   metrics.height.set(Number(header.height));
   metrics.staged.set(state.stagedBlocks);
-  metrics.journal.set(journal.size);
   metrics.proofHeights.set(state.proofHeights);
   metrics.proofBytes.set(tries.othersBytes);
   for (const tree of TREE_NAMES) metrics.trieLeaves.set({ tree }, tries.size(tree));

@@ -42,6 +42,8 @@ export const RPC_ERRORS = {
     'This request crashed an actor twice and is rejected for ten minutes (422). Do not retry it. Report it as a bug.',
   DEADLINE_EXCEEDED: 'The actor that handles this request timed out (504). Retry the request.',
   DATABASE_UNAVAILABLE: 'The database is down or not initialized yet (503). The API recovers when the database does.',
+  STORAGE_UNAVAILABLE:
+    'The node cannot write to its disk, so it accepts no transactions (503). Submit the same bytes later, or to another node.',
   QUERY_TIMEOUT: 'The query ran longer than rpc.statement_timeout_ms (504). Request less data.',
   INTERNAL_ERROR: 'Internal error (500). See the node log for details.',
 } as const;
@@ -84,6 +86,7 @@ const STATUS: Readonly<Record<RpcErrorCode, number>> = {
   DEAD_LETTER: 422,
   DEADLINE_EXCEEDED: 504,
   DATABASE_UNAVAILABLE: 503,
+  STORAGE_UNAVAILABLE: 503,
   QUERY_TIMEOUT: 504,
   INTERNAL_ERROR: 500,
 };

@@ -211,6 +211,7 @@ test('an actor that is overloaded or has no database returns 503, not an interna
   for (const [theirs, ours] of [
     ['INTAKE_FULL', 'BACKPRESSURE'],
     ['JOURNAL_FULL', 'BACKPRESSURE'],
+    ['JOURNAL_IO', 'STORAGE_UNAVAILABLE'],
     ['DATABASE_UNREACHABLE', 'DATABASE_UNAVAILABLE'],
   ] as const) {
     peers.utility.submit = async () => {

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { joinByteList } from '../chain/encoding/byte-list.ts';
+import { joinHashes } from '../chain/encoding/hash-list.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import { transactionHash } from '../chain/transactions/transaction.ts';
@@ -161,16 +162,17 @@ export class BatchAdmitter {
    * gossip. Returns the newly written ones.
    */
   async #journal(results: readonly SubmitResult[]): Promise<Uint8Array[]> {
-    const { mempool } = this.#keeper;
+    const { mempool, journal } = this.#keeper;
     const told = results.filter(({ code }) => code === RESULT_OK || code === RESULT_DUPLICATE);
     const hashes = new Set(told.map(({ hash }) => hash).filter((hash) => !mempool.isJournaled(hash)));
     const missing = [...hashes].map((hash) => mempool.get(hash)).filter((one) => one !== undefined);
     if (missing.length === 0) return [];
     const transactions = missing.map(({ bytes }) => bytes);
-    await this.#context.peer(persistenceProtocol).ask('journal', { transactions });
-    for (const { hashHex } of missing) mempool.markJournaled(hashHex);
-    // Transactions that were dropped during the write still have journal rows.
-    this.#keeper.forget(missing.filter(({ hashHex }) => mempool.get(hashHex) === undefined).map(({ hash }) => hash));
+    await journal.append(joinByteList(transactions), () => {
+      for (const { hashHex } of missing) mempool.markJournaled(hashHex);
+    });
+    const gone = missing.filter(({ hashHex }) => mempool.get(hashHex) === undefined);
+    journal.forget(joinHashes(gone.map(({ hash }) => hash)));
     return transactions;
   }
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { Genesis } from '../chain/genesis/genesis.ts';
 import type { Schedule } from '../chain/governance/activation.ts';
+import type { JournalSettings } from './journal/journal.ts';
 
 /** Section `utility` of the node's configuration. */
 export const utilityConfigSchema = z.strictObject({
@@ -41,7 +42,7 @@ export const utilityConfigSchema = z.strictObject({
 type UtilityConfig = z.infer<typeof utilityConfigSchema>;
 
 /** The startup configuration of the actor. */
-export interface UtilityStart extends Schedule {
+export interface UtilityStart extends Schedule, JournalSettings {
   utility: UtilityConfig;
   genesis: Genesis;
 }

@@ -51,6 +51,11 @@ export const UTILITY_ERRORS = {
 
   SUBMIT_TOO_MANY: 'The request contains too many transactions.',
   INTAKE_FULL: 'The admission queue is full. Retry later.',
+  JOURNAL_FULL: 'Too many accepted transactions are waiting to be committed.',
+  JOURNAL_IO:
+    'The mempool journal cannot be read or written. Check the free space and the owner of mempool/ in the home.',
+  JOURNAL_DAMAGED:
+    'The mempool journal is corrupt. The node restores its intact records, and keeps a copy as mempool/journal.damaged. Check the disk.',
   BLOCK_INVALID: 'The block violates a ledger rule. The message names the rule.',
   PAGE_INVALID: 'The requested mempool page number or size is out of range.',
   PROPOSAL_INVALID: 'A proposal was requested with an invalid height, time or proposer.',

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { bodyRoot, decodeBlock, encodeBlock } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
@@ -40,7 +41,6 @@ test('from submission to commit', async () => {
   const w = await world();
   const tx = send(alice, carol.address, 7n, 'a');
   assert.deepEqual(await w.submit(tx), [0]);
-  assert.ok(w.store.journal.has(hashOf(tx)), 'journaled before it was answered');
   assert.deepEqual(w.gossiped, [hashOf(tx)]);
   assert.deepEqual(w.heard, [1]);
   assert.deepEqual(await w.submit(tx), [35]);
@@ -81,7 +81,7 @@ test('every rejection has its error code and changes nothing', async () => {
     cases.map(([code]) => code),
   );
   assert.deepEqual(await w.pendingHashes(), [hashOf(good)]);
-  assert.equal(w.store.journal.size, 1);
+  assert.deepEqual(await w.restored(), [hashOf(good)]);
   await w.host.stop();
 });
 
@@ -198,7 +198,7 @@ test('transfers that an account can no longer fund do not keep other senders out
   const { block } = await elsewhere.propose(leader.address);
   await w.commit((await w.settle(w.utility.ask('execute', { block }))).blockHash);
   assert.deepEqual(await w.pendingHashes(), stuck.slice(0, 3).map(hashOf));
-  assert.equal(w.store.journal.size, 3);
+  assert.deepEqual(await w.restored(), stuck.slice(0, 3).map(hashOf), 'the dropped ones stay dropped');
   assert.equal(w.heard.at(-1), 0, 'there is nothing to make blocks of');
   const tx = send(bob, carol.address, 1n, 'a');
   await w.submit(tx);
@@ -217,12 +217,12 @@ test('for a transaction signed twice, one copy is kept durably and nothing is le
   await w.host.advance(100);
   const results = await w.settle(w.send(two));
   assert.deepEqual([results[0]?.code, results[0]?.hash], [35, hashOf(one)]);
-  assert.deepEqual([...w.store.journal.keys()], [hashOf(one)], 'what 35 promises');
+  assert.deepEqual(await w.restored(), [hashOf(one)], 'what 35 promises');
   await other.submit(two);
   const { block } = await other.propose(leader.address);
   await w.commit((await w.settle(w.utility.ask('execute', { block }))).blockHash);
   assert.deepEqual(await w.pendingHashes(), []);
-  assert.equal(w.store.journal.size, 0);
+  assert.deepEqual(await w.restored(), []);
   await other.host.stop();
   await w.host.stop();
 });
@@ -232,24 +232,23 @@ test('a transaction that leaves the mempool while being journaled also leaves th
   const { block } = await empty.propose(leader.address);
   const { blockHash } = await w.settle(w.utility.ask('execute', { block }));
   let answer = (): void => undefined;
-  w.store.journalAnswers = new Promise((resolve) => {
+  const flushed = new Promise<void>((resolve) => {
     answer = resolve;
   });
+  w.disk.onFlush = () => flushed;
   const transactions = [send(alice, carol.address, 1n, 'a', { validUntilHeight: 1n })];
   const submitted = w.send(...transactions);
   await w.host.advance(100);
   await w.commit(blockHash);
-  assert.equal(w.store.journal.size, 1);
   answer();
   const results = await w.settle(submitted);
   assert.equal(results[0]?.code, 0);
-  await w.host.advance(100);
-  assert.equal(w.store.journal.size, 0);
+  assert.deepEqual(await w.restored(), []);
   await empty.host.stop();
   await w.host.stop();
 });
 
-test('a journal with both copies of a transaction that was signed twice keeps one', async () => {
+test('rows of table journal move to the file, and one of two signatures of a transaction is kept', async () => {
   const w = await world();
   const one = send(alice, carol.address, 1n, 'a');
   const two = signedAgain(one, alice);
@@ -258,7 +257,25 @@ test('a journal with both copies of a transaction that was signed twice keeps on
   await w.host.restart('utility');
   await w.host.advance(1_000);
   assert.deepEqual(await w.pendingHashes(), [hashOf(one)]);
-  assert.deepEqual([...w.store.journal.keys()], [hashOf(one)]);
+  assert.equal(w.store.journal.size, 0);
+  assert.deepEqual(await w.restored(), [hashOf(one)]);
+  await w.host.stop();
+});
+
+test('after a database failover, a transaction waits until the chain has the block that funded it again', async () => {
+  const w = await world();
+  const older = w.store.tip;
+  await w.submit(send(alice, carol.address, 500_000n, 'funds'));
+  const { block, blockHash } = await w.propose(leader.address);
+  await w.commit(blockHash);
+  const tx = send(carol, bob.address, 1n, 'a');
+  assert.deepEqual(await w.submit(tx), [0]);
+  w.store.tip = older;
+  assert.ok(!(await w.restored()).includes(hashOf(tx)));
+  assert.deepEqual(await w.submit(send(bob, alice.address, 1n, 'rewrites the file')), [0]);
+  assert.ok(!(await w.restored()).includes(hashOf(tx)));
+  await w.commit((await w.settle(w.utility.ask('execute', { block }))).blockHash);
+  assert.ok((await w.pendingHashes()).includes(hashOf(tx)));
   await w.host.stop();
 });
 
@@ -277,13 +294,14 @@ test('consensus is notified that gossip-only transactions were lost in an actor 
 test('a transaction is not accepted if its journal write fails, and the retry is durable', async () => {
   const w = await world();
   const tx = send(alice, carol.address, 1n, 'a');
-  w.store.failing.add('journal');
-  await assert.rejects(w.submit(tx), { code: 'DATABASE_DOWN' });
-  assert.equal(w.store.journal.size, 0);
+  w.disk.fill();
+  await assert.rejects(w.submit(tx), { code: 'JOURNAL_IO' });
+  await assert.rejects(w.submit(tx), { code: 'JOURNAL_IO' }, 'code 35 would promise that it is durable');
   assert.deepEqual(w.gossiped, []);
+  w.disk.onFlush = () => undefined;
   assert.deepEqual(await w.submit(tx), [35]);
-  assert.equal(w.store.journal.size, 1);
   assert.deepEqual(w.gossiped, [hashOf(tx)]);
+  assert.deepEqual(await w.restored(), [hashOf(tx)]);
   await w.host.stop();
 });
 
@@ -309,10 +327,10 @@ test('a gossiped transaction is not journaled until its sender submits it to thi
   w.emitGossip([tx, new Uint8Array([1]), send(carol, alice.address, 1n, 'b')]);
   await w.host.advance(100);
   assert.deepEqual(await w.pendingHashes(), [hashOf(tx)]);
-  assert.equal(w.store.journal.size, 0);
+  assert.equal(existsSync(w.disk.path), false);
   assert.deepEqual(w.gossiped, [], 'p2p forwards gossip itself');
   assert.deepEqual(await w.submit(tx), [35]);
-  assert.ok(w.store.journal.has(hashOf(tx)));
+  assert.deepEqual(await w.restored(), [hashOf(tx)]);
   await w.host.stop();
 });
 
@@ -321,9 +339,9 @@ test('many clients share a read and a journal write', async () => {
   const asks = Array.from({ length: 40 }, (_, n) => w.send(send(alice, carol.address, 1n, `${n}`)));
   const before = w.store.reads;
   await w.settle(Promise.all(asks));
-  assert.equal(w.store.journal.size, 40);
-  assert.ok(w.store.journalWrites <= 3, `${w.store.journalWrites} journal writes`);
+  assert.ok(w.disk.flushes <= 5, `${w.disk.flushes} flushes, two of them for directories`);
   assert.ok(w.store.reads - before <= 3);
+  assert.equal((await w.restored()).length, 40);
   await w.host.stop();
 });
 
@@ -368,7 +386,7 @@ test('expired transactions are removed from the mempool and the journal', async 
   const { blockHash } = await w.settle(w.utility.ask('execute', { block }));
   await w.commit(blockHash);
   assert.deepEqual(await w.pendingHashes(), []);
-  assert.equal(w.store.journal.size, 0);
+  assert.deepEqual(await w.restored(), []);
   await empty.host.stop();
   await w.host.stop();
 });
@@ -410,7 +428,7 @@ test('evidence is admitted once per offence, journaled, gossiped, and placed fir
   const evidence = doubleSign(bob, 1n, 8n);
   assert.deepEqual(await w.submit(forgedBy(alice, bob)), [220]);
   assert.deepEqual(await w.submit(evidence), [0], 'a full mempool keeps nobody from being punished');
-  assert.ok(w.store.journal.has(hashOf(evidence)));
+  assert.ok((await w.restored()).includes(hashOf(evidence)));
   assert.ok(w.gossiped.includes(hashOf(evidence)));
   const refusals: [number, Uint8Array][] = [
     [35, evidence],

@@ -25,12 +25,13 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
   protocol: utilityProtocol,
   uses: [persistenceProtocol, p2pProtocol],
   listens: [persistenceProtocol, p2pProtocol],
-  start(context) {
+  async start(context) {
     const { genesis, relaysFrom, upgradeV2 } = context.config;
     const rules = ledgerRules(genesis, { relaysFrom, upgradeV2 });
     const metrics = utilityMetrics(context.metrics);
     const verifier = new Verifier(context.clock, metrics, context.config.utility.verify_threads);
     const keeper = new MempoolSync(context, rules, metrics);
+    await keeper.journal.open();
     const blocks = new BlockExecutor(context, rules, keeper, verifier, metrics);
     const admitter = new BatchAdmitter(context, keeper, verifier, metrics);
     const intake = new Intake(context, keeper, admitter, metrics, blocks);
@@ -66,6 +67,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
         ...listen(persistenceProtocol, {
           committed: (event) => {
             if (keeper.committed(event)) intake.reconcile();
+            else intake.resume();
           },
         }),
         ...listen(p2pProtocol, {
@@ -87,6 +89,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
       stop: async () => {
         intake.stop();
         regossip.stop();
+        await keeper.journal.close();
         await verifier.stop();
       },
     };

@@ -1,10 +1,10 @@
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { MAX_TRANSACTION_BYTES, transactionHash } from '../chain/transactions/transaction.ts';
+import { toArrays } from '../../../wasm/slices.ts';
+import { splitByteList } from '../chain/encoding/byte-list.ts';
+import { MAX_TRANSACTION_BYTES } from '../chain/transactions/transaction.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
-import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
-import { isAlwaysInvalid, isPermanentFailure, RESULT_DUPLICATE, RESULT_OK } from './core/result-codes.ts';
+import { isAlwaysInvalid, RESULT_OK } from './core/result-codes.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { SubmitResult } from './protocol.ts';
@@ -45,8 +45,6 @@ export class Intake {
   readonly #submissions: Submission[] = [];
   readonly #gossip: Gossiped[] = [];
   #waiting = 0;
-  /** The ID of the last restored journal entry. Null once all are restored. */
-  #journalAt: bigint | null = 0n;
   #mustReconcile = true;
   #running = false;
   #stopped = false;
@@ -68,7 +66,7 @@ export class Intake {
 
   /**
    * Resolves when the accepted transactions are durable.
-   * @throws SUBMIT_TOO_MANY, INTAKE_FULL, or an error from persistence
+   * @throws SUBMIT_TOO_MANY, INTAKE_FULL, JOURNAL_FULL, JOURNAL_IO, or an error from persistence
    */
   submit(transactions: readonly Uint8Array[]): Promise<SubmitResult[]> {
     if (transactions.length > MAX_SUBMITTED) {
@@ -109,6 +107,11 @@ export class Intake {
     this.#wake();
   }
 
+  /** Call after a commit, which may have made journaled transactions due. */
+  resume(): void {
+    if (this.#keeper.journal.hasDue) this.#wake();
+  }
+
   stop(): void {
     this.#stopped = true;
   }
@@ -133,7 +136,7 @@ export class Intake {
   }
 
   #isBehind(): boolean {
-    return this.#mustReconcile || this.#journalAt !== null;
+    return this.#mustReconcile || this.#keeper.journal.hasDue;
   }
 
   /** Processes one batch from the source with the highest priority. */
@@ -176,7 +179,7 @@ export class Intake {
         this.#mustReconcile = false;
         await this.#keeper.reconcile();
       } else {
-        await this.#takeJournal(this.#journalAt ?? 0n);
+        await this.#takeJournal();
       }
     } catch (error) {
       this.#mustReconcile = true;
@@ -185,22 +188,11 @@ export class Intake {
     }
   }
 
-  async #takeJournal(after: bigint): Promise<void> {
-    const persistence = this.#context.peer(persistenceProtocol);
-    const { transactions, last } = await persistence.ask('journaled', { after, limit: BATCH });
-    if (transactions.length === 0) {
-      this.#journalAt = null;
-      this.#context.log.info({ transactions: this.#keeper.mempool.size }, 'mempool restored from the journal');
-      return;
-    }
-    const results = await this.#admitter.admit(transactions, 'journal');
-    const hopeless = transactions.filter((bytes, i) => {
-      const { code, hash } = results[i]!;
-      // Signed twice: the mempool keeps one of them.
-      return isPermanentFailure(code) || (code === RESULT_DUPLICATE && hash !== toHex(transactionHash(bytes)));
+  #takeJournal(): Promise<void> {
+    return this.#keeper.journal.replay(async (list) => {
+      const results = await this.#admitter.admit(toArrays(splitByteList(list)), 'journal');
+      return results.map(({ code }) => code);
     });
-    this.#keeper.forget(hopeless.map((bytes) => transactionHash(bytes)));
-    this.#journalAt = last;
   }
 
   async #takeSubmissions(): Promise<void> {

@@ -3,8 +3,8 @@ import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { MessageOf } from '../../../runtime/messaging/protocol.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { addressHex } from '../chain/encoding/address.ts';
-import { hashAt, hexHashes } from '../chain/encoding/hash-list.ts';
-import { equalBytes, toHex } from '../chain/encoding/hex.ts';
+import { hexHashes, joinHashes } from '../chain/encoding/hash-list.ts';
+import { toHex } from '../chain/encoding/hex.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
 import { unpackBalances } from '../chain/state/balance-list.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
@@ -16,6 +16,7 @@ import { type PreparedTransaction, payersOf } from './core/prepared-transaction.
 import { RecentBlocks } from './core/recent-blocks.ts';
 import { feeOf, type LedgerRules, rulesAt } from './core/rules.ts';
 import { type FilledSlots, hasSlot, isSuperseded, slotsFilledBy } from './core/slots.ts';
+import { MempoolJournal } from './journal/journal.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { UtilityProtocol } from './protocol.ts';
 import { readTip } from './read-tip.ts';
@@ -40,6 +41,7 @@ const ONE_URGENT: BlockLimits = {
 /** Keeps the mempool in step with the chain. */
 export class MempoolSync {
   readonly mempool: Mempool;
+  readonly journal: MempoolJournal;
   readonly recent = new RecentBlocks();
   readonly #context: UtilityContext;
   readonly #genesisRules: LedgerRules;
@@ -59,6 +61,7 @@ export class MempoolSync {
     this.#rules = rulesAt(rules, this.#params, 1n);
     this.#metrics = metrics;
     this.mempool = new Mempool(context.config.utility);
+    this.journal = new MempoolJournal(context, this.mempool);
   }
 
   /** The first height that can include a newly admitted transaction. */
@@ -83,13 +86,7 @@ export class MempoolSync {
     const replayKeys = hexHashes(event.replayKeys);
     const accounts = unpackBalances(event.balances);
     this.recent.add(event.height, replayKeys, accounts);
-    // A commit deletes journal rows by hash, which misses a transaction that the block has with another signature.
-    const others: Uint8Array[] = [];
-    for (const [place, key] of replayKeys.entries()) {
-      const removed = this.mempool.removeCommitted(key);
-      if (removed?.journaled && !equalBytes(removed.hash, hashAt(event.hashes, place))) others.push(removed.hash);
-    }
-    this.forget(others);
+    for (const key of replayKeys) this.mempool.removeCommitted(key);
     const filled = this.#stagedSlots.get(toHex(event.blockHash));
     if (filled !== undefined) this.#left('superseded', this.mempool.dropFilled(filled));
     this.#moveTo(event.height, event.params === null ? this.#params : new Map(event.params));
@@ -119,7 +116,7 @@ export class MempoolSync {
     for (let at = 0; at < transactions.length; at += RECONCILE_PAGE) {
       const page = transactions.slice(at, at + RECONCILE_PAGE);
       const tip = await readTip(this.#context.peer(persistenceProtocol), page, this.#rules, this.nextHeight);
-      this.#forgetAll([...tip.replayed].flatMap((key) => this.mempool.removeCommitted(key) ?? []));
+      for (const key of tip.replayed) this.mempool.removeCommitted(key);
       const superseded = page.filter((one) => isSuperseded(one, tip)).map(({ hashHex }) => hashHex);
       this.#left('superseded', this.mempool.drop(superseded));
       for (const sender of payersOf(page).keys()) {
@@ -144,25 +141,10 @@ export class MempoolSync {
     this.#context.emit('mempool', isEmpty ? { transactions: 0, bytes: 0 } : { transactions: size, bytes });
   }
 
-  /**
-   * Deletes journal entries that can never be committed. If the request is lost, the next start rejects them again.
-   */
-  forget(hashes: Uint8Array[]): void {
-    if (hashes.length === 0) return;
-    this.#context
-      .peer(persistenceProtocol)
-      .ask('forget', { hashes })
-      .catch((error: unknown) => {
-        this.#context.log.warn(
-          { error: toErrorRecord(error), count: hashes.length },
-          'failed to remove transactions from the journal',
-        );
-      });
-  }
-
   #moveTo(height: bigint, params: Params): void {
     const isChanged = params !== this.#params;
     this.#height = height;
+    this.journal.moveTo(height);
     this.#params = params;
     this.#rules = rulesAt(this.#genesisRules, params, height + 1n);
     this.#left('expired', this.mempool.expire(height + 1n));
@@ -180,10 +162,6 @@ export class MempoolSync {
     if (dropped.length === 0) return;
     this.#metrics.dropped.inc({ reason }, dropped.length);
     this.#context.log.info({ reason, transactions: dropped.length }, 'dropped transactions from the mempool');
-    this.#forgetAll(dropped);
-  }
-
-  #forgetAll(dropped: readonly Dropped[]): void {
-    this.forget(dropped.filter(({ journaled }) => journaled).map(({ hash }) => hash));
+    this.journal.forget(joinHashes(dropped.filter(({ journaled }) => journaled).map(({ hash }) => hash)));
   }
 }

@@ -4,7 +4,7 @@ import { until } from '../../../test/support/command.ts';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
-import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
+import { type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { doubleSign, editOf } from './testing/chain.ts';
 import { genesisText, NETWORK, SHORT_SESSIONS, send, stakedEntry, type TestKey, testKey } from './testing/fixtures.ts';
 import { claimOf, type Served, serve } from './testing/relays.ts';
@@ -65,8 +65,8 @@ async function accept(node: LedgerNode, ...transactions: Uint8Array[]): Promise<
   for (const { code, message } of await node.submit(...transactions)) assert.equal(code, 0, message);
 }
 
-test('a committed claim or proof removes competing ones from the mempool and the journal', async (t) => {
-  const { a, b, schema, served, claim } = await network(t);
+test('a committed claim or proof removes competing ones from the mempool', async (t) => {
+  const { a, b, served, claim } = await network(t);
   await accept(a, ...twice.map((key) => claim(key, 'a')), claim(honest, 'a'));
   await accept(b, ...twice.map((key) => claim(key, 'b')));
   assert.equal((await b.decide(a)).length, 2);
@@ -81,9 +81,6 @@ test('a committed claim or proof removes competing ones from the mempool and the
   await accept(b, ...proofs('b'));
   assert.equal((await b.decide(a)).length, 3, 'proofs_per_block, not claims_per_block');
   assert.equal(await a.pending(), 0);
-  const sql = connect(server.url, schema);
-  t.after(() => sql.end());
-  await until('an empty journal', async () => (await sql`select from journal`).count === 0);
 });
 
 test('claims that the ledger rejects take no room, even before the mempool learns of the block', async (t) => {

@@ -41,7 +41,7 @@ export class ChainAudit {
     for (const end = performance.now() + 60_000; performance.now() < end; await sleep(1)) {
       const [row] = await this.#sql`
         select 1 from pg_stat_activity where application_name = 'potoroo persistence' and backend_xid is not null
-          and (state = 'idle in transaction' or query ~ '(insert into "|copy|delete from (journal|proposal)|commit)')`;
+          and (state = 'idle in transaction' or query ~ '(insert into "|copy|delete from proposal|commit)')`;
       if (row) return;
     }
     throw new Error('no block was written within a minute');
@@ -76,7 +76,6 @@ export class ChainAudit {
           union all
           select height, amount - coalesce(lag(amount) over (partition by address order by height), 0) from pool) c
           where height > 0 group by height having sum(change) <> 0
-        union all select 'committed and still in the journal: ' || encode(hash, 'hex') from journal join tx using (hash)
         union all select 'an undecided block of height ' || height from proposal
           where height <= (select max(height) from block)`,
     }));

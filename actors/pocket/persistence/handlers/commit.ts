@@ -53,7 +53,7 @@ async function commitBranch(
 }
 
 async function write(store: Store, decided: readonly DecidedBlock[], { deadlineMs, trace }: Envelope): Promise<void> {
-  const { chain, context, database, journal, metrics, monitor } = store;
+  const { chain, context, database, metrics, monitor } = store;
   chain.requireNotRestoring();
   const sinceNs = context.clock.monotonicNs();
   const done = metrics.commitSeconds.startTimer();
@@ -66,8 +66,6 @@ async function write(store: Store, decided: readonly DecidedBlock[], { deadlineM
   done();
   for (const block of decided) applyCommitted(store, block, sinceNs, trace);
   metrics.rows.inc(written.rows);
-  if (written.isNew) journal.left(written.unjournaled);
-  else await journal.count(deadlineMs);
   updateGauges(store);
 }
 

@@ -3,7 +3,6 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { ChainState } from '../core/chain-state.ts';
 import type { Database } from './database.ts';
-import type { Journal } from './journal.ts';
 import { requireServerSettings } from './migrate.ts';
 import type { Sql } from './pool.ts';
 import { insertProposal } from './proposals.ts';
@@ -17,7 +16,6 @@ const FAULTS = ['CHAIN_MISSING', 'DATABASE_SETTING'];
 
 export interface MonitorOptions {
   readonly database: Database;
-  readonly journal: Journal;
   readonly clock: Clock;
   readonly log: Logger;
   /** The chain in memory; null while a snapshot is replacing it. */
@@ -79,7 +77,7 @@ export class DatabaseMonitor {
   }
 
   async #check(): Promise<void> {
-    const { database, journal, clock, log } = this.#options;
+    const { database, clock, log } = this.#options;
     const chain = this.#options.chain();
     if (chain === null) return;
     try {
@@ -89,10 +87,9 @@ export class DatabaseMonitor {
         return start;
       });
       if (this.#serverStart !== null && serverStart !== this.#serverStart) {
-        // A standby may have all blocks and still lack the latest proposals and journal rows.
+        // A standby may have all blocks and still lack the latest proposals.
         for (const block of chain.stagedList)
           await database.run(clock.monotonicMs(), (sql) => insertProposal(sql, block));
-        await journal.count(clock.monotonicMs());
       }
       this.#serverStart = serverStart;
       this.#fault = '';

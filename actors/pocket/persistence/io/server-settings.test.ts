@@ -81,14 +81,14 @@ describe('a server with custom settings', () => {
 
   it('loses no acknowledged write when it crashes', async () => {
     const actor = await startActor(server.url);
-    const transactions = Array.from({ length: 20 }, (_, index) => new TextEncoder().encode(`transaction ${index}`));
-    for (const one of transactions) await actor.ask.journal({ transactions: [one] });
+    const tip = await advance(actor, { payments: [{ to: address(2), balance: 6n, validUntil: 9n }] });
     const { pid } = server.embedded;
     process.kill(pid, 'SIGQUIT');
     while (server.embedded.pid === pid) await sleep(10);
-    const kept = await actor.ask.journaled({ after: 0n, limit: 100 });
-    assert.equal(kept.transactions.length, transactions.length);
     await actor.stop();
+    const next = await startActor(server.url);
+    assert.equal(toHex((await next.ask.tip({})).blockHash), toHex(tip.blockHash));
+    await next.stop();
   });
 
   it('is rejected if its database encoding cannot store all text', async () => {

@@ -101,16 +101,11 @@ export interface DecidedBlock {
 
 /** The result of a commit. */
 export interface WriteResult {
-  /** False if these blocks were already stored by an earlier attempt whose reply was lost. */
-  readonly isNew: boolean;
   readonly rows: number;
-  /** Transactions that left the journal. */
-  readonly unjournaled: number;
 }
 
 /**
- * Writes decided blocks in order with all their changes, and deletes the proposals and journal entries that they
- * settle.
+ * Writes decided blocks in order with all their changes, and deletes the proposals that they settle.
  * @throws COMMIT_CONFLICT, DATABASE_DIVERGED, CHAIN_MISSING
  */
 export async function writeBlocks(tx: Transaction, decided: readonly DecidedBlock[]): Promise<WriteResult> {
@@ -125,17 +120,14 @@ export async function writeBlocks(tx: Transaction, decided: readonly DecidedBloc
   if (check.status === 'rejected') throw check.reason;
   if (insert.status === 'rejected') throw insert.reason;
   const fresh = insert.value;
-  if (fresh.length === 0) return { isNew: false, rows: 0, unjournaled: 0 };
+  if (fresh.length === 0) return { rows: 0 };
   const tables = tablesOf(fresh);
   await insertRows(tx, tables);
   const removed = fresh.flatMap(({ header, changes }) => changes.removedActors.map((key) => ({ key, header })));
   for (const { key, header } of removed) await removeActor(tx, header.height, key);
-  const [first, last] = [fresh[0]!.header.height, fresh.at(-1)!.header.height];
-  const gone = await tx()`
-    with settled as (delete from proposal where height <= ${last})
-    delete from journal where hash = any(array(select hash from tx where height between ${first} and ${last}))`;
+  await tx()`delete from proposal where height <= ${fresh.at(-1)!.header.height}`;
   const rows = tables.reduce((sum, table) => sum + table.rows.length, fresh.length + removed.length);
-  return { isNew: true, rows, unjournaled: gone.count };
+  return { rows };
 }
 
 function tablesOf(blocks: readonly StagedBlock[]): TableRows[] {

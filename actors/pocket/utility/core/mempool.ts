@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { type ByteList, joinByteList } from '../../chain/encoding/byte-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type BlockLimits, BlockSpace } from './block-space.ts';
 import { getEvidence, type PreparedTransaction } from './prepared-transaction.ts';
@@ -57,6 +58,7 @@ export class Mempool {
   /** Hex hashes by last valid height, so that expiry does not scan the mempool. Height 0 never expires. */
   readonly #byLastHeight = new Map<bigint, Set<string>>();
   #bytes = 0;
+  #journaledCount = 0;
 
   constructor(limits: MempoolLimits) {
     this.#limits = limits;
@@ -91,7 +93,18 @@ export class Mempool {
 
   markJournaled(hash: string): void {
     const entry = this.#entries.get(hash);
-    if (entry !== undefined) entry.journaled = true;
+    if (entry === undefined || entry.journaled) return;
+    entry.journaled = true;
+    this.#journaledCount++;
+  }
+
+  get journaledCount(): number {
+    return this.#journaledCount;
+  }
+
+  /** The transactions in this node's journal, oldest first. */
+  journaled(): ByteList {
+    return joinByteList(this.oldestJournaled(this.size).map(({ bytes }) => bytes));
   }
 
   /** What the sender's pending transactions cost together. */
@@ -157,6 +170,7 @@ export class Mempool {
     const account = this.#senders.get(sender) ?? { entries: new Set(), claims: 0, pending: 0n, balance };
     this.#senders.set(sender, account);
     this.#entries.set(hashHex, { prepared, cost, journaled, account });
+    if (journaled) this.#journaledCount++;
     this.#byReplayKey.set(replayHex, hashHex);
     const offender = offenderOf(prepared);
     if (offender !== null) addTo(this.#evidence, offender, hashHex);
@@ -318,6 +332,7 @@ export class Mempool {
   #remove(hash: string): Dropped {
     const { prepared, cost, journaled, account } = this.#entries.get(hash)!;
     this.#entries.delete(hash);
+    if (journaled) this.#journaledCount--;
     const offender = offenderOf(prepared);
     if (offender !== null) deleteFrom(this.#evidence, offender, hash);
     this.#byReplayKey.delete(prepared.replayHex);

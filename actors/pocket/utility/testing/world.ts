@@ -20,6 +20,7 @@ import { type AccountRow, persistenceProtocol } from '../../persistence/protocol
 import { utilityConfigSchema } from '../config.ts';
 import utility from '../index.ts';
 import { type SubmitResult, submitResults, type UtilityProtocol, utilityProtocol } from '../protocol.ts';
+import { TestDisk } from './disk.ts';
 import { submitted } from './submit.ts';
 
 type Asks = (typeof persistenceProtocol)['ask'];
@@ -41,11 +42,9 @@ export class Store {
   readonly validators: Actor[];
   readonly params: [string, string][];
   readonly states = new Map<string, State>();
+  /** The rows of table `journal`, by hex hash. */
   readonly journal = new Map<string, { number: bigint; bytes: Uint8Array }>();
-  journalWrites = 0;
   reads = 0;
-  /** What journal writes wait for before they are answered. */
-  journalAnswers: Promise<void> = Promise.resolve();
   /** Set to let the next questions of a kind fail. */
   failing = new Set<string>();
   #journaled = 0n;
@@ -113,13 +112,10 @@ export class Store {
 
   commit(hash: Uint8Array): State {
     this.tip = this.#state(hash);
-    for (const one of hexHashes(this.tip.staged!.receipts.hashes)) this.journal.delete(one);
     return this.tip;
   }
 
   write(transactions: Uint8Array[]): void {
-    this.#mayFail('journal');
-    this.journalWrites++;
     for (const bytes of transactions) {
       const key = toHex(transactionHash(bytes));
       if (!this.journal.has(key)) this.journal.set(key, { number: ++this.#journaled, bytes: Uint8Array.from(bytes) });
@@ -191,11 +187,6 @@ function persistenceOf(store: Store) {
         },
         block: () => ({ block: null }),
         blocks: () => ({ blocks: [] }),
-        journal: async ({ transactions }) => {
-          store.write(transactions);
-          await store.journalAnswers;
-          return {};
-        },
         journaled: ({ after, limit }) => store.page(after, limit),
         forget: ({ hashes }) => {
           for (const hash of hashes) store.journal.delete(toHex(hash));
@@ -210,6 +201,7 @@ function persistenceOf(store: Store) {
 /** One utility actor with its peers modelled, in virtual time. */
 export class World {
   readonly store: Store;
+  readonly disk = new TestDisk();
   readonly host: SingleThreadHost;
   /** Hex hashes handed to the network. */
   readonly gossiped: string[] = [];
@@ -228,7 +220,10 @@ export class World {
     const actors = [
       { definition: persistenceOf(this.store), config: {} },
       { definition: this.#p2p(), config: {} },
-      { definition: utility, config: { genesis: parseGenesis(genesis), relaysFrom: null, utility: utilityConfig } },
+      {
+        definition: utility,
+        config: { genesis: parseGenesis(genesis), relaysFrom: null, utility: utilityConfig, ...this.disk.settings },
+      },
       { definition: this.#consensus(), config: {} },
     ];
     this.host = new SingleThreadHost(actors as unknown as HostedActor[], { seed: 1n, startMs: 1_000_000 });
@@ -281,6 +276,13 @@ export class World {
 
   commit(hash: Uint8Array): Promise<object> {
     return this.settle(this.#persistence!.ask('commit', { blockHash: hash, commitQc: new Uint8Array([1]) }));
+  }
+
+  /** Kills utility, and returns the hex hashes that its next incarnation restores from the journal. */
+  async restored(): Promise<string[]> {
+    await this.host.kill('utility');
+    await this.host.restart('utility');
+    return this.pendingHashes();
   }
 
   balance(hex: string): bigint {

@@ -5,7 +5,6 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { transactionHash } from '../../../chain/transactions/transaction.ts';
 import { connect, silent, type TestServer, testServer } from '../../testing/harness.ts';
 import { Database } from '../database.ts';
-import { Journal } from '../journal.ts';
 import { migrate } from '../migrate.ts';
 import { hashPrefix } from './010-hash-prefix.ts';
 import { MIGRATIONS } from './index.ts';
@@ -45,10 +44,5 @@ for (const { size: schema, index, step } of TABLES) {
     assert.deepEqual([...(await found(transactionHash(waiting)))], []);
     const plan = await sql`explain (format json) select * from transaction_by_hash('00')`;
     assert.match(JSON.stringify(plan), new RegExp(index));
-
-    const journal = new Journal(database);
-    await journal.add([committed, waiting], deadlineMs);
-    const { transactions } = await journal.page(0n, 10, deadlineMs);
-    assert.deepEqual(transactions.map(toHex), [toHex(waiting)]);
   });
 }

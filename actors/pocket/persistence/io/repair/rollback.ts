@@ -3,8 +3,8 @@ import { isQuorumOf } from '../../../chain/consensus/validators.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { TipState } from '../../core/chain-state.ts';
 import { validatorRules } from '../../core/validators.ts';
+import { MAX_JOURNAL } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
-import { MAX_JOURNAL } from '../journal.ts';
 import { loadState, readValidators } from '../load-state.ts';
 import { lockSchema } from '../migrate.ts';
 import { readExtent } from '../read-chain.ts';
@@ -24,7 +24,7 @@ export interface RollbackResult extends Pick<TipState, 'header' | 'hash'> {
  * was committed, and match its state hash. Nothing else may use the chain meanwhile.
  *
  * It is no longer known which of the removed transactions this node accepted, so all that can still be committed return
- * to the journal. They leave it when they are committed again.
+ * to table `journal`, from which utility takes them at its next start.
  * @throws ROLLBACK_BEYOND_GENESIS, ROLLBACK_BEFORE_STATE, STATE_CORRUPT
  */
 export async function rollBack(

@@ -266,18 +266,10 @@ describe('snapshots', () => {
     }
   });
 
-  it('can be restored on a node with blocks and a journal, which reports history it cannot know as unavailable', async () => {
+  it('can be restored on a node with blocks, which reports history it cannot know as unavailable', async () => {
     const behind = await start();
     await grow(behind.actor, 2n);
-    const waiting = draft({ height: 2n, blockHash: new Uint8Array(32) }, BLOCKS[2]).transactions;
-    const later = draft({ height: 20n, blockHash: new Uint8Array(32) }, { payments: [pay(2, 1n, 30n)] }).transactions;
-    await behind.actor.ask.journal({ transactions: [...waiting, ...later] });
     const tip = await restore(origin.actor, behind.actor, manifest);
-    // Transactions in the replay window are committed. Nothing is known about the other one.
-    const { transactions } = await behind.actor.ask.journaled({ after: -1n, limit: 10 });
-    assert.deepEqual(transactions.map(toHex), later.map(toHex));
-    await behind.actor.ask.journal({ transactions: waiting });
-    assert.equal((await behind.actor.ask.journaled({ after: -1n, limit: 10 })).transactions.length, 1);
     await grow(behind.actor, 6n);
     const { ask } = behind.actor;
     assert.deepEqual(await ask.snapshots({}), { heights: [HEIGHT], earliest: HEIGHT + 1n });
