@@ -56,6 +56,11 @@ async function run(dir: string, ...options: string[]) {
   return { child, output, exit, layout, running };
 }
 
+/** Removes the peer id that each address must end in. */
+function unpinned(addresses: readonly string[]): (string | undefined)[] {
+  return addresses.map((address) => /^(.*)\/p2p\/12D3KooW\w+$/.exec(address)?.[1]);
+}
+
 describe('the directory of a local network', () => {
   it('is made on first use and kept afterwards', async () => {
     const layout = localnetLayout(join(directory, 'kept'));
@@ -67,7 +72,7 @@ describe('the directory of a local network', () => {
     const config = loadConfig(layout.home(2));
     assert.equal(config.rpc.port, made.nodes[1]!.ports.rpc);
     assert.deepEqual(
-      config.p2p.peers,
+      unpinned(config.p2p.peers),
       [0, 2].map((index) => made.nodes[index]!.p2p_address),
     );
     assert.equal(statSync(layout.status).mode & 0o777, 0o600);
@@ -127,7 +132,7 @@ describe('the directory of a local network', () => {
     const again = await prepareNetwork(layout, { validators: undefined, databaseUrl: undefined });
     taken.close();
     assert.notEqual(again.nodes[0]!.ports.p2p, made.nodes[0]!.ports.p2p);
-    assert.deepEqual(loadConfig(layout.home(2)).p2p.peers, [again.nodes[0]!.p2p_address]);
+    assert.deepEqual(unpinned(loadConfig(layout.home(2)).p2p.peers), [again.nodes[0]!.p2p_address]);
   });
 
   it('keeps configuration edits, except for the ports, peers and databases that it manages', async () => {
@@ -144,7 +149,7 @@ describe('the directory of a local network', () => {
     await prepareNetwork(layout, { validators: undefined, databaseUrl: undefined });
     const { signer, rpc, p2p } = loadConfig(layout.home(1));
     assert.deepEqual([signer.remote, rpc.host], [remote, '0.0.0.0']);
-    assert.deepEqual([rpc.port, p2p.peers], [made.nodes[0]!.ports.rpc, [made.nodes[1]!.p2p_address]]);
+    assert.deepEqual([rpc.port, unpinned(p2p.peers)], [made.nodes[0]!.ports.rpc, [made.nodes[1]!.p2p_address]]);
     writeFileSync(home.config, '{"version": 1,');
     await assert.rejects(prepareNetwork(layout, { validators: undefined, databaseUrl: undefined }), (error) =>
       hasCode(error, 'CONFIG_UNREADABLE'),

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
@@ -9,6 +10,11 @@ import { LocalNode } from './local-node.ts';
 import { NodeObserver, type NodeView } from './node-observer.ts';
 import { type ChainVerification, verifyChain } from './verify.ts';
 
+/**
+ * Nodes that start at the same time. A start also waits for the disk, so two per core keep the machine busy. More would only
+ * bring each node closer to its start-up timeouts.
+ */
+const MAX_STARTING = Math.max(4, 2 * availableParallelism());
 /** Time for the slowest node to catch up with the fastest. */
 const CATCH_UP_MS = 15_000;
 const CATCH_UP_STEP_MS = 100;
@@ -26,7 +32,9 @@ export class Localnet {
   readonly #layout: LocalnetLayout;
   readonly #nodes: readonly LocalNode<NodeStatus>[];
   readonly #observers: readonly NodeObserver[];
+  readonly #note: (text: string) => void;
   #status: LocalnetStatus;
+  #isStopping = false;
 
   constructor(
     layout: LocalnetLayout,
@@ -35,6 +43,7 @@ export class Localnet {
   ) {
     this.#layout = layout;
     this.#status = status;
+    this.#note = options.note;
     const changed = (): void => this.#write();
     this.#nodes = status.nodes.map((node) => new LocalNode({ ...options, status: node, published, changed }));
     this.#observers = this.#nodes.map((node) => new NodeObserver(node));
@@ -72,7 +81,16 @@ export class Localnet {
 
   /** Resolves when every node is up. @throws NODE_START_FAILED */
   async start(): Promise<void> {
-    await Promise.all(this.#nodes.map((node) => node.start()));
+    const waiting = [...this.#nodes];
+    const { length } = waiting;
+    let started = 0;
+    const startNext = async (): Promise<void> => {
+      for (let node = waiting.shift(); node !== undefined && !this.#isStopping; node = waiting.shift()) {
+        await node.start();
+        if (length > MAX_STARTING) this.#note(`node ${node.number} is up (${++started} of ${length})`);
+      }
+    };
+    await Promise.all(Array.from({ length: MAX_STARTING }, startNext));
   }
 
   /** Executes a `localnet node` command. @throws NODE_NUMBER, NODE_START_FAILED */
@@ -89,6 +107,7 @@ export class Localnet {
 
   /** Stops all nodes, gracefully if possible. */
   async stop(): Promise<void> {
+    this.#isStopping = true;
     await Promise.all(this.#nodes.map((node) => node.stop()));
     for (const observer of this.#observers) observer.close();
     this.#status = { ...this.#status, pid: null, control: null };

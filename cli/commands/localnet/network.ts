@@ -10,14 +10,16 @@ import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { createHome, writeConfig } from '../../../config/home.ts';
-import { parseConfig, readConfigText } from '../../../config/load.ts';
+import { loadConfig, parseConfig, readConfigText } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
+import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
 import { withoutPassword } from '../../../runtime/logging/secrets.ts';
+import { systemRandom } from '../../../runtime/random.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { loadAccounts } from '../../load/accounts.ts';
 import { genesisValidator, MINIMUM_STAKE_UPOKT } from '../init/genesis.ts';
@@ -103,7 +105,8 @@ export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOpt
     ...{ ...made, pid: null, control: null, nodes: made.nodes.map(atRest(ports)) },
     ...(relays && { relays: await withGatewayPort(relays, ports) }),
   };
-  for (const node of status.nodes) updateConfig(status, node, ports);
+  const peers = await Promise.all(status.nodes.map(pinnedAddress));
+  for (const node of status.nodes) updateConfig(status, node, ports, peers);
   writeStatus(layout, status);
   return status;
 }
@@ -196,7 +199,7 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   };
   const genesis = await writeGenesis(layout, networkId, { validators: keys, ports, serving, version, owner }, entries);
   for (const [index, key] of keys.entries()) {
-    const config = nodeConfig(status, index + 1, ports);
+    const config = nodeConfig(status, index + 1, ports, []);
     const validatorKey = await encodeKeyFile(key.seed, { unencrypted: true });
     createHome(layout.home(index + 1), { config, genesis, validatorKey });
   }
@@ -327,9 +330,14 @@ async function writeGenesis(
  * remote signer must not start signing locally again.
  * @throws CONFIG_UNREADABLE, CONFIG_INVALID
  */
-function updateConfig(status: LocalnetStatus, { home, number }: NodeStatus, ports: readonly NodePorts[]): void {
+function updateConfig(
+  status: LocalnetStatus,
+  { home, number }: NodeStatus,
+  ports: readonly NodePorts[],
+  peers: readonly string[],
+): void {
   const layout = homeLayout(home);
-  const own = nodeConfig(status, number, ports);
+  const own = nodeConfig(status, number, ports, peers);
   const kept: NodeConfigInput = existsSync(layout.config) ? readConfig(layout.config) : own;
   writeConfig(layout, {
     ...kept,
@@ -343,6 +351,16 @@ function updateConfig(status: LocalnetStatus, { home, number }: NodeStatus, port
   });
 }
 
+/**
+ * A node's address with its peer id. Without the id, a node cannot tell that the peer has already dialled it, and every pair
+ * shakes hands twice.
+ */
+async function pinnedAddress({ home, p2p_address }: NodeStatus): Promise<string> {
+  if (!existsSync(homeLayout(home).config)) return p2p_address;
+  const { publicKey } = await loadNodeKey(loadConfig(home).p2p.key_file, systemRandom, 'p2p.key_file');
+  return `${p2p_address}/p2p/${publicKey}`;
+}
+
 /** Reads the configuration as written, without applying defaults. */
 function readConfig(path: string): NodeConfigInput {
   const text = readConfigText(path);
@@ -354,10 +372,17 @@ function readConfig(path: string): NodeConfigInput {
 type NetworkEntries = Required<Pick<NodeConfigInput, 'version' | 'database' | 'p2p' | 'rpc' | 'telemetry'>> &
   Pick<NodeConfigInput, 'servicer' | 'gateway'>;
 
-/** The configuration of node `number`, which listens on its own ports and dials the other nodes. */
-function nodeConfig(status: LocalnetStatus, number: number, ports: readonly NodePorts[]): NetworkEntries {
+/**
+ * The configuration of node `number`, which listens on its own ports and dials the other nodes.
+ * @param peers the addresses of all nodes, in order
+ */
+function nodeConfig(
+  status: LocalnetStatus,
+  number: number,
+  ports: readonly NodePorts[],
+  peers: readonly string[],
+): NetworkEntries {
   const own = ports[number - 1]!;
-  const address = ({ p2p }: NodePorts): string => `/ip4/127.0.0.1/tcp/${p2p}`;
   return {
     version: 1,
     database: {
@@ -365,7 +390,7 @@ function nodeConfig(status: LocalnetStatus, number: number, ports: readonly Node
       // On a shared server, every node of every network needs its own schema.
       ...(status.database_url === '' ? {} : { schema: `${status.network_id.replace('-', '_')}_node_${number}` }),
     },
-    p2p: { listen: [address(own)], peers: ports.filter((one) => one !== own).map(address) },
+    p2p: { listen: [`/ip4/127.0.0.1/tcp/${own.p2p}`], peers: peers.toSpliced(number - 1, 1) },
     rpc: { port: own.rpc },
     telemetry: { port: own.metrics },
     ...(status.relays && relayConfig(status.relays, number, `http://127.0.0.1:${own.rpc}`)),

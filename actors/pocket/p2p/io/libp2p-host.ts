@@ -1,23 +1,33 @@
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import { createHash } from 'node:crypto';
+import type { Socket } from 'node:net';
 import { type GossipSub, gossipsub, StrictNoSign } from '@libp2p/gossipsub';
 import { type Identify, identify } from '@libp2p/identify';
-import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface';
-import { tcp } from '@libp2p/tcp';
+import type { ConnectionGater, Libp2p, MultiaddrConnection, PrivateKey } from '@libp2p/interface';
+import { type TCPSocketOptions, tcp } from '@libp2p/tcp';
 import { createLibp2p } from 'libp2p';
 import { createEncrypter } from '../../../../runtime/libp2p/encrypter.ts';
 import { listenError } from '../../../../runtime/libp2p/listen-error.ts';
 import { createMuxer } from '../../../../runtime/libp2p/muxer.ts';
+import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import type { P2pConfig } from '../config.ts';
+import { connectionLimit } from '../core/connection-limit.ts';
 import { dialableFrom } from '../core/reach.ts';
 import { MAX_PENDING } from './connections/gater.ts';
 
 export type Host = Libp2p<{ identify: Identify; pubsub: GossipSub }>;
 
-/** Time for an inbound connection to complete the libp2p handshake: far above a slow round trip. */
-const NEGOTIATION_TIMEOUT_MS = 10_000;
-/** Time to connect to one address and complete the libp2p handshake. */
-const ADDRESS_TIMEOUT_MS = 6_000;
+/** A connection attempt or a libp2p handshake fails after this much silence. */
+const STALL_MS = 6_000;
+/**
+ * Time for a handshake that keeps making progress. On a busy machine all handshakes slow down together. With a short limit they
+ * would all fail together too, and their retries would keep the machine busy.
+ */
+const HANDSHAKE_TIMEOUT_MS = 30_000;
+/** An established connection is closed after this much silence. Pings detect a dead peer sooner. */
+const IDLE_MS = 120_000;
+/** More than the dialer and discovery start, because time in libp2p's own queue counts against a dial. */
+const MAX_PARALLEL_DIALS = 128;
 /** Addresses tried in one dial. A /dnsaddr name resolves to several, and libp2p tries them in turn. */
 const MAX_ADDRESSES_PER_DIAL = 25;
 /** Ping interval, and the time a peer has to respond. */
@@ -58,7 +68,26 @@ export async function startHost(options: HostOptions): Promise<Host> {
   }
 }
 
+/** Extends a socket's inactivity timeout once its handshake is complete. The socket is private to libp2p's TCP transport. */
+function relaxAfterHandshake(gate: ConnectionGater): ConnectionGater {
+  const relax = (connection: MultiaddrConnection): void => {
+    (connection as unknown as { socket: Socket }).socket.setTimeout(IDLE_MS);
+  };
+  return {
+    ...gate,
+    denyInboundUpgradedConnection(peerId, connection) {
+      relax(connection);
+      return gate.denyInboundUpgradedConnection?.(peerId, connection) ?? false;
+    },
+    denyOutboundUpgradedConnection(peerId, connection) {
+      relax(connection);
+      return gate.denyOutboundUpgradedConnection?.(peerId, connection) ?? false;
+    },
+  };
+}
+
 function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
+  const maxConnections = connectionLimit(config, MAX_VALIDATORS) + SPARE_CONNECTIONS;
   return createLibp2p({
     start: false,
     privateKey: key,
@@ -67,21 +96,29 @@ function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
       announce: config.announce,
       announceFilter: (addresses) => dialableFrom(0, addresses),
     },
-    transports: [tcp({ maxConnections: config.max_connections + SPARE_CONNECTIONS })],
+    transports: [
+      tcp({
+        maxConnections,
+        dialOpts: { timeout: STALL_MS } as TCPSocketOptions,
+        inboundSocketInactivityTimeout: STALL_MS,
+        outboundSocketInactivityTimeout: STALL_MS,
+      }),
+    ],
     connectionEncrypters: [createEncrypter()],
     streamMuxers: [createMuxer(MAX_STREAMS)],
-    connectionGater: gate,
+    connectionGater: relaxAfterHandshake(gate),
     // A ping queues behind data already in flight, such as blocks that a peer is fetching.
     connectionMonitor: { pingInterval: PING_MS, pingTimeout: { minTimeout: PATIENCE_MS, maxTimeout: PATIENCE_MS } },
     connectionManager: {
-      maxConnections: config.max_connections + SPARE_CONNECTIONS,
+      maxConnections,
+      maxParallelDials: MAX_PARALLEL_DIALS,
       inboundConnectionThreshold: DIALS_PER_HOST_AND_SECOND,
       maxIncomingPendingConnections: SPARE_CONNECTIONS,
-      inboundUpgradeTimeout: NEGOTIATION_TIMEOUT_MS,
-      addressDialTimeout: ADDRESS_TIMEOUT_MS,
+      inboundUpgradeTimeout: HANDSHAKE_TIMEOUT_MS,
+      addressDialTimeout: HANDSHAKE_TIMEOUT_MS,
       maxPeerAddrsToDial: MAX_ADDRESSES_PER_DIAL,
       // Every address gets its full timeout, and so does the DNS lookup.
-      dialTimeout: (MAX_ADDRESSES_PER_DIAL + 1) * ADDRESS_TIMEOUT_MS,
+      dialTimeout: (MAX_ADDRESSES_PER_DIAL + 1) * HANDSHAKE_TIMEOUT_MS,
       inboundStreamProtocolNegotiationTimeout: PATIENCE_MS,
       outboundStreamProtocolNegotiationTimeout: PATIENCE_MS,
       // Reconnecting is the dialer's job. A second mechanism would compete with it.

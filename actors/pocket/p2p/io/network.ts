@@ -14,6 +14,7 @@ import { MAX_TRANSACTION_BYTES } from '../../chain/transactions/transaction.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
 import type { P2pConfig } from '../config.ts';
+import { connectionLimit, observerLimit } from '../core/connection-limit.ts';
 import type { Violation } from '../core/score.ts';
 import type { PeerInfo } from '../protocol.ts';
 import { ConnectionManager } from './connections/connection-manager.ts';
@@ -259,6 +260,7 @@ export class Network {
     });
     this.#dialer = new Dialer(this.#host, config.peers, parts, {
       connected: (peerId) => this.#sessions.get(peerId) !== undefined,
+      listensAt: (address) => this.#sessions.all.some((session) => session.listensAt(address)),
       banned: (peerId) => this.#offences.isBanned(peerId),
     });
     this.#consensus = new ConsensusStreams(
@@ -267,8 +269,7 @@ export class Network {
         validators: this.#validators,
         certificates: this.#certificates,
         genesis,
-        // The other half stays free for validators, known or new.
-        maxObservers: Math.min(config.max_observers, Math.floor(config.max_connections / 2)),
+        maxObservers: observerLimit(config),
       },
       {
         message: (from, message) => this.#events.consensusMessage(from, message),
@@ -297,7 +298,7 @@ export class Network {
       file: config.peers_file,
     });
     this.#connections = new ConnectionManager(
-      { ...parts, host: this.#host, maxConnections: config.max_connections },
+      { ...parts, host: this.#host, maxConnections: () => connectionLimit(config, this.#validators.current.length) },
       {
         isExpected: (peerId) => this.#dialer.isConfigured(peerId) || this.#discovery.isValidator(peerId),
         connected: (session, connection) => this.#consensus.open(session, connection),

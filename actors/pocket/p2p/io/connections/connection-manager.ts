@@ -25,7 +25,8 @@ export interface ConnectionManagerOptions {
   readonly metrics: P2pMetrics;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly maxConnections: number;
+  /** The current limit, which follows the size of the validator set. */
+  maxConnections(): number;
 }
 
 export interface ConnectionManagerEvents {
@@ -91,7 +92,7 @@ export class ConnectionManager {
       connection.abort(new Error('banned'));
       return;
     }
-    if (host.getConnections().length > maxConnections && !this.#makeRoom(connection)) return;
+    if (host.getConnections().length > maxConnections() && !this.#makeRoom(connection)) return;
     const session = sessions.enter(host.peerId.toString(), peerId);
     session.opened(connection, clock.monotonicMs());
     const cancel = clock.after(ADMISSION_TIMEOUT_MS, () => {

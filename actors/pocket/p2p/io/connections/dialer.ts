@@ -5,6 +5,9 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { peerIdOf } from '../../core/address.ts';
+import { inDialOrder } from '../../core/dial-order.ts';
+import { DialQueue } from '../../core/dial-queue.ts';
+import { unpinned } from '../../core/reach.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
@@ -19,16 +22,19 @@ interface Target {
   peerId: string | undefined;
   /** Attempts since the peer last accepted our handshake. */
   failures: number;
+  /** True while it is queued or being dialled. */
   dialling: boolean;
   cancel: () => void;
 }
 
 export interface DialerEvents {
   connected(peerId: string): boolean;
+  /** True if a connected peer listens at the address. */
+  listensAt(address: Multiaddr): boolean;
   banned(peerId: string): boolean;
 }
 
-/** Dials the configured peers indefinitely, with one attempt per address at a time. */
+/** Dials the configured peers indefinitely, a few at a time, with one attempt per address at a time. */
 export class Dialer {
   readonly #host: Host;
   readonly #clock: Clock;
@@ -36,6 +42,7 @@ export class Dialer {
   readonly #log: Logger;
   readonly #metrics: P2pMetrics;
   readonly #events: DialerEvents;
+  readonly #queue: DialQueue;
   readonly #targets: Target[];
   #stopped = false;
 
@@ -51,11 +58,14 @@ export class Dialer {
     this.#log = environment.log;
     this.#metrics = environment.metrics;
     this.#events = events;
+    this.#queue = new DialQueue(environment.clock);
     this.#targets = [...new Set(peers)].map(target).filter(({ peerId }) => peerId !== host.peerId.toString());
   }
 
   start(): void {
-    for (const one of this.#targets) void this.#step(one);
+    const [own] = this.#host.getMultiaddrs();
+    const from = own === undefined ? this.#host.peerId.toString() : unpinned(own);
+    for (const one of inDialOrder(from, this.#targets, ({ address }) => unpinned(address))) this.#step(one);
   }
 
   stop(): void {
@@ -86,23 +96,37 @@ export class Dialer {
   /** Configured addresses that have no connection. */
   listUnconnected(): { address: string; peerId: string }[] {
     return this.#targets
-      .filter(({ peerId }) => peerId === undefined || !this.#events.connected(peerId))
+      .filter((one) => !this.#isConnected(one))
       .map(({ address, peerId }) => ({ address: address.toString(), peerId: peerId ?? '' }));
   }
 
-  async #step(one: Target): Promise<void> {
+  /** A second connection to a peer that has dialled this node would replace the first one and interrupt its streams. */
+  #isConnected({ peerId, address }: Target): boolean {
+    return peerId === undefined ? this.#events.listensAt(address) : this.#events.connected(peerId);
+  }
+
+  #isDue(one: Target): boolean {
+    return !this.#stopped && !this.#isConnected(one) && !(one.peerId !== undefined && this.#events.banned(one.peerId));
+  }
+
+  #step(one: Target): void {
     if (this.#stopped || one.dialling) return;
-    const { peerId } = one;
-    if (peerId !== undefined && (this.#events.connected(peerId) || this.#events.banned(peerId))) {
-      one.cancel = this.#clock.after(IDLE_MS, () => void this.#step(one));
+    if (!this.#isDue(one)) {
+      one.cancel();
+      one.cancel = this.#clock.after(IDLE_MS, () => this.#step(one));
       return;
     }
-    if (await this.#dial(one)) this.#wait(one);
+    one.dialling = true;
+    this.#queue.push(one.failures, async () => {
+      // The peer may have connected while this dial was queued.
+      const isUsable = !this.#isDue(one) || (await this.#dial(one));
+      one.dialling = false;
+      if (isUsable) this.#wait(one);
+    });
   }
 
   /** Returns false if the address must not be dialled again. */
   async #dial(one: Target): Promise<boolean> {
-    one.dialling = true;
     one.failures++;
     try {
       const connection = await this.#host.dial(one.address);
@@ -122,17 +146,14 @@ export class Dialer {
       const level = one.failures === 1 ? 'warn' : 'debug';
       this.#log[level]({ address: one.address.toString(), reason: (error as Error).message }, 'could not reach peer');
       return true;
-    } finally {
-      one.dialling = false;
     }
   }
 
   #wait(one: Target): void {
     if (this.#stopped) return;
     one.cancel();
-    one.cancel = this.#clock.after(
-      backoffMs(Math.max(0, one.failures - 1), this.#random.fraction()),
-      () => void this.#step(one),
+    one.cancel = this.#clock.after(backoffMs(Math.max(0, one.failures - 1), this.#random.fraction()), () =>
+      this.#step(one),
     );
   }
 }

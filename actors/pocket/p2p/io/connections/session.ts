@@ -1,5 +1,6 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
+import type { Multiaddr } from '@multiformats/multiaddr';
 import { chooseConnection, type KnownConnection } from '../../core/duplicates.ts';
 import type { PeerInfo } from '../../protocol.ts';
 import type { InboundStream } from '../consensus/inbound-stream.ts';
@@ -77,6 +78,16 @@ export class Session {
 
   isAdmitted(connection: Connection): boolean {
     return this.#open.get(connection.id)?.admitted ?? false;
+  }
+
+  /** True if the peer advertises this address and is connected from the same host. Any peer could make the claim alone. */
+  listensAt(address: Multiaddr): boolean {
+    const host = (one: Multiaddr | undefined): string | undefined => one?.getComponents()[0]?.value;
+    const text = address.toString();
+    return (
+      this.addresses.some((own) => own === text || own === `${text}/p2p/${this.peerId}`) &&
+      host(this.current?.remoteAddr) === host(address)
+    );
   }
 
   /** The connections other than the current one. */

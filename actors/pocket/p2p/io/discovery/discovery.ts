@@ -70,6 +70,8 @@ export class Discovery {
   readonly #dialling = new Set<string>();
   /** Requests since the set of peers last changed. */
   #asked = 0;
+  /** Requests in progress. */
+  #asking = 0;
   #nextAskMs = 0;
   /** Time of the first change that is not in the peer file yet, or null. */
   #unsavedMs: number | null = null;
@@ -118,7 +120,8 @@ export class Discovery {
   onAccepted({ peerId }: Session, connection: Connection): void {
     for (const known of this.#book.entriesOf(peerId)) known.failures = 0;
     this.#asked = 0;
-    if (this.#started && this.#isWanting()) void this.#ask(connection);
+    // While a mesh forms, every peer would respond with the same entries.
+    if (this.#started && this.#asking === 0 && this.#isWanting()) void this.#ask(connection);
   }
 
   /** One side refused the other. The peer is retried after the maximum backoff. */
@@ -292,6 +295,7 @@ export class Discovery {
     const { clock, random, offences, log } = this.#options;
     const peerId = connection.remotePeer.toString();
     this.#nextAskMs = clock.monotonicMs() + backoffMs(this.#asked++, random.fraction(), LONGEST_ASK_MS);
+    this.#asking++;
     try {
       const wanted = shuffled([...this.#missing()], random).slice(0, MAX_WANTED);
       const told = await requestPeers(connection, wanted.map(fromHex), clock);
@@ -303,6 +307,8 @@ export class Discovery {
     } catch (error) {
       // Older nodes do not support peer exchange.
       log.debug({ peerId, reason: (error as Error).message }, 'peer exchange failed');
+    } finally {
+      this.#asking--;
     }
   }
 

@@ -12,6 +12,12 @@ import type { Gossip } from './gossip.ts';
 const GOSSIP_DELAY_MS = 500;
 /** Interval of the check that a validator is still subscribed. */
 const GOSSIP_CHECK_MS = 10_000;
+/**
+ * The first check waits this many times as long as identify took, within a limit. Subscribing takes several more round trips,
+ * and reconnecting a peer that is only busy adds to its load.
+ */
+const SUBSCRIBE_FACTOR = 20;
+const LONGEST_SUBSCRIBE_MS = 120_000;
 
 export interface GossipStarterOptions {
   readonly host: Host;
@@ -47,9 +53,12 @@ export class GossipStarter {
     const { peerId } = session;
     const identify = (): void => {
       if (this.#stopped || session.current !== connection || connection.status !== 'open') return;
+      const startedMs = clock.monotonicMs();
       host.services.identify.identify(connection).then(
         () => {
-          cancel = clock.after(GOSSIP_CHECK_MS, check);
+          if (connection.status !== 'open') return;
+          const subscribeMs = Math.min(LONGEST_SUBSCRIBE_MS, SUBSCRIBE_FACTOR * (clock.monotonicMs() - startedMs));
+          cancel = clock.after(Math.max(GOSSIP_CHECK_MS, subscribeMs), check);
         },
         (error: unknown) => {
           log.debug({ ...toErrorRecord(error), peerId }, 'identify failed; retrying');
