@@ -52,8 +52,8 @@ const SCRIPT = {
   outExtension: { '.js': '.cjs' },
 };
 
-/** A call of import() outside comments. A method named `import` is followed by its body. */
-const DYNAMIC_IMPORT = /^(?!\s*(?:\*|\/[/*])).*(?<![\w$.#])import\((?![\w, ]*\) \{).*/m;
+/** A call of import(). A method named `import` is followed by its body. */
+const DYNAMIC_IMPORT = /(?<![\w$.#])import\((?![\w,\s]*\)\s*\{).*/;
 
 /** The name and directory of each actor. An actor is a directory with an index.ts. */
 function actors() {
@@ -116,6 +116,10 @@ async function bundle(options) {
     external: UNBUNDLED,
     // scripts/licences.mjs collects these comments.
     legalComments: 'none',
+    // Every thread keeps its source text in memory. Names stay, so that stack traces are readable without source maps.
+    minifyWhitespace: true,
+    minifySyntax: true,
+    lineLimit: 200,
     // Node reads the maps only under --enable-source-maps. They name files and lines, and omit the source text.
     sourcemap: true,
     sourcesContent: false,

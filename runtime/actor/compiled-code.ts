@@ -25,16 +25,22 @@ export function runCompiled(url: URL): void {
     return;
   }
   const kept = join(dirname(file), 'compiled', `${basename(file)}.${process.version}-${process.arch}`);
+  const { script, wasCached } = compile(file, kept);
+  script.runInThisContext()(require, url.href, () => {
+    // When several nodes start together, only the first one writes the cache.
+    const isKept = wasCached ? !script.cachedDataRejected : readKept(kept) !== undefined;
+    if (!isKept) keep(kept, script);
+  });
+}
+
+/** A function of its own, so that no closure keeps the cached code in memory. */
+function compile(file: string, kept: string): { script: Script; wasCached: boolean } {
   const cachedData = readKept(kept);
   const script = new Script(`(function (require, moduleUrl, keepCode) {${readFileSync(file, 'latin1')}\n})`, {
     filename: file,
     ...(cachedData && { cachedData }),
   });
-  script.runInThisContext()(require, url.href, () => {
-    // When several nodes start together, only the first one writes the cache.
-    const isKept = cachedData === undefined ? readKept(kept) !== undefined : !script.cachedDataRejected;
-    if (!isKept) keep(kept, script);
-  });
+  return { script, wasCached: cachedData !== undefined };
 }
 
 /** Returns the cached code if its checksum matches. V8 would execute corrupt bytes and crash the process. */

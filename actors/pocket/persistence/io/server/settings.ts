@@ -13,6 +13,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
   // No replicas: only the WAL that crash recovery needs.
   wal_level: 'minimal',
   max_wal_senders: '0',
+  max_logical_replication_workers: '0',
   // Every commit is on disk before its reply: votes depend on it.
   fsync: 'on',
   synchronous_commit: 'on',
