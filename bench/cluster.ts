@@ -2,27 +2,22 @@
  * Compares four Potoroo validators with four CometBFT validators on the same transfers: throughput, latency, resource
  * usage, and behaviour on a busy machine. The two alternate, each time with a new chain.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { type LocalnetStatus, localnetLayout } from '../cli/commands/localnet/files.ts';
-import { prepareNetwork } from '../cli/commands/localnet/network.ts';
 import { catchUp } from './cluster/catch-up.ts';
+import { type LoadSigner, withNetwork } from './cluster/network.ts';
 import { computeCpuShares, formatProfile, formatTable, type Row } from './cluster/table.ts';
-import { type Accounts, accountsOf, signTransfers } from './cluster/transfers.ts';
-import { type Load, measureUnderLoad, WARM_UP_SECONDS } from './cluster/under-load.ts';
-import { cometBft, potoroo, type System } from './cluster/validator.ts';
+import { type Load, measureUnderLoad } from './cluster/under-load.ts';
+import { cometBft, potoroo, type System, type Validator } from './cluster/validator.ts';
+import { prepareWorkload } from './cluster/workload.ts';
 import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
 
-/** Transfers per second to presign for an unthrottled load. This is more than the network commits. */
-const MOST = 4_000;
 const LOADS: Readonly<Record<string, Load>> = {
   idle: { rate: 0, others: 0 },
   light: { rate: 50, others: 0 },
   saturated: { rate: 'max', others: 0 },
   busy: { rate: 'max', others: 8 },
 };
+const FIRST_MINUTE_SECONDS = 60;
 const CATCH_UP = 'catch-up';
 const EVERYTHING = [...Object.keys(LOADS), CATCH_UP];
 /** For the catch-up workload: produce blocks as fast as consensus allows. */
@@ -36,6 +31,16 @@ const { values: flags } = parseArgs({
     systems: { type: 'string', default: 'potoroo,cometbft' },
     /** Length of each measurement window. */
     seconds: { type: 'string', default: '60' },
+    /** Time for caches to fill and for V8 to optimize hot code. On two cores that takes two minutes under light load. */
+    'warm-up': { type: 'string', default: '120' },
+    /** The accounts that send and receive the transfers. */
+    accounts: { type: 'string', default: '100000' },
+    /** The uncommitted transfers that an unthrottled load maintains. */
+    pending: { type: 'string', default: '10000' },
+    /** Transfers per second to presign for an unthrottled load. It must be more than either system commits. */
+    most: { type: 'string', default: '7000' },
+    /** A path prefix under which the signed transfers are kept for the next run. */
+    cache: { type: 'string' },
     /** The number of blocks to catch up on. */
     blocks: { type: 'string', default: '400' },
     /** Also show the CPU time of each thread. */
@@ -43,11 +48,16 @@ const { values: flags } = parseArgs({
     out: { type: 'string', default: RESULTS },
   },
 });
-const seconds = Number(flags.seconds);
-const began = machine();
+const seconds = count('seconds');
+const warmUp = count('warm-up');
 const wanted = flags.only.split(',');
 const unknown = wanted.find((name) => !EVERYTHING.includes(name));
 if (unknown !== undefined) throw new Error(`--only takes ${EVERYTHING.join()}; not ${unknown}`);
+
+function count(name: 'seconds' | 'warm-up' | 'accounts' | 'pending' | 'most' | 'blocks'): number {
+  if (/^[1-9]\d{0,7}$/.test(flags[name])) return Number(flags[name]);
+  throw new Error(`--${name} takes a whole number above 0; not ${flags[name]}`);
+}
 
 /** The requested systems that are available. */
 function systems(): Map<string, System> {
@@ -58,39 +68,26 @@ function systems(): Map<string, System> {
   return found;
 }
 
-/** Creates the keys, ports and genesis file of a network, and cleans up afterwards. */
-async function withGenesis(
-  entries: Record<string, unknown>,
-  use: (network: LocalnetStatus, accounts: Accounts) => Promise<void>,
-): Promise<void> {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
-  try {
-    const genesis = join(directory, 'entries.json');
-    writeFileSync(genesis, JSON.stringify(entries));
-    const layout = localnetLayout(directory);
-    // CometBFT has no equivalent of relays.
-    const network = await prepareNetwork(layout, { validators: 4, databaseUrl: undefined, genesis, relays: false });
-    await use(network, accountsOf(layout));
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+/** Runs one workload on one system. `saturated` also measures the start of its warm-up. */
+async function run(measurement: string, validators: Validator[], signer: LoadSigner): Promise<Omit<Row, 'system'>[]> {
+  const load = LOADS[measurement];
+  if (load === undefined) return [{ measurement, ...(await catchUp(validators, signer, count('blocks'))) }];
+  const steady = { measurement, from: warmUp, to: warmUp + seconds };
+  const first = { measurement: 'first minute', from: 0, to: FIRST_MINUTE_SECONDS };
+  const windows = measurement === 'saturated' && warmUp >= first.to ? [first, steady] : [steady];
+  const results = await measureUnderLoad(validators, load, { signer, workload, pending: count('pending'), windows });
+  return results.map((result, index) => ({ measurement: windows[index]!.measurement, ...result }));
 }
 
 /** Runs the workload on each system, with a new chain for each. */
 async function measure(measurement: string): Promise<void> {
-  const load = LOADS[measurement];
-  await withGenesis(load === undefined ? QUICK : {}, async (network, accounts) => {
-    const perSecond = load?.rate === 'max' ? MOST : 2 * (load?.rate ?? 0);
-    const payments = await signTransfers(accounts, perSecond * (WARM_UP_SECONDS + seconds));
+  await withNetwork(workload, measurement === CATCH_UP ? QUICK : {}, async (network, signer) => {
     for (const [system, validatorsOf] of measured) {
       const validators = validatorsOf(network);
       try {
-        const figures = load
-          ? await measureUnderLoad(validators, load, { accounts, payments, seconds })
-          : await catchUp(validators, accounts, Number(flags.blocks));
-        const row = { measurement, system, ...figures };
-        rows.push(row);
-        process.stderr.write(`${formatTable([row])}${flags.profile ? formatProfile(row) : ''}\n`);
+        const results = (await run(measurement, validators, signer)).map((result) => ({ ...result, system }));
+        rows.push(...results);
+        process.stderr.write(`${formatTable(results)}${flags.profile ? formatProfile(results.at(-1)!) : ''}\n`);
       } finally {
         await Promise.all(validators.map((validator) => validator.stop()));
       }
@@ -98,12 +95,24 @@ async function measure(measurement: string): Promise<void> {
   });
 }
 
+/** The transfers per second to presign for a workload. */
+function presignedRate(measurement: string): number {
+  const rate = LOADS[measurement]?.rate ?? 0;
+  return rate === 'max' ? count('most') : 2 * rate;
+}
+
 const measured = systems();
+const transfers = Math.max(...wanted.map(presignedRate)) * (warmUp + seconds);
+const workload = await prepareWorkload(count('accounts'), transfers, flags.cache);
+const began = machine();
 const rows: Row[] = [];
 for (const measurement of wanted) await measure(measurement);
+// The two systems' rows of each measurement go together.
+const order = [...new Set(rows.map(({ measurement }) => measurement))];
+rows.sort((a, b) => order.indexOf(a.measurement) - order.indexOf(b.measurement));
 const text = `# Cluster
 
-Four validators on one machine: ${describeMachine(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${WARM_UP_SECONDS} s of warm-up.
+Four validators and ${workload.accounts.toLocaleString('en')} accounts on one machine: ${describeMachine(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${warmUp} s of warm-up; \`first minute\` is the start of \`saturated\`.
 
 ${formatTable(rows)}
 The next table shows the CPU time of Potoroo by thread, in percent. The V8 workers (helpers in Node 20) compile code and collect garbage for all actors.

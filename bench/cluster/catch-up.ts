@@ -2,7 +2,7 @@ import { latestHeight } from '../../cli/client/block-hashes.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { LoadDriver } from '../../cli/load/driver.ts';
 import { until } from '../../test/support/command.ts';
-import type { Accounts } from './transfers.ts';
+import type { LoadSigner } from './network.ts';
 import { type LoadMetrics, startCluster } from './under-load.ts';
 import type { Validator } from './validator.ts';
 
@@ -16,12 +16,12 @@ const CHAIN_MS = 600_000;
  */
 export async function catchUp(
   validators: readonly Validator[],
-  accounts: Accounts,
+  signer: LoadSigner,
   blocks: number,
 ): Promise<Pick<LoadMetrics, 'blocks_per_s'>> {
   await startCluster(validators);
   const [late, others] = [validators.at(-1)!, validators.slice(0, -1)];
-  const driver = new LoadDriver({ ...accounts, urls: others.map(({ url }) => url), rate: RATE, remember: false });
+  const driver = new LoadDriver({ ...signer, urls: others.map(({ url }) => url), rate: RATE, remember: false });
   const client = new NodeClient(late.url);
   try {
     await driver.start();

@@ -15,6 +15,7 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | undefined>> = {
   'latency p99, ms': (row) => row.latency_ms?.p99.toFixed(0),
   'longest pause, s': (row) => row.pause_s?.toFixed(1),
   'largest node, MB': (row) => row.largest_node_mb?.toFixed(0),
+  'disk per transfer, B': (row) => row.disk_bytes_per_payment?.toFixed(0),
 };
 
 export function formatTable(rows: readonly Row[]): string {

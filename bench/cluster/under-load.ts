@@ -3,21 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { latestHeight } from '../../cli/client/block-hashes.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { LoadDriver } from '../../cli/load/driver.ts';
-import type { SignedTransaction } from '../../cli/load/transactions.ts';
 import { until } from '../../test/support/command.ts';
 import { ProcessTable } from '../processes.ts';
 import { pssMb } from '../soak/resource-usage.ts';
+import type { LoadSigner } from './network.ts';
 import { coresBetween, threadTimes } from './threads.ts';
-import { type Accounts, supplyOf } from './transfers.ts';
 import type { Validator } from './validator.ts';
+import type { Workload } from './workload.ts';
 
-/**
- * Time for caches to fill, mempools to stabilize and V8 to optimize hot code, as on a long-running validator. On two
- * cores Potoroo needs two minutes, and longest under light load.
- */
-export const WARM_UP_SECONDS = 120;
-/** Maximum uncommitted transfers. CometBFT's mempool holds 5,000. */
-const OPEN = 4_000;
 /** The resolution at which pauses between blocks are measured. */
 const TICK_MS = 50;
 /** Reading a process's memory usage stalls it for a few milliseconds. */
@@ -48,6 +41,8 @@ interface LoadFigures {
   readonly latency_ms: { readonly p50: number; readonly p99: number };
   /** The longest time without a new block. */
   readonly pause_s: number;
+  /** The growth of one validator's chain data since the load started. */
+  readonly disk_bytes_per_payment: number;
 }
 
 /** Resolves when all validators run and the first has a block. */
@@ -59,21 +54,39 @@ export async function startCluster(validators: readonly Validator[]): Promise<vo
   client.close();
 }
 
-/** Applies the load, waits for the warm-up and measures one window. */
+/** The options of the benchmark that apply to every load. */
+interface Run {
+  readonly signer: LoadSigner;
+  readonly workload: Workload;
+  /** The number of uncommitted transfers that an unthrottled load maintains. */
+  readonly pending: number;
+  /** In seconds after the load starts, in ascending order. */
+  readonly windows: readonly { readonly from: number; readonly to: number }[];
+}
+
+/** Applies the load from the first block on, and measures each window. */
 export async function measureUnderLoad(
   validators: readonly Validator[],
   { rate, others }: Load,
-  { accounts, payments, seconds }: { accounts: Accounts; payments: readonly SignedTransaction[]; seconds: number },
-): Promise<LoadMetrics> {
+  { signer, workload, pending, windows }: Run,
+): Promise<LoadMetrics[]> {
   await startCluster(validators);
   const urls = validators.map(({ url }) => url);
-  const options = { ...accounts, urls, rate, remember: false };
-  const driver = new LoadDriver(options, { source: supplyOf(payments), open: OPEN });
+  const options = { ...signer, urls, rate, remember: false };
+  const driver = new LoadDriver(options, { source: workload.supply(), open: pending });
   const busy = Array.from({ length: others }, endlessLoop);
   try {
+    const diskBefore = validators[0]!.diskBytes();
     if (rate !== 0) await driver.start();
-    await sleep(WARM_UP_SECONDS * 1_000);
-    return await look(validators, driver, seconds);
+    const startMs = performance.now();
+    const measured: LoadMetrics[] = [];
+    for (const { from, to } of windows) {
+      await sleep(Math.max(0, startMs + from * 1_000 - performance.now()));
+      const metrics = await look(validators, driver, to - from);
+      const disk = (validators[0]!.diskBytes() - diskBefore) / driver.figures().committed;
+      measured.push({ ...metrics, ...(rate !== 0 && { disk_bytes_per_payment: disk }) });
+    }
+    return measured;
   } finally {
     driver.close();
     for (const one of busy) one.kill('SIGKILL');
@@ -90,8 +103,9 @@ async function look(validators: readonly Validator[], driver: LoadDriver, second
   const pids = validators.map(({ pid }) => pid);
   const client = new NodeClient(validators[0]!.url);
   const read = async () => ({
-    at_ms: performance.now(),
+    unindexed: Math.max(...(await Promise.all(validators.map((validator) => validator.unindexed())))),
     height: await latestHeight(client),
+    at_ms: performance.now(),
     payments: driver.figures().committed,
     cpu_s: cpuOf(pids),
     threads: threadTimes(pids),
@@ -105,7 +119,8 @@ async function look(validators: readonly Validator[], driver: LoadDriver, second
   if (Object.keys(refused).length > 0) process.stderr.write(`refused: ${JSON.stringify(refused)}\n`);
   const windowSeconds = (after.at_ms - before.at_ms) / 1_000;
   const cpuSeconds = after.cpu_s - before.cpu_s;
-  const payments = after.payments - before.payments;
+  // Indexing is part of the cost, so transfers by which it fell further behind do not count.
+  const payments = after.payments - before.payments - Math.max(0, after.unindexed - before.unindexed);
   return {
     blocks_per_s: (after.height - before.height) / windowSeconds,
     cores: cpuSeconds / windowSeconds,

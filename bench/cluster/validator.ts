@@ -7,7 +7,9 @@ import { LocalNode } from '../../cli/commands/localnet/local-node.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN } from '../../test/support/command.ts';
 import { wipeHome } from '../../test/support/in-process-network.ts';
+import { parseExposition } from '../exposition.ts';
 import { goProgram } from '../go-program.ts';
+import { diskBytes } from './disk.ts';
 
 /** CometBFT's validator stops within a second. */
 const STOP_MS = 10_000;
@@ -20,6 +22,10 @@ export interface Validator {
   stop(): Promise<void>;
   /** Deletes the data of a stopped validator, so that it next starts from genesis. */
   wipe(): void;
+  /** The size of its chain data on disk, without the write-ahead log, which does not grow with the chain. */
+  diskBytes(): number;
+  /** The number of committed transfers whose indexing is not finished. */
+  unindexed(): Promise<number>;
 }
 
 /** Creates a network's validators from the layout that `potoroo localnet` would run. */
@@ -38,6 +44,11 @@ export const potoroo: System = ({ nodes }) =>
       start: () => node.start(),
       stop: () => node.stop(),
       wipe: () => wipeHome(status.home),
+      diskBytes: () => diskBytes(join(status.home, 'database'), 'pg_wal'),
+      async unindexed() {
+        const samples = parseExposition(await (await fetch(`${status.metrics_url}/metrics`)).text());
+        return samples.find(({ name }) => name === 'potoroo_persistence_unindexed_transactions')?.value ?? 0;
+      },
     };
   });
 
@@ -90,5 +101,14 @@ class CometBftValidator implements Validator {
 
   wipe(): void {
     rmSync(this.#home, { recursive: true });
+  }
+
+  diskBytes(): number {
+    return diskBytes(join(this.#home, 'data'), 'cs.wal');
+  }
+
+  /** Its indexer is at most one block behind, because it blocks the event bus. */
+  async unindexed(): Promise<number> {
+    return 0;
   }
 }

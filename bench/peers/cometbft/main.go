@@ -95,7 +95,7 @@ func readGenesis(file string, validators int) (*types.GenesisDoc, pace, error) {
 	return &genesis, potoroo.pace, genesis.ValidateAndComplete()
 }
 
-// configured returns CometBFT's defaults, except for the addresses and block intervals.
+// configured returns CometBFT's defaults, except for the addresses, the block intervals and the size of the mempool.
 func configured(home string, peers []string, number int, pace pace) *config.Config {
 	c := config.DefaultConfig()
 	config.EnsureRoot(home)
@@ -110,6 +110,8 @@ func configured(home string, peers []string, number int, pace pace) *config.Conf
 	c.P2P.PexReactor = false
 	c.P2P.AddrBookStrict = false
 	c.P2P.AllowDuplicateIP = true
+	// The defaults of 5,000 and 10,000 would refuse part of the pending load.
+	c.Mempool.Size, c.Mempool.CacheSize = 20_000, 40_000
 	c.RPC.ListenAddress = ""
 	c.Consensus.TimeoutCommit = pace.Full * time.Millisecond
 	c.Consensus.CreateEmptyBlocksInterval = (pace.Empty - pace.Full) * time.Millisecond
