@@ -41,9 +41,9 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
     return {
       tell: {
         broadcast: ({ message }) => network.broadcast(message),
-        broadcastByReference: ({ message }) => network.broadcast(message),
-        verified: () => undefined,
-        view: () => undefined,
+        broadcastByReference: ({ message, certificate }) => network.broadcastByReference(message, certificate),
+        verified: ({ certificate }) => network.tree.onVerified(certificate),
+        view: ({ height, round, leaders }) => network.tree.onView(height, round, leaders),
         send: ({ to, message }) => network.send(to, message),
         relay: ({ author, from, message }) => network.relay(author, from, message),
         gossip: ({ transactions }) => network.gossip(transactions),
@@ -52,7 +52,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
       },
       ask: {
         peers: () => network.peers(),
-        broadcasts: () => ({ self: network.peers().self.address, mode: config.tree, broadcasts: [] }),
+        broadcasts: () => network.tree.report(),
         request: async ({ to, request, patienceMs }) => ({
           response: await network.request(to, request, patienceMs),
         }),

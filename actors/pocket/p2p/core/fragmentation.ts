@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/libp2p/frame.ts';
-import { FRAME_PART } from './frame-kinds.ts';
+import { FRAME_BODY, FRAME_PART } from './frame-kinds.ts';
 
 /** A fragment frame is as large as a full frame of small messages. */
 const PART_BYTES = 64 * 1024 - FRAME_HEADER_BYTES - 1;
@@ -8,13 +8,22 @@ const PART_BYTES = 64 * 1024 - FRAME_HEADER_BYTES - 1;
 const MORE = 1;
 const LAST = 0;
 
-/** Encodes the fragment of `message` that starts at `offset`. `next` is the offset of the following fragment. */
-export function encodeFragment(message: Uint8Array, offset: number): { frame: Uint8Array; next: number } {
+/**
+ * Encodes the fragment of `message` that starts at `offset`. `next` is the offset of the following fragment.
+ * @param id makes it a BODY frame, in which the id precedes the fragment
+ */
+export function encodeFragment(
+  message: Uint8Array,
+  offset: number,
+  id?: Uint8Array,
+): { frame: Uint8Array; next: number } {
   const next = Math.min(offset + PART_BYTES, message.length);
-  const frame = new Uint8Array(FRAME_HEADER_BYTES + 1 + next - offset);
-  writeFrameHeader(frame, FRAME_PART, 1 + next - offset);
-  frame[FRAME_HEADER_BYTES] = next < message.length ? MORE : LAST;
-  frame.set(message.subarray(offset, next), FRAME_HEADER_BYTES + 1);
+  const markAt = FRAME_HEADER_BYTES + (id?.length ?? 0);
+  const frame = new Uint8Array(markAt + 1 + next - offset);
+  writeFrameHeader(frame, id ? FRAME_BODY : FRAME_PART, frame.length - FRAME_HEADER_BYTES);
+  if (id) frame.set(id, FRAME_HEADER_BYTES);
+  frame[markAt] = next < message.length ? MORE : LAST;
+  frame.set(message.subarray(offset, next), markAt + 1);
   return { frame, next };
 }
 

@@ -12,3 +12,13 @@ export const FRAME_FORWARD_REQUEST = 5;
 export const FRAME_PEERS = 6;
 /** A fragment of a large consensus message. Small messages are interleaved. Not sent to version 1.0 peers. */
 export const FRAME_PART = 7;
+/** Tells a member its place in the tree of one message. This and the following kinds need version 1.2. */
+export const FRAME_ANNOUNCE = 8;
+/** The hash of a message or certificate, and a fragment of it. */
+export const FRAME_BODY = 9;
+/** The sender has the body with this hash. */
+export const FRAME_HAVE = 10;
+/** The sender requests the body with this hash. */
+export const FRAME_WANT = 11;
+/** A consensus message whose certificate is replaced by its hash. */
+export const FRAME_BRIEF = 12;

@@ -32,6 +32,8 @@ const OFFENCES = {
   /** Consensus messages from a non-validator. It may be a validator at a height that this node has not reached. */
   message_observer: 0,
   consensus_rate: 1,
+  /** Tree frames above the rate limit. */
+  tree_rate: 1,
   gossip_malformed: 25,
   /** Transactions that fail the stateless checks. */
   gossip_worthless: 25,

@@ -1,4 +1,5 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
+import { TreeMetrics } from './tree-metrics.ts';
 
 /** Values that are read at scrape time. */
 export interface Gauges {
@@ -25,6 +26,7 @@ export class P2pMetrics {
   readonly violations: Counter<'reason'>;
   readonly bans: Counter;
   readonly sync: Counter<'side' | 'outcome'>;
+  readonly tree: TreeMetrics;
 
   constructor(registry: Registry, gauges: Gauges) {
     const registers = [registry];
@@ -90,6 +92,7 @@ export class P2pMetrics {
       labelNames: ['side', 'outcome'],
       registers,
     });
+    this.tree = new TreeMetrics(registry, this.dropped);
     gauge(registry, 'potoroo_p2p_peers_connected', 'Peers with an open connection.', gauges.peers);
     gauge(
       registry,

@@ -25,6 +25,7 @@ import { Sessions } from './connections/sessions.ts';
 import { CertificateManager } from './consensus/certificate-manager.ts';
 import { CONSENSUS_PROTOCOLS } from './consensus/outbound-stream.ts';
 import { ConsensusStreams } from './consensus/streams.ts';
+import type { TreeStreams } from './consensus/tree-streams.ts';
 import { ValidatorTracker } from './consensus/validator-tracker.ts';
 import { Discovery } from './discovery/discovery.ts';
 import { PEERS_PROTOCOL } from './discovery/peer-exchange.ts';
@@ -169,6 +170,14 @@ export class Network {
     this.#consensus.broadcast(message);
   }
 
+  broadcastByReference(message: Uint8Array, certificate: Uint8Array | null): void {
+    this.#consensus.broadcastByReference(message, certificate);
+  }
+
+  get tree(): TreeStreams {
+    return this.#consensus.tree;
+  }
+
   send(to: readonly Uint8Array[], message: Uint8Array): void {
     this.#consensus.send(to, message);
   }
@@ -269,6 +278,7 @@ export class Network {
         validators: this.#validators,
         certificates: this.#certificates,
         genesis,
+        treeMode: config.tree,
         maxObservers: observerLimit(config),
       },
       {

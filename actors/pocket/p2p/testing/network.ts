@@ -20,6 +20,7 @@ import type { PersistenceProtocol, Tip } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
 import { p2pConfigSchema } from '../config.ts';
 import { Network } from '../io/network.ts';
+import type { TreeMode } from '../protocol.ts';
 
 /** Seeds of test validators. */
 export const seedOf = (index: number): Uint8Array => new Uint8Array(32).fill(index + 1);
@@ -123,6 +124,7 @@ export interface TestNodeOptions {
   announce?: string[];
   maxObservers?: number;
   maxConnections?: number;
+  tree?: TreeMode;
   wanted?: () => boolean;
   clock?: Clock;
 }
@@ -146,6 +148,7 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
     key_file: 'unused',
     peers_file: options.peersFile ?? '',
     discover: options.discover ?? true,
+    tree: options.tree,
     ...(options.maxObservers === undefined ? {} : { max_observers: options.maxObservers }),
     ...(options.maxConnections === undefined ? {} : { max_connections: options.maxConnections }),
   });

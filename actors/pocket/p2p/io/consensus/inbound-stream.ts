@@ -17,6 +17,8 @@ import { encodeVerdict, type HelloResult, MAX_HANDSHAKE_BYTES } from '../../core
 import { decodeList } from '../../core/list.ts';
 import type { Violation } from '../../core/score.ts';
 import { MAX_FRAME_MESSAGES } from '../../core/send-queue.ts';
+import { isTreeFrame, type TreeFrame, TreeFrameDecoder } from '../../core/tree/frames.ts';
+import { CONSENSUS_PROTOCOL } from './outbound-stream.ts';
 
 /** The hello must be the first frame of the stream. */
 const HELLO_TIMEOUT_MS = 10_000;
@@ -32,6 +34,8 @@ export interface InboundEvents {
   refused(code: string, reason: string, offence: Violation): void;
   /** The messages of one frame from an authenticated peer. */
   messages(messages: Uint8Array[], bytes: number): void;
+  /** A frame of version 1.2, or undefined for a fragment that does not complete its body. */
+  treeFrame(frame: TreeFrame | undefined, bytes: number): void;
   /** Validators whose messages the peer wants forwarded. */
   wants(addresses: Uint8Array[]): void;
   offence(offence: Violation, error?: unknown): void;
@@ -48,6 +52,8 @@ export class InboundStream {
   #address: string | undefined;
   /** Reassembles a large message, which small ones may overtake. */
   readonly #parts: MessageReassembler;
+  /** Undefined on a stream of an older version. */
+  readonly #treeFrames: TreeFrameDecoder | undefined;
   #refused = false;
   #cancelExpiry: () => void;
 
@@ -56,6 +62,7 @@ export class InboundStream {
     this.#clock = clock;
     this.#maxMessageBytes = maxMessageBytes;
     this.#parts = new MessageReassembler(maxMessageBytes);
+    if (stream.protocol === CONSENSUS_PROTOCOL) this.#treeFrames = new TreeFrameDecoder(maxMessageBytes);
     this.#cancelExpiry = clock.after(HELLO_TIMEOUT_MS, () => this.#stop('handshake_timeout'));
     this.#framed = new FramedStream(stream, MAX_HANDSHAKE_BYTES, clock, {
       frame: (frame) => this.#onFrame(frame),
@@ -89,6 +96,10 @@ export class InboundStream {
       this.#events.wants(payload.length === 0 ? [] : decodeList(payload, limits));
       return;
     }
+    if (this.#treeFrames && isTreeFrame(kind)) {
+      this.#events.treeFrame(this.#treeFrames.decode(kind, payload), payload.length);
+      return;
+    }
     if (kind === FRAME_PART) {
       const message = this.#parts.add(payload);
       if (message !== undefined) this.#events.messages([message], message.length);
@@ -100,7 +111,8 @@ export class InboundStream {
 
   #objection(kind: number): Violation | undefined {
     if (this.#address === undefined) return 'hello_malformed';
-    if (kind !== FRAME_MESSAGES && kind !== FRAME_PART && kind !== FRAME_FORWARD_REQUEST) return 'frame_malformed';
+    const isDirect = kind === FRAME_MESSAGES || kind === FRAME_PART || kind === FRAME_FORWARD_REQUEST;
+    if (!isDirect && !(this.#treeFrames && isTreeFrame(kind))) return 'frame_malformed';
     return this.#address === '' ? 'message_unproven' : undefined;
   }
 

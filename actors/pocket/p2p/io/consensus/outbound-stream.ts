@@ -10,11 +10,16 @@ import { decodeVerdict, MAX_HANDSHAKE_BYTES, type Verdict } from '../../core/han
 import { encodeList } from '../../core/list.ts';
 import type { Violation } from '../../core/score.ts';
 import { SendQueue, type SendQueueLimits } from '../../core/send-queue.ts';
+import { TreeFrameQueue } from '../../core/tree/frame-queue.ts';
+import type { TreeFrame } from '../../core/tree/frames.ts';
+import type { OnProgress } from '../../core/tree/host.ts';
 import { PATIENCE_MS } from '../libp2p-host.ts';
 
-export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.1.0';
-/** Version 1.0 peers do not support forwarding or its request frame. */
-export const CONSENSUS_PROTOCOLS = [CONSENSUS_PROTOCOL, '/potoroo/consensus/1.0.0'];
+export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.2.0';
+/** It has neither forwarding requests nor fragments. */
+const FIRST_PROTOCOL = '/potoroo/consensus/1.0.0';
+/** In order of preference. Version 1.1 has no tree frames. */
+export const CONSENSUS_PROTOCOLS = [CONSENSUS_PROTOCOL, '/potoroo/consensus/1.1.0', FIRST_PROTOCOL];
 
 export interface OutboundEvents {
   /** The current hello, or undefined until the signer has issued a certificate. */
@@ -35,6 +40,7 @@ export class OutboundStream {
   readonly #random: Random;
   readonly #events: OutboundEvents;
   readonly #outbox: SendQueue;
+  readonly #treeFrames = new TreeFrameQueue();
   #stream: FramedStream | undefined;
   #accepted = false;
   #closed = false;
@@ -43,6 +49,7 @@ export class OutboundStream {
   #wants: readonly Uint8Array[] | undefined;
   #opening = false;
   #flushing = false;
+  #isTreeTurn = false;
   #protocol = '';
   #failures = 0;
   #cancelRetry: () => void = () => undefined;
@@ -60,13 +67,18 @@ export class OutboundStream {
     return this.#accepted;
   }
 
-  /** The negotiated protocol version, such as 1.1.0. Empty until the stream is open. */
+  /** The negotiated protocol version, such as 1.2.0. Empty until the stream is open. */
   get version(): string {
     return this.#protocol.slice(this.#protocol.lastIndexOf('/') + 1);
   }
 
+  /** True if the peer accepts the frames of version 1.2. An older peer would close the stream. */
+  get hasTreeFrames(): boolean {
+    return this.#accepted && this.#protocol === CONSENSUS_PROTOCOL;
+  }
+
   get queued(): number {
-    return this.#outbox.size;
+    return this.#outbox.size + this.#treeFrames.size;
   }
 
   /** Opens the stream, or sends the current certificate on it. */
@@ -89,14 +101,16 @@ export class OutboundStream {
 
   /** Queues a message. Messages from one turn of the event loop share frames. */
   push(message: Uint8Array): void {
-    const dropped = this.#outbox.push(message);
-    if (dropped > 0) this.#events.dropped(dropped);
-    if (this.#flushing) return;
-    this.#flushing = true;
-    setImmediate(() => {
-      this.#flushing = false;
-      this.#flush();
-    });
+    this.#onQueued(this.#outbox.push(message));
+  }
+
+  /** Queues a frame of version 1.2. @returns false if the peer does not accept it now */
+  pushTreeFrame(frame: TreeFrame, onProgress: OnProgress = () => undefined): boolean {
+    if (!this.hasTreeFrames) return false;
+    const queue = this.#treeFrames;
+    this.#onQueued(frame.kind === 'body' ? queue.pushBody(frame, onProgress) : queue.pushControl(frame));
+    if (frame.kind === 'body' || frame.kind === 'brief') this.#events.sent(0, 1);
+    return true;
   }
 
   close(): void {
@@ -105,6 +119,16 @@ export class OutboundStream {
     this.#stream?.abort('link closed');
     const lost = this.#outbox.clear();
     if (lost > 0) this.#events.dropped(lost);
+  }
+
+  #onQueued(dropped: number): void {
+    if (dropped > 0) this.#events.dropped(dropped);
+    if (this.#flushing) return;
+    this.#flushing = true;
+    setImmediate(() => {
+      this.#flushing = false;
+      this.#flush();
+    });
   }
 
   async #open(): Promise<void> {
@@ -164,16 +188,32 @@ export class OutboundStream {
     if (this.#wants !== undefined && this.#accepted && stream.writable) {
       const list = this.#wants;
       this.#wants = undefined;
-      if (this.#protocol === CONSENSUS_PROTOCOL) stream.write(encodeFrame(FRAME_FORWARD_REQUEST, encodeList(list)));
+      if (this.#protocol !== FIRST_PROTOCOL) stream.write(encodeFrame(FRAME_FORWARD_REQUEST, encodeList(list)));
     }
     while (this.#accepted && stream.writable) {
-      const before = this.#outbox.size;
-      const frame = this.#outbox.nextFrame(this.#protocol === CONSENSUS_PROTOCOL);
-      if (frame.length === 0) return;
-      stream.write(...frame);
-      const bytes = frame.reduce((sum, { length }) => sum + length, 0);
-      this.#events.sent(bytes, before - this.#outbox.size);
+      // The two queues take turns, also across a full stream, so neither waits for the other's large message.
+      this.#isTreeTurn = !this.#isTreeTurn;
+      if (this.#isTreeTurn && this.#writeTreeFrame(stream)) continue;
+      if (!this.#writeMessages(stream) && !this.#writeTreeFrame(stream)) return;
     }
+  }
+
+  #writeMessages(stream: FramedStream): boolean {
+    const before = this.#outbox.size;
+    const frame = this.#outbox.nextFrame(this.#protocol !== FIRST_PROTOCOL);
+    if (frame.length === 0) return false;
+    const bytes = frame.reduce((sum, { length }) => sum + length, 0);
+    stream.write(...frame);
+    this.#events.sent(bytes, before - this.#outbox.size);
+    return true;
+  }
+
+  #writeTreeFrame(stream: FramedStream): boolean {
+    const frame = this.#treeFrames.next();
+    if (frame === undefined) return false;
+    stream.write(frame);
+    this.#events.sent(frame.length, 0);
+    return true;
   }
 
   #onClosed(stream: FramedStream): void {
@@ -183,6 +223,8 @@ export class OutboundStream {
     stream.abort('ended by the peer');
     const was = this.#accepted;
     this.#accepted = false;
+    const lost = this.#treeFrames.clear();
+    if (lost > 0) this.#events.dropped(lost);
     if (this.#closed) return;
     if (was) this.#events.lost();
     this.#retry();

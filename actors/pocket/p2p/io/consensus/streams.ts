@@ -11,6 +11,8 @@ import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import { encodeHello, type HelloResult, P2P_VERSION, type Verdict, validateHello } from '../../core/handshake.ts';
 import type { Violation } from '../../core/score.ts';
 import { isLarge } from '../../core/send-queue.ts';
+import type { TreeFrame } from '../../core/tree/frames.ts';
+import type { TreeMode } from '../../protocol.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
 import type { P2pMetrics } from '../metrics.ts';
@@ -19,6 +21,7 @@ import type { CertificateManager } from './certificate-manager.ts';
 import { Forwarding } from './forwarding.ts';
 import { InboundStream } from './inbound-stream.ts';
 import { OutboundStream } from './outbound-stream.ts';
+import { TreeStreams } from './tree-streams.ts';
 import type { ValidatorTracker } from './validator-tracker.ts';
 
 /** Addresses in a `connected` event: the maximum size of the validator set. */
@@ -51,6 +54,7 @@ export interface ConsensusStreamsOptions {
   readonly metrics: P2pMetrics;
   readonly genesis: Genesis;
   readonly maxObservers: number;
+  readonly treeMode: TreeMode;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -72,6 +76,7 @@ export interface ConsensusStreamsEvents {
 
 /** Manages the consensus streams of all peers: authentication, receiving and sending. */
 export class ConsensusStreams {
+  readonly tree: TreeStreams;
   readonly #options: ConsensusStreamsOptions;
   readonly #events: ConsensusStreamsEvents;
   readonly #maxMessageBytes: number;
@@ -89,11 +94,16 @@ export class ConsensusStreams {
     this.#events = events;
     this.#maxMessageBytes = options.genesis.maxBlockBytes + MESSAGE_OVERHEAD_BYTES;
     this.#relays = new Forwarding({ ...options, wanted: (addresses) => events.wanted(addresses) });
+    this.tree = new TreeStreams(options, {
+      message: (from, message) => events.message(from, message),
+      sendDirectly: (sessions, message) => this.#send(sessions, message),
+    });
   }
 
   stop(): void {
     this.#stopped = true;
     this.#relays.stop();
+    this.tree.stop();
     for (const { link } of this.#options.sessions.all) link?.close();
   }
 
@@ -103,16 +113,26 @@ export class ConsensusStreams {
   }
 
   broadcast(message: Uint8Array): void {
-    this.#send(this.#options.sessions.all, message);
+    if (!this.tree.broadcast(message)) this.#send(this.#options.sessions.all, message);
+  }
+
+  /** Broadcasts directly. Peers that support it get the certificate's hash instead of the certificate. */
+  broadcastByReference(message: Uint8Array, certificate: Uint8Array | null): void {
+    const { all } = this.#options.sessions;
+    const rest = certificate ? this.tree.sendByReference(all, message, certificate) : all;
+    if (rest.length === all.length || rest.some(({ proven }) => proven)) this.#send(rest, message);
   }
 
   /** Messages for unconnected validators are forwarded by other peers. */
   send(to: readonly Uint8Array[], message: Uint8Array): void {
-    const ways = to.flatMap((address) => {
+    const ways = new Set<Session>();
+    for (const address of to) {
       const near = this.#options.sessions.ofAddress(address).filter(({ proven }) => proven);
-      return near.length > 0 ? near : this.#relays.findForwarders(address, message);
-    });
-    this.#send([...new Set(ways)], message);
+      const peers = near.length > 0 ? near : this.#relays.findForwarders(address, message);
+      for (const session of peers) ways.add(session);
+    }
+    const rest = this.tree.repeat([...ways], message);
+    if (rest.length > 0 || ways.size === 0) this.#send(rest, message);
   }
 
   /** Forwards a message to the peers that are not connected to its author. */
@@ -133,6 +153,7 @@ export class ConsensusStreams {
   /** The peer disconnected. */
   close(session: Session): void {
     session.link?.close();
+    this.tree.onDisconnected(session);
     this.emitConnected();
   }
 
@@ -155,12 +176,13 @@ export class ConsensusStreams {
       accepted: (address) => this.#onAccepted(session, connection, inbound, address),
       refused: (code, reason, offence) => this.#onRefused(session, connection, { code, reason, offence }),
       messages: (messages, bytes) => this.#onMessages(session, messages, bytes),
+      treeFrame: (frame, bytes) => this.#onTreeFrame(session, frame, bytes),
       wants: (addresses) => this.#relays.onForwardRequest(session, addresses),
       offence: (offence, error) => offences.count(peerId, offence, error),
       closed: () => {
         if (session.inbound !== inbound) return;
         session.inbound = undefined;
-        session.address = undefined;
+        sessions.setAddress(session, undefined);
         session.isValidator = false;
         session.wants = new Set();
         this.emitConnected();
@@ -206,6 +228,7 @@ export class ConsensusStreams {
         metrics.handshakes.inc({ direction: 'out', outcome: 'accepted' });
         this.#events.welcomed(session, connection);
         this.#relays.sendForwardRequest(session);
+        this.tree.onConnected(session);
         this.emitConnected();
       },
       refused: (verdict) => this.#onRefusedByPeer(session, connection, verdict),
@@ -245,11 +268,11 @@ export class ConsensusStreams {
   }
 
   #onAccepted(session: Session, connection: Connection, inbound: InboundStream, address: string): void {
-    const { metrics, validators } = this.#options;
+    const { metrics, sessions, validators } = this.#options;
     metrics.handshakes.inc({ direction: 'in', outcome: 'accepted' });
     const former = session.inbound;
     session.inbound = inbound;
-    session.address = address;
+    sessions.setAddress(session, address);
     session.isValidator = validators.has(address);
     session.admit(connection);
     if (former !== inbound) {
@@ -290,6 +313,12 @@ export class ConsensusStreams {
     }
     const from = fromHex(address);
     for (const message of messages) this.#events.message(from, message);
+  }
+
+  /** @param frame undefined for a fragment that does not complete its body */
+  #onTreeFrame(session: Session, frame: TreeFrame | undefined, bytes: number): void {
+    this.#options.metrics.moved('consensus', 'in', bytes, frame?.kind === 'body' || frame?.kind === 'brief' ? 1 : 0);
+    if (frame !== undefined) this.tree.receive(session, frame);
   }
 
   /** Whether two peers are connected to each other, as far as this node knows. */
