@@ -14,16 +14,17 @@ const CONCURRENCY = 2;
  * The number of uncommitted transactions that `max` maintains. More would only increase block size and latency, not
  * throughput.
  */
-const MAX_OPEN_CLOSED_LOOP = 2_000;
+const MAX_OPEN_CLOSED_LOOP = 8_000;
 /** The limit on uncommitted transactions at a fixed rate. Beyond it the chain cannot keep up, and the rate drops. */
 const MAX_OPEN_FIXED_RATE = 20_000;
 /** The interval between sends. */
 const TICK_MS = 20;
-/** Seconds of load to sign in advance, within bounds. */
+/** Seconds of a fixed rate to sign in advance. */
 const AHEAD_SECONDS = 2;
-const MAX_AHEAD = 500;
+/** The most transactions to sign before the first is sent. */
+const MAX_SIGNED_AT_START = 500;
 /** Transactions to sign before yielding to the event loop. This takes about 5 ms. */
-const SIGN_SLICE = 25;
+const SIGN_SLICE = 50;
 /** The backoff after a node reports that it is full. It doubles up to the maximum. */
 const BACKOFF_MS = 50;
 const BACKOFF_CAP_MS = 2_000;
@@ -97,7 +98,7 @@ export class LoadDriver {
     this.#ledger = new TransactionTracker({ remember: options.remember });
     this.#source = supply.source ?? new TransactionSource(options);
     this.#open = supply.open ?? MAX_OPEN_CLOSED_LOOP;
-    this.#ahead = options.rate === 'max' ? MAX_AHEAD : Math.min(MAX_AHEAD, Math.ceil(options.rate * AHEAD_SECONDS));
+    this.#ahead = Math.min(this.#open, options.rate === 'max' ? Infinity : Math.ceil(options.rate * AHEAD_SECONDS));
     this.#targets = options.urls.map((url, index) => {
       const client = new NodeClient(url, { connections: CONCURRENCY + 1 });
       const follower = new BlockFollower(client, (height, hashes) => this.#onBlock(index, height, hashes));
@@ -108,7 +109,7 @@ export class LoadDriver {
   /** @throws NODE_UNREACHABLE */
   async start(): Promise<void> {
     await Promise.all(this.#targets.map((target) => target.follower.start()));
-    while (this.#fresh.length < this.#ahead) this.#sign();
+    while (this.#fresh.length < Math.min(this.#ahead, MAX_SIGNED_AT_START)) this.#sign();
     this.#lastMs = systemClock.monotonicMs();
     this.#tick();
   }
@@ -158,7 +159,7 @@ export class LoadDriver {
     this.#sendAll();
     for (let n = 0; n < SIGN_SLICE && !this.#halted && this.#fresh.length < this.#ahead; n++) this.#sign();
     // The next tick can wait if no transactions need signing.
-    const busy = !this.#halted && this.#options.rate === 'max' && this.#fresh.length < MAX_BATCH;
+    const busy = !this.#halted && this.#fresh.length < this.#ahead - SIGN_SLICE;
     this.#timer = setTimeout(() => this.#tick(), busy ? 0 : TICK_MS);
   }
 
@@ -197,12 +198,12 @@ export class LoadDriver {
     return inFlight < CONCURRENCY && systemClock.monotonicMs() >= resumeMs;
   }
 
-  /** Takes retries first, then due transactions, signing more if the pre-signed ones run out. */
+  /** Takes retries first, then due transactions that are signed. */
   #takeBatch(): SignedTransaction[] {
     const batch = this.#again.splice(0, MAX_BATCH);
-    const wanted = Math.min(MAX_BATCH - batch.length, Math.floor(this.#due));
+    const wanted = Math.min(MAX_BATCH - batch.length, Math.floor(this.#due), this.#fresh.length);
     // In a closed loop, a small batch is not worth a request.
-    if (this.#options.rate === 'max' && wanted < SIGN_SLICE) return batch;
+    if (this.#options.rate === 'max' && wanted < Math.min(MAX_BATCH, this.#open)) return batch;
     const fresh = this.#fresh.splice(0, wanted);
     this.#due -= fresh.length;
     return [...batch, ...fresh];
