@@ -1,10 +1,10 @@
-import { defineActor, listen } from '../../../runtime/actor/actor.ts';
+import { defineActor, listen, type Peer } from '../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { toArrays } from '../../../wasm/slices.ts';
 import { splitByteList } from '../chain/encoding/byte-list.ts';
 import { fromHex } from '../chain/encoding/hex.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
-import { persistenceProtocol } from '../persistence/protocol.ts';
+import { type PersistenceProtocol, persistenceProtocol } from '../persistence/protocol.ts';
 import { BatchAdmitter } from './batch-admitter.ts';
 import { BlockExecutor } from './block-executor.ts';
 import type { UtilityStart } from './config.ts';
@@ -14,6 +14,7 @@ import { MempoolSync } from './mempool-sync.ts';
 import { utilityMetrics } from './metrics.ts';
 import { type PendingTransaction, utilityProtocol } from './protocol.ts';
 import { Regossip } from './regossip.ts';
+import { executeRun } from './run-executor.ts';
 import { Verifier } from './verifier.ts';
 
 /** Concurrent requests on the bulk lane, so that submissions from many clients share a batch. */
@@ -33,6 +34,8 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
     const keeper = new MempoolSync(context, rules, metrics);
     await keeper.journal.open();
     const blocks = new BlockExecutor(context, rules, keeper, verifier, metrics);
+    const executorFor = (persistence: Peer<PersistenceProtocol>) =>
+      new BlockExecutor({ ...context, peer: () => persistence as never }, rules, keeper, verifier, metrics);
     const admitter = new BatchAdmitter(context, keeper, verifier, metrics);
     const intake = new Intake(context, keeper, admitter, metrics, blocks);
     const regossip = new Regossip(context.clock, keeper.mempool, admitter);
@@ -48,6 +51,9 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
         },
         propose: (terms, { trace }) => blocks.propose(terms, trace),
         execute: ({ block, isDecided = false }, { trace }) => blocks.execute(block, isDecided, trace),
+        executeRun: async ({ blocks: run }, { trace }) => ({
+          executed: await executeRun(run, context.peer(persistenceProtocol), executorFor, trace),
+        }),
         pending: ({ page, perPage }) => {
           const { mempool } = keeper;
           if (!isPage(page, perPage)) {

@@ -80,6 +80,11 @@ export const utilityProtocol = defineProtocol('utility', {
       ['block', 'isDecided'],
       ['blockHash'],
     ),
+    /**
+     * Executes and stages consecutive decided blocks on top of each other. Replies with the number that succeeded before
+     * the first failure. `execute` reports the reason for that one.
+     */
+    executeRun: question<{ blocks: Uint8Array[] }, { executed: number }>('consensus', 30_000, ['blocks'], ['executed']),
     /** A page of the mempool, oldest first. Pages start at 1. */
     pending: question<{ page: number; perPage: number }, { transactions: PendingTransaction[]; total: number }>(
       'bulk',

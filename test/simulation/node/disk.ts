@@ -8,6 +8,7 @@ import {
 } from '../../../actors/pocket/chain/blocks/block.ts';
 import type { Validator, ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { nullIfInvalid } from '../../../actors/pocket/chain/encoding/invalid-data.ts';
 import type { Tip } from '../../../actors/pocket/persistence/protocol.ts';
 import { type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -174,6 +175,15 @@ export class Disk {
   execute(bytes: Uint8Array) {
     this.check(bytes);
     this.stage(bytes);
+  }
+
+  /** Stages decided blocks in memory. @returns how many there were before the first that fails */
+  executeRun(blocks: readonly Uint8Array[]): number {
+    for (const [index, bytes] of blocks.entries()) {
+      if (nullIfInvalid(() => this.check(bytes)) === null) return index;
+      this.stage(bytes, true);
+    }
+    return blocks.length;
   }
 
   find(hash: Uint8Array): Uint8Array | null {

@@ -168,6 +168,7 @@ export class HostedValidator {
         ask: {
           ...unasked(utilityProtocol),
           propose: (plan) => ({ block: disk.propose(copied(plan), []), blockHash: new Uint8Array(32) }),
+          executeRun: ({ blocks }) => ({ executed: disk.executeRun(blocks.map((block) => block.slice())) }),
           execute: ({ block }) => {
             disk.execute(block.slice());
             return { blockHash: new Uint8Array(32) };

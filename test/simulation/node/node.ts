@@ -105,6 +105,7 @@ const SERVICE: Record<CoreRequest['kind'], Service> = {
   prove: 'signer',
   propose: 'utility',
   execute: 'utility',
+  executeRun: 'utility',
   commit: 'persistence',
   load: 'persistence',
   tip: 'persistence',
@@ -345,6 +346,8 @@ export class SimulatedNode {
           () => disk.stage(ask.block, ask.isDecided),
           () => ({ kind: 'executed', id }),
         );
+      case 'executeRun':
+        return fixed({ kind: 'executedRun', id, count: disk.executeRun(ask.blocks.map(({ bytes }) => bytes)) });
       case 'commit': {
         disk.committable(ask.blockHash);
         const { length } = disk.committed;

@@ -11,6 +11,12 @@ export interface DecidedBlock {
   readonly certified: VerifiedQc;
 }
 
+/** An encoded block of a run. */
+export interface RunBlock {
+  readonly hash: Uint8Array;
+  readonly bytes: Uint8Array;
+}
+
 /**
  * A request to another actor. The response comes back as an input with the same id. The shell retries while that actor
  * is restarting or overloaded and the core still wants the response. Any other error comes back as `failed`.
@@ -31,6 +37,8 @@ export type CoreRequest =
     }
   /** With `isDecided`, the block is about to be committed and can be fetched again, so staging need not be durable. */
   | { kind: 'execute'; block: Uint8Array; blockHash: Uint8Array; isDecided: boolean }
+  /** Executes consecutive decided blocks on top of each other, up to the first that fails. */
+  | { kind: 'executeRun'; blocks: readonly RunBlock[] }
   /** Commits the block of this height and the executed blocks in `after`. The hash and QC are those of the last. */
   | { kind: 'commit'; blockHash: Uint8Array; commitQc: Uint8Array; after: readonly DecidedBlock[] }
   /** A staged or committed block from persistence. */
@@ -86,6 +94,8 @@ export type CoreEvent =
   | { fact: 'progress'; height: bigint; target: bigint; rate_blocks_per_s: number; eta_s: number | null }
   | { fact: 'fetched'; address: string; blocks: number; outcome: FetchOutcome }
   | { fact: 'snapshot'; stage: SnapshotStage; height: bigint; chunks: number; missing: number }
+  /** Every peer that is ahead has pruned the block of `height`, and none offers a snapshot that can be used. */
+  | { fact: 'pruned'; height: bigint; earliest: bigint }
   /** A peer served false data or stalled, and is skipped for `rest_ms`. */
   | { fact: 'badPeer'; address: string; reason: string; rest_ms: number };
 

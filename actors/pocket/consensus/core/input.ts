@@ -33,6 +33,8 @@ export type Input =
   | { kind: 'proved'; id: number; proof: Uint8Array }
   | { kind: 'proposed'; id: number; block: Uint8Array }
   | { kind: 'executed'; id: number }
+  /** How many blocks of a run were executed. */
+  | { kind: 'executedRun'; id: number; count: number }
   | { kind: 'committed'; id: number; validators: Tip['validators'] }
   /** A block from the database or from another validator, or null if it was not found. */
   | { kind: 'block'; id: number; block: Uint8Array | null }

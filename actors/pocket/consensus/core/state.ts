@@ -3,7 +3,7 @@ import type { ConsensusMessage, PartialSignature } from '../../chain/consensus/c
 import type { Candidate } from '../../chain/consensus/sortition.ts';
 import type { RoundEntry } from '../../chain/consensus/timeout-certificate.ts';
 import type { Validator, ValidatorSet } from '../../chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 import type { LeaderElection } from '../../chain/genesis/genesis.ts';
 import type { Statement } from '../../chain/transactions/evidence.ts';
 import type { Tip } from '../../persistence/protocol.ts';
@@ -255,15 +255,13 @@ export function cancelRequests(s: State, ...kinds: RequestKind[]) {
 
 /** Cancels the requests that belong to the height just left. */
 export function cancelHeightRequests(s: State) {
-  for (const [id, question] of s.asks) if (!outlivesHeight(s, question)) s.asks.delete(id);
+  for (const [id, question] of s.asks) if (!outlivesHeight(question)) s.asks.delete(id);
   s.paused.clear();
 }
 
-/** Sync requests, snapshot restores and the early execution of fetched blocks continue across heights. */
-function outlivesHeight(s: State, question: CoreRequest): boolean {
-  if (question.kind === 'execute') {
-    return [...s.sync.window.values()].some(({ hash }) => equalBytes(hash, question.blockHash));
-  }
+/** Sync requests, snapshot restores and runs of fetched blocks continue across heights. */
+function outlivesHeight(question: CoreRequest): boolean {
+  if (question.kind === 'executeRun') return true;
   if (question.kind === 'fetchBlock') return false;
   return question.kind.startsWith('fetch') || question.kind.startsWith('restore');
 }

@@ -277,13 +277,15 @@ test('two slow heights extend the timeout of the next height, but one does not',
   assert.ok(node.state.paceMs > 5_000, `${node.state.paceMs} ms`);
 });
 
-test('a later height is ignored without proof; with proof, blocks are fetched from the sender', () => {
+test('a later height is ignored without proof; with proof, blocks are fetched from a peer that reports having them', () => {
   const node = new Harness(replica!);
   node.take(message({ from: other!, step: STEP_NEWROUND, height: 9n }));
   assert.ok(!node.asks.some(({ kind }) => kind === 'fetchBlocks'));
   const justify = certificate(STEP_COMMIT, GENESIS, 0, 3, 8n);
   node.take(message({ from: other!, step: STEP_NEWROUND, height: 9n, justify }));
   assert.equal(node.state.catchup?.target, 8n);
+  const [id] = [...node.state.asks].find(([, ask]) => ask.kind === 'fetchMetadata' && equalBytes(ask.from, other!))!;
+  node.input({ kind: 'metadata', id, metadata: { minHeight: 1n, maxHeight: 8n, tipHash: GENESIS, snapshots: [] } });
   const fetch = node.asks.at(-1);
   assert.ok(fetch?.kind === 'fetchBlocks' && fetch.height === 1n && fetch.count === 8);
   assert.ok(equalBytes(fetch.from, other!));

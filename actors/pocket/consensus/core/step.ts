@@ -4,7 +4,7 @@ import { validatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { nextSource, onSearchResponse, otherValidators } from './commit/blocks.ts';
 import { commitDecided, onCommitFailed, onCommitted, onTipRead } from './commit/decide.ts';
-import { executeAhead, onExecutedAhead } from './commit/execute-ahead.ts';
+import { onRunExecuted } from './commit/runs.ts';
 import type { CoreRequest, Effect } from './effect.ts';
 import type { Input, TimerName } from './input.ts';
 import { newForwardingState } from './messages/forwarding-state.ts';
@@ -25,6 +25,7 @@ import {
   wallClockMs,
 } from './state.ts';
 import { onPeersConnected } from './sync/peers.ts';
+import { reportPruned } from './sync/pruned.ts';
 import { newSync } from './sync/state.ts';
 import { isSyncRequest, measureProgress, onSyncResponse, synchronize } from './sync/sync.ts';
 import { verifyCertificate } from './voting/certificates.ts';
@@ -190,6 +191,9 @@ function onResponse(s: State, input: Answer) {
       return onBlockBuilt(s, input.block);
     case 'executed':
       return onExecuted(s, question);
+    case 'executedRun':
+      if (question.kind === 'executeRun') onRunExecuted(s, question.blocks, input.count);
+      return;
     case 'committed':
       if (question.kind === 'commit') onCommitted(s, question.after, input.validators);
       return;
@@ -206,14 +210,9 @@ function onExecuted(s: State, question: CoreRequest) {
   if (question.kind !== 'execute') return;
   const found = getKnownBlock(s, question.blockHash);
   if (found) found.executed = true;
-  else onExecutedAhead(s, question.blockHash, 'executed');
 }
 
 function onRequestFailed(s: State, question: CoreRequest, code: string, message: string) {
-  if (question.kind === 'execute' && !getKnownBlock(s, question.blockHash)) {
-    onExecutedAhead(s, question.blockHash, 'failed');
-    return drop(s, 'ahead_failed');
-  }
   if (question.kind !== 'fetchBlock' || code !== 'PEER_UNREACHABLE') {
     report(s, { fact: 'failed', ask: question.kind, code, message });
   }
@@ -264,6 +263,7 @@ function tick(s: State) {
   s.relay.passed.clear();
   if (s.search && s.search.asked >= otherValidators(s).length) s.search = null;
   measureProgress(s);
+  reportPruned(s);
   s.view.lead.silences++;
   resendMessages(s);
   setTimer(s, 'tick', s.settings.resendMs);
@@ -275,10 +275,7 @@ function settle(s: State): Effect[] {
   do {
     if (isFollowing(s)) joinHigherRound(s);
   } while (dispatchBuffered(s));
-  if (s.sync.snapshot?.stage !== 'closing') {
-    commitDecided(s);
-    executeAhead(s);
-  }
+  if (s.sync.snapshot?.stage !== 'closing') commitDecided(s);
   if (isViewOpen(s)) {
     maybeStartViewTimer(s);
     advanceLeader(s);

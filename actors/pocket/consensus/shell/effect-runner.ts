@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { encodeConsensusMessage } from '../../chain/consensus/consensus.ts';
+import { certificatesToWitness } from '../core/commit/witness.ts';
 import type { CoreRequest, Effect } from '../core/effect.ts';
 import type { Input, TimerName } from '../core/input.ts';
 import { getKnownBlock } from '../core/state.ts';
@@ -113,9 +114,11 @@ export class EffectRunner {
     const send = () => reporter.watchSigner(sendRequest(peers, id, ask, trace));
     const response = await retryWhileWanted(context.clock, isPending, send).catch((error) => toFailureInput(id, error));
     if (response?.kind === 'committed' && ask.kind === 'commit') {
-      const first = state.decided && getKnownBlock(state, state.decided.qc.blockHash);
-      const headers = [...(first ? [first.block.header] : []), ...ask.after.map(({ header }) => header)];
-      await signerUpdates.onCommitted(headers, ask.commitQc);
+      const { decided } = state;
+      const first = decided && getKnownBlock(state, decided.qc.blockHash);
+      const blocks = [...(first ? [{ header: first.block.header, certified: decided }] : []), ...ask.after];
+      for (const qc of certificatesToWitness(state, blocks)) signerUpdates.witness(qc);
+      await signerUpdates.onCommitted(blocks.map(({ header }) => header));
     }
     if (response?.kind === 'signed') reporter.clearSignerError();
     if (!response || driver.state !== state) return;

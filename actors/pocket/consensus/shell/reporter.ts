@@ -3,6 +3,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
 import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
 import type { CoreEvent, SyncPhase } from '../core/effect.ts';
+import { CONSENSUS_ERRORS } from '../errors.ts';
 import type { ConsensusMetrics } from '../metrics.ts';
 
 /** The names of the steps in metrics and traces, by step number. */
@@ -161,6 +162,8 @@ export class Reporter {
         return this.#log.debug(fact, 'node is missing decided blocks');
       case 'caughtUp':
         return this.#log.debug(fact, 'node has all decided blocks');
+      case 'pruned':
+        return this.#pruned(fact);
       case 'phase':
       case 'progress':
       case 'fetched':
@@ -211,6 +214,12 @@ export class Reporter {
       metrics.snapshots.inc({ stage: fact.stage });
       this.#log.info(fact, `snapshot of height ${fact.height}: ${fact.stage}`);
     }
+  }
+
+  #pruned({ height, earliest }: Extract<CoreEvent, { fact: 'pruned' }>) {
+    const code = 'SYNC_BLOCKS_PRUNED';
+    if (!this.#mayRemind(code)) return;
+    this.#log.error({ code, height, earliest }, `cannot sync block ${height}: ${CONSENSUS_ERRORS[code]}`);
   }
 
   /** The metric label of a peer. Only the first MAX_COUNTED_PEERS peers get their own. */

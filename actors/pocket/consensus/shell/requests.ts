@@ -87,6 +87,11 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
     case 'execute':
       await peers.utility.ask('execute', { block: ask.block, isDecided: ask.isDecided }, { trace });
       return { kind: 'executed', id };
+    case 'executeRun': {
+      const blocks = ask.blocks.map(({ bytes }) => bytes);
+      const { executed } = await peers.utility.ask('executeRun', { blocks }, { trace });
+      return { kind: 'executedRun', id, count: executed };
+    }
     case 'commit':
       return { kind: 'committed', id, validators: await commit(peers, ask, trace) };
     case 'load': {

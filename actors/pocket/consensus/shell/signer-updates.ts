@@ -77,10 +77,7 @@ export class SignerUpdates {
   }
 
   /** Reports committed blocks. The signer must know the next validator set before it is asked to sign at that height. */
-  async onCommitted(headers: readonly Header[], commitQc: Uint8Array): Promise<void> {
-    // A header carries its parent's certificate, including the late votes.
-    for (const { quorumCertificate } of headers) if (quorumCertificate.length > 0) this.witness(quorumCertificate);
-    this.witness(commitQc);
+  async onCommitted(headers: readonly Header[]): Promise<void> {
     const hasChange = headers.some(({ valSetHash, nextValSetHash }) => !equalBytes(valSetHash, nextValSetHash));
     if (hasChange) await this.followBriefly();
   }

@@ -1,10 +1,10 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { blockHash, decodeBlock, encodeHeader } from '../../chain/blocks/block.ts';
+import { blockHash, decodeBlock, encodeBlock, encodeHeader } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../chain/state/snapshot.ts';
-import type { CoreEvent, CoreRequest, Effect, PeerRequest } from '../core/effect.ts';
+import type { CoreEvent, CoreRequest, Effect, PeerRequest, RunBlock } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
-import { hotpokt } from '../core/rules.ts';
+import { hotpokt, type Rules } from '../core/rules.ts';
 import type { State } from '../core/state.ts';
 import { begin, isRequestPending, step } from '../core/step.ts';
 import { type Chain, type ChainSnapshot, commitQcOf, NETWORK, verifyModelQc } from './chain.ts';
@@ -29,6 +29,10 @@ export type Behaviour =
   | 'forges certificates'
   /** Serves false blocks with the certificates of the decided ones. */
   | 'forges blocks'
+  /** Replaces one block in the middle of each response with a well-formed one that nobody decided. */
+  | 'breaks the chain'
+  /** Serves valid blocks, but only the last of each response has a valid certificate. */
+  | 'forges inner certificates'
   /** Serves a valid block of the wrong height. */
   | 'shifts blocks'
   | 'serves garbage'
@@ -96,6 +100,8 @@ const LATENCY_MS = 5;
 const SPEED = 1_000;
 const EXECUTION_MS = 4;
 const COMMIT_MS = 6;
+/** As in persistence. */
+const MAX_STAGED = 128n;
 const CLAIMED = 1_000_000n;
 /** Bisecting to this height takes sixty requests. */
 const ENDLESS = 2n ** 62n;
@@ -118,6 +124,14 @@ export class SyncWorld {
   peakOfPeer = 0;
   restores = 0;
   commits = 0;
+  /** The number of blocks in each run. */
+  readonly runs: number[] = [];
+  /** Certificates whose signatures were checked. */
+  verifications = 0;
+  /** The first block that `pruned` peers have. It is their snapshot's unless a test raises it. */
+  earliest: bigint;
+  /** Requests for blocks that the peer had pruned. */
+  prunedRequests = 0;
   #drips = 0;
   readonly #options: WorldOptions;
   readonly #peers: ScriptedPeer[] = [];
@@ -133,6 +147,7 @@ export class SyncWorld {
     this.#options = options;
     const { chain, self, snapshotAt = 0n, snapshotChunks } = options;
     this.height = options.from ?? 0n;
+    this.earliest = snapshotAt;
     this.#snapshots =
       snapshotAt > 0n
         ? {
@@ -148,7 +163,11 @@ export class SyncWorld {
       snapshotThresholdBlocks: options.snapshotThresholdBlocks ?? 0,
       haltHeight: options.haltHeight,
     };
-    const rules = { ...hotpokt, verifyQc: verifyModelQc };
+    const verifyQc: Rules['verifyQc'] = (qc, set) => {
+      this.verifications++;
+      verifyModelQc(qc, set);
+    };
+    const rules = { ...hotpokt, verifyQc };
     const tip = chain.tip(this.height);
     const begun = begin({ settings, rules, tip, record: UNSIGNED, manual: false, mempool: 0 }, this.nowMs);
     this.state = begun.state;
@@ -239,8 +258,11 @@ export class SyncWorld {
     switch (ask.kind) {
       case 'execute':
         return answer(EXECUTION_MS, () => this.#execute(id, ask.block));
+      case 'executeRun':
+        this.runs.push(ask.blocks.length);
+        return answer(EXECUTION_MS * ask.blocks.length, () => this.#executeRun(id, ask.blocks));
       case 'commit':
-        return answer(COMMIT_MS, () => this.#commit(id, ask.blockHash));
+        return answer(COMMIT_MS, () => this.#commit(id, ask.blockHash, ask.commitQc));
       case 'load':
         return answer(1, () => ({ kind: 'block', id, block: null }));
       case 'tip':
@@ -258,6 +280,13 @@ export class SyncWorld {
     }
   }
 
+  #executeRun(id: number, blocks: readonly RunBlock[]): Input {
+    const sets = new Set(blocks.map(({ bytes }) => toHex(decodeBlock(bytes).header.valSetHash)));
+    if (sets.size > 1) this.wrong.push('a run has several validator sets');
+    const failed = blocks.findIndex(({ bytes }) => this.#execute(id, bytes).kind === 'failed');
+    return { kind: 'executedRun', id, count: failed < 0 ? blocks.length : failed };
+  }
+
   #execute(id: number, block: Uint8Array): Input {
     const { header } = decodeBlock(block);
     const { height } = header;
@@ -266,6 +295,10 @@ export class SyncWorld {
     if (!equalBytes(parent.blockHash, header.parentHash) && staged === undefined) {
       return { kind: 'failed', id, code: 'PARENT_UNKNOWN', message: '' };
     }
+    if (height > (this.#options.haltHeight ?? height)) {
+      return { kind: 'failed', id, code: 'HALT_HEIGHT_REACHED', message: '' };
+    }
+    if (height > this.height + MAX_STAGED) this.wrong.push(`staged ${height} on ${this.height}`);
     const hash = blockHash(header);
     if (!equalBytes(hash, this.#options.chain.at(height)?.hash ?? new Uint8Array())) {
       this.wrong.push(`executed another block of height ${height}`);
@@ -274,13 +307,15 @@ export class SyncWorld {
     return { kind: 'executed', id };
   }
 
-  #commit(id: number, hash: Uint8Array): Input {
+  #commit(id: number, hash: Uint8Array, commitQc: Uint8Array): Input {
     const height = this.#staged.get(toHex(hash));
     if (height === this.height && equalBytes(hash, this.#options.chain.tip(height).blockHash)) {
       return { kind: 'committed', id, validators: this.#options.chain.tip(this.height).validators };
     }
     if (height === undefined) return { kind: 'failed', id, code: 'BLOCK_NOT_STAGED', message: '' };
     if (height <= this.height) this.wrong.push(`committed ${height} on ${this.height}`);
+    if (!equalBytes(commitQc, this.#options.chain.at(height)!.commitQc))
+      this.wrong.push(`stored a false QC of ${height}`);
     this.commits++;
     this.height = height;
     return { kind: 'committed', id, validators: this.#options.chain.tip(height).validators };
@@ -372,14 +407,17 @@ export class SyncWorld {
     if (behaviour === 'drips headers') return { minHeight: 1n, maxHeight: ENDLESS, tipHash, snapshots: [ENDLESS] };
     if (behaviour === 'plants') return { minHeight: 1n, maxHeight: CLAIMED, tipHash, snapshots: [CLAIMED] };
     if (behaviour === 'empty') return { minHeight: 1n, maxHeight: 0n, tipHash, snapshots: [] };
-    const minHeight = behaviour === 'pruned' ? snapshotAt : 1n;
+    const minHeight = behaviour === 'pruned' ? this.earliest : 1n;
     return { minHeight, maxHeight: chain.height, tipHash, snapshots };
   }
 
   #blocks(from: bigint, count: number, behaviour: Behaviour) {
-    const { chain, snapshotAt = 0n } = this.#options;
+    const { chain } = this.#options;
     if (EMPTY_HANDED.includes(behaviour)) return [];
-    if (behaviour === 'pruned' && from < snapshotAt) return [];
+    if (behaviour === 'pruned' && from < this.earliest) {
+      this.prunedRequests++;
+      return [];
+    }
     if (behaviour === 'plants') {
       const { bytes: block, commitQc } = chain.at(chain.height)!;
       return from > chain.height + 1n ? forgeBlocks({ block, commitQc }, from, count) : [];
@@ -391,7 +429,14 @@ export class SyncWorld {
       if (!block) break;
       if (height >= (this.#options.upgradeAt ?? height + 1n)) {
         found.push({ block: Uint8Array.of(...block.bytes, ...UNKNOWN_FIELD), commitQc: block.commitQc });
-      } else if (behaviour === 'forges certificates') {
+      } else if (behaviour === 'breaks the chain' && found.length === count >> 1) {
+        const header = { ...block.header, timestamp_ms: block.header.timestamp_ms + 1n };
+        const commitQc = commitQcOf(block.voters, height, blockHash(header), true);
+        found.push({ block: encodeBlock({ ...decodeBlock(block.bytes), header }), commitQc });
+      } else if (
+        behaviour === 'forges certificates' ||
+        (behaviour === 'forges inner certificates' && found.length < count - 1)
+      ) {
         found.push({ block: block.bytes, commitQc: commitQcOf(block.voters, height, block.hash, true) });
       } else if (behaviour === 'forges blocks') {
         found.push({ block: chain.at((height % chain.height) + 1n)!.bytes, commitQc: block.commitQc });

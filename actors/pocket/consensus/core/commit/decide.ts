@@ -8,7 +8,7 @@ import { ask, cancelRequests, cancelTimer, canRequest, emit, getKnownBlock, repo
 import { isCommitVote } from '../voting/late-votes.ts';
 import { adaptTimeout, enterHeight } from '../voting/pacemaker.ts';
 import { ensureExecuted, getOrFetchBlock } from './blocks.ts';
-import { executedAfter, isBatchGrowing, resetExecutedAhead } from './execute-ahead.ts';
+import { executedAfter, executeRun, forgetExecuted, isInRun } from './runs.ts';
 
 /** Records a verified commit QC of the current height. A second one for a different block is a fork. */
 export function decide(s: State, certified: VerifiedQc) {
@@ -38,7 +38,9 @@ function contradict(s: State, decided: VerifiedQc, other: Uint8Array) {
 export function commitDecided(s: State) {
   if (!s.decided) return;
   const found = getOrFetchBlock(s, s.decided.qc.blockHash);
-  if (!found || !ensureExecuted(s, found) || !canRequest(s, 'commit') || isBatchGrowing(s, found)) return;
+  if (!found) return;
+  executeRun(s, found);
+  if (isInRun(s, found.hash) || !ensureExecuted(s, found) || !canRequest(s, 'commit')) return;
   const after = executedAfter(s, found.hash);
   const { qc, bytes } = after.at(-1)?.certified ?? s.decided;
   ask(s, { kind: 'commit', blockHash: qc.blockHash, commitQc: bytes, after });
@@ -68,11 +70,8 @@ export function onCommitted(s: State, after: readonly DecidedBlock[], validators
 }
 
 export function onCommitFailed(s: State, code: string) {
-  const found = s.decided && getKnownBlock(s, s.decided.qc.blockHash);
-  if (code === 'BLOCK_NOT_STAGED' && found) {
-    found.executed = false;
-    resetExecutedAhead(s);
-  } else if (code === 'COMMIT_CONFLICT' && canRequest(s, 'tip')) ask(s, { kind: 'tip' });
+  if (code === 'BLOCK_NOT_STAGED') forgetExecuted(s);
+  else if (code === 'COMMIT_CONFLICT' && canRequest(s, 'tip')) ask(s, { kind: 'tip' });
   else s.paused.add('commit');
 }
 

@@ -4,9 +4,10 @@ import { addBlock, preferSource } from '../commit/blocks.ts';
 import { decide } from '../commit/decide.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { cancelRequests, cancelTimer, getKnownBlock, report, type State } from '../state.ts';
-import { provenHeight, verifyCertificate } from '../voting/certificates.ts';
+import { provenHeight } from '../voting/certificates.ts';
+import { certifyBlock, isOfCurrentSet } from './certify.ts';
 import type { FetchedBlock } from './state.ts';
-import { currentSetHash, discardPeerBlocks, markReliable, takeFromWindow } from './window.ts';
+import { discardPeerBlocks, takeFromWindow } from './window.ts';
 
 /** How long fetching pauses after a certified block contradicts the local chain. The peer may well be right. */
 const HOLD_MS = 10_000;
@@ -71,11 +72,10 @@ export function decideFetchedBlock(s: State) {
 
 /** Returns the reason why the block or its certificate is invalid, or null. */
 function take(s: State, arrival: FetchedBlock): string | null {
-  const { header, hash, block, commitQc, peer } = arrival;
-  const ahead = arrival.certified && equalBytes(header.valSetHash, currentSetHash(s)) ? arrival.certified : null;
-  const certified = ahead ?? verifyCertificate(s, commitQc);
-  if (!certified) return 'qc_invalid';
-  markReliable(peer);
+  const { header, hash, bytes, executed } = arrival;
+  // A header that names another set than the current one is decided only if this node's state is wrong.
+  const certified = (isOfCurrentSet(s, arrival) && arrival.certified) || certifyBlock(s, arrival);
+  if (typeof certified === 'string') return certified;
   if (!equalBytes(header.parentHash, s.tip.blockHash)) {
     const message = `its parent is ${toHex(header.parentHash)}, but the local tip is ${toHex(s.tip.blockHash)}`;
     report(s, { fact: 'undecidable', blockHash: toHex(hash), code: 'PARENT_DIFFERS', message });
@@ -83,7 +83,7 @@ function take(s: State, arrival: FetchedBlock): string | null {
     return null;
   }
   decide(s, certified);
-  addBlock(s, block, hash, arrival.ahead === 'executed');
+  addBlock(s, bytes, hash, executed);
   const beyond = [...s.sync.window].reduce((top, [height, one]) => (one.certified && height > top ? height : top), 0n);
   if (beyond > s.height) startCatchup(s, beyond);
   return null;

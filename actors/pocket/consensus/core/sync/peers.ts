@@ -83,7 +83,7 @@ export function onPeersConnected(s: State, addresses: readonly Uint8Array[]) {
   }
 }
 
-function askSoon(s: State, peer: SyncPeer) {
+export function askSoon(s: State, peer: SyncPeer) {
   peer.askedMs = Number.NEGATIVE_INFINITY;
   s.sync.pollAtMs = 0;
 }
@@ -133,7 +133,7 @@ export function onMetadata(s: State, peer: SyncPeer, metadata: SyncMetadata) {
 }
 
 /** Picks the eligible peer with a free slot that should respond soonest. Ties go to the preferred source. */
-export function choosePeer(s: State, serves: (peer: SyncPeer) => boolean): SyncPeer | null {
+export function choosePeer(s: State, isEligible: (peer: SyncPeer) => boolean): SyncPeer | null {
   if (inFlight(s) >= MAX_REQUESTS) return null;
   const list = [...s.sync.peers.values()];
   const fastest = Math.max(...list.map(({ rate }) => rate ?? 0)) || 1;
@@ -141,7 +141,7 @@ export function choosePeer(s: State, serves: (peer: SyncPeer) => boolean): SyncP
   let bestCost = Number.POSITIVE_INFINITY;
   for (let at = 0; at < list.length; at++) {
     const peer = list[(at + s.source) % list.length]!;
-    if (!isAvailable(s, peer) || peer.inFlight >= MAX_REQUESTS_PER_PEER || !serves(peer)) continue;
+    if (!isAvailable(s, peer) || peer.inFlight >= MAX_REQUESTS_PER_PEER || !isEligible(peer)) continue;
     // An unmeasured peer is assumed to be fast, so that it gets tried.
     const lies = LIE_FACTOR ** Math.min(peer.lies, MAX_EXPONENT);
     const cost = ((peer.inFlight + 1) * lies) / (peer.rate ?? fastest);
@@ -150,6 +150,11 @@ export function choosePeer(s: State, serves: (peer: SyncPeer) => boolean): SyncP
     bestCost = cost;
   }
   return best;
+}
+
+/** True if the peer has reported that it has the block of this height. */
+export function serves(peer: SyncPeer, height: bigint): boolean {
+  return peer.known && peer.min <= height && height <= peer.max;
 }
 
 export function isAvailable(s: State, peer: SyncPeer): boolean {

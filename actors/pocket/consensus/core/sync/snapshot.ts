@@ -239,6 +239,7 @@ function close(s: State) {
   if (
     findPendingRequest(s, 'commit') ||
     findPendingRequest(s, 'execute') ||
+    findPendingRequest(s, 'executeRun') ||
     findPendingRequest(s, 'propose') ||
     !canRequest(s, 'restoreEnd')
   )

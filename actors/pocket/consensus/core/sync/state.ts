@@ -42,15 +42,16 @@ export interface PendingRequest {
 
 /** A fetched block that is waiting for its height to be reached. */
 export interface FetchedBlock {
-  readonly block: Uint8Array;
+  readonly bytes: Uint8Array;
+  /** As the peer sent it. */
   readonly commitQc: Uint8Array;
   readonly header: Header;
   readonly hash: Uint8Array;
   readonly peer: SyncPeer;
-  /** Its certificate, if that could be verified early against the set that `header.valSetHash` names. */
-  readonly certified: VerifiedQc | null;
-  /** The result of executing it early, on top of its staged parent. */
-  ahead: 'waiting' | 'executed' | 'failed';
+  /** Its proven commit QC. Null until the validator set that `header.valSetHash` names is the current one. */
+  certified: VerifiedQc | null;
+  /** True once it is executed in a run, on top of its staged parent. */
+  executed: boolean;
 }
 
 /** The progress of verifying a later header, starting from the local tip. */

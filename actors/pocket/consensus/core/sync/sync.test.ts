@@ -10,10 +10,16 @@ import { getSyncStatus } from './sync.ts';
 const FOLLOWER = member(99).address;
 const TEN_MINUTES_MS = 600_000;
 /** Bounds that core/sync/window.ts and core/sync/peers.ts promise. */
-const WINDOW_BLOCKS = 128;
+const WINDOW_BLOCKS = 256;
 const FLIGHTS_PER_PEER = 2;
 
-const LIES: readonly Behaviour[] = ['forges certificates', 'forges blocks', 'shifts blocks', 'serves garbage'];
+const LIES: readonly Behaviour[] = [
+  'forges certificates',
+  'forges blocks',
+  'breaks the chain',
+  'shifts blocks',
+  'serves garbage',
+];
 const OTHERS: readonly Behaviour[] = ['honest', 'slow', 'moody', 'stalls', 'away', 'boasts', 'empty'];
 
 /** Connected peers of these behaviours, which are no validators: what they serve proves itself. */
@@ -83,15 +89,58 @@ describe('block sync', () => {
     }
   });
 
-  it('executes small blocks in sequence, and commits them together', () => {
-    const chain = new Chain(200);
+  it('executes and commits runs of up to 64 blocks, and verifies one certificate for each response', () => {
+    const chain = new Chain(400);
     const one = world({ chain });
-    assert.ok(one.run(60_000, () => one.height > 0n));
+    assert.ok(one.run(60_000, () => one.runs.length > 0));
     const beganMs = one.nowMs;
     catchesUp(one, chain);
-    // One after the other they would take 10 ms each, 6 ms where only the commits stood in line.
-    assert.ok(one.nowMs - beganMs < 200 * 5, `${one.nowMs - beganMs} ms`);
-    assert.ok(one.commits < 25, `${one.commits} commits`);
+    // Execution takes 4 ms a block. Fetching and committing happen meanwhile.
+    assert.ok(one.nowMs - beganMs < 400 * 4 + 100, `${one.nowMs - beganMs} ms`);
+    assert.equal(Math.max(...one.runs), 64);
+    assert.ok(one.commits <= 10 && one.runs.length <= 10, `${one.commits} commits of ${one.runs}`);
+    const responses = one.facts.filter((fact) => fact.fact === 'fetched').length;
+    assert.ok(one.verifications <= responses, `${one.verifications} for ${responses} responses`);
+  });
+
+  it("stores the certificate of the child's header, whatever the peer sent with the block", () => {
+    const chain = new Chain(100, [30]);
+    const one = world({ chain, peers: peersOf('forges inner certificates', 'honest'), haltHeight: 70 });
+    one.run(20_000);
+    assert.deepEqual([one.height, one.wrong], [70n, []]);
+  });
+
+  it('commits the part of a run up to the halt height, and reports why it stops', () => {
+    const one = world({ chain: new Chain(150), haltHeight: 40 });
+    one.run(10_000);
+    assert.deepEqual([one.height, one.wrong, [...one.badPeers()]], [40n, [], []]);
+    assert.ok(one.facts.some((fact) => fact.fact === 'failed' && fact.code === 'HALT_HEIGHT_REACHED'));
+  });
+
+  it('asks no peer for blocks that it has reported as pruned, and notices when it prunes more', () => {
+    const chain = new Chain(900);
+    const one = world({ chain, peers: peersOf('pruned', 'slow') });
+    one.earliest = 20n;
+    assert.ok(one.run(60_000, () => one.height >= 20n));
+    assert.equal(one.prunedRequests, 0);
+    one.earliest = 700n;
+    catchesUp(one, chain);
+    assert.ok(one.prunedRequests <= FLIGHTS_PER_PEER, `${one.prunedRequests} requests`);
+    assert.deepEqual([one.accused.size, one.facts.some(({ fact }) => fact === 'pruned')], [0, false]);
+  });
+
+  it('reports that all peers have pruned the next block, and continues once an archive node connects', () => {
+    const chain = new Chain(60);
+    const one = world({ chain, peers: peersOf('pruned', 'pruned') });
+    one.earliest = 50n;
+    one.run(30_000);
+    assert.deepEqual(
+      one.facts.findLast(({ fact }) => fact === 'pruned'),
+      { fact: 'pruned', height: 1n, earliest: 50n },
+    );
+    assert.equal(getSyncStatus(one.state).state, 'unsynced');
+    one.join([{ address: member(60).address, behaviour: 'honest' }]);
+    catchesUp(one, chain, 10_000);
   });
 
   it('re-executes blocks that persistence lost in a restart', () => {

@@ -4,6 +4,7 @@ import type { Input } from '../input.ts';
 import { findPendingRequest, report, type State } from '../state.ts';
 import { decideFetchedBlock, endCatchup } from './catchup.ts';
 import { backOffPeer, completeRequest, measureRate, onMetadata, pollPeers, refreshPeers } from './peers.ts';
+import { prunedUpTo } from './pruned.ts';
 import {
   isSnapshotExclusive,
   onChunk,
@@ -17,7 +18,7 @@ import {
   syncSnapshot,
 } from './snapshot.ts';
 import { type PendingRequest, type SnapshotSync, smoothed } from './state.ts';
-import { fetchBlocks, onBlocks } from './window.ts';
+import { certifyWindow, fetchBlocks, onBlocks } from './window.ts';
 
 /** How often progress is logged. */
 const REPORT_MS = 10_000;
@@ -54,6 +55,8 @@ function heightEntered(s: State) {
   if (s.height > sync.height) sync.progress.blocks += Number(s.height - sync.height);
   sync.height = s.height;
   sync.enteredMs = s.nowMs;
+  // The validator set may have changed.
+  certifyWindow(s);
 }
 
 /** Handles the response to a sync request to a peer, or to a snapshot request to persistence. */
@@ -165,6 +168,7 @@ function phaseOf(s: State): SyncPhase {
   const { sync } = s;
   const isInRounds = sync.phase === 'pacemaker' && !s.catchup;
   if (sync.snapshot && !(isInRounds && isClaimed(sync.snapshot))) return 'sync_mode';
+  if (!s.isValidator && sync.phase === 'unsynced' && prunedUpTo(s) !== null) return 'unsynced';
   if (s.catchup && isFarBehind(s, s.catchup.target)) return isMoving(s) ? 'sync_mode' : 'unsynced';
   if (!s.catchup && sync.phase === 'unsynced' && sync.peers.size > 0 && !isSettled(s)) return 'unsynced';
   return s.isValidator ? 'pacemaker' : 'synced';
@@ -181,7 +185,13 @@ function isFarBehind(s: State, target: bigint): boolean {
 
 function isMoving(s: State): boolean {
   const { window, flights, arrivedMs } = s.sync;
-  if (window.size > 0 || findPendingRequest(s, 'execute') || findPendingRequest(s, 'commit')) return true;
+  if (
+    window.size > 0 ||
+    findPendingRequest(s, 'execute') ||
+    findPendingRequest(s, 'executeRun') ||
+    findPendingRequest(s, 'commit')
+  )
+    return true;
   if (s.nowMs - arrivedMs < MOVING_MS) return true;
   return [...flights.values()].some(({ ask }) => ask.kind === 'fetchBlocks');
 }

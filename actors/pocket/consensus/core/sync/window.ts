@@ -1,13 +1,11 @@
 import { hasCode } from '../../../../../runtime/errors.ts';
 import { blockHash, decodeBlock, type Header } from '../../../chain/blocks/block.ts';
 import type { SyncedBlock } from '../../../chain/blocks/sync.ts';
-import { decodeQc, STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
-import { validatorSetHash } from '../../../chain/consensus/validators.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
-import type { VerifiedQc } from '../rules.ts';
 import { getKnownBlock, report, type State } from '../state.ts';
+import { certifyBlock, isOfCurrentSet } from './certify.ts';
 import {
+  askSoon,
   backOffPeer,
   choosePeer,
   isAvailable,
@@ -15,12 +13,13 @@ import {
   measureRate,
   penalizePeer,
   send,
+  serves,
   timeoutFor,
 } from './peers.ts';
 import { type FetchedBlock, type PendingRequest, type SyncPeer, smoothed } from './state.ts';
 
-/** The most blocks fetched ahead of execution, which is one or two seconds of work. */
-const WINDOW_BLOCKS = 128;
+/** The most blocks fetched above the tip: a run that is committed, one that executes, and two that arrive. */
+const WINDOW_BLOCKS = 256;
 /** The size limit of the window, including requested blocks: eight full blocks of 4 MB. */
 const WINDOW_BYTES = 32_000_000;
 /** The most blocks per request. Peers do not serve more. */
@@ -40,9 +39,9 @@ export function fetchBlocks(s: State) {
     if (top < s.height || !mayFetch(s, top)) return;
     const from = firstGap(s);
     if (from === null || from > top) return;
-    const peer = choosePeer(s, (one) => serves(s, one, from));
+    const peer = choosePeer(s, (one) => serves(one, from));
     if (!peer) return;
-    const count = rangeLength(s, from, peer.known ? peer.max : top);
+    const count = rangeLength(s, from, peer.max);
     if (count === 0) return;
     const timeoutMs = timeoutFor(peer, count * (s.sync.blockBytes ?? 0));
     send(s, peer, { kind: 'fetchBlocks', from: peer.address, height: from, count, timeoutMs });
@@ -62,11 +61,6 @@ export function highestOffer(s: State): bigint {
  */
 function mayFetch(s: State, top: bigint): boolean {
   return s.catchup !== null || !s.isValidator || top > s.height || isSilent(s);
-}
-
-function serves(s: State, peer: SyncPeer, height: bigint): boolean {
-  if (peer.known) return height >= peer.min && height <= peer.max;
-  return peer.lies === 0 && s.catchup !== null && height <= s.catchup.target;
 }
 
 /** The first height in the window that is neither fetched nor requested. */
@@ -105,7 +99,7 @@ function rangeLength(s: State, from: bigint, last: bigint): number {
     if (height > last || height >= end || window.has(height) || isAskedFor(s, height)) break;
     count++;
   }
-  // The window advances one block at a time. Near its far end, wait until a request of a useful size fits.
+  // Near its far end, wait until a request of a useful size fits.
   const isFar = from > s.height + BigInt(WINDOW_BLOCKS / 2);
   const isLast = from + BigInt(count) > last;
   return isFar && !isLast && count < most / 2 ? 0 : count;
@@ -126,42 +120,44 @@ export function onBlocks(s: State, flight: PendingRequest, blocks: readonly Sync
     if (height < s.height || s.sync.window.has(height)) continue;
     const arrival = examine(s, peer, height, one);
     // The network has upgraded. The blocks before this one are still needed, because the last of them names the version.
-    if (arrival === NEWER_VERSION) return served(s, peer, height);
+    if (arrival === NEWER_VERSION) {
+      certifyWindow(s);
+      return served(s, peer, height);
+    }
     if (typeof arrival === 'string') return discardPeerBlocks(s, peer, arrival);
     keep(s, height, arrival);
   }
-  report(s, { fact: 'fetched', address: peer.hex, blocks: blocks.length, outcome: 'ok' });
+  const { lies } = peer;
+  certifyWindow(s);
+  if (peer.lies === lies) report(s, { fact: 'fetched', address: peer.hex, blocks: blocks.length, outcome: 'ok' });
 }
 
-/** The peer did not serve a block that it claimed to have, so its claimed range is reduced. */
+/** The peer did not serve a block that it claimed to have, so its range is reduced. It may have pruned the block. */
 function served(s: State, peer: SyncPeer, height: bigint) {
   report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'empty' });
   if (peer.max >= height) peer.max = height - 1n;
   backOffPeer(s, peer, 'empty');
+  askSoon(s, peer);
 }
 
 function keep(s: State, height: bigint, arrival: FetchedBlock) {
   s.sync.window.set(height, arrival);
-  s.sync.windowBytes += arrival.block.length;
-  if (arrival.certified) markReliable(arrival.peer);
+  s.sync.windowBytes += arrival.bytes.length;
 }
 
 /** Records that the peer has served a valid certificate. */
-export function markReliable(peer: SyncPeer) {
+function markReliable(peer: SyncPeer) {
   peer.delivered = true;
   peer.failures = 0;
 }
 
-/** Validates a fetched block. Returns its window entry, or the reason why it is invalid. */
+/** Checks the form of a fetched block. Returns its window entry, or the reason why it is invalid. */
 function examine(s: State, peer: SyncPeer, height: bigint, { block, commitQc }: SyncedBlock): FetchedBlock | string {
   if (block.length > s.settings.maxBlockBytes) return 'block_too_large';
   const header = headerOf(block);
   if (typeof header === 'string') return header;
   if (header.height !== height || header.networkId !== s.settings.networkId) return 'wrong_block';
-  const hash = blockHash(header);
-  const certified = certifyAhead(s, header, hash, commitQc);
-  if (typeof certified === 'string') return certified;
-  return { block, commitQc, header, hash, peer, certified, ahead: 'waiting' };
+  return { bytes: block, commitQc, header, hash: blockHash(header), peer, certified: null, executed: false };
 }
 
 function headerOf(block: Uint8Array): Header | string {
@@ -176,42 +172,37 @@ function headerOf(block: Uint8Array): Header | string {
 }
 
 /**
- * Verifies a certificate early, while other blocks are executing. Returns null if the block has a different validator
- * set and must wait for its height, or a reason if the certificate is invalid.
+ * Certifies the fetched blocks of the current validator set, newest first so that each can rely on its child. Blocks of
+ * another set wait until it is the current one.
  */
-function certifyAhead(s: State, header: Header, hash: Uint8Array, commitQc: Uint8Array): VerifiedQc | string | null {
-  try {
-    const qc = decodeQc(commitQc);
-    if (qc.step !== STEP_COMMIT || qc.height !== header.height || !equalBytes(qc.blockHash, hash)) return 'qc_foreign';
-    if (!equalBytes(header.valSetHash, currentSetHash(s))) return null;
-    s.rules.verifyQc(qc, s.validators, s.settings.networkId);
-    return { qc, bytes: commitQc };
-  } catch (error) {
-    if (!isInvalidData(error)) throw error;
-    return 'qc_invalid';
+export function certifyWindow(s: State) {
+  const { window } = s.sync;
+  const waiting = [...window.values()].filter(
+    (one) => !one.certified && one.header.height >= s.height && isOfCurrentSet(s, one),
+  );
+  for (const block of waiting.sort((a, b) => Number(b.header.height - a.header.height))) {
+    if (!window.has(block.header.height)) continue;
+    const certified = certifyBlock(s, block);
+    if (typeof certified === 'string') discardPeerBlocks(s, block.peer, certified);
+    else {
+      block.certified = certified;
+      markReliable(block.peer);
+    }
   }
-}
-
-/** The hash of the current validator set. */
-export function currentSetHash(s: State): Uint8Array {
-  if (s.sync.setHash?.set !== s.validators) {
-    s.sync.setHash = { set: s.validators, hash: validatorSetHash(s.validators) };
-  }
-  return s.sync.setHash.hash;
 }
 
 /** Removes and returns the block of the current height, and drops all lower ones. */
 export function takeFromWindow(s: State): FetchedBlock | undefined {
   const { sync } = s;
-  for (const [height, { block }] of sync.window) {
+  for (const [height, { bytes }] of sync.window) {
     if (height >= s.height) continue;
     sync.window.delete(height);
-    sync.windowBytes -= block.length;
+    sync.windowBytes -= bytes.length;
   }
   const next = sync.window.get(s.height);
   if (next) {
     sync.window.delete(s.height);
-    sync.windowBytes -= next.block.length;
+    sync.windowBytes -= next.bytes.length;
   }
   return next;
 }
@@ -222,7 +213,7 @@ export function discardPeerBlocks(s: State, peer: SyncPeer, reason: string) {
   for (const [height, arrival] of sync.window) {
     if (arrival.peer !== peer) continue;
     sync.window.delete(height);
-    sync.windowBytes -= arrival.block.length;
+    sync.windowBytes -= arrival.bytes.length;
   }
   penalizePeer(s, peer, reason);
 }
