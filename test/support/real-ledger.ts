@@ -118,6 +118,11 @@ export class RealLedger {
     return Promise.resolve(this.#utility.ask.execute({ block }, envelope()));
   }
 
+  /** @returns how many of these decided blocks were staged */
+  async executeRun(blocks: Uint8Array[]): Promise<number> {
+    return (await this.#utility.ask.executeRun({ blocks }, envelope())).executed;
+  }
+
   /** Executes and commits a block that another one has built. */
   async follow(block: Uint8Array): Promise<void> {
     const { blockHash } = await this.execute(block);

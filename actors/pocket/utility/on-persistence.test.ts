@@ -93,6 +93,11 @@ describe('validators on the real database', () => {
     const accusing = [...transactions, doubleSign({ ...dave, seed: alice.seed }, 1n, MAX_AGE)];
     const forged = { header: { ...header, bodyRoot: bodyRoot(accusing) }, transactions: accusing };
     await assert.rejects(other.execute(encodeBlock(forged)), /EVIDENCE_OFFENDER_UNKNOWN/);
+    const third = decodeBlock(blocks[2]!);
+    const wrongState = encodeBlock({ ...third, header: { ...third.header, stateHash: third.header.prevStateHash } });
+    assert.equal(await other.executeRun(blocks.with(2, wrongState)), 2, 'a run ends before a block with a false state');
+    assert.equal(await other.executeRun(blocks.with(3, Uint8Array.of(1))), 3, 'or before a malformed one');
+    assert.equal(await other.executeRun(blocks), blocks.length);
     let last: { blockHash: Uint8Array } | undefined;
     for (const block of blocks) last = await other.execute(block);
     const tip = await ledger.persistence.ask.tip({});

@@ -121,11 +121,11 @@ it('relays are claimed, proved and paid on the real database, also after a resta
   assert.equal(earned, 3n * STAKE + (42_000_000n * 79n) / 100n);
   await sql.end();
 
-  // Sixteen undecided blocks, each executed on the writes of the blocks before it.
+  // A run of sixteen blocks, each executed on the writes of the blocks before it.
   const { other: undecided, from: first } = restored.shift()!;
-  let last: { blockHash: Uint8Array } | undefined;
-  for (const block of blocks.slice(Number(first))) last = await undecided.execute(block);
-  assert.deepEqual(Buffer.from(last!.blockHash), Buffer.from((await tip()).blockHash));
+  const run = blocks.slice(Number(first));
+  assert.equal(await undecided.executeRun(run), run.length);
+  assert.ok((await undecided.persistence.ask.block({ blockHash: (await tip()).blockHash })).block);
   for (const { other, from } of restored) {
     for (const block of blocks.slice(Number(from))) await other.follow(block);
     assert.deepEqual(

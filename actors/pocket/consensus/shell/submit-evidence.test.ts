@@ -4,7 +4,9 @@ import { pino } from 'pino';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
+import { toArrays } from '../../../../wasm/slices.ts';
 import { MESSAGE_VOTE, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
+import { splitByteList } from '../../chain/encoding/byte-list.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
@@ -25,11 +27,14 @@ const evidence: Evidence = { first: statement(1), second: statement(2), address:
 async function asked(codes: string[], heights = 1_000): Promise<number> {
   const clock = new VirtualClock();
   let asks = 0;
-  const ask = async (_type: string, { transactions }: { transactions: Uint8Array[] }) => {
-    assert.equal(decodeTransaction(transactions[0]!).message.type, 'utility.MessageDoubleSign');
+  const ask = async (_type: string, { transactions }: { transactions: Uint8Array }) => {
+    assert.equal(
+      decodeTransaction(toArrays(splitByteList(transactions))[0]!).message.type,
+      'utility.MessageDoubleSign',
+    );
     const code = codes[asks++];
     if (code !== undefined) throw new CodedError(code, 'not now');
-    return { results: [{ code: 0, hash: '', message: '' }] };
+    return { hashes: new Uint8Array(32), refusals: [] };
   };
   const utility = { ask } as unknown as Peer<UtilityProtocol>;
   const persistence = { ask: async () => ({ params: [...genesis.params] }) } as unknown as Peer<PersistenceProtocol>;
