@@ -60,19 +60,29 @@ export function levelTargets(size: number): [number, number][] {
 
 /** The edges [parent, child] of the tree over the indexes below `size`. A node is a child before it is a parent. */
 export function treeEdges(size: number): [number, number][] {
+  const levels = levelTargets(size);
   const edges: [number, number][] = [];
-  const reached = new Set([0]);
-  for (const offsets of levelTargets(size)) {
-    for (const parent of [...reached]) {
-      for (const offset of offsets) {
-        const child = (parent + offset) % size;
-        if (!reached.has(child)) edges.push([parent, child]);
-        reached.add(child);
-      }
+  const reached = new Map([[0, { hops: 0, children: 0 }]]);
+  const attach = (parent: number, child: number): void => {
+    if (reached.has(child)) return;
+    const above = reached.get(parent)!;
+    above.children++;
+    reached.set(child, { hops: above.hops + 1, children: 0 });
+    edges.push([parent, child]);
+  };
+  for (const offsets of levels) {
+    for (const parent of [...reached.keys()]) for (const offset of offsets) attach(parent, (parent + offset) % size);
+  }
+  // The published rule misses some nodes at most sizes. The nearest node before each adopts it, within the tree's limits.
+  const canAdopt = (index: number): boolean => {
+    const node = reached.get(index);
+    return node !== undefined && node.hops <= levels.length && node.children < 2 * levels.length;
+  };
+  for (let child = 1; child < size; child++) {
+    for (let parent = child - 1; !reached.has(child); parent = (parent + size - 1) % size) {
+      if (canAdopt(parent)) attach(parent, child);
     }
   }
-  // The published rule misses some nodes at most sizes.
-  for (let index = 1; index < size; index++) if (!reached.has(index)) edges.push([index - 1, index]);
   return edges;
 }
 

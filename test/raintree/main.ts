@@ -1,0 +1,80 @@
+/** `npm run test:raintree`: the checks that are too long for `npm test`. See README.md. */
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { BAD_INPUTS, HEAVY_BAD_INPUTS, sendBadInput } from './faulty-validator.ts';
+import { checkMixedNetwork } from './mixed-network.ts';
+import { SocketMesh } from './sockets.ts';
+import { checkTargets, FAULTS } from './targets.ts';
+
+const USAGE =
+  'usage: npm run test:raintree -- targets | sockets | floods | mixed <built checkout of an earlier release>';
+const SEEDS_BY_NODES = [
+  [27, 100],
+  [100, 100],
+  [1_000, 10],
+  [10_000, 2],
+] as const;
+const FLOOD_ROUNDS = 8;
+/** A round sends more than 15 MB. */
+const MAX_GROWTH_MB = 5;
+
+const [part, released = ''] = process.argv.slice(2);
+const releasedBin = resolve(process.env.INIT_CWD ?? '.', released, 'bin', 'potoroo');
+if (part === 'targets') checkAllTargets();
+else if (part === 'sockets') await checkSockets();
+else if (part === 'floods') await checkFloods();
+else if (part === 'mixed' && released !== '' && existsSync(releasedBin)) await checkMixedNetwork(releasedBin);
+else {
+  console.error(USAGE);
+  process.exitCode = part === '--help' ? 0 : 2;
+}
+
+function checkAllTargets(): void {
+  for (const [nodes, seeds] of SEEDS_BY_NODES) {
+    for (const faults of FAULTS)
+      console.log(JSON.stringify({ nodes, ...faults, ...checkTargets(nodes, faults, seeds) }));
+  }
+}
+
+async function checkSockets(): Promise<void> {
+  const mesh = await SocketMesh.start(16, 'auto');
+  try {
+    const healthy = await mesh.broadcast(500_000);
+    console.log(JSON.stringify({ killed: 0, ...healthy }));
+    assert.ok(healthy.reached === 15 && healthy.leader_copies <= 8);
+    const faulty = await mesh.broadcast(500_000, 5);
+    console.log(JSON.stringify({ killed: 5, ...faulty }));
+    assert.equal(faulty.reached, 10);
+  } finally {
+    await mesh.stop();
+  }
+}
+
+/** The sender shares this process, so its memory counts too. */
+async function checkFloods(): Promise<void> {
+  const mesh = await SocketMesh.start(2, 'always', 4);
+  const usedMb: number[] = [];
+  try {
+    for (let round = 1; round <= FLOOD_ROUNDS; round++) {
+      for (const input of [...BAD_INPUTS, ...HEAVY_BAD_INPUTS]) await sendBadInput(mesh.hosts[1]!, input);
+      assert.equal((await mesh.broadcast(1_000)).reached, 1);
+      usedMb.push(await measureMemoryMb());
+      console.log(`round ${round}: ${usedMb.at(-1)!.toFixed(1)} MB of heap and buffers`);
+    }
+  } finally {
+    await mesh.stop();
+  }
+  assert.ok(usedMb.at(-1)! - usedMb[1]! < MAX_GROWTH_MB, 'memory grew');
+}
+
+async function measureMemoryMb(): Promise<number> {
+  // Buffers are freed some time after the collection that finds them.
+  for (let pass = 0; pass < 2; pass++) {
+    gc!();
+    await sleep(200);
+  }
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return (heapUsed + arrayBuffers) / 1e6;
+}
