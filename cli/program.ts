@@ -16,6 +16,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   snapshot: async () => (await import('./commands/snapshot/command.ts')).snapshotCommand(),
   localnet: async () => (await import('./commands/localnet/command.ts')).localnetCommand(),
   actor: async () => (await import('./commands/actor/command.ts')).actorCommand(),
+  peer: async () => (await import('./commands/peer/command.ts')).peerCommand(),
   signer: async () => (await import('./commands/signer/command.ts')).signerCommand(),
   keys: async () => (await import('./commands/keys/command.ts')).keysCommand(),
   account: async () => (await import('./commands/account/command.ts')).accountCommand(),
@@ -31,6 +32,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   query: async () => (await import('./commands/query/command.ts')).queryCommand(),
   verify: async () => (await import('./commands/verify/command.ts')).verifyCommand(),
   trace: async () => (await import('./commands/trace/command.ts')).traceCommand(),
+  debug: async () => (await import('./commands/debug/command.ts')).debugCommand(),
   byron: async () => (await import('./commands/byron/command.ts')).byronCommand(),
 };
 

@@ -67,7 +67,12 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
       record_file: at(config.signer.record_file),
       remote_key_file: at(config.signer.remote_key_file),
     },
-    p2p: { ...config.p2p, key_file: at(config.p2p.key_file), peers_file: at(config.p2p.peers_file) },
+    p2p: {
+      ...config.p2p,
+      key_file: at(config.p2p.key_file),
+      peers_file: at(config.p2p.peers_file),
+      rules_file: at(config.p2p.rules_file),
+    },
     consensus: { ...config.consensus, journal_file: at(config.consensus.journal_file) },
     rpc: { ...config.rpc, address_file: at(config.rpc.address_file) },
     telemetry: { ...config.telemetry, address_file: at(config.telemetry.address_file) },

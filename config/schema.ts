@@ -118,6 +118,7 @@ export const nodeConfigSchema = z
     p2p: section(
       p2pConfigSchema.extend({
         key_file: file('keys/node.key', 'Node key, which determines the peer id. It is not the validator key'),
+        rules_file: file('peer-rules.json', 'File that keeps the peers and bans that `potoroo peer` has changed'),
         peers_file: z
           .string()
           .default('peers.json')

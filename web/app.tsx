@@ -10,6 +10,7 @@ import { Sections } from './parts/sections.tsx';
 import { Title } from './parts/title.tsx';
 import { Account, Balances } from './views/account.tsx';
 import { Block } from './views/block.tsx';
+import { Broadcasts } from './views/broadcasts.tsx';
 import { Crash } from './views/crash.tsx';
 import { Blocks, Explore, LatestTransactions } from './views/explore.tsx';
 import { Find } from './views/find.tsx';
@@ -27,6 +28,7 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   network: Network,
   node: Node,
   crash: Crash,
+  broadcasts: Broadcasts,
   explore: Explore,
   blocks: Blocks,
   block: Block,
@@ -44,7 +46,13 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
 };
 
 /** The navigation tab of a view. All other views belong to Explore. */
-const PARTS: Readonly<Record<string, string>> = { network: 'network', node: 'node', crash: 'node', relays: 'relays' };
+const PARTS: Readonly<Record<string, string>> = {
+  network: 'network',
+  node: 'node',
+  crash: 'node',
+  broadcasts: 'broadcasts',
+  relays: 'relays',
+};
 
 const route = signal(parseRoute(location.hash));
 addEventListener('hashchange', () => {
@@ -84,6 +92,7 @@ export function App() {
 const LINKS = [
   ['Network', HOME],
   ['Node', 'node'],
+  ['Broadcasts', 'broadcasts'],
   ['Relays', 'relays'],
   ['Explore', 'explore'],
 ] as const;

@@ -22,6 +22,7 @@ import type { UtilityStart } from '../pocket/utility/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
 import { HaltWatcher } from './halt-watcher.ts';
+import { PeerRequests } from './peer-requests.ts';
 import { relayDrainMs, relayGroups, relayReloader } from './relays.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
@@ -39,6 +40,7 @@ export interface RunningNode {
   readonly databaseUrl: string;
   /** The longest time that `stop` waits for the requests of a gateway and a servicer. */
   readonly drainMs: number;
+  readonly peers: PeerRequests;
   /** In start order. */
   status(): ActorStatus[];
   /**
@@ -70,11 +72,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const embedded = url === '' ? await startEmbedded({ home, log, programs }) : undefined;
   const databaseUrl = embedded?.url ?? url;
   const watcher = new HaltWatcher(config.halt_height);
+  const peers = new PeerRequests();
   const supervisor = createSupervisor(
     supervisionGroups(options, { genesisFile, databaseUrl }),
     config,
     options,
-    watcher,
+    peers.attachTo(watcher),
   );
   let isStarting = true;
   void options.stopping?.then(() => (isStarting ? supervisor.stop() : undefined));
@@ -91,6 +94,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     failed: Promise.race([supervisor.failed, watcher.halted]),
     databaseUrl: withoutPassword(databaseUrl),
     drainMs: relayDrainMs(config),
+    peers,
     status: () => supervisor.status(),
     kill: (actor, by) => supervisor.kill(actor, by),
     restart: (actor) => supervisor.restart(actor),

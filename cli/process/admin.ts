@@ -1,5 +1,13 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
+import {
+  type PeerChange,
+  type PeerChangeResult,
+  type PeerList,
+  peerChangeResultSchema,
+  peerChangeSchema,
+  peerListSchema,
+} from '../../actors/pocket/p2p/core/peer-control.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { type ActorStatus, FAULTS, type Fault } from '../../runtime/supervision/child-spec.ts';
@@ -15,6 +23,7 @@ const orderSchema = z.discriminatedUnion('action', [
   z.strictObject({ action: z.literal('status') }),
   z.strictObject({ action: z.literal('kill'), actor, by: z.enum(FAULTS) }),
   z.strictObject({ action: z.literal('restart'), actor }),
+  z.strictObject({ action: z.literal('peers'), change: peerChangeSchema.optional() }),
 ]);
 type AdminOrder = z.infer<typeof orderSchema>;
 
@@ -56,13 +65,19 @@ export interface AdminTarget {
   kill(actor: string, by?: Fault): Promise<void>;
   /** Resolves when the actor is running again. @throws ACTOR_UNKNOWN */
   restart(actor: string): Promise<void>;
+  /** Only a Pocket node has this. */
+  readonly peers?: { list(): Promise<PeerList>; change(change: PeerChange): Promise<PeerChangeResult> };
 }
 
-/** Lets `potoroo actor` inspect, kill and restart the actors of a running node. */
+/** Lets `potoroo actor` inspect, kill and restart the actors of a running node, and `potoroo peer` manage its peers. */
 export function serveAdmin(wanted: string, node: AdminTarget): Promise<ControlServer> {
   const obey = async (order: AdminOrder): Promise<unknown> => {
     if (order.action === 'status') return node.status();
-    return order.action === 'kill' ? node.kill(order.actor, order.by) : node.restart(order.actor);
+    if (order.action === 'kill') return node.kill(order.actor, order.by);
+    if (order.action === 'restart') return node.restart(order.actor);
+    if (node.peers === undefined)
+      throw new CodedError('ACTOR_UNKNOWN', 'this process has no p2p actor. Select a Pocket node');
+    return order.change === undefined ? node.peers.list() : node.peers.change(order.change);
   };
   return serveControlSocket({ wanted, schema: orderSchema, obey });
 }
@@ -76,13 +91,17 @@ export class AdminClient {
   }
 
   /** The actors in start order. */
-  async status(): Promise<ActorStatus[]> {
-    const answer = statusesSchema.safeParse(await this.#give({ action: 'status' }, ANSWER_TIMEOUT_MS));
-    if (answer.success) return answer.data;
-    throw new CodedError(
-      'NODE_ANSWER',
-      `the node on ${this.#home} returned an unexpected response. Use the same version as the node`,
-    );
+  status(): Promise<ActorStatus[]> {
+    return this.#ask({ action: 'status' }, statusesSchema);
+  }
+
+  peers(): Promise<PeerList> {
+    return this.#ask({ action: 'peers' }, peerListSchema);
+  }
+
+  /** @throws PEER_INVALID, PEER_UNKNOWN, PEER_BANNED, PEER_RULES_* */
+  changePeers(change: PeerChange): Promise<PeerChangeResult> {
+    return this.#ask({ action: 'peers', change }, peerChangeResultSchema);
   }
 
   /** Kills an actor, which is then restarted. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
@@ -93,6 +112,15 @@ export class AdminClient {
   /** Resolves when the actor is running again. @throws ACTOR_UNKNOWN */
   async restart(actor: string): Promise<void> {
     await this.#give({ action: 'restart', actor }, RESTART_TIMEOUT_MS);
+  }
+
+  async #ask<T>(order: AdminOrder, schema: z.ZodType<T>): Promise<T> {
+    const answer = schema.safeParse(await this.#give(order, ANSWER_TIMEOUT_MS));
+    if (answer.success) return answer.data;
+    throw new CodedError(
+      'NODE_ANSWER',
+      `the node on ${this.#home} returned an unexpected response. Use the same version as the node`,
+    );
   }
 
   #give(order: AdminOrder, timeoutMs: number): Promise<unknown> {

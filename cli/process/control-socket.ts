@@ -8,10 +8,10 @@ import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../runti
 
 /** Unix socket paths have 108 bytes on Linux and 104 on macOS, with the final zero. */
 const MAX_SOCKET_PATH_BYTES = 100;
-/** A command is a few dozen bytes. */
+/** The longest command has one multiaddr. */
 const MAX_ORDER_CHARACTERS = 1_024;
-/** The status of all actors of a node takes a few thousand characters. */
-const MAX_ANSWER_CHARACTERS = 1_048_576;
+/** The longest response lists 10,000 peers, with about 350 characters each. */
+const MAX_ANSWER_CHARACTERS = 8_388_608;
 /** The time that a client has to send its command, and to read the response. */
 const CLIENT_TIMEOUT_MS = 5_000;
 /** All clients belong to one user. More connections than this indicate a runaway loop. */

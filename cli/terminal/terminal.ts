@@ -66,7 +66,14 @@ export function printJsonText(json: string): void {
 }
 
 /** Errors in the arguments, which exit with code 2. */
-const USAGE_CODES = new Set(['USAGE', 'ADDRESS_INVALID', 'AMOUNT_INVALID', 'TX_AMOUNT_INVALID', 'KEY_NAME_INVALID']);
+const USAGE_CODES = new Set([
+  'USAGE',
+  'ADDRESS_INVALID',
+  'AMOUNT_INVALID',
+  'TX_AMOUNT_INVALID',
+  'KEY_NAME_INVALID',
+  'PEER_INVALID',
+]);
 
 /** Formats a commander error like all other errors: one line that begins with a code. */
 export function usageText(text: string): string {

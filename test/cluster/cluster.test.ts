@@ -4,12 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { PeerList } from '../../actors/pocket/p2p/core/peer-control.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { type NodeCommand, sendNodeCommand } from '../../cli/commands/localnet/control.ts';
 import { localnetLayout } from '../../cli/commands/localnet/files.ts';
 import { sumMetric } from '../../cli/commands/localnet/node-observer.ts';
 import type { LocalnetReport } from '../../cli/commands/localnet/report.ts';
 import type { LoadDriver } from '../../cli/load/driver.ts';
+import { AdminClient } from '../../cli/process/admin.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { isRunning } from '../../runtime/files/process-identity.ts';
 import type { Span } from '../../runtime/tracing/span.ts';
@@ -232,6 +234,24 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     });
     await Promise.all([order('start', 3), order('start', 4)]);
     await recovers();
+  });
+
+  it('a banned validator stays disconnected after a restart of p2p, and the chain continues', async () => {
+    const peer = async (...parameters: string[]) => {
+      const { code, stdout, stderr } = await potoroo('peer', ...parameters, '--home', network.node(1).home, '--json');
+      assert.equal(code, 0, stderr);
+      return JSON.parse(stdout);
+    };
+    const { address } = network.node(2);
+    const { until } = await peer('ban', address.toUpperCase());
+    assert.equal(Math.round((Date.parse(until) - Date.now()) / 3_600_000), 24);
+    await new AdminClient(network.node(1).home).restart('p2p');
+    await network.reaches((await network.height(1)) + 4);
+    const { peers, bans } = (await peer('list')) as PeerList;
+    assert.deepEqual(bans, [{ peer: address, until, by: 'operator' }]);
+    assert.ok(peers.every((one) => one.address !== address));
+    await peer('unban', address);
+    await network.until('the connection', async () => (await metric(1, 'potoroo_p2p_validators_proven')) === 3);
   });
 
   it('a killed database is restarted, and its node continues', async () => {

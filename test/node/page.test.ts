@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
+import type { BroadcastsResponse } from '../../actors/pocket/rpc/core/broadcasts.ts';
+import type { JoinedBroadcast } from '../../cli/commands/debug/join.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from '../page/browser.ts';
@@ -26,7 +28,7 @@ describe('the web page in a browser', { skip }, () => {
     chmodSync(directory, 0o755);
     browser = await launchBrowser();
     // Four is the smallest network whose quorum omits a validator.
-    network = LocalNetwork.quick(join(directory, 'net'), '--no-fisherman');
+    network = LocalNetwork.quick(join(directory, 'net'), '--no-fisherman', '--tree', 'always');
     await network.reaches(3);
     accounts = readdirSync(join(network.directory, 'accounts')).map((name) => name.replace('.json', ''));
     await order('account', 'send', accounts[0]!, accounts[1]!, '123456789012', '--wait', '--dir', network.directory);
@@ -144,8 +146,35 @@ describe('the web page in a browser', { skip }, () => {
     assert.match(await checkRelayReports(node, [host, 'hunter2']), /STATUS_401\nto do {4}check the credentials/);
   });
 
+  test('the Broadcasts view draws the tree, marks a repair, and explains direct sending', async () => {
+    await open('broadcasts');
+    await page.locator('.tree svg a').nth(3).waitFor();
+    assert.equal(await page.locator('.tree .own title').textContent(), network.node(1).address);
+    assert.deepEqual(await findCutContent(page), []);
+
+    // A repair needs a fault at one exact moment, so a real response is edited instead.
+    const real = (await (await fetch(`${network.node(1).rpc_url}/v1/node/broadcasts`)).json()) as BroadcastsResponse;
+    const repaired = { ...real.broadcasts.at(-1), source: 'neighbour', from: network.node(2).address };
+    let json: object = { ...real, broadcasts: [repaired] };
+    await page.route('**/v1/node/broadcasts', (route) => route.fulfill({ json }));
+    await page.locator('.tree path.repair').waitFor({ state: 'attached' });
+    json = { ...real, mode: 'auto', broadcasts: [], tree: null };
+    await page.getByText('Messages go directly').waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+  });
+
+  test('`debug` lists the broadcasts of a node, and joins those of all nodes', async () => {
+    const debug = async (...parameters: string[]) =>
+      JSON.parse((await potoroo('debug', ...parameters, '--dir', network.directory, '--json')).stdout);
+    const { broadcasts } = (await debug('broadcasts', '--node', '2')) as BroadcastsResponse;
+    const { id, author } = broadcasts.at(-1)!;
+    const joined = (await debug('broadcast', '--id', id)) as JoinedBroadcast;
+    assert.deepEqual(joined.nodes.map(({ node }) => node).sort(), [1, 2, 3, 4]);
+    assert.equal(joined.nodes.find(({ parent }) => parent === null)?.address, author);
+  });
+
   test('no view clips its content at 390 px', async () => {
-    const views = ['network', 'node', 'explore', 'block/2', 'staked/validators', 'supply', 'parameters'];
+    const views = ['network', 'node', 'broadcasts', 'explore', 'block/2', 'staked/validators', 'supply', 'parameters'];
     for (const view of [...views, `account/${accounts[1]}`]) {
       await open(view);
       assert.deepEqual(await findCutContent(page), [], view);

@@ -1,4 +1,5 @@
 import type { ReportJson, ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
+import type { BroadcastResponse, BroadcastsResponse } from '../../actors/pocket/rpc/core/broadcasts.ts';
 import type { GovernanceResponse } from '../../actors/pocket/rpc/core/governance.ts';
 import type * as live from '../../actors/pocket/rpc/core/live/events.ts';
 import type { ActorStats } from '../../actors/pocket/rpc/core/node-responses.ts';
@@ -14,6 +15,9 @@ export type Actor = Parsed<api.ActorResponse>;
 export type Balance = Parsed<api.BalanceResponse>;
 export type Block = Parsed<api.BlockResponse>;
 export type BlockLine = Parsed<api.BlockLineResponse>;
+export type Broadcast = Parsed<BroadcastResponse>;
+export type BroadcastsAnswer = Parsed<BroadcastsResponse>;
+export type PlannedTree = NonNullable<BroadcastsAnswer['tree']>;
 export type Claim = Parsed<api.ClaimResponse>;
 export type Governance = Parsed<GovernanceResponse>;
 export type Report = Parsed<ReportJson>;

@@ -7,6 +7,7 @@ import { lifePath, updateOutages } from './lifeline.ts';
 import { ApiError, Query, type QueryState } from './query.ts';
 import { parseRoute, resolveSearch, toHref } from './route.ts';
 import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
+import { layOutTree } from './tree-layout.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const HASH = 'ab'.repeat(32);
@@ -151,4 +152,13 @@ test('the path of a lifeline shows CPU usage, with gaps where there are no sampl
   const points = toPoints([0, 1_000, 9_000].map(sample), ({ cpu }) => cpu.p2p ?? null);
   assert.equal(lifePath(points, SPAN_MS), 'M0 1L0 0.500L1000 0.500L1000 1ZM9000 1L9000 0.500L9000 1Z');
   assert.equal(lifePath([], SPAN_MS), '');
+});
+
+test('a tree has one row per leaf, and centres each parent on its children', () => {
+  const parents = { a: null, b: 'a', c: 'a', d: 'b', e: 'b', f: null };
+  const places = layOutTree(Object.entries(parents).map(([address, parent]) => ({ address, parent })));
+  assert.deepEqual(
+    places.map(({ address, column, row }) => `${address} ${column} ${row}`),
+    ['a 0 1.25', 'b 1 0.5', 'd 2 0', 'e 2 1', 'c 1 2', 'f 0 3'],
+  );
 });

@@ -42,6 +42,10 @@ export const p2pConfigSchema = z.strictObject({
     .string()
     .default('')
     .describe('Path of the address book, which keeps known peers across restarts. Empty disables it'),
+  rules_file: z
+    .string()
+    .default('')
+    .describe('Path of the file that keeps the changes of `potoroo peer`. Empty keeps them in memory only'),
   max_connections: z
     .int()
     .min(8)

@@ -53,6 +53,9 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
       ask: {
         peers: () => network.peers(),
         broadcasts: () => network.tree.report(),
+        plannedTree: ({ id }) => ({ tree: network.plannedTree(id) }),
+        peerList: () => ({ list: network.admin.list() }),
+        changePeers: async ({ change }) => ({ result: await network.admin.change(change) }),
         request: async ({ to, request, patienceMs }) => ({
           response: await network.request(to, request, patienceMs),
         }),

@@ -1,5 +1,6 @@
 import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
 import type { ByteList } from '../chain/encoding/byte-list.ts';
+import type { PeerChange, PeerChangeResult, PeerList } from './core/peer-control.ts';
 
 export interface PeerInfo {
   peerId: string;
@@ -44,6 +45,13 @@ export interface BroadcastRecord {
   copiesSent: number;
   /** Repair requests that this node made. */
   requests: number;
+}
+
+export interface PlannedTree {
+  /** False if only this node's own branch is known. */
+  complete: boolean;
+  /** The root first. */
+  nodes: { address: string; parent: string | null }[];
 }
 
 /** A shorter certificate is always sent in full: a reference would save less than a packet. */
@@ -107,6 +115,17 @@ export const p2pProtocol = defineProtocol('p2p', {
       5_000,
       [],
       ['self', 'mode', 'broadcasts'],
+    ),
+    /** The tree of one of those broadcasts, or null if it is no longer recorded. */
+    plannedTree: question<{ id: string }, { tree: PlannedTree | null }>('bulk', 5_000, ['id'], ['tree']),
+    /** For `potoroo peer`. The control lane keeps these usable while a peer floods the node. */
+    peerList: question<object, { list: PeerList }>('control', 10_000, [], ['list']),
+    /** The change is durable when the response is sent. @throws PEER_INVALID, PEER_UNKNOWN, PEER_BANNED, PEER_RULES_* */
+    changePeers: question<{ change: PeerChange }, { result: PeerChangeResult }>(
+      'control',
+      10_000,
+      ['change'],
+      ['result'],
     ),
   },
   emit: {

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
 import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
 import { SCRIPT } from '../../script.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
@@ -30,6 +31,7 @@ interface Flags {
   relays: boolean;
   fisherman: boolean;
   sample?: string[];
+  tree?: TreeMode;
   chaos?: ChaosMode;
   seed?: number;
   json: boolean;
@@ -73,6 +75,13 @@ export function localnetCommand(): Command {
     .option('--sample <id...>', 'Ethereum services that the fisherman samples, besides the built-in one')
     .option('--no-fisherman', 'create a network without a fisherman, so that the only relays are yours')
     .option('--no-relays', 'create a network of validators only, without servicers or a gateway')
+    .addOption(
+      new Option('--tree <mode>', 'set p2p.tree on every node: when messages take the broadcast tree').choices([
+        'auto',
+        'always',
+        'off',
+      ]),
+    )
     .option('--json', 'print one line of JSON at the end; everything else goes to standard error', false)
     .addHelpText(
       'after',
@@ -108,6 +117,7 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
         relays: flags.relays,
         fisherman: flags.fisherman,
         sampled: flags.sample,
+        tree: flags.tree,
         blocks: flags.blocks,
         seconds: flags.seconds,
         load: flags.load,

@@ -8,6 +8,7 @@ import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../../actors/pocket/cha
 import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
+import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { createHome, writeConfig } from '../../../config/home.ts';
 import { loadConfig, parseConfig, readConfigText } from '../../../config/load.ts';
@@ -88,6 +89,8 @@ export interface NetworkOptions {
   readonly fisherman?: boolean | undefined;
   /** Ethereum services that the fisherman also samples. */
   readonly sampled?: readonly string[] | undefined;
+  /** Undefined keeps each node's `p2p.tree`. */
+  readonly tree?: TreeMode | undefined;
 }
 
 /**
@@ -106,7 +109,7 @@ export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOpt
     ...(relays && { relays: await withGatewayPort(relays, ports) }),
   };
   const peers = await Promise.all(status.nodes.map(pinnedAddress));
-  for (const node of status.nodes) updateConfig(status, node, ports, peers);
+  for (const node of status.nodes) updateConfig(status, node, ports, peers, options.tree);
   writeStatus(layout, status);
   return status;
 }
@@ -335,6 +338,7 @@ function updateConfig(
   { home, number }: NodeStatus,
   ports: readonly NodePorts[],
   peers: readonly string[],
+  tree: TreeMode | undefined,
 ): void {
   const layout = homeLayout(home);
   const own = nodeConfig(status, number, ports, peers);
@@ -342,7 +346,7 @@ function updateConfig(
   writeConfig(layout, {
     ...kept,
     database: { ...kept.database, ...own.database },
-    p2p: { ...kept.p2p, ...own.p2p },
+    p2p: { ...kept.p2p, ...own.p2p, ...(tree && { tree }) },
     rpc: { ...kept.rpc, ...own.rpc },
     telemetry: { ...kept.telemetry, ...own.telemetry },
     ...(own.servicer && { servicer: { ...kept.servicer, ...own.servicer } }),

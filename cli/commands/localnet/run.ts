@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
@@ -34,6 +35,7 @@ export interface LocalnetOptions {
   /** Ethereum services that the fisherman also samples. */
   readonly sampled?: readonly string[] | undefined;
   readonly protocolVersion?: number | undefined;
+  readonly tree?: TreeMode | undefined;
   /** Relay backends by service ID. */
   readonly services?: Readonly<Record<string, string>> | undefined;
   /** Stop after every node has committed this many more blocks. Undefined runs until interrupted. */

@@ -78,6 +78,38 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           '{{instance}}',
         ]),
       ],
+      'Broadcast tree': [
+        panel(
+          'Copies received',
+          'short',
+          'Per second. neighbour and author are repairs. Empty while messages go directly.',
+          [rate('potoroo_p2p_tree_bodies_total', 'source'), '{{instance}} {{source}}'],
+        ),
+        panel(
+          'Copies per message',
+          'none',
+          'The redundancy. Far above 1: links are slower than the repair timers assume.',
+          [`${rate('potoroo_p2p_tree_bodies_total')} / ${rate('potoroo_p2p_tree_seconds_count')}`, '{{instance}}'],
+        ),
+        panel(
+          'Delivery time, p99',
+          's',
+          'From the announcement to the first copy. It must stay below the view timeout.',
+          [p99('potoroo_p2p_tree_seconds'), '{{instance}}'],
+        ),
+        panel('Repair requests', 'short', 'Per second. Validators above this node are dead, silent or slow.', [
+          rate('potoroo_p2p_tree_requests_total'),
+          '{{instance}}',
+        ]),
+        panel('Copies sent', 'short', 'Per second, to children and for repairs.', [
+          rate('potoroo_p2p_tree_copies_sent_total'),
+          '{{instance}}',
+        ]),
+        panel('Certificates by reference', 'short', 'Per second. fetched and dropped mean that this node lags.', [
+          rate('potoroo_p2p_certificate_references_total', 'outcome'),
+          '{{instance}} {{outcome}}',
+        ]),
+      ],
     },
   },
   node: {

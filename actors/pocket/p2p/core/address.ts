@@ -48,7 +48,7 @@ export function peerIdOf(address: Multiaddr): string | undefined {
 }
 
 /** True for a complete base58 multihash: a public key or the hash of one. */
-function isPeerId(text: string): boolean {
+export function isPeerId(text: string): boolean {
   try {
     return Digest.decode(base58btc.decode(`z${text}`)).size >= HASH_BYTES;
   } catch {

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
 
 /**
  * Sorts addresses along a ring of their hashes, starting after this node's own. Nodes that share a list and start together then
@@ -15,5 +15,6 @@ export function inDialOrder<T>(own: string, items: readonly T[], addressOf: (ite
 }
 
 function positionOf(address: string): number {
-  return createHash('sha256').update(address).digest().readUInt32BE(0);
+  const { buffer, byteOffset } = sha256(new TextEncoder().encode(address));
+  return new DataView(buffer, byteOffset).getUint32(0);
 }

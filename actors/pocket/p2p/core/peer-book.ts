@@ -120,6 +120,10 @@ export class PeerBook {
     }
   }
 
+  forget(peerId: string): void {
+    for (const peer of this.entriesOf(peerId)) this.#entries.delete(peer);
+  }
+
   /** Entries that may be shared: recently confirmed ones only, so a false entry never travels more than one hop. */
   listShareable(nowMs: number): KnownPeer[] {
     return this.all.filter(({ metMs }) => metMs > 0 && nowMs - metMs < SHARE_MS);

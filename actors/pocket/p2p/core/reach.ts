@@ -42,6 +42,6 @@ export function pinned(address: Multiaddr, peerId: string): Multiaddr {
 }
 
 /** `address` as text, without a peer id. */
-export function unpinned(address: Multiaddr): string {
+export function unpinned(address: Multiaddr | string): string {
   return address.toString().replace(/\/p2p\/[^/]*$/, '');
 }

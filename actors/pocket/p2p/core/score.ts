@@ -93,6 +93,20 @@ export class PeerScores {
     return entry !== undefined && entry.bannedUntilMs > nowMs;
   }
 
+  scoreOf(peer: string, nowMs: number): number {
+    return this.#decayed(peer, nowMs).score;
+  }
+
+  listBans(nowMs: number): { peer: string; leftMs: number }[] {
+    const all = [...this.#entries].map(([peer, { bannedUntilMs }]) => ({ peer, leftMs: bannedUntilMs - nowMs }));
+    return all.filter(({ leftMs }) => leftMs > 0);
+  }
+
+  /** Clears the peer's score and ban. */
+  forgive(peer: string): void {
+    this.#entries.delete(peer);
+  }
+
   #decayed(peer: string, nowMs: number): Entry {
     const entry = this.#entries.get(peer) ?? { score: 0, atMs: nowMs, bannedUntilMs: 0 };
     entry.score *= 0.5 ** (Math.max(0, nowMs - entry.atMs) / HALF_LIFE_MS);

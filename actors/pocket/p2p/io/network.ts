@@ -16,10 +16,12 @@ import type { SignerProtocol } from '../../signer/protocol.ts';
 import type { P2pConfig } from '../config.ts';
 import { connectionLimit, observerLimit } from '../core/connection-limit.ts';
 import type { Violation } from '../core/score.ts';
-import type { PeerInfo } from '../protocol.ts';
+import { reconstructTree } from '../core/tree/reconstruct.ts';
+import type { PeerInfo, PlannedTree } from '../protocol.ts';
 import { ConnectionManager } from './connections/connection-manager.ts';
 import { Dialer } from './connections/dialer.ts';
 import { createConnectionGater } from './connections/gater.ts';
+import { RuleBook } from './connections/rule-book.ts';
 import type { Session } from './connections/session.ts';
 import { Sessions } from './connections/sessions.ts';
 import { CertificateManager } from './consensus/certificate-manager.ts';
@@ -33,6 +35,7 @@ import { Gossip, gossipTopic } from './gossip/gossip.ts';
 import { GossipStarter } from './gossip/gossip-starter.ts';
 import { type Host, startHost } from './libp2p-host.ts';
 import { P2pMetrics } from './metrics.ts';
+import { PeerAdmin } from './peer-admin.ts';
 import { SYNC_PROTOCOL, SyncClient } from './sync/client.ts';
 import { SyncServer } from './sync/server.ts';
 import { ViolationTracker } from './violations.ts';
@@ -74,6 +77,7 @@ export class Network {
   readonly #events: NetworkEvents;
   readonly #sessions = new Sessions();
   readonly #metrics: P2pMetrics;
+  readonly #ruleBook: RuleBook;
   readonly #offences: ViolationTracker;
   readonly #validators: ValidatorTracker;
   #host!: Host;
@@ -82,6 +86,7 @@ export class Network {
   #connections!: ConnectionManager;
   #dialer!: Dialer;
   #discovery!: Discovery;
+  #admin!: PeerAdmin;
   #gossip!: Gossip;
   #gossipStarter!: GossipStarter;
   #syncClient!: SyncClient;
@@ -98,7 +103,8 @@ export class Network {
       validators: () => this.provenValidators,
       queued: () => this.#sessions.all.reduce((sum, { link }) => sum + (link?.queued ?? 0), 0),
     });
-    this.#offences = new ViolationTracker(clock, log, this.#metrics, (peer) =>
+    this.#ruleBook = new RuleBook(options.config.rules_file, clock, log);
+    this.#offences = new ViolationTracker(clock, log, this.#metrics, this.#ruleBook, (peer) =>
       this.#sessions.get(peer)?.abort('banned'),
     );
     this.#validators = new ValidatorTracker({
@@ -127,7 +133,7 @@ export class Network {
     this.#consensus.emitConnected(true);
     this.#validators.start();
     this.#certificates.start();
-    this.#dialer.start();
+    this.#admin.applyRules();
     if (this.#options.config.discover) void this.#discovery.start();
   }
 
@@ -236,6 +242,20 @@ export class Network {
     };
   }
 
+  get admin(): PeerAdmin {
+    return this.#admin;
+  }
+
+  /** The tree of a recent broadcast, or null if it is no longer recorded. */
+  plannedTree(id: string): PlannedTree | null {
+    const { self, broadcasts } = this.tree.report();
+    const record = broadcasts.findLast((one) => one.id === id);
+    const members = this.#sessions.all.flatMap(({ link, address = '' }) =>
+      link?.hasTreeFrames && this.#validators.isCurrent(address) ? [address] : [],
+    );
+    return record === undefined ? null : reconstructTree(record, self, members);
+  }
+
   /** Another actor restarted. It needs the peer list again, and this one may have missed commits. */
   rebound(): void {
     this.#consensus.emitConnected(true);
@@ -267,7 +287,7 @@ export class Network {
       ttlMs: config.certificate_ttl_ms,
       renewed: () => this.#consensus.presentCertificate(),
     });
-    this.#dialer = new Dialer(this.#host, config.peers, parts, {
+    this.#dialer = new Dialer(this.#host, parts, {
       connected: (peerId) => this.#sessions.get(peerId) !== undefined,
       listensAt: (address) => this.#sessions.all.some((session) => session.listensAt(address)),
       banned: (peerId) => this.#offences.isBanned(peerId),
@@ -285,7 +305,9 @@ export class Network {
         message: (from, message) => this.#events.consensusMessage(from, message),
         connected: (validators, addresses) => this.#events.connected(validators, addresses),
         wanted: (addresses) => this.#events.wanted(addresses),
-        certified: (session, connection) => this.#discovery.onCertified(session, connection),
+        certified: (session, connection) => {
+          if (!this.#admin.enforceBan(session)) this.#discovery.onCertified(session, connection);
+        },
         welcomed: (session, connection) => {
           this.#dialer.onAccepted(session.peerId);
           this.#discovery.onAccepted(session, connection);
@@ -304,8 +326,18 @@ export class Network {
       validators: this.#validators,
       certificates: this.#certificates,
       networkId: genesis.networkId,
-      configured: config.peers,
+      persistent: () => this.#dialer.listPeers().map(({ address }) => address),
       file: config.peers_file,
+    });
+    this.#admin = new PeerAdmin({
+      ...parts,
+      host: this.#host,
+      dialer: this.#dialer,
+      discovery: this.#discovery,
+      ruleBook: this.#ruleBook,
+      validators: this.#validators,
+      certificates: this.#certificates,
+      configured: config.peers,
     });
     this.#connections = new ConnectionManager(
       { ...parts, host: this.#host, maxConnections: () => connectionLimit(config, this.#validators.current.length) },

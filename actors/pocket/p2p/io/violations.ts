@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { PeerScores, type Violation } from '../core/score.ts';
+import type { RuleBook } from './connections/rule-book.ts';
 import type { P2pMetrics } from './metrics.ts';
 
 /** Maximum number of peers whose violations and refusals are tracked. */
@@ -11,16 +12,18 @@ export class ViolationTracker {
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #metrics: P2pMetrics;
+  readonly #ruleBook: RuleBook;
   readonly #banned: (peer: string) => void;
   readonly #scores = new PeerScores(MAX_REMEMBERED);
   /** Refusals that were already logged. */
   readonly #logged = new Set<string>();
 
   /** @param banned called when a peer is banned */
-  constructor(clock: Clock, log: Logger, metrics: P2pMetrics, banned: (peer: string) => void) {
+  constructor(clock: Clock, log: Logger, metrics: P2pMetrics, ruleBook: RuleBook, banned: (peer: string) => void) {
     this.#clock = clock;
     this.#log = log;
     this.#metrics = metrics;
+    this.#ruleBook = ruleBook;
     this.#banned = banned;
   }
 
@@ -34,8 +37,22 @@ export class ViolationTracker {
     this.#banned(peer);
   }
 
+  /** True if the peer is banned for its score or by the operator. */
   isBanned(peer: string): boolean {
-    return this.#scores.isBanned(peer, this.#clock.monotonicMs());
+    return this.#scores.isBanned(peer, this.#clock.monotonicMs()) || this.#ruleBook.isBanned(peer);
+  }
+
+  scoreOf(peer: string): number {
+    return this.#scores.scoreOf(peer, this.#clock.monotonicMs());
+  }
+
+  /** The peers that are banned for their score. */
+  listBans(): { peer: string; leftMs: number }[] {
+    return this.#scores.listBans(this.#clock.monotonicMs());
+  }
+
+  forgive(peer: string): void {
+    this.#scores.forgive(peer);
   }
 
   /** Logs a refusal only once, because a refused peer keeps reconnecting. */

@@ -121,6 +121,7 @@ export interface TestNodeOptions {
   persistence?: Peer<PersistenceProtocol>;
   discover?: boolean;
   peersFile?: string;
+  rulesFile?: string;
   announce?: string[];
   maxObservers?: number;
   maxConnections?: number;
@@ -147,6 +148,7 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
     announce: options.announce ?? [],
     key_file: 'unused',
     peers_file: options.peersFile ?? '',
+    rules_file: options.rulesFile ?? '',
     discover: options.discover ?? true,
     tree: options.tree,
     ...(options.maxObservers === undefined ? {} : { max_observers: options.maxObservers }),

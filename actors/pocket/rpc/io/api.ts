@@ -15,6 +15,7 @@ import { registerSubscribeRoute } from './live/routes.ts';
 import { createNodeState } from './node-state.ts';
 import { createQueries } from './queries.ts';
 import { registerActorRoutes } from './routes/actor-routes.ts';
+import { registerBroadcastRoutes } from './routes/broadcast-routes.ts';
 import { registerClientRoutes } from './routes/client-routes.ts';
 import { registerDiagnosticRoutes } from './routes/diagnostic-routes.ts';
 import { registerGovernanceRoutes } from './routes/governance-routes.ts';
@@ -61,6 +62,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
     app.addHook('onListen', async () => recorder.start());
     app.addHook('onClose', async () => recorder.stop());
     registerDiagnosticRoutes(app, { clock, config, figures, recorder, crashes: parts.crashes, home: parts.home });
+    registerBroadcastRoutes(app, { clock, config, p2p });
   }
   registerClientRoutes(app, {
     utility,

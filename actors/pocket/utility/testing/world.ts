@@ -295,6 +295,9 @@ export class World {
   }
 
   #p2p() {
+    const notModelled = (): never => {
+      throw new CodedError('UNUSED', 'not modelled');
+    };
     return defineActor<typeof p2pProtocol, object>({
       protocol: p2pProtocol,
       uses: [],
@@ -324,9 +327,10 @@ export class World {
           ask: {
             request: () => ({ response: new Uint8Array() }),
             broadcasts: () => ({ self: '', mode: 'off' as const, broadcasts: [] }),
-            peers: () => {
-              throw new CodedError('UNUSED', 'not modelled');
-            },
+            peers: notModelled,
+            plannedTree: notModelled,
+            peerList: notModelled,
+            changePeers: notModelled,
           },
           stop: () => undefined,
         };

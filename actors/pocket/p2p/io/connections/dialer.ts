@@ -27,6 +27,12 @@ interface Target {
   cancel: () => void;
 }
 
+export interface PersistentPeer {
+  readonly address: string;
+  /** Empty until it is known. */
+  readonly peerId: string;
+}
+
 export interface DialerEvents {
   connected(peerId: string): boolean;
   /** True if a connected peer listens at the address. */
@@ -34,7 +40,7 @@ export interface DialerEvents {
   banned(peerId: string): boolean;
 }
 
-/** Dials the configured peers indefinitely, a few at a time, with one attempt per address at a time. */
+/** Dials the configured and added peers indefinitely, a few at a time, with one attempt per address at a time. */
 export class Dialer {
   readonly #host: Host;
   readonly #clock: Clock;
@@ -43,12 +49,12 @@ export class Dialer {
   readonly #metrics: P2pMetrics;
   readonly #events: DialerEvents;
   readonly #queue: DialQueue;
-  readonly #targets: Target[];
+  /** By address. */
+  readonly #targets = new Map<string, Target>();
   #stopped = false;
 
   constructor(
     host: Host,
-    peers: readonly string[],
     environment: { clock: Clock; random: Random; log: Logger; metrics: P2pMetrics },
     events: DialerEvents,
   ) {
@@ -59,45 +65,68 @@ export class Dialer {
     this.#metrics = environment.metrics;
     this.#events = events;
     this.#queue = new DialQueue(environment.clock);
-    this.#targets = [...new Set(peers)].map(target).filter(({ peerId }) => peerId !== host.peerId.toString());
   }
 
-  start(): void {
+  /**
+   * Starts dialling the addresses that are new, and stops dialling those that are no longer listed.
+   * @param peers multiaddrs in canonical form
+   */
+  setPeers(peers: readonly string[]): void {
+    const self = this.#host.peerId.toString();
+    const listed = new Set(peers);
+    for (const [address, { cancel }] of this.#targets) {
+      if (listed.has(address)) continue;
+      cancel();
+      this.#targets.delete(address);
+    }
+    const added = [...listed].filter((address) => !this.#targets.has(address)).map(target);
     const [own] = this.#host.getMultiaddrs();
-    const from = own === undefined ? this.#host.peerId.toString() : unpinned(own);
-    for (const one of inDialOrder(from, this.#targets, ({ address }) => unpinned(address))) this.#step(one);
+    for (const one of inDialOrder(own ? unpinned(own) : self, added, ({ address }) => unpinned(address))) {
+      if (one.peerId === self) continue;
+      this.#targets.set(one.address.toString(), one);
+      this.#step(one);
+    }
+  }
+
+  /** Ends all backoff. */
+  retryNow(): void {
+    for (const one of this.#targets.values()) {
+      one.failures = 0;
+      this.#step(one);
+    }
   }
 
   stop(): void {
     this.#stopped = true;
-    for (const { cancel } of this.#targets) cancel();
+    for (const { cancel } of this.#targets.values()) cancel();
   }
 
   /** True for the peer of a configured address, once that is known. */
   isConfigured(peerId: string): boolean {
-    return this.#targets.some((one) => one.peerId === peerId);
+    return [...this.#targets.values()].some((one) => one.peerId === peerId);
   }
 
   /** A peer disconnected: schedules the next dial. */
   onDisconnected(peerId: string): void {
-    for (const one of this.#targets) if (one.peerId === peerId) this.#wait(one);
+    for (const one of this.#targets.values()) if (one.peerId === peerId) this.#wait(one);
   }
 
   /** One side refused the other: switches to the maximum backoff. */
   onRefused(peerId: string): void {
-    for (const one of this.#targets) if (one.peerId === peerId) one.failures = HOPELESS_FAILURES;
+    for (const one of this.#targets.values()) if (one.peerId === peerId) one.failures = HOPELESS_FAILURES;
   }
 
   /** The peer accepted the handshake: resets the backoff. */
   onAccepted(peerId: string): void {
-    for (const one of this.#targets) if (one.peerId === peerId) one.failures = 0;
+    for (const one of this.#targets.values()) if (one.peerId === peerId) one.failures = 0;
   }
 
-  /** Configured addresses that have no connection. */
-  listUnconnected(): { address: string; peerId: string }[] {
-    return this.#targets
-      .filter((one) => !this.#isConnected(one))
-      .map(({ address, peerId }) => ({ address: address.toString(), peerId: peerId ?? '' }));
+  listPeers(): PersistentPeer[] {
+    return [...this.#targets.values()].map(describe);
+  }
+
+  listUnconnected(): PersistentPeer[] {
+    return [...this.#targets.values()].filter((one) => !this.#isConnected(one)).map(describe);
   }
 
   /** A second connection to a peer that has dialled this node would replace the first one and interrupt its streams. */
@@ -105,14 +134,20 @@ export class Dialer {
     return peerId === undefined ? this.#events.listensAt(address) : this.#events.connected(peerId);
   }
 
+  #isWanted(one: Target): boolean {
+    return !this.#stopped && this.#targets.get(one.address.toString()) === one;
+  }
+
   #isDue(one: Target): boolean {
-    return !this.#stopped && !this.#isConnected(one) && !(one.peerId !== undefined && this.#events.banned(one.peerId));
+    return (
+      this.#isWanted(one) && !this.#isConnected(one) && !(one.peerId !== undefined && this.#events.banned(one.peerId))
+    );
   }
 
   #step(one: Target): void {
-    if (this.#stopped || one.dialling) return;
+    if (!this.#isWanted(one) || one.dialling) return;
+    one.cancel();
     if (!this.#isDue(one)) {
-      one.cancel();
       one.cancel = this.#clock.after(IDLE_MS, () => this.#step(one));
       return;
     }
@@ -150,12 +185,16 @@ export class Dialer {
   }
 
   #wait(one: Target): void {
-    if (this.#stopped) return;
+    if (!this.#isWanted(one)) return;
     one.cancel();
     one.cancel = this.#clock.after(backoffMs(Math.max(0, one.failures - 1), this.#random.fraction()), () =>
       this.#step(one),
     );
   }
+}
+
+function describe({ address, peerId }: Target): PersistentPeer {
+  return { address: address.toString(), peerId: peerId ?? '' };
 }
 
 function target(text: string): Target {

@@ -1,6 +1,6 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
-import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
+import type { Multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
@@ -8,7 +8,7 @@ import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { type KnownPeer, MET_BEFORE_START_MS, PeerBook } from '../../core/peer-book.ts';
+import { type KnownPeer, MET_BEFORE_START_MS, PeerBook, type PeerEntry } from '../../core/peer-book.ts';
 import { dialableFrom, pinned, reachOf, unpinned } from '../../core/reach.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
@@ -49,8 +49,8 @@ export interface DiscoveryOptions {
   readonly offences: ViolationTracker;
   readonly metrics: P2pMetrics;
   readonly networkId: string;
-  /** The addresses in `p2p.peers`, which the dialer handles. */
-  readonly configured: readonly string[];
+  /** The addresses that the dialer handles. */
+  persistent(): readonly string[];
   /** Path of the peer file. Empty disables it. */
   readonly file: string;
   readonly clock: Clock;
@@ -63,7 +63,6 @@ export class Discovery {
   readonly #options: DiscoveryOptions;
   readonly #book: PeerBook;
   readonly #file: PeerFile;
-  readonly #configured: ReadonlySet<string>;
   readonly #dialRate = new RateLimiter(DIAL_RATE, 1);
   readonly #askRates = new RateLimiter(ASK_RATE, MAX_REMEMBERED);
   /** Peer ids that are being dialled. */
@@ -83,7 +82,6 @@ export class Discovery {
     this.#options = options;
     this.#book = new PeerBook((address) => options.validators.has(address));
     this.#file = new PeerFile(options.file, options.log);
-    this.#configured = new Set(options.configured.map((address) => unpinned(multiaddr(address))));
   }
 
   async start(): Promise<void> {
@@ -140,6 +138,19 @@ export class Discovery {
     for (const known of this.#book.entriesOf(peerId)) known.nextMs = Math.max(known.nextMs, nextDialMs);
   }
 
+  /** Drops a peer from the address book and the peer file. */
+  forget(peerId: string): void {
+    this.#book.forget(peerId);
+    if (this.#started) this.#unsavedMs ??= this.#options.clock.monotonicMs();
+  }
+
+  /** Ends all backoff. */
+  retryNow(): void {
+    this.#asked = 0;
+    this.#nextAskMs = 0;
+    for (const known of this.#book.all) known.nextMs = 0;
+  }
+
   /** Serves a peer exchange stream of an admitted peer. */
   serve(stream: Stream, connection: Connection): void {
     const { clock, offences } = this.#options;
@@ -155,7 +166,10 @@ export class Discovery {
     const asker = connection.remotePeer.toString();
     const peers = this.#book
       .listShareable(clock.now())
-      .filter(({ entry }) => entry.peerId !== asker && dialableFrom(reach, entry.multiaddrs).length > 0)
+      .filter(
+        ({ entry }) =>
+          entry.peerId !== asker && !this.#isBanned(entry) && dialableFrom(reach, entry.multiaddrs).length > 0,
+      )
       .map(({ entry }) => entry);
     const isWanted = new Set(wanted);
     const others = peers.filter(({ address }) => !isWanted.has(address));
@@ -196,17 +210,23 @@ export class Discovery {
     if (isNews && metMs > 0) this.#unsavedMs ??= nowMs;
   }
 
+  #isBanned({ peerId, address }: PeerEntry): boolean {
+    const { offences } = this.#options;
+    return offences.isBanned(peerId) || offences.isBanned(address);
+  }
+
   #deference(peerId: string): number {
     return this.#options.host.peerId.toString() < peerId ? 0 : DEFERENCE_MS;
   }
 
   /** The validators that this node is not connected to. Empty unless it is a validator itself. */
   #missing(): Set<string> {
-    const { sessions, validators, certificates } = this.#options;
+    const { sessions, validators, certificates, offences } = this.#options;
     if (!validators.isCurrent(certificates.address)) return new Set();
     const missing = new Set(validators.current);
     missing.delete(certificates.address);
     for (const { address } of sessions.all) missing.delete(address ?? '');
+    for (const address of missing) if (offences.isBanned(address)) missing.delete(address);
     return missing;
   }
 
@@ -237,14 +257,15 @@ export class Discovery {
   }
 
   #dialSome(missing: ReadonlySet<string>, lacking: number, nowMs: number): void {
-    const { sessions, offences, random } = this.#options;
+    const { sessions, random } = this.#options;
+    const persistent = new Set(this.#options.persistent().map(unpinned));
     const due = this.#book.all.filter(
       ({ entry, nextMs, dialable }) =>
         nextMs <= nowMs &&
         sessions.get(entry.peerId) === undefined &&
         !this.#dialling.has(entry.peerId) &&
-        !offences.isBanned(entry.peerId) &&
-        dialable.some((address) => !this.#configured.has(unpinned(address))),
+        !this.#isBanned(entry) &&
+        dialable.some((address) => !persistent.has(unpinned(address))),
     );
     const needed = due.filter(({ entry }) => missing.has(entry.address));
     const others = due.filter(({ entry }) => !missing.has(entry.address));

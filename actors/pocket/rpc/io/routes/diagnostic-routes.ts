@@ -45,13 +45,8 @@ export function registerDiagnosticRoutes(
     const actors = (await figures.actors()).map(({ name }) => name);
     return probeRelayRoles(homeLayout(home), { actors });
   });
-  const onRequest = async ({ headers }: FastifyRequest): Promise<void> => {
-    const visitor = { host: headers.host, origin: headers.origin };
-    checkOrigin(visitor, config.cors_origins);
-    checkHost(visitor, config.cors_origins);
-  };
   const about = (summary: string, answer: z.ZodType) => ({
-    onRequest,
+    onRequest: diagnosticGuard(config),
     schema: { tags: ['node'], summary, response: { 200: answer, 403: errorResponse, 503: errorResponse } },
   });
 
@@ -72,6 +67,15 @@ export function registerDiagnosticRoutes(
     about('Get a crash report, with secrets redacted. Extension of V1.', crashResponse),
     async ({ params }) => reportOf(crashes, params.name),
   );
+}
+
+/** Returns a hook that keeps other web sites from reading a diagnostic route. */
+export function diagnosticGuard({ cors_origins }: RpcConfig): (request: FastifyRequest) => Promise<void> {
+  return async ({ headers }) => {
+    const visitor = { host: headers.host, origin: headers.origin };
+    checkOrigin(visitor, cors_origins);
+    checkHost(visitor, cors_origins);
+  };
 }
 
 function reportsIn(directory: string): CrashesResponse {

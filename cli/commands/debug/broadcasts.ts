@@ -1,0 +1,65 @@
+import {
+  type BroadcastResponse,
+  type BroadcastsResponse,
+  broadcastsResponse,
+  isRepair,
+} from '../../../actors/pocket/rpc/core/broadcasts.ts';
+import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import { NodeClient } from '../../client/node-client.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+
+const HEADER = [
+  'TIME (UTC)',
+  'HEIGHT',
+  'ID',
+  'AUTHOR',
+  'BYTES',
+  'PARENT',
+  'FROM',
+  'SOURCE',
+  'MS',
+  'IN',
+  'OUT',
+  'REQUESTS',
+];
+
+/** @throws NODE_ANSWER, and the node's errors */
+export async function fetchBroadcasts(url: string): Promise<BroadcastsResponse> {
+  const client = new NodeClient(url);
+  try {
+    const answer = broadcastsResponse.safeParse(await client.getJson('/v1/node/broadcasts'));
+    if (answer.success) return answer.data;
+    throw new CodedError('NODE_ANSWER', `${client.url}/v1/node/broadcasts returned an unexpected response`);
+  } catch (error) {
+    if (!hasCode(error, 'ROUTE_NOT_FOUND')) throw error;
+    throw new CodedError('NODE_ANSWER', `${client.url} does not list broadcasts. It needs version 0.4.0 and rpc.page`);
+  } finally {
+    client.close();
+  }
+}
+
+/** Says why a node has no broadcasts to show. */
+export function explainNone(mode: BroadcastsResponse['mode']): string {
+  return {
+    auto: 'Messages go directly, because the network or its blocks are too small to need the tree. To use it anyway, set p2p.tree to "always", or start `potoroo localnet --tree always`.',
+    always: 'Only validators take part in the tree, and the list is cleared when p2p restarts.',
+    off: 'This node sends its messages directly, because p2p.tree is "off".',
+  }[mode];
+}
+
+export function formatBroadcasts({ broadcasts, mode }: BroadcastsResponse): string[] {
+  if (broadcasts.length === 0) return ['No tree broadcasts.', explainNone(mode)];
+  return formatColumns([HEADER, ...broadcasts.map(toRow)], [0, 2, 3, 5, 6, 7]);
+}
+
+function toRow(broadcast: BroadcastResponse): string[] {
+  const { height, id, author, size, parent, from, source, elapsed_ms, copies_received, copies_sent } = broadcast;
+  const time = new Date(broadcast.announced_ms).toJSON()?.slice(11, 23);
+  const how = isRepair(broadcast) ? `${source} (repair)` : (source ?? 'missing');
+  const cells = [time, height, short(id), short(author), size, short(parent), short(from), how, elapsed_ms];
+  return [...cells, copies_received, copies_sent, broadcast.requests].map((cell) => String(cell ?? '-'));
+}
+
+export function short(hex: string | null): string {
+  return hex?.slice(0, 8) ?? '-';
+}

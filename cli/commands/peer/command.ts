@@ -1,0 +1,117 @@
+import { Command } from 'commander';
+import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import {
+  DEFAULT_BAN_MS,
+  type PeerChange,
+  type PeerChangeResult,
+} from '../../../actors/pocket/p2p/core/peer-control.ts';
+import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { AdminClient } from '../../process/admin.ts';
+import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
+import { parsePeerAddress } from '../init/peers.ts';
+import { parseDuration } from './duration.ts';
+import { formatPeerList } from './format-peers.ts';
+
+const PEER = 'peer id, validator address, multiaddr or host:port';
+const MAX_PEER_CHARACTERS = 512;
+
+interface Flags extends TargetFlags {
+  json: boolean;
+}
+
+export function peerCommand(): Command {
+  return new Command('peer')
+    .description('List, add, remove and ban the peers of a running node on this machine')
+    .addHelpText('after', '\nChanges are kept across restarts.\n\nExample:\n  $ potoroo peer list --node 1\n')
+    .addCommand(listCommand())
+    .addCommand(addCommand())
+    .addCommand(removeCommand())
+    .addCommand(banCommand())
+    .addCommand(unbanCommand());
+}
+
+function subcommand(name: string, description: string, examples: readonly string[]): Command {
+  return withNode(new Command(name))
+    .description(description)
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', `\nExamples:\n${examples.map((one) => `  $ potoroo peer ${name} ${one}\n`).join('')}`);
+}
+
+function listCommand(): Command {
+  const description = 'List peers with their address, protocol version, send queue and score, and the bans';
+  return subcommand('list', description, ['--node 1', '--home ./node --json']).action(async (flags: Flags) => {
+    const list = await new AdminClient(resolveHome(flags).home).peers();
+    if (flags.json) printJson(list);
+    else print(formatPeerList(list));
+  });
+}
+
+function addCommand(): Command {
+  const examples = ['203.0.113.7:42069', '/dns4/node.example.org/tcp/42069 --home ./node'];
+  return subcommand('add', 'Add a persistent peer, which the node keeps dialling', examples)
+    .argument('<address>', 'multiaddr or host:port')
+    .action((peer: string, flags: Flags) =>
+      change({ kind: 'add', peer }, flags, ({ peer, changed }) =>
+        changed ? `added ${peer}; \`potoroo peer list\` shows whether it connects` : `${peer} is already a peer`,
+      ),
+    );
+}
+
+function removeCommand(): Command {
+  const examples = ['203.0.113.7:42069', '12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5 --node 1'];
+  return subcommand('remove', 'Disconnect a peer and stop dialling it. It may still connect to this node', examples)
+    .argument('<peer>', PEER)
+    .action((peer: string, flags: Flags) =>
+      change({ kind: 'remove', peer }, flags, ({ peer }) => [
+        `removed ${peer}`,
+        'It may dial this node or be discovered again. To prevent that, use `potoroo peer ban`.',
+      ]),
+    );
+}
+
+function banCommand(): Command {
+  const examples = [
+    '12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5',
+    'a81ee35ae520e0c3449bfb127290688bacec2635 --for 30m --node 1',
+  ];
+  return subcommand('ban', 'Disconnect a peer and refuse all connections with it for a time', examples)
+    .argument('<peer>', PEER)
+    .option('--for <duration>', 'length of the ban, such as 90s, 30m, 12h or 7d (default: 24h)', parseDuration)
+    .action(async (peer: string, flags: Flags & { for?: number }) => {
+      const durationMs = flags.for ?? DEFAULT_BAN_MS;
+      await change({ kind: 'ban', peer, durationMs }, flags, ({ peer, until }) => `banned ${peer} until ${until}`);
+    });
+}
+
+function unbanCommand(): Command {
+  return subcommand('unban', 'Lift a ban', ['12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5'])
+    .argument('<peer>', PEER)
+    .action((peer: string, flags: Flags) =>
+      change({ kind: 'unban', peer }, flags, ({ peer, changed }) =>
+        changed ? `lifted the ban of ${peer}` : `${peer} is not banned`,
+      ),
+    );
+}
+
+async function change(
+  request: PeerChange,
+  flags: Flags,
+  describe: (result: PeerChangeResult) => string | string[],
+): Promise<void> {
+  const peer = parsePeer(request.peer);
+  const result = await new AdminClient(resolveHome(flags).home).changePeers({ ...request, peer });
+  if (flags.json) printJson(result);
+  else print(describe(result));
+  if (request.kind !== 'ban' || !result.validator) return;
+  note(
+    'warning: this peer is a validator. Its votes and blocks still count, and now reach this node only through other validators.',
+  );
+}
+
+/** Converts the forms that users type to those that the node accepts. The node validates them. @throws USAGE */
+function parsePeer(argument: string): string {
+  const text = argument.trim();
+  if (!/^[!#-[\]-~]+$/.test(text) || text.length > MAX_PEER_CHARACTERS) throw usageError(`expected a ${PEER}`);
+  if (/^(?:0x)?[0-9a-f]{40}$/i.test(text)) return normalizeHex(text);
+  return /[.:]/.test(text) ? parsePeerAddress(text) : text;
+}

@@ -1,0 +1,22 @@
+import type { PeerList, PeerStatus } from '../../../actors/pocket/p2p/core/peer-control.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+
+const HEADER = ['PEER ID', 'ADDRESS', 'STATE', 'VERSION', 'QUEUE', 'SCORE', 'ORIGIN', 'MULTIADDR'];
+
+/** Identifiers are never shortened, because they are the arguments of the other commands. */
+export function formatPeerList({ self, peers, bans }: PeerList): string[] {
+  const banRows = bans.map(({ peer, until, by }) => [peer, until, by]);
+  return [
+    `this node: ${self.multiaddrs[0] ?? self.peer_id}`,
+    '',
+    ...(peers.length === 0
+      ? ['No peers. Add one with `potoroo peer add HOST:PORT`.']
+      : formatColumns([HEADER, ...peers.map(toRow)], [0, 1, 2, 3, 6, 7])),
+    ...(bans.length === 0 ? [] : ['', ...formatColumns([['BANNED', 'UNTIL', 'BY'], ...banRows], [0, 1, 2])]),
+  ];
+}
+
+function toRow({ peer_id, address, state, version, queue, score, origin, multiaddr }: PeerStatus): string[] {
+  const place = multiaddr.replace(/\/p2p\/[^/]*$/, '');
+  return [peer_id, address, state, version, String(queue), String(score), origin, place].map((cell) => cell || '-');
+}

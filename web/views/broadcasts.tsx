@@ -1,0 +1,183 @@
+import { useQuery } from '../data/api.ts';
+import type { Broadcast, BroadcastsAnswer } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
+import { type Route, toHref } from '../data/route.ts';
+import { BroadcastTree } from '../parts/broadcast-tree.tsx';
+import { Facts } from '../parts/facts.tsx';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
+import { Title } from '../parts/title.tsx';
+import { Address, Height, Time } from '../parts/values.tsx';
+import { formatBytes, formatCount, formatDuration, formatNumber, shortenHex, UNKNOWN } from '../text/format.ts';
+
+/** How large consensus messages reached this node. Without an id, the view follows the latest one. */
+export function Broadcasts({ id }: Route) {
+  const path = `v1/node/broadcasts${id === '' ? '' : `?id=${encodeURIComponent(id)}`}`;
+  const answer = useQuery<BroadcastsAnswer>(path, undefined, refreshCount.value);
+  return (
+    <>
+      <section>
+        <Title>Broadcasts</Title>
+        <p class="soft lead">
+          In a large network the leader sends a block to a few validators, which forward it down a tree. A validator
+          that does not get it in time repairs the gap by asking a neighbour or the leader.
+        </p>
+      </section>
+      <QueryResult answer={answer} what="broadcasts">
+        {(value) =>
+          value.broadcasts.length === 0 ? (
+            <Direct mode={value.mode} />
+          ) : (
+            <>
+              <Chosen {...value} isLatest={id === ''} />
+              <Recent broadcasts={value.broadcasts} chosen={value.tree?.id} />
+            </>
+          )
+        }
+      </QueryResult>
+    </>
+  );
+}
+
+function Direct({ mode }: Pick<BroadcastsAnswer, 'mode'>) {
+  if (mode === 'always') {
+    return <Empty>No tree broadcast has reached this node since p2p started. Only validators take part.</Empty>;
+  }
+  return (
+    <div class="notice" role="status">
+      <strong>Messages go directly from the leader to this node.</strong>
+      <p>
+        {mode === 'off'
+          ? 'The tree is turned off for the messages that this node sends, and no other leader has used it.'
+          : 'That is as fast as the tree until there are 10 validators and the copies of one message add up to 3 MB.'}{' '}
+        To see the tree anyway, set <code>p2p.tree</code> to <code>always</code> on the validators, or run{' '}
+        <code>potoroo localnet --tree always</code>. Only validators take part.
+      </p>
+    </div>
+  );
+}
+
+function Chosen({ address, broadcasts, tree, isLatest }: BroadcastsAnswer & { isLatest: boolean }) {
+  const broadcast = broadcasts.findLast(({ id }) => id === tree?.id);
+  const latest = <a href={toHref('broadcasts')}>Follow the latest</a>;
+  if (tree === null || broadcast === undefined) return <Empty>This message is no longer listed. {latest}.</Empty>;
+  const { height, author, size, from, elapsed_ms, copies_received, copies_sent } = broadcast;
+  return (
+    <section>
+      <header class="title">
+        <h2>{isLatest ? 'Latest broadcast' : `Message ${shortenHex(broadcast.id)}`}</h2>
+        {isLatest ? <a href={toHref('broadcasts', broadcast.id)}>Hold this one</a> : latest}
+      </header>
+      <div class="broadcast">
+        <div>
+          <BroadcastTree tree={tree} broadcast={broadcast} self={address} isRepaired={isRepair(broadcast)} />
+          <Legend />
+        </div>
+        <div>
+          <Facts
+            facts={[
+              ['Height', <Height value={height} />],
+              ['Author', <Address value={author} />],
+              ['Size', formatBytes(size)],
+              ['Delivery', <Delivery {...broadcast} />],
+              ['Received from', from === null ? UNKNOWN : <Address value={from} />],
+              ['Received after', elapsed_ms === null ? UNKNOWN : formatDuration(elapsed_ms)],
+              ['Copies', `${formatNumber(copies_received)} received, ${formatNumber(copies_sent)} sent`],
+            ]}
+          />
+          <p class="soft">
+            {tree.complete
+              ? `The plan has ${formatCount(tree.nodes.length, 'validator')}.`
+              : "Only this node's branch is shown, because the author was connected to other validators than this node is now."}{' '}
+            A node knows only its own repairs. <code>potoroo debug broadcast</code> shows all of a local network.
+          </p>
+        </div>
+      </div>
+    </section>
+  );
+}
+
+const LEGEND = [
+  ['author', 'author'],
+  ['own', 'this node'],
+  ['planned', 'planned'],
+  ['delivered', 'delivered'],
+  ['failed', 'late or lost'],
+  ['repair', 'repair'],
+] as const;
+
+function Legend() {
+  return (
+    <p class="soft legend">
+      {LEGEND.map(([style, name]) => (
+        <span key={style}>
+          <i class={`key ${style}`} /> {name}
+        </span>
+      ))}
+    </p>
+  );
+}
+
+function isRepair({ source }: Broadcast): boolean {
+  return source === 'neighbour' || source === 'author';
+}
+
+function Delivery(broadcast: Broadcast) {
+  if (isRepair(broadcast)) return <span class="tag warn">repair by {broadcast.source}</span>;
+  if (broadcast.source === null) return <span class="tag down">not received</span>;
+  return <>{broadcast.source === 'self' ? 'sent by this node' : 'from the parent'}</>;
+}
+
+function Recent({ broadcasts, chosen }: { broadcasts: readonly Broadcast[]; chosen: string | undefined }) {
+  return (
+    <section>
+      <header class="title">
+        <h2>Last {formatCount(broadcasts.length, 'broadcast')}</h2>
+        <p class="soft">{formatCount(broadcasts.filter(isRepair).length, 'repair')}</p>
+      </header>
+      <div class="scroll">
+        <table>
+          <thead>
+            <tr>
+              <th>Message</th>
+              <th class="end">Height</th>
+              <th class="wide">Age</th>
+              <th class="wide">Author</th>
+              <th class="wide end">Size</th>
+              <th>Delivery</th>
+              <th class="wide end">After</th>
+              <th class="wide end">Copies in / out</th>
+            </tr>
+          </thead>
+          <tbody>
+            {broadcasts.toReversed().map((one) => (
+              <tr key={`${one.author} ${one.id}`}>
+                <td>
+                  <a href={toHref('broadcasts', one.id)} aria-current={one.id === chosen}>
+                    <code>{one.id.slice(0, 8)}</code>
+                  </a>
+                </td>
+                <td class="end">
+                  <Height value={one.height} />
+                </td>
+                <td class="wide">
+                  <Time atMs={one.announced_ms} />
+                </td>
+                <td class="wide">
+                  <Address value={one.author} />
+                </td>
+                <td class="wide end number">{formatBytes(one.size)}</td>
+                <td>
+                  <Delivery {...one} />
+                </td>
+                <td class="wide end number">{one.elapsed_ms === null ? UNKNOWN : formatDuration(one.elapsed_ms)}</td>
+                <td class="wide end number">
+                  {one.copies_received} / {one.copies_sent}
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+}
