@@ -8,6 +8,7 @@ import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
 import type { ActorStatus, ChildSpec, Fault, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
+import { SharedTip } from '../pocket/chain/blocks/shared-tip.ts';
 import { type Genesis, genesisValidators, maxValidators } from '../pocket/chain/genesis/genesis.ts';
 import { scheduleOf } from '../pocket/chain/governance/activation.ts';
 import type { ConsensusStart } from '../pocket/consensus/config.ts';
@@ -155,6 +156,7 @@ export function supervisionGroups(
   const dataDirectory = config.database.url === '' ? findDataDirectory(home) : undefined;
   const child = <Config>(folder: string, start: Config, dependents: string[] = []): ChildSpec =>
     childSpec(supervision, folder, start, dependents);
+  const sharedTip = SharedTip.createMemory();
   const chain = [
     child<SignerStart>('pocket/signer', {
       signer,
@@ -164,7 +166,15 @@ export function supervisionGroups(
     // The mempool is checked against the committed state, so utility restarts with persistence.
     child<PersistenceStart>(
       'pocket/persistence',
-      { database, genesis, genesisSource: source, ...schedule, snapshots: homeLayout(home).snapshots, dataDirectory },
+      {
+        database,
+        genesis,
+        genesisSource: source,
+        ...schedule,
+        sharedTip,
+        snapshots: homeLayout(home).snapshots,
+        dataDirectory,
+      },
       ['utility'],
     ),
     child<P2pStart>('pocket/p2p', { p2p, genesis }),
@@ -179,7 +189,16 @@ export function supervisionGroups(
   const { crashes } = homeLayout(home);
   const validatorLimit = maxValidators(genesis);
   const api = [
-    child<RpcStart>('pocket/rpc', { rpc, database, version, genesis: source, validatorLimit, crashes, home }),
+    child<RpcStart>('pocket/rpc', {
+      rpc,
+      database,
+      sharedTip,
+      version,
+      genesis: source,
+      validatorLimit,
+      crashes,
+      home,
+    }),
   ];
   const observation = [child<TelemetryConfig>('telemetry', telemetry)];
   return [

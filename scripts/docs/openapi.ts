@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
+import { SharedTip } from '../../actors/pocket/chain/blocks/shared-tip.ts';
 import { rpcConfigSchema } from '../../actors/pocket/rpc/config.ts';
 import { createApi } from '../../actors/pocket/rpc/io/api.ts';
 import { Database } from '../../actors/pocket/rpc/io/database.ts';
@@ -21,6 +22,7 @@ export async function openapiReference(built: string): Promise<string> {
     ask: () => Promise.reject(new CodedError('ACTOR_RESTARTED', 'the reference is made without a node')),
   };
   const { app } = await createApi({
+    tip: new SharedTip(),
     config,
     version,
     genesis: keptText(''),

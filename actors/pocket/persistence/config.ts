@@ -70,6 +70,8 @@ export interface PersistenceStart extends Schedule {
   genesis: Genesis;
   /** The genesis file, from which a new database gets its accounts. */
   genesisSource: PinnedText;
+  /** The memory of the SharedTip that rpc reads. */
+  sharedTip?: SharedArrayBuffer | undefined;
   /** Directory of the snapshots, absolute. */
   snapshots: string;
   /** The data directory of the embedded server. Absent with an external one. */

@@ -397,6 +397,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       validators: Validator[] | null;
       /** All parameters, or null if the block changed none. */
       params: [string, string][] | null;
+      /** From protocol version 2 on. */
+      beacon?: Uint8Array | undefined;
     }>('consensus', [
       'height',
       'blockHash',
@@ -407,6 +409,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'balances',
       'validators',
       'params',
+      'beacon',
     ]),
   },
   records: [

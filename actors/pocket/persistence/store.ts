@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import type { Behaviour, Context } from '../../../runtime/actor/actor.ts';
 import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
+import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
 import type { PersistenceStart } from './config.ts';
 import type { ProofLimits } from './core/recent-states.ts';
@@ -30,6 +31,8 @@ export interface Store {
   readonly context: Context<PersistenceProtocol, PersistenceStart>;
   readonly chain: LiveChain;
   readonly database: Database;
+  /** Hide it before a write that may move the stored tip. */
+  readonly sharedTip: SharedTip;
   readonly monitor: DatabaseMonitor;
   readonly snapshots: Snapshots;
   readonly disk: DiskGauges;
@@ -44,6 +47,8 @@ export async function openStore(context: Store['context']): Promise<Store> {
   const { config, clock, log } = context;
   const { genesis, genesisSource, database: settings } = config;
   const { url, schema } = settings;
+  const sharedTip = new SharedTip(config.sharedTip);
+  sharedTip.hide();
   const metrics = persistenceMetrics(context.metrics);
   const connect = (poolSize: number): Database =>
     new Database({ url, schema, poolSize, clock, log, onRetry: () => metrics.retries.inc() });
@@ -70,16 +75,17 @@ export async function openStore(context: Store['context']): Promise<Store> {
     });
     await snapshots.open(height, deadlineMs);
     const monitor = new DatabaseMonitor({
-      ...{ database, clock, log },
+      ...{ database, sharedTip, clock, log },
       chain: () => (chain.isRestoring ? null : chain.state),
       reload: (reason) => context.fail(reason),
     });
+    sharedTip.show(height);
     await monitor.start();
     const volumes = { home: dirname(config.snapshots), database: config.dataDirectory };
     const disk = new DiskGauges({ database, clock, metrics, volumes });
     void disk.start();
     const rules = validatorRules(genesis);
-    const store = { context, chain, database, monitor, snapshots, disk, rules, relays, proofs, metrics };
+    const store = { context, chain, database, sharedTip, monitor, snapshots, disk, rules, relays, proofs, metrics };
     updateGauges(store);
     return store;
   } catch (error) {

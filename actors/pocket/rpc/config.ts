@@ -52,6 +52,14 @@ export const rpcConfigSchema = z.strictObject({
     .max(10_000)
     .default(64)
     .describe('Maximum transaction submissions in flight. Further submissions get 503.'),
+  submit_interval_ms: z
+    .int()
+    .min(0)
+    .max(1_000)
+    .default(200)
+    .describe(
+      'Longest wait of a small submission for others, with which it shares a disk flush. It applies only to a steady trickle of submissions. 0 disables it.',
+    ),
   max_concurrent_proofs: z
     .int()
     .min(1)
@@ -104,6 +112,8 @@ export interface RpcStart {
   readonly rpc: RpcConfig;
   /** The database that persistence writes. */
   readonly database: { readonly url: string; readonly schema: string };
+  /** The memory of persistence's SharedTip. Without it, every query uses SQL. */
+  readonly sharedTip?: SharedArrayBuffer | undefined;
   /** The software version, served at /v1/version. */
   readonly version: string;
   /** The genesis file, served at /v1/genesis. */

@@ -1,5 +1,6 @@
 import { type Behaviour, type Context, defineActor, listen } from '../../../runtime/actor/actor.ts';
 import { mainProtocol } from '../../../runtime/actor/main-protocol.ts';
+import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { consensusProtocol } from '../consensus/protocol.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
@@ -26,7 +27,9 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     clock,
     metrics,
   });
+  const tip = new SharedTip(context.config.sharedTip);
   const parts = {
+    tip,
     config,
     version,
     genesis,
@@ -44,9 +47,9 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     persistence: context.peer(persistenceProtocol),
     supervisor: context.peer(mainProtocol),
   };
-  const { app, hub } = await createApi(parts);
+  const { app, hub, recent } = await createApi(parts);
   const readValidator = createValidatorReader(clock, createQueries(database));
-  const stopValidatorMetrics = exportValidatorMetrics(clock, metrics, async () => {
+  exportValidatorMetrics(clock, context.metrics, async () => {
     const { address } = (await parts.p2p.ask('peers', {})).self;
     return address === '' ? undefined : readValidator(address);
   });
@@ -54,16 +57,22 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     tell: {},
     ask: {},
     on: {
-      ...listen(consensusProtocol, {
-        // Entering a height implies that the previous one is committed.
-        view: ({ height }) => hub.onCommit(height - 1n),
-        step: (step) => hub.onStep(step),
+      ...listen(persistenceProtocol, {
+        committed: (block) => {
+          recent.add(block);
+          hub.onCommit(block.height);
+        },
       }),
+      ...listen(consensusProtocol, { step: (step) => hub.onStep(step) }),
       ...listen(mainProtocol, { actor: (news) => hub.onActor(news) }),
     },
-    ready: () => serve(app, parts),
+    ready() {
+      hub.onCommit(tip.height ?? -1n);
+      return serve(app, parts);
+    },
+    // Its next incarnation may have found another chain in the database.
+    rebound: (peer) => (peer === persistenceProtocol.name ? recent.clear() : undefined),
     async stop() {
-      stopValidatorMetrics();
       await close(app, parts);
       await database.stop();
     },
@@ -73,6 +82,6 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
 export default defineActor<RpcProtocol, RpcStart>({
   protocol: rpcProtocol,
   uses: [utilityProtocol, consensusProtocol, p2pProtocol, persistenceProtocol, mainProtocol],
-  listens: [consensusProtocol, mainProtocol],
+  listens: [persistenceProtocol, consensusProtocol, mainProtocol],
   start,
 });

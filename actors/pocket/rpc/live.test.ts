@@ -10,11 +10,14 @@ import { EventSource } from 'undici';
 import { WebSocket } from 'ws';
 import type { ActorEvent } from '../../../runtime/actor/main-protocol.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
+import { until } from '../../../test/support/command.ts';
+import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Tip } from '../persistence/protocol.ts';
 import {
   address,
   advance,
+  connect as connectSql,
   startActor,
   type TestActor,
   type TestServer,
@@ -23,7 +26,7 @@ import {
 } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
 import { historyResponse } from './core/node-responses.ts';
-import { call, healthyPeers, startNode, type TestNode } from './testing/node.ts';
+import { type Answer, call, healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: tests look into events of any shape
 type Event = any;
@@ -62,11 +65,15 @@ async function start(config: Partial<RpcConfig> = {}, peers = healthyPeers(), cr
   return node;
 }
 
-/** What consensus and the supervisor tell of. */
+/** Delivers the events of other actors. */
 function heard(node: TestNode) {
-  const { consensus, main } = node.behaviour.on as unknown as Record<string, Record<string, (body: object) => void>>;
+  const {
+    consensus,
+    main,
+    persistence: store,
+  } = node.behaviour.on as unknown as Record<string, Record<string, (body: object) => void>>;
   return {
-    committed: (height: bigint) => consensus!.view!({ height: height + 1n, round: 0, leader: '' }),
+    committed: (height: bigint) => store!.committed!({ ...persistence.lastEvent(), height }),
     step: (step: number) => consensus!.step!({ height: 9n, round: 0, step, leader: 'ab'.repeat(500) }),
     actor: (news: ActorEvent) => main!.actor!(news),
   };
@@ -420,4 +427,41 @@ test('queries return the latest block in the database, even before consensus ann
   const height = Number(await commit());
   assert.equal((await node.get(`/v1/query/tx_hashes?from=${height}&to=${height}`)).body.length, 1);
   assert.equal((await node.get('/v1/query/height')).body.height, height);
+});
+
+test('polls are answered from memory exactly as SQL answers them, also while a block is being committed', async (t) => {
+  const [node, plain] = [await start({}, { ...healthyPeers(), sharedTip: persistence.sharedTip }), await start()];
+  const queries = async () =>
+    (await node.metrics.metrics()).match(/query_duration_seconds_count\{query="(tip|tx_hashes)"/);
+  const same = async (path: string): Promise<void> => {
+    const [fast, slow] = [await node.get(path), await plain.get(path)];
+    const parts = ({ status, headers, text }: Answer) => [
+      status,
+      [...headers].filter(([name]) => name !== 'date'),
+      text,
+    ];
+    assert.deepEqual(parts(fast), parts(slow), path);
+  };
+  const poll = (from: bigint, to = from + 199n): string => `/v1/query/tx_hashes?from=${from}&to=${to}`;
+  const first = (await persistence.ask.tip({})).height + 1n;
+  for (const change of [{}, { payments: [] }]) heard(node).committed(await commit(change));
+  const paths = [poll(first), poll(first, first), poll(first + 2n), `/v1/query/tx_hashes?to=${first}&from=${first}`];
+  for (const path of [...paths, '/v1/query/height', poll(first, first + 200n), poll(first, 0n)]) await same(path);
+  assert.equal(await queries(), null);
+  await same(poll(first - 1n));
+
+  const shared = new SharedTip(persistence.sharedTip);
+  const sql = connectSql(server.url, 'potoroo');
+  t.after(() => sql.end());
+  let committing: Promise<bigint> | undefined;
+  await sql.begin(async (locking) => {
+    await locking`lock table block in share mode`;
+    committing = commit();
+    await until('the commit to start', async () => shared.height === null);
+    await same(poll(first + 2n));
+    await same('/v1/query/height');
+  });
+  assert.equal(await committing, shared.height);
+  // The event has not arrived yet.
+  await same(poll(first + 2n));
 });

@@ -62,27 +62,6 @@ export function rpcMetrics(registry: Registry) {
       buckets: [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10],
       registers,
     }),
-    validatorStatus: new Gauge({
-      name: 'potoroo_validator_status',
-      help: "1 for the current status of this node's validator, 0 for the others: not_staked, active, paused, unstaking.",
-      labelNames: ['status'] as const,
-      registers,
-    }),
-    validatorMissedBlocks: new Gauge({
-      name: 'potoroo_validator_missed_blocks',
-      help: "Consecutive blocks that this node's validator has not signed.",
-      registers,
-    }),
-    validatorMissedBlocksLimit: new Gauge({
-      name: 'potoroo_validator_missed_blocks_limit',
-      help: 'Consecutive missed blocks at which the validator is slashed and paused; 0 if it is not staked.',
-      registers,
-    }),
-    validatorStake: new Gauge({
-      name: 'potoroo_validator_stake_upokt',
-      help: "Stake of this node's validator. It falls when the validator is slashed.",
-      registers,
-    }),
     queryErrors: new Counter({
       name: 'potoroo_rpc_query_errors_total',
       help: 'Failed SQL queries, by error code.',
@@ -92,3 +71,31 @@ export function rpcMetrics(registry: Registry) {
   };
 }
 export type RpcMetrics = ReturnType<typeof rpcMetrics>;
+
+/** Metrics of the node's own validator. `collect` sets them before each scrape. */
+export function validatorMetrics(registry: Registry, collect: () => Promise<void>) {
+  const common = { registers: [registry], collect };
+  return {
+    status: new Gauge({
+      name: 'potoroo_validator_status',
+      help: "1 for the current status of this node's validator, 0 for the others: not_staked, active, paused, unstaking.",
+      labelNames: ['status'] as const,
+      ...common,
+    }),
+    missedBlocks: new Gauge({
+      name: 'potoroo_validator_missed_blocks',
+      help: "Consecutive blocks that this node's validator has not signed.",
+      ...common,
+    }),
+    missedBlocksLimit: new Gauge({
+      name: 'potoroo_validator_missed_blocks_limit',
+      help: 'Consecutive missed blocks at which the validator is slashed and paused; 0 if it is not staked.',
+      ...common,
+    }),
+    stake: new Gauge({
+      name: 'potoroo_validator_stake_upokt',
+      help: "Stake of this node's validator. It falls when the validator is slashed.",
+      ...common,
+    }),
+  };
+}

@@ -472,3 +472,37 @@ test('hundreds of concurrent clients are all served', async () => {
   const answers = await Promise.all(Array.from({ length: 400 }, () => node.post(BATCH, { raw_hex_bytes: ['ab'] })));
   for (const answer of answers) assert.ok(answer.status === 200 || answer.body.code === 'RPC_BUSY');
 });
+
+test('the fast path for submissions answers and counts exactly as the general one', async () => {
+  const peers = healthyPeers();
+  const [fast, general] = [await start(peers), await start(peers)];
+  const send = async ({ url }: TestNode, path: string, body: string, type: string) => {
+    const { status, headers, text } = await call(`${url}${path}`, {
+      method: 'POST',
+      headers: { 'content-type': type },
+      body,
+    });
+    return [status, [...headers].filter(([name]) => name !== 'date').sort(), text];
+  };
+  const values = [
+    '"00ff"',
+    '["00ff","01"]',
+    '["0A"]',
+    '[]',
+    '["0"]',
+    '""',
+    '[',
+    JSON.stringify(Array(1_001).fill('00')),
+  ];
+  const bodies = ['', ...values.map((value) => `{"raw_hex_bytes":${value}}`)];
+  for (const isReady of [true, false]) {
+    peers.utility.ready = isReady;
+    for (const [path, body] of [SINGLE, BATCH].flatMap((path) => bodies.map((body) => [path, body] as const))) {
+      const expected = await send(general, path, body, 'application/json; charset=utf-8');
+      assert.deepEqual(await send(fast, path, body, 'application/json'), expected, `${path} ${body.slice(0, 40)}`);
+    }
+  }
+  const counts = async ({ metrics }: TestNode) =>
+    (await metrics.metrics()).match(/^potoroo_rpc\w+(_total|_count|_in_work)\b.*/gm);
+  assert.deepEqual(await counts(fast), await counts(general));
+});

@@ -5,8 +5,8 @@ import { LENGTH_BYTES, type ListLimits } from './list.ts';
 
 /** A gossip message costs about the same at any size: unbatched gossip takes four times the CPU time. */
 export const BATCH_BYTES = 64 * 1024;
-/** Maximum time a transaction waits for its batch to fill: a fifth of the usual block interval. */
-export const BATCH_DELAY_MS = 100;
+/** The time between batches that are not full: half the usual block interval. After a pause, a batch is due at once. */
+export const BATCH_DELAY_MS = 250;
 
 export interface Batch {
   readonly bytes: Uint8Array;
@@ -24,15 +24,16 @@ export class Batcher {
   #buffer = new Uint8Array(BATCH_BYTES);
   #transactions = 0;
   #bytes = 0;
-  #sinceMs = 0;
+  #dueMs = Number.NEGATIVE_INFINITY;
 
   /**
    * Adds the transaction at `list[start..end)`, which includes its length. Returns the previous batch if the
    * transaction did not fit in it.
    */
   add(list: ByteList, start: number, end: number, nowMs: number): Batch | undefined {
+    if (this.#transactions === 0) this.#dueMs = Math.max(nowMs, this.#dueMs + BATCH_DELAY_MS);
     const full = this.#bytes + end - start > BATCH_BYTES ? this.take() : undefined;
-    if (this.#transactions++ === 0) this.#sinceMs = nowMs;
+    this.#transactions++;
     this.#buffer = fitted(this.#buffer, end - start);
     this.#bytes = copyBytes(list, start, end, this.#buffer, this.#bytes);
     return full;
@@ -40,7 +41,7 @@ export class Batcher {
 
   /** When the current batch is due, or undefined if it is empty. */
   get dueMs(): number | undefined {
-    return this.#transactions === 0 ? undefined : this.#sinceMs + BATCH_DELAY_MS;
+    return this.#transactions === 0 ? undefined : this.#dueMs;
   }
 
   take(): Batch | undefined {

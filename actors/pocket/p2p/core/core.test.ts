@@ -176,14 +176,15 @@ describe('the batcher', () => {
     );
   });
 
-  it('holds the first transaction no longer than the batch delay', () => {
+  it('has a batch due at once after a pause, and the next one after the batch delay', () => {
     const batcher = new Batcher();
     assert.equal(batcher.dueMs, undefined);
     add(batcher, Uint8Array.of(1), 100);
-    add(batcher, Uint8Array.of(2), 110);
-    assert.equal(batcher.dueMs, 100 + BATCH_DELAY_MS);
+    add(batcher, Uint8Array.of(2), 101);
+    assert.equal(batcher.dueMs, 100);
     assert.equal(batcher.take()?.transactions, 2);
     assert.equal(add(batcher, new Uint8Array(BATCH_BYTES), 200), undefined);
+    assert.equal(batcher.dueMs, 100 + BATCH_DELAY_MS);
     assert.equal(add(batcher, Uint8Array.of(1), 201)?.transactions, 1);
   });
 });

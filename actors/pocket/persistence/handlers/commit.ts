@@ -1,6 +1,7 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { traceOf } from '../../../../runtime/tracing/span.ts';
+import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { findHaltReason } from '../../chain/governance/halt.ts';
@@ -55,6 +56,7 @@ async function commitBranch(
 async function write(store: Store, decided: readonly DecidedBlock[], { deadlineMs, trace }: Envelope): Promise<void> {
   const { chain, context, database, metrics, monitor } = store;
   chain.requireNotRestoring();
+  store.sharedTip.hide();
   const sinceNs = context.clock.monotonicNs();
   const done = metrics.commitSeconds.startTimer();
   const written = await database
@@ -64,6 +66,7 @@ async function write(store: Store, decided: readonly DecidedBlock[], { deadlineM
       throw error;
     });
   done();
+  if (!chain.isRestoring) store.sharedTip.show(decided.at(-1)!.block.header.height);
   for (const block of decided) applyCommitted(store, block, sinceNs, trace);
   metrics.rows.inc(written.rows);
   updateGauges(store);
@@ -106,6 +109,7 @@ function applyCommitted(
     balances: packBalances(changes.accounts),
     validators: block.validators === previous.validators ? null : [...block.validators.active.list],
     params: block.params === previous.params ? null : [...block.params],
+    beacon: header.beacon && beaconOf(header),
   };
   context.emit('committed', event, trace);
 }

@@ -16,6 +16,7 @@ export async function listSnapshots(
 /** Replaces the chain with the downloaded snapshot. The transaction waits for a commit in progress; no later one starts. */
 export async function finishRestore(store: Store, { deadlineMs, trace }: Envelope): Promise<Tip> {
   const { chain, context, snapshots } = store;
+  store.sharedTip.hide();
   await chain.replace(async () =>
     buildChainState(await snapshots.restore(deadlineMs), { ...store, schedule: context.config }),
   );

@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { SharedTip } from '../../chain/blocks/shared-tip.ts';
 import type { ChainState } from '../core/chain-state.ts';
 import type { Database } from './database.ts';
 import { requireServerSettings } from './migrate.ts';
@@ -16,6 +17,8 @@ const FAULTS = ['CHAIN_MISSING', 'DATABASE_SETTING'];
 
 export interface MonitorOptions {
   readonly database: Database;
+  /** Hidden after any error, until the next commit. */
+  readonly sharedTip: SharedTip;
   readonly clock: Clock;
   readonly log: Logger;
   /** The chain in memory; null while a snapshot is replacing it. */
@@ -67,6 +70,7 @@ export class DatabaseMonitor {
 
   /** Reloads if `error` shows that the database no longer holds `chain`. */
   onError(error: unknown, chain: ChainState): void {
+    this.#options.sharedTip.hide();
     const isDiverged = hasCode(error, 'DATABASE_DIVERGED') || hasCode(error, 'COMMIT_CONFLICT');
     if (!isDiverged || this.#isStopped || chain !== this.#options.chain()) return;
     this.stop();

@@ -20,6 +20,7 @@ import {
   encodeHeader,
   type Header,
 } from '../../chain/blocks/block.ts';
+import { SharedTip } from '../../chain/blocks/shared-tip.ts';
 import { encodeQc, STEP_COMMIT, voteSignBytes } from '../../chain/consensus/consensus.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
@@ -131,6 +132,10 @@ export interface TestActor {
   readonly packed: { [K in keyof Asks]: Ask<K> };
   /** Heights of the events `committed`. */
   readonly committed: bigint[];
+  /** The last event `committed`. */
+  readonly lastEvent: () => object;
+  /** The memory of its SharedTip. */
+  readonly sharedTip: SharedArrayBuffer;
   /** The errors with which it asked to be replaced. */
   readonly failures: unknown[];
   readonly metrics: Registry;
@@ -152,6 +157,8 @@ export async function startActor(
   } = {},
 ): Promise<TestActor> {
   const committed: bigint[] = [];
+  let lastEvent = {};
+  const sharedTip = SharedTip.createMemory();
   const failures: unknown[] = [];
   const ownSnapshots = join(tmpdir(), `potoroo-snapshots-${randomUUID()}`);
   const snapshots = options.snapshots ?? ownSnapshots;
@@ -176,6 +183,7 @@ export async function startActor(
       relaysFrom: options.relaysFrom ?? null,
       upgradeV2: options.upgradeV2,
       snapshots,
+      sharedTip,
     },
     clock: systemClock,
     random: systemRandom,
@@ -186,6 +194,7 @@ export async function startActor(
     },
     emit: (_type, body) => {
       committed.push(body.height);
+      lastEvent = body;
     },
     observe: async () => [],
     fail: (error) => {
@@ -214,7 +223,7 @@ export async function startActor(
     await behaviour.stop();
     rmSync(ownSnapshots, { recursive: true, force: true });
   };
-  return { ask, packed, committed, failures, metrics, stop };
+  return { ask, packed, committed, lastEvent: () => lastEvent, sharedTip, failures, metrics, stop };
 }
 
 /** What a block on `tip` does, for `stage`: one transaction for each entry of `payments`. */

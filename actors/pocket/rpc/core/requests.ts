@@ -3,13 +3,13 @@ import { normalizeHex } from '../../chain/encoding/hex.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
 
 /** Transactions per batch. With the largest allowed body, that leaves about 4 KB for each. */
-const MAX_BATCH = 1_000;
+export const MAX_BATCH = 1_000;
 /** Items on a page, as in V1. */
 const MAX_PER_PAGE = 1_000;
 /** Blocks per page. Each lists its signers: 40 KB for a thousand validators. */
 const MAX_BLOCKS_PER_PAGE = 100;
 /** Heights of one tx_hashes request. */
-const MAX_HASH_BLOCKS = 200;
+export const MAX_HASH_BLOCKS = 200;
 
 /** Servicers in one request for claims. */
 const MAX_SERVICERS = 1_000;

@@ -3,17 +3,21 @@ import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
 import type { PinnedText } from '../../../../runtime/files/pinned-text.ts';
 import type { Tracer } from '../../../../runtime/tracing/span.ts';
+import type { SharedTip } from '../../chain/blocks/shared-tip.ts';
 import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
+import { RecentBlocks } from '../core/recent-blocks.ts';
 import type { Database } from './database.ts';
+import { FastPath } from './fast-path.ts';
 import { Hub } from './live/hub.ts';
 import { NodeStats } from './live/node-stats.ts';
 import { Recorder } from './live/recorder.ts';
 import { registerSubscribeRoute } from './live/routes.ts';
 import { createNodeState } from './node-state.ts';
 import { createQueries } from './queries.ts';
+import { RequestGate } from './request-gate.ts';
 import { registerActorRoutes } from './routes/actor-routes.ts';
 import { registerBroadcastRoutes } from './routes/broadcast-routes.ts';
 import { registerClientRoutes } from './routes/client-routes.ts';
@@ -27,6 +31,7 @@ import { registerQueryRoutes } from './routes/query-routes.ts';
 import { registerRelayRoutes } from './routes/relay-routes.ts';
 import { registerServiceRoutes } from './routes/service-routes.ts';
 import { createServer, type ServerParts } from './server.ts';
+import { Submitter } from './submitter.ts';
 
 /** The dependencies of the routes. */
 export interface ApiParts extends ServerParts {
@@ -38,6 +43,7 @@ export interface ApiParts extends ServerParts {
   readonly home: string;
   readonly tracer?: Tracer | undefined;
   readonly database: Database;
+  readonly tip: SharedTip;
   readonly utility: Peer<UtilityProtocol>;
   readonly consensus: Peer<ConsensusProtocol>;
   readonly p2p: Peer<P2pProtocol>;
@@ -45,11 +51,13 @@ export interface ApiParts extends ServerParts {
   readonly supervisor: Peer<MainProtocol>;
 }
 
-/** Creates the server with all routes, not yet listening, and the hub that notifies subscribers. */
-export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance; hub: Hub }> {
+/** Creates the server with all routes, not yet listening, and the parts that receive events. */
+export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance; hub: Hub; recent: RecentBlocks }> {
   const { config, clock, log, version, genesis, consensus, p2p, persistence, supervisor, utility, metrics } = parts;
-  const app = await createServer(parts);
-  const read = createQueries(parts.database);
+  const gate = new RequestGate(config, metrics);
+  const app = await createServer(parts, gate);
+  const sql = createQueries(parts.database);
+  const read = { ...sql, tip: async () => parts.tip.height ?? sql.tip() };
   const state = createNodeState({ clock, consensus, p2p, persistence, supervisor, queries: read });
   const figures = new NodeStats({ clock, version, state, queries: read, utility, supervisor });
   const { max_subscriber_bytes: maxWaitingBytes, drain_timeout_ms: drainMs } = config;
@@ -64,20 +72,17 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
     registerDiagnosticRoutes(app, { clock, config, figures, recorder, crashes: parts.crashes, home: parts.home });
     registerBroadcastRoutes(app, { clock, config, p2p });
   }
-  registerClientRoutes(app, {
-    utility,
-    metrics,
-    clock,
-    tracer: parts.tracer,
-    maxSubmits: config.max_concurrent_submits,
-    maxBodyBytes: config.max_body_bytes,
-  });
-  registerQueryRoutes(app, read, utility);
+  const recent = new RecentBlocks(parts.tip);
+  const submitter = new Submitter(parts);
+  app.addHook('preClose', async () => submitter.flush());
+  registerClientRoutes(app, submitter, config.max_body_bytes);
+  registerQueryRoutes(app, read, recent, utility);
   registerHistoryRoutes(app, parts.database, read, parts.validatorLimit);
   registerActorRoutes(app, read);
   registerRelayRoutes(app, read, persistence);
   registerGovernanceRoutes(app, parts.database, read, persistence);
   registerServiceRoutes(app, read, persistence);
   registerProofRoutes(app, persistence, config.max_concurrent_proofs);
-  return { app, hub };
+  FastPath.install(app.server, { ...parts, gate, recent, submitter });
+  return { app, hub, recent };
 }

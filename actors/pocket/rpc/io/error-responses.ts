@@ -12,7 +12,7 @@ import { isEventSource, sendRetryLater } from './live/event-stream.ts';
 const MESSAGE_LENGTH = 500;
 /** The Retry-After header, in seconds. */
 const RETRY_AFTER_S = '1';
-const JSON_TYPE = 'application/json; charset=utf-8';
+export const JSON_TYPE = 'application/json; charset=utf-8';
 
 interface ErrorParts {
   readonly config: RpcConfig;
@@ -45,26 +45,28 @@ const PASSING_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
   CHAIN_MISSING: 'DATABASE_UNAVAILABLE',
 };
 
-export function sendError(parts: ErrorParts, reply: FastifyReply, error: unknown): FastifyReply {
+/** Counts a failed request, logs it if the fault is ours, and returns the parts of its response. */
+export function describeError(parts: ErrorParts, route: string | undefined, error: unknown) {
   const { code, message } = clientError(error);
   const status = getHttpStatus(code);
   parts.metrics.refused.inc({ code });
-  if (status === 500) parts.log.error({ err: error, route: reply.request.routeOptions.url }, 'request failed');
-  const isTransient = status === 503 || status === 504;
-  if (isTransient) reply.header('retry-after', RETRY_AFTER_S);
-  if (isTransient && reply.request.routeOptions.config.isLasting && isEventSource(reply.request.raw)) {
-    return sendRetryLater(reply, { code, message });
+  if (status === 500) parts.log.error({ err: error, route }, 'request failed');
+  const retryAfter = status === 503 || status === 504 ? RETRY_AFTER_S : null;
+  return { status, retryAfter, body: { code, message: message.slice(0, MESSAGE_LENGTH) } };
+}
+
+export function sendError(parts: ErrorParts, reply: FastifyReply, error: unknown): FastifyReply {
+  const { status, retryAfter, body } = describeError(parts, reply.request.routeOptions.url, error);
+  if (retryAfter !== null) reply.header('retry-after', retryAfter);
+  if (retryAfter !== null && reply.request.routeOptions.config.isLasting && isEventSource(reply.request.raw)) {
+    return sendRetryLater(reply, body);
   }
   if (!reply.request.raw.complete) {
     // Closing a connection while the client is still writing resets it, and the response is lost.
     if (isWorthDraining(reply.request, parts.config)) reply.removeHeader('connection');
     else reply.header('connection', 'close');
   }
-  return reply
-    .code(status)
-    .type(JSON_TYPE)
-    .serializer(toJson)
-    .send({ code, message: message.slice(0, MESSAGE_LENGTH) });
+  return reply.code(status).type(JSON_TYPE).serializer(toJson).send(body);
 }
 
 /** True if the rest of a rejected body has a known size and is cheap to read and discard. */

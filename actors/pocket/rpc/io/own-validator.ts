@@ -1,3 +1,4 @@
+import type { Registry } from 'prom-client';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { cached } from '../core/cached.ts';
@@ -7,11 +8,13 @@ import {
   type ValidatorLimits,
   validatorStatus,
 } from '../core/validator-status.ts';
-import type { RpcMetrics } from '../metrics.ts';
+import { validatorMetrics } from '../metrics.ts';
 import type { Queries } from './queries.ts';
 
 /** About one block. */
-const REFRESH_MS = 1_000;
+const REFRESH_MS = 500;
+/** A scrape waits this long for the database. After that it gets the previous values. */
+const SCRAPE_TIMEOUT_MS = 250;
 /** Parameters are fixed by the genesis file. */
 const LIMITS_CACHE_MS = 3_600_000;
 
@@ -48,32 +51,27 @@ async function readLimits(queries: Queries): Promise<ValidatorLimits> {
 }
 
 /**
- * Keeps the validator metrics current, whether or not anyone requests health. After a failed read they keep their values.
+ * Registers the validator metrics, which are read when they are scraped. After a failed read they keep their values.
  * @param read gives undefined while the validator's address is not known
- * @returns a function that stops it
  */
 export function exportValidatorMetrics(
   clock: Clock,
-  metrics: RpcMetrics,
+  registry: Registry,
   read: () => Promise<OwnValidator | null | undefined>,
-): () => void {
-  let isStopped = false;
-  const refresh = async (): Promise<void> => {
+): void {
+  const refresh = cached(clock, REFRESH_MS, async () => {
     const validator = await read().catch(() => undefined);
-    if (validator !== undefined) setMetrics(metrics, validator);
-    if (!isStopped) cancel = clock.after(REFRESH_MS, () => void refresh());
-  };
-  let cancel = clock.after(REFRESH_MS, () => void refresh());
-  return () => {
-    isStopped = true;
-    cancel();
-  };
-}
-
-function setMetrics(metrics: RpcMetrics, validator: OwnValidator | null): void {
-  const current = validatorStatus(validator);
-  for (const status of VALIDATOR_STATUSES) metrics.validatorStatus.set({ status }, status === current ? 1 : 0);
-  metrics.validatorMissedBlocks.set(Number(validator?.missedBlocks ?? 0n));
-  metrics.validatorMissedBlocksLimit.set(Number(validator?.limits.maxMissedBlocks ?? 0n));
-  metrics.validatorStake.set(Number(validator?.stake ?? 0n));
+    if (validator === undefined) return;
+    const current = validatorStatus(validator);
+    for (const name of VALIDATOR_STATUSES) status.set({ status: name }, name === current ? 1 : 0);
+    missedBlocks.set(Number(validator?.missedBlocks ?? 0n));
+    missedBlocksLimit.set(Number(validator?.limits.maxMissedBlocks ?? 0n));
+    stake.set(Number(validator?.stake ?? 0n));
+  });
+  const collect = (): Promise<void> =>
+    new Promise((resolve) => {
+      const cancel = clock.after(SCRAPE_TIMEOUT_MS, resolve);
+      void refresh().then(cancel).then(resolve);
+    });
+  const { status, missedBlocks, missedBlocksLimit, stake } = validatorMetrics(registry, collect);
 }

@@ -7,12 +7,11 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/http/listen.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
-import { Limiter } from '../core/limiter.ts';
-import { RPC_ERRORS } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
 import { sendError, sendMalformedHttpError } from './error-responses.ts';
 import { isWebSocketRequest } from './live/upgrades.ts';
 import { registerOpenApi } from './openapi.ts';
+import type { RequestGate } from './request-gate.ts';
 
 /** Largest body of any route but the batch. A transaction of the largest size fits as hex. */
 const SMALL_BODY_BYTES = 64 * 1024;
@@ -31,7 +30,7 @@ export interface ServerParts {
 }
 
 /** The HTTP server: limits, errors and the OpenAPI document; routes are added to it. */
-export async function createServer(parts: ServerParts): Promise<FastifyInstance> {
+export async function createServer(parts: ServerParts, gate: RequestGate): Promise<FastifyInstance> {
   const { config } = parts;
   const app = Fastify({
     logger: false,
@@ -69,11 +68,11 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
       new CodedError('ROUTE_NOT_FOUND', `no route ${request.method} ${request.url}: see /v1/openapi.json`),
     ),
   );
-  countRequests(app, parts);
+  countRequests(app, gate);
   const { cors_origins: origins } = config;
   if (origins.length > 0) await app.register(cors, { origin: origins.includes('*') ? '*' : origins });
   // This must follow CORS, because a cross-origin page can read a rejection only if it has the CORS headers.
-  admitRequests(app, parts);
+  admitRequests(app, gate);
   await registerOpenApi(app, parts.version);
   return app;
 }
@@ -121,38 +120,27 @@ declare module 'fastify' {
   }
 }
 
-function countRequests(app: FastifyInstance, { metrics }: ServerParts): void {
-  app.addHook('onRequest', async (request, reply) => {
-    const route = request.routeOptions.url ?? 'unknown';
-    // `close` is emitted for both completed and aborted requests.
-    reply.raw.once('close', () => metrics.requests.inc({ route, status: String(reply.raw.statusCode) }));
-    if (request.routeOptions.config.isLasting) return;
-    const done = metrics.duration.startTimer({ route });
-    metrics.inWork.inc();
-    reply.raw.once('close', () => {
-      metrics.inWork.dec();
-      done();
-    });
+function countRequests(app: FastifyInstance, gate: RequestGate): void {
+  app.addHook('onRequest', (request, reply, done) => {
+    const { url, config } = request.routeOptions;
+    gate.count(url ?? 'unknown', reply.raw, config.isLasting);
+    done();
   });
 }
 
 /** Refuses requests beyond the limits before their body is read. */
-function admitRequests(app: FastifyInstance, { config }: ServerParts): void {
-  const requests = new Limiter(config.max_concurrent_requests, 'rpc.max_concurrent_requests');
-  const bodies = new Limiter(config.max_buffered_bytes, 'rpc.max_buffered_bytes');
-  let stopping = false;
-  app.addHook('preClose', async () => {
-    stopping = true;
-  });
+function admitRequests(app: FastifyInstance, gate: RequestGate): void {
+  app.addHook('preClose', async () => gate.stop());
   // A keep-alive connection would delay shutdown until the drain timeout.
   app.addHook('onSend', async (_request, reply) => {
-    if (stopping) reply.header('connection', 'close');
+    if (gate.isStopping) reply.header('connection', 'close');
   });
   app.addHook('onRequest', async (request, reply) => {
-    if (stopping) throw new CodedError('RPC_STOPPING', RPC_ERRORS.RPC_STOPPING);
-    if (request.routeOptions.config.isLasting) return;
-    reply.raw.once('close', requests.acquire());
-    if (!BODILESS.has(request.method)) reply.raw.once('close', bodies.acquire(bodyCost(request)));
+    gate.admit(
+      reply.raw,
+      BODILESS.has(request.method) ? null : bodyCost(request),
+      request.routeOptions.config.isLasting,
+    );
   });
 }
 

@@ -18,6 +18,8 @@ import type { RpcProtocol } from '../protocol.ts';
 
 /** The stub responses of the actors that rpc calls. */
 export interface Peers {
+  /** The memory of persistence's SharedTip. */
+  sharedTip?: SharedArrayBuffer;
   utility: { ready: boolean } & Pick<Asks<UtilityProtocol>, 'submit' | 'pending' | 'load'>;
   consensus: Pick<Asks<ConsensusProtocol>, 'state'>;
   p2p: Pick<Asks<P2pProtocol>, 'peers'>;
@@ -121,6 +123,7 @@ export async function startNode(
     config: {
       rpc: { ...rpcConfigSchema.parse({ port: 0 }), ...config },
       database: { url: database, schema: 'potoroo' },
+      sharedTip: peers.sharedTip,
       version: '1.2.3',
       genesis: keptText(GENESIS),
       validatorLimit: 100,
@@ -131,7 +134,8 @@ export async function startNode(
     random: systemRandom,
     log,
     metrics,
-    peer: <Q extends Protocol>(protocol: Q) => fakePeer(peers[protocol.name as keyof Peers]) as Peer<Q>,
+    peer: <Q extends Protocol>(protocol: Q) =>
+      fakePeer(peers[protocol.name as Exclude<keyof Peers, 'sharedTip'>]) as Peer<Q>,
     emit: () => {},
     observe: async () => [],
     fail: (error) => {

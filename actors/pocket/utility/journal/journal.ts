@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { Gauge, Histogram, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { type ByteList, countItems, joinByteList } from '../../chain/encoding/byte-list.ts';
@@ -9,13 +9,13 @@ import { MAX_JOURNAL, type PersistenceProtocol, persistenceProtocol } from '../.
 import { isPermanentFailure, RESULT_DUPLICATE, RESULT_OK } from '../core/result-codes.ts';
 import { type Flush, flushToDisk, JournalFile } from './file.ts';
 import type { Batch } from './format.ts';
+import { journalMetrics } from './metrics.ts';
 import { ReplayQueue } from './replay-queue.ts';
 
 /** Transactions per step of a replay. */
 const REPLAY_BATCH = 1_000;
 /** Blocks after which a transaction that was refused for now is replayed again. */
 const RETRY_BLOCKS = 16n;
-const SECONDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 5, 20];
 
 /** The pending transactions that clients were told are accepted. */
 export interface JournaledTransactions {
@@ -221,25 +221,4 @@ export class MempoolJournal {
       log.error({ code }, message);
     }
   }
-}
-
-/** The names date from when the journal was a table. */
-function journalMetrics(registry: Registry, size: () => number) {
-  const registers = [registry];
-  return {
-    seconds: new Histogram({
-      name: 'potoroo_persistence_journal_seconds',
-      help: 'Time to store accepted transactions before the client gets its response',
-      buckets: SECONDS,
-      registers,
-    }),
-    transactions: new Gauge({
-      name: 'potoroo_persistence_journal_transactions',
-      help: 'Accepted transactions that are not yet in a block; grows if blocks do not keep up',
-      registers,
-      collect() {
-        this.set(size());
-      },
-    }),
-  };
 }

@@ -78,7 +78,7 @@ export class Hub {
   }
 
   /**
-   * The latest committed height. While the database is unavailable, the last one that consensus reported.
+   * The latest committed height. While the database is unavailable, the last one that persistence reported.
    * @throws DATABASE_UNAVAILABLE if no height is known
    */
   async knownTip(): Promise<bigint> {
@@ -183,7 +183,7 @@ export class Hub {
       subscriber.onCommit(this.#tip);
     }
     metrics.subscriberBytes.set(waitingBytes);
-    // Consensus reports new heights. Polling the database covers lost reports.
+    // Persistence reports new heights. Polling covers lost reports.
     this.knownTip().catch(this.#passes);
     if (this.#isWanted('consensus')) consensus.tell('follow', {});
     if (this.#isWanted('node')) figures.node().then((event) => this.#tell(event), this.#passes);

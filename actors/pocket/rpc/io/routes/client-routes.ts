@@ -1,51 +1,19 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { Tracer } from '../../../../../runtime/tracing/span.ts';
-import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import { transactionTrace } from '../../../chain/transactions/trace.ts';
-import type { SubmitResult, UtilityProtocol } from '../../../utility/protocol.ts';
-import { submitResults } from '../../../utility/protocol.ts';
-import { Limiter } from '../../core/limiter.ts';
 import { broadcastBatchRequest, broadcastRequest } from '../../core/requests.ts';
 import { errorResponse, submitBatchResponse, submitResponse } from '../../core/responses.ts';
-import { RPC_ERRORS } from '../../errors.ts';
-import type { RpcMetrics } from '../../metrics.ts';
+import { JSON_TYPE } from '../error-responses.ts';
+import type { Submitter } from '../submitter.ts';
 
-interface ClientParts {
-  readonly utility: Peer<UtilityProtocol>;
-  readonly metrics: RpcMetrics;
-  readonly maxSubmits: number;
-  readonly maxBodyBytes: number;
-  readonly clock: Clock;
-  /** Present only if tracing is enabled. */
-  readonly tracer: Tracer | undefined;
-}
+export const SUBMIT_ROUTE = '/v1/client/broadcast_tx_sync';
+export const SUBMIT_BATCH_ROUTE = '/v1/client/broadcast_txs_sync';
 
 const FAILURES = { 400: errorResponse, 413: errorResponse, 415: errorResponse, 503: errorResponse, 504: errorResponse };
 
 /** Routes that submit transactions. A response with code 0 is sent only after the transaction is durable. */
-export function registerClientRoutes(app: FastifyInstance, parts: ClientParts): void {
-  const gate = new Limiter(parts.maxSubmits, 'rpc.max_concurrent_submits');
-
-  const submit = (transactions: Uint8Array[]): Promise<SubmitResult[]> =>
-    gate.run(async () => {
-      // A restarting actor is also not ready. The client handles both the same way.
-      if (!parts.utility.ready) throw new CodedError('BACKPRESSURE', RPC_ERRORS.BACKPRESSURE);
-      const sinceNs = parts.clock.monotonicNs();
-      const results = submitResults(await parts.utility.ask('submit', { transactions: joinByteList(transactions) }));
-      for (const { hash, code } of results) {
-        parts.metrics.submitted.inc({ code: String(code) });
-        const work = { name: 'submitted', sinceNs, isRoot: true, about: { code } };
-        parts.tracer?.note({ trace: transactionTrace(hash), ...work });
-      }
-      return results;
-    });
-
+export function registerClientRoutes(app: FastifyInstance, submitter: Submitter, maxBodyBytes: number): void {
   app.post<{ Body: z.infer<typeof broadcastRequest> }>(
-    '/v1/client/broadcast_tx_sync',
+    SUBMIT_ROUTE,
     {
       schema: {
         tags: ['client'],
@@ -54,12 +22,15 @@ export function registerClientRoutes(app: FastifyInstance, parts: ClientParts): 
         response: { 200: submitResponse, ...FAILURES },
       },
     },
-    async (request) => (await submit([Buffer.from(request.body.raw_hex_bytes, 'hex')]))[0],
+    (request, reply) => {
+      reply.type(JSON_TYPE);
+      return submitter.submitOne(request.body.raw_hex_bytes);
+    },
   );
   app.post<{ Body: z.infer<typeof broadcastBatchRequest> }>(
-    '/v1/client/broadcast_txs_sync',
+    SUBMIT_BATCH_ROUTE,
     {
-      bodyLimit: parts.maxBodyBytes,
+      bodyLimit: maxBodyBytes,
       schema: {
         tags: ['client'],
         summary: 'Submit up to 1000 transactions. After a 503 or 504, resubmit the same bytes. Extension of V1.',
@@ -67,8 +38,9 @@ export function registerClientRoutes(app: FastifyInstance, parts: ClientParts): 
         response: { 200: submitBatchResponse, ...FAILURES },
       },
     },
-    async (request) => ({
-      results: await submit(request.body.raw_hex_bytes.map((one) => Buffer.from(one, 'hex'))),
-    }),
+    (request, reply) => {
+      reply.type(JSON_TYPE);
+      return submitter.submitBatch(request.body.raw_hex_bytes);
+    },
   );
 }

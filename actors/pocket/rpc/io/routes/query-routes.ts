@@ -3,6 +3,7 @@ import type * as z from 'zod';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { UtilityProtocol } from '../../../utility/protocol.ts';
 import { paginate } from '../../core/paging.ts';
+import type { RecentBlocks } from '../../core/recent-blocks.ts';
 import { renderBlock, renderIndexed, renderTransaction, upokt } from '../../core/render.ts';
 import {
   addressHeightRequest,
@@ -29,9 +30,12 @@ import {
   txResponse,
   unconfirmedTxsResponse,
 } from '../../core/responses.ts';
+import { JSON_TYPE } from '../error-responses.ts';
 import type { Queries } from '../queries.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
+
+export const HASHES_ROUTE = '/v1/query/tx_hashes';
 
 /** Schema of a query route. */
 export function about(summary: string, answer: z.ZodType, request: { body?: z.ZodType; querystring?: z.ZodType } = {}) {
@@ -39,22 +43,30 @@ export function about(summary: string, answer: z.ZodType, request: { body?: z.Zo
 }
 
 /** Routes that read the chain and the mempool. */
-export function registerQueryRoutes(app: FastifyInstance, queries: Queries, utility: Peer<UtilityProtocol>): void {
-  chainRoutes(app, queries);
+export function registerQueryRoutes(
+  app: FastifyInstance,
+  queries: Queries,
+  recent: RecentBlocks,
+  utility: Peer<UtilityProtocol>,
+): void {
+  chainRoutes(app, queries, recent);
   stateRoutes(app, queries);
   mempoolRoute(app, queries, utility);
 }
 
-function chainRoutes(app: FastifyInstance, queries: Queries): void {
+function chainRoutes(app: FastifyInstance, queries: Queries, recent: RecentBlocks): void {
   app.get('/v1/query/height', about('Get the latest committed height.', heightResponse), async () => ({
     height: await queries.tip(),
   }));
   app.get<{ Querystring: z.infer<typeof hashesQuery> }>(
-    '/v1/query/tx_hashes',
+    HASHES_ROUTE,
     about('List block, state and transaction hashes for a range of heights. Extension of V1.', hashesResponse, {
       querystring: hashesQuery,
     }),
-    (request) => queries.hashes(request.query.from, request.query.to),
+    async ({ query: { from, to } }, reply) => {
+      reply.type(JSON_TYPE);
+      return recent.hashesJson(from, to) ?? queries.hashes(from, to);
+    },
   );
   app.post<{ Body: z.infer<typeof blockRequest> }>(
     '/v1/query/block',

@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
+import { toArrays } from '../../../../../wasm/slices.ts';
+import { splitByteList } from '../../../chain/encoding/byte-list.ts';
+import { joinHashes } from '../../../chain/encoding/hash-list.ts';
+import { submitResults } from '../../../utility/protocol.ts';
+import { packHex, resultsJson } from './encoding.ts';
+import { Gatherer } from './gatherer.ts';
+
+const REPLY_MS = 5;
+
+/** A gatherer before a utility that refuses odd bytes, fails on 0xff, and uses a transaction's byte as its hash. */
+function setUp(limits = { intervalMs: 200, maxWaiting: 8 }) {
+  const clock = new VirtualClock(0);
+  const requests: string[] = [];
+  const gatherer = new Gatherer(clock, limits, async (list) => {
+    const bytes = toArrays(splitByteList(list)).map((one) => one[0]!);
+    requests.push(`${clock.now()}: ${bytes.length}`);
+    await new Promise<void>((resolve) => clock.after(REPLY_MS, resolve));
+    if (bytes.includes(0xff)) throw new Error('crashed');
+    return {
+      hashes: joinHashes(bytes.map((byte) => new Uint8Array(32).fill(byte))),
+      refusals: bytes.flatMap((byte, index) => (byte % 2 === 1 ? { index, code: byte, message: 'an "odd" one' } : [])),
+    };
+  });
+  const submit = (...texts: string[]) => gatherer.submit(packHex(texts), texts.length);
+  const at = <T>(timeMs: number, work: () => Promise<T>): Promise<T> =>
+    new Promise((resolve) => clock.after(timeMs, () => resolve(work())));
+  const run = async <T>(work: Promise<T>): Promise<T> => {
+    do await turn();
+    while (clock.step());
+    return work;
+  };
+  return { clock, requests, submit, at, run };
+}
+
+test('a trickle of submissions shares requests, and each client gets its own results', async () => {
+  const { requests, submit, at, run } = setUp();
+  const batches = [['00'], ['01', '02'], ['04', '05', '07'], ['08']];
+  const replies = await run(Promise.all(batches.map((texts, n) => at(60 * n, () => submit(...texts)))));
+  assert.deepEqual(requests, ['0: 1', '200: 6']);
+  for (const [n, reply] of replies.entries()) {
+    const expected = batches[n]!.map((text) => [Number(text) % 2 === 1 ? Number(text) : 0, text.repeat(32)]);
+    assert.deepEqual(
+      submitResults(reply).map(({ code, hash }) => [code, hash]),
+      expected,
+    );
+    assert.equal(`[${resultsJson(reply)}]`, JSON.stringify(submitResults(reply)));
+  }
+});
+
+for (const { name, clients, pauseMs, slack } of [
+  { name: 'a local client', clients: 1, pauseMs: 1, slack: 1 },
+  { name: 'eight local clients', clients: 8, pauseMs: 1, slack: 1 },
+  { name: 'a distant client', clients: 1, pauseMs: 50, slack: 1.1 },
+]) {
+  test(`waiting for each response does not slow down ${name}`, async () => {
+    const { clock, submit, at, run } = setUp();
+    const loop = async (): Promise<void> => {
+      for (let n = 0; n < 300; n++) await at(pauseMs, () => submit('00'));
+    };
+    await run(Promise.all(Array.from({ length: clients }, loop)));
+    assert.ok(clock.now() <= slack * 300 * (pauseMs + REPLY_MS), `${clock.now()} ms`);
+  });
+}
+
+test('a large submission, a full group and an interval of 0 end the wait', async () => {
+  const arrivals = async (limits: { intervalMs: number; maxWaiting: number }, sizes: number[]) => {
+    const { requests, submit, at, run } = setUp(limits);
+    await run(Promise.all(sizes.map((size, n) => at(30 * n, () => submit(...Array<string>(size).fill('00'))))));
+    return requests;
+  };
+  assert.deepEqual(await arrivals({ intervalMs: 200, maxWaiting: 8 }, [1, 1, 1_000]), ['0: 1', '60: 1', '60: 1000']);
+  assert.deepEqual(await arrivals({ intervalMs: 200, maxWaiting: 2 }, [1, 1, 1]), ['0: 1', '60: 2']);
+  assert.deepEqual(await arrivals({ intervalMs: 0, maxWaiting: 8 }, [1, 1]), ['0: 1', '30: 1']);
+});
+
+test('after a merged request has failed, its retries go one by one', async () => {
+  const { submit, at, run } = setUp();
+  const times = { 0: '00', 50: 'ff', 100: '02', 250: 'ff', 300: '02' };
+  const outcomes = await run(
+    Promise.allSettled(Object.entries(times).map(([timeMs, text]) => at(Number(timeMs), () => submit(text)))),
+  );
+  assert.deepEqual(
+    outcomes.map(({ status }) => status === 'fulfilled'),
+    [true, false, false, false, true],
+  );
+});

@@ -1,0 +1,121 @@
+import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
+import type { RecentBlocks } from '../core/recent-blocks.ts';
+import { MAX_BATCH, MAX_HASH_BLOCKS } from '../core/requests.ts';
+import { describeError, JSON_TYPE } from './error-responses.ts';
+import type { RequestGate } from './request-gate.ts';
+import { SUBMIT_BATCH_ROUTE, SUBMIT_ROUTE } from './routes/client-routes.ts';
+import { HASHES_ROUTE } from './routes/query-routes.ts';
+import type { ServerParts } from './server.ts';
+import type { Submitter } from './submitter.ts';
+
+/** Bodies that arrive with their headers. For a larger one, the cost of the framework no longer matters. */
+const MAX_BODY_BYTES = 16 * 1024;
+const HASHES_URL = new RegExp(`^${HASHES_ROUTE}\\?from=(0|[1-9]\\d{0,14})&to=(0|[1-9]\\d{0,14})$`);
+const ONE_BODY = /^\{"raw_hex_bytes":"((?:[0-9a-f]{2})+)"\}$/;
+const BATCH_BODY = /^\{"raw_hex_bytes":\["((?:[0-9a-f]{2})+(?:","(?:[0-9a-f]{2})+)*)"\]\}$/;
+
+interface FastPathParts extends ServerParts {
+  readonly gate: RequestGate;
+  readonly recent: RecentBlocks;
+  readonly submitter: Submitter;
+}
+
+/**
+ * Serves the most frequent requests, block polls and small submissions, without Fastify, which would nearly double their
+ * CPU time. It takes a request only in its plainest valid form. Any other reaches Fastify untouched, so validation and its
+ * errors exist once.
+ */
+export class FastPath {
+  readonly #parts: FastPathParts;
+  readonly #fastify: RequestListener;
+
+  private constructor(parts: FastPathParts, fastify: RequestListener) {
+    this.#parts = parts;
+    this.#fastify = fastify;
+  }
+
+  static install(server: Server, parts: FastPathParts): void {
+    // The CORS plugin adds headers to every response.
+    if (parts.config.cors_origins.length > 0) return;
+    const [fastify] = server.listeners('request') as [RequestListener];
+    const path = new FastPath(parts, fastify);
+    server.off('request', fastify).on('request', (request, response) => path.#route(request, response));
+  }
+
+  #route(request: IncomingMessage, response: ServerResponse): void {
+    if (this.#isSmallSubmission(request)) {
+      // By then, the parser has read whatever came with the headers, and no `close` event has been missed.
+      setImmediate(() => this.#submit(request, response));
+      return;
+    }
+    const json = request.method === 'GET' ? this.#poll(request.url!) : null;
+    if (json === null) this.#fastify(request, response);
+    else if (this.#enter(HASHES_ROUTE, response, null)) this.#send(response, 200, json);
+  }
+
+  #poll(url: string): string | null {
+    const range = HASHES_URL.exec(url);
+    if (range === null) return null;
+    const [from, to] = [BigInt(range[1]!), BigInt(range[2]!)];
+    return from <= to && to - from < MAX_HASH_BLOCKS ? this.#parts.recent.hashesJson(from, to) : null;
+  }
+
+  #isSmallSubmission({ method, url, headers }: IncomingMessage): boolean {
+    return (
+      method === 'POST' &&
+      (url === SUBMIT_BATCH_ROUTE || url === SUBMIT_ROUTE) &&
+      headers['content-type'] === 'application/json' &&
+      Number(headers['content-length']) <= Math.min(MAX_BODY_BYTES, this.#parts.config.max_body_bytes)
+    );
+  }
+
+  #submit(request: IncomingMessage, response: ServerResponse): void {
+    const route = request.url!;
+    const body: Buffer | null = request.complete && request.readableLength > 0 ? request.read() : null;
+    const texts = body === null ? null : parseBody(route, body);
+    if (body === null || texts === null) {
+      if (body !== null) request.unshift(body);
+      this.#fastify(request, response);
+      return;
+    }
+    if (!this.#enter(route, response, body.length)) return;
+    const { submitter } = this.#parts;
+    (route === SUBMIT_ROUTE ? submitter.submitOne(texts[0]!) : submitter.submitBatch(texts)).then(
+      (json) => this.#send(response, 200, json),
+      (error: unknown) => this.#fail(route, response, error),
+    );
+  }
+
+  /** Returns false if a limit has refused the request. */
+  #enter(route: string, response: ServerResponse, bodyBytes: number | null): boolean {
+    const { gate } = this.#parts;
+    gate.count(route, response);
+    try {
+      gate.admit(response, bodyBytes);
+      return true;
+    } catch (error) {
+      this.#fail(route, response, error);
+      return false;
+    }
+  }
+
+  #fail(route: string, response: ServerResponse, error: unknown): void {
+    const { status, retryAfter, body } = describeError(this.#parts, route, error);
+    if (retryAfter !== null) response.setHeader('retry-after', retryAfter);
+    this.#send(response, status, JSON.stringify(body));
+  }
+
+  #send(response: ServerResponse, status: number, json: string): void {
+    if (this.#parts.gate.isStopping) response.setHeader('connection', 'close');
+    response.writeHead(status, { 'content-type': JSON_TYPE, 'content-length': Buffer.byteLength(json) });
+    response.end(json);
+  }
+}
+
+/** The hex transactions of a valid body in its shortest form; otherwise null. */
+function parseBody(route: string, body: Buffer): string[] | null {
+  const match = (route === SUBMIT_ROUTE ? ONE_BODY : BATCH_BODY).exec(body.toString('latin1'));
+  if (match === null) return null;
+  const texts = match[1]!.split('","');
+  return texts.length <= MAX_BATCH ? texts : null;
+}

@@ -1,0 +1,71 @@
+import type { Peer } from '../../../../runtime/actor/actor.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import type { Tracer } from '../../../../runtime/tracing/span.ts';
+import { transactionTrace } from '../../chain/transactions/trace.ts';
+import { type SubmitReply, submitResults, type UtilityProtocol } from '../../utility/protocol.ts';
+import type { RpcConfig } from '../config.ts';
+import { Limiter } from '../core/limiter.ts';
+import { packHex, resultsJson } from '../core/submit/encoding.ts';
+import { Gatherer } from '../core/submit/gatherer.ts';
+import { RPC_ERRORS } from '../errors.ts';
+import type { RpcMetrics } from '../metrics.ts';
+
+interface SubmitterParts {
+  readonly config: RpcConfig;
+  readonly utility: Peer<UtilityProtocol>;
+  readonly metrics: RpcMetrics;
+  readonly clock: Clock;
+  /** Present only if tracing is enabled. */
+  readonly tracer?: Tracer | undefined;
+}
+
+/** Submits validated hex transactions to utility, and resolves with the JSON of the response once they are durable. */
+export class Submitter {
+  readonly #parts: SubmitterParts;
+  readonly #limiter: Limiter;
+  readonly #gatherer: Gatherer;
+
+  constructor(parts: SubmitterParts) {
+    const { clock, config, utility } = parts;
+    this.#parts = parts;
+    this.#limiter = new Limiter(config.max_concurrent_submits, 'rpc.max_concurrent_submits');
+    // Submissions that only wait must not use up the limit.
+    const limits = { intervalMs: config.submit_interval_ms, maxWaiting: config.max_concurrent_submits / 2 };
+    this.#gatherer = new Gatherer(clock, limits, (transactions) => utility.ask('submit', { transactions }));
+  }
+
+  async submitOne(text: string): Promise<string> {
+    return resultsJson(await this.#submit([text]));
+  }
+
+  async submitBatch(texts: readonly string[]): Promise<string> {
+    return `{"results":[${resultsJson(await this.#submit(texts))}]}`;
+  }
+
+  /** Ends the wait of gathered submissions. */
+  flush(): void {
+    this.#gatherer.flush();
+  }
+
+  async #submit(texts: readonly string[]): Promise<SubmitReply> {
+    const { clock, metrics, tracer, utility } = this.#parts;
+    const release = this.#limiter.acquire();
+    try {
+      // A restarting actor is also not ready. The client handles both the same way.
+      if (!utility.ready) throw new CodedError('BACKPRESSURE', RPC_ERRORS.BACKPRESSURE);
+      const sinceNs = clock.monotonicNs();
+      const reply = await this.#gatherer.submit(packHex(texts), texts.length);
+      const accepted = texts.length - reply.refusals.length;
+      if (accepted > 0) metrics.submitted.inc({ code: '0' }, accepted);
+      for (const { code } of reply.refusals) metrics.submitted.inc({ code: String(code) });
+      if (tracer === undefined) return reply;
+      for (const { hash, code } of submitResults(reply)) {
+        tracer.note({ trace: transactionTrace(hash), name: 'submitted', sinceNs, isRoot: true, about: { code } });
+      }
+      return reply;
+    } finally {
+      release();
+    }
+  }
+}
