@@ -51,16 +51,8 @@ let input: usize = 0;
 let inputBytes: usize = 0;
 
 /** Once, before anything else. */
-export function configure(
-  sum: bool,
-  values: bool,
-  paths: bool,
-  bytes: usize,
-  shardBits: u32,
-  shardIndex: u32,
-  limitBytes: usize,
-): void {
-  setLayout(sum, values, paths, bytes, shardBits, shardIndex);
+export function configure(sum: bool, values: bool, paths: bool, bytes: usize, limitBytes: usize): void {
+  setLayout(sum, values, paths, bytes);
   resetArena(limitBytes);
   prepareInner();
   prepareStage();

@@ -21,6 +21,20 @@ export interface PackedEntries {
   readonly weights?: BigUint64Array;
 }
 
+/**
+ * Entries that are written straight into the kernel's memory, so that none needs an object or a buffer. Only for plain
+ * tries that hash their keys and values.
+ */
+export interface EntrySource {
+  /** The number of entries. */
+  readonly length: number;
+  readonly keyBytes: number;
+  readonly maxValueBytes: number;
+  writeKey(index: number, target: Uint8Array, at: number): void;
+  /** Returns the position after the value. An empty value deletes the key. */
+  writeValue(index: number, target: Uint8Array, at: number): number;
+}
+
 /** A leaf in the stored form of another trie with the same options. */
 export interface ImportedLeaf {
   readonly path: Uint8Array;
@@ -152,6 +166,39 @@ function oneLength(arrays: readonly (Uint8Array | null)[]): number {
   const length = arrays[0]?.length ?? 0;
   for (const array of arrays) if ((array?.length ?? 0) !== length) return -1;
   return length;
+}
+
+/** @throws CodedError TRIE_OPTIONS_INVALID, TRIE_MEMORY_FULL */
+export function stageSource(kernel: TrieKernel, source: EntrySource): void {
+  const { sum, hashesPaths, hashesValues } = kernel.spec;
+  if (sum || !hashesPaths || !hashesValues) {
+    throw new CodedError('TRIE_OPTIONS_INVALID', 'An entry source needs a plain trie that hashes keys and values.');
+  }
+  for (let first = 0; first < source.length; ) first += stageSourceBatch(kernel, source, first);
+}
+
+/** Returns the number of entries that the batch took. */
+function stageSourceBatch(kernel: TrieKernel, source: EntrySource, first: number): number {
+  const { keyBytes, maxValueBytes } = source;
+  const most = Math.min(kernel.batchMax, source.length - first);
+  const inputBytes = Math.max(BATCH_BYTES, most * keyBytes + maxValueBytes);
+  const keys = kernel.openInput(inputBytes);
+  const values = keys + most * keyBytes;
+  const lastStart = keys + inputBytes - maxValueBytes;
+  const { bytes, valueOffsets } = kernel.views;
+  const flags = kernel.deleteFlags;
+  let count = 0;
+  let at = values;
+  for (; count < most && at <= lastStart; count++) {
+    source.writeKey(first + count, bytes, keys + count * keyBytes);
+    valueOffsets[count] = at;
+    const end = source.writeValue(first + count, bytes, at);
+    bytes[flags + count] = end === at ? 1 : 0;
+    at = end;
+  }
+  valueOffsets[count] = at;
+  kernel.stage({ count, keys, keyBytes, values, valueBytes: -1, deletes: true, raw: false });
+  return count;
 }
 
 /** Copies entries of equal size to the kernel in bulk. @throws CodedError TRIE_KEY_INVALID, TRIE_MEMORY_FULL */

@@ -55,15 +55,7 @@ interface TrieExports extends KernelExports, Record<Constant, Address> {
   readonly growth: Address;
   readonly leaves: Address;
   readonly branches: Address;
-  configure(
-    sum: number,
-    values: number,
-    paths: number,
-    pathBytes: number,
-    shardBits: number,
-    shardIndex: number,
-    limitBytes: number,
-  ): void;
+  configure(sum: number, values: number, paths: number, pathBytes: number, limitBytes: number): void;
   openInput(bytes: number): number;
   open(count: number): number;
   abandon(): void;
@@ -129,9 +121,8 @@ export interface Batch {
   readonly raw: boolean;
 }
 
-/** Return values of `stageBatch`. */
+/** What `stageBatch` returns when the arena has no room. */
 const FULL = 1;
-const OF_ANOTHER_SHARD = 2;
 
 /**
  * An instance of the trie kernel: the arena that tries with the same options share. A trie is a root in the arena, and
@@ -152,14 +143,14 @@ export class TrieKernel implements ProofHasher {
   /** @throws CodedError TRIE_OPTIONS_INVALID, KERNEL_MISSING */
   constructor(options: TrieOptions = {}, limits: ArenaLimits = {}) {
     this.spec = resolveSpec(options);
-    const { sum, hashesValues, hashesPaths, pathBytes, shardBits, shardIndex } = this.spec;
+    const { sum, hashesValues, hashesPaths, pathBytes } = this.spec;
     const maxBytes = Math.min(limits.maxBytes ?? MAX_BYTES_DEFAULT, MAX_BYTES_MOST);
     this.#exports = instantiateKernel<TrieExports>('trie', limits.build ?? vectorBuild());
     this.#at = Object.fromEntries(CONSTANTS.map((name) => [name, this.#exports[name].value])) as Record<
       Constant,
       number
     >;
-    this.#exports.configure(+sum, +hashesValues, +hashesPaths, pathBytes, shardBits, shardIndex, maxBytes);
+    this.#exports.configure(+sum, +hashesValues, +hashesPaths, pathBytes, maxBytes);
   }
 
   /** False after a trap. */
@@ -211,17 +202,12 @@ export class TrieKernel implements ProofHasher {
     if (this.#call('open', (kernel) => kernel.open(count)) === 0) throw this.#full();
   }
 
-  /** Stages a batch that was written to the memory. @throws CodedError TRIE_MEMORY_FULL, TRIE_KEY_INVALID */
+  /** Stages a batch that was written to the memory. @throws CodedError TRIE_MEMORY_FULL */
   stage({ count, keys, keyBytes, values, valueBytes, deletes, raw }: Batch): void {
     const answer = this.#call('stage', (kernel) =>
       kernel.stageBatch(count, keys, keyBytes, values, valueBytes, +deletes, +raw),
     );
     if (answer === FULL) throw this.#full();
-    if (answer !== OF_ANOTHER_SHARD) return;
-    const { shardBits, shardIndex } = this.spec;
-    throw new CodedError('TRIE_KEY_INVALID', `A key does not belong to shard ${shardIndex} of 2^${shardBits}.`, {
-      shardIndex,
-    });
   }
 
   /** Aborts the open update. */

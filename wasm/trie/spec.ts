@@ -8,11 +8,6 @@ export interface TrieOptions {
   readonly valueHasher?: 'sha256' | 'none';
   /** 'sha256' (default): the path is the digest of the key. A number n: the path is the first n bytes of the key. */
   readonly pathHasher?: 'sha256' | number;
-  /**
-   * Makes the trie one of 2^bits shards, holding the paths whose first bits are `index`. Its root is that of a subtree
-   * at depth `bits`, and `combineShards` computes the overall root. By default the trie is not sharded.
-   */
-  readonly shard?: { readonly bits: number; readonly index: number };
 }
 
 export const HASH_BYTES = 32;
@@ -22,8 +17,6 @@ export const TOTALS_BYTES = 16;
 const PATH_BYTES_MAX = 32;
 /** The size of a path in the kernel's memory. Shorter paths are padded with zeros. */
 export const PATH_ROOM = 32;
-/** No machine can hold more than 65,536 instances. */
-const SHARD_BITS_MAX = 16;
 const WEIGHT_MAX = 2n ** 64n - 1n;
 
 /** The resolved options of a trie. */
@@ -37,9 +30,6 @@ export interface TrieSpec {
   readonly digestBytes: number;
   /** Digest of an empty subtree: zero bytes. */
   readonly placeholder: Uint8Array;
-  /** The trie holds the paths whose first `shardBits` bits are `shardIndex`. Both are 0 if it is not sharded. */
-  readonly shardBits: number;
-  readonly shardIndex: number;
 }
 
 /** @throws CodedError TRIE_OPTIONS_INVALID */
@@ -59,19 +49,7 @@ export function resolveSpec(options: TrieOptions): TrieSpec {
     pathBits: 8 * pathBytes,
     digestBytes,
     placeholder: new Uint8Array(digestBytes),
-    ...resolveShard(options, 8 * pathBytes),
   };
-}
-
-function resolveShard({ shard }: TrieOptions, pathBits: number): { shardBits: number; shardIndex: number } {
-  if (shard === undefined) return { shardBits: 0, shardIndex: 0 };
-  const { bits, index } = shard;
-  const most = Math.min(SHARD_BITS_MAX, pathBits - 1);
-  const fits = Number.isInteger(bits) && bits >= 0 && bits <= most && Number.isInteger(index);
-  if (!fits || index < 0 || index >= 2 ** bits) {
-    throw new CodedError('TRIE_OPTIONS_INVALID', `A shard is one of 2^0 to 2^${most}.`, { bits, index });
-  }
-  return { shardBits: bits, shardIndex: index };
 }
 
 /** @throws CodedError TRIE_WEIGHT_INVALID */

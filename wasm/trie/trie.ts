@@ -1,10 +1,12 @@
 import { CodedError } from '../../runtime/errors.ts';
 import {
+  type EntrySource,
   type ImportedLeaf,
   type PackedEntries,
   stageEntries,
   stageLeaves,
   stagePacked,
+  stageSource,
   type TrieEntry,
 } from './batches.ts';
 import {
@@ -19,11 +21,13 @@ import { type Claim, type CompactProof, compactProof, expandProof, type Proof } 
 import { HASH_BYTES, requirePath, resolveSpec, type TrieOptions, type TrieSpec } from './spec.ts';
 import { prepareClaimChecks, runProofChecks, type Verdict } from './verify.ts';
 
-export type { ImportedLeaf, PackedEntries, TrieEntry } from './batches.ts';
+export type { EntrySource, ImportedLeaf, PackedEntries, TrieEntry } from './batches.ts';
 export type { ClosestProof, CompactClosestProof } from './closest.ts';
 export { TrieKernel } from './kernel.ts';
 export type { Claim, CompactProof, Proof } from './proof.ts';
 export type { TrieOptions } from './spec.ts';
+
+export type TrieChanges = readonly TrieEntry[] | EntrySource;
 
 /** A reference to a root in an arena. */
 interface Held {
@@ -69,16 +73,16 @@ export class SparseMerkleTrie {
    * batch is cheaper than single updates, because common ancestors are hashed once.
    * @throws CodedError TRIE_KEY_INVALID, TRIE_WEIGHT_INVALID, TRIE_MEMORY_FULL; this trie is unchanged
    */
-  update(entries: readonly TrieEntry[]): SparseMerkleTrie {
-    return this.#next(entries.length, false, () => stageEntries(this.#kernel, entries));
+  update(entries: TrieChanges): SparseMerkleTrie {
+    return this.#next(entries.length, false, () => this.#stage(entries));
   }
 
   /**
    * Like `update`, but releases this trie and modifies unshared nodes in place.
    * @throws CodedError as `update`; this trie is then unchanged and not released
    */
-  advance(entries: readonly TrieEntry[]): SparseMerkleTrie {
-    return this.#next(entries.length, true, () => stageEntries(this.#kernel, entries));
+  advance(entries: TrieChanges): SparseMerkleTrie {
+    return this.#next(entries.length, true, () => this.#stage(entries));
   }
 
   /** `advance` with packed entries. @throws CodedError TRIE_KEY_INVALID, TRIE_MEMORY_FULL */
@@ -93,6 +97,11 @@ export class SparseMerkleTrie {
    */
   import(leaves: readonly ImportedLeaf[]): SparseMerkleTrie {
     return this.#next(leaves.length, true, () => stageLeaves(this.#kernel, leaves));
+  }
+
+  #stage(entries: TrieChanges): void {
+    if ('writeKey' in entries) stageSource(this.#kernel, entries);
+    else stageEntries(this.#kernel, entries);
   }
 
   #next(count: number, consume: boolean, stage: () => void): SparseMerkleTrie {
@@ -169,12 +178,8 @@ export class SparseMerkleTrie {
     return leaf === 0 ? null : this.#kernel.storedOf(leaf);
   }
 
-  /**
-   * Returns a membership or non-membership proof.
-   * @throws CodedError TRIE_OPTIONS_INVALID for a shard, which lacks the upper levels
-   */
+  /** Returns a membership or non-membership proof. */
   prove(key: Uint8Array): Proof {
-    this.#requireWhole();
     const { sideNodes, siblingData, leaf, found } = this.#kernel.prove(this.#held(), key);
     const nonMembershipLeafData = found || leaf === 0 ? null : this.#kernel.encodingOf(leaf);
     return { sideNodes, nonMembershipLeafData, siblingData };
@@ -182,12 +187,11 @@ export class SparseMerkleTrie {
 
   /**
    * Proves the leaf closest to a path, which unlike a key is not hashed. See `ClosestProof`.
-   * @throws CodedError TRIE_KEY_INVALID if the path has the wrong length; otherwise as `prove`
+   * @throws CodedError TRIE_KEY_INVALID if the path has the wrong length
    */
   proveClosest(path: Uint8Array): ClosestProof {
     const kernel = this.#kernel;
     const root = this.#held();
-    this.#requireWhole();
     requirePath(kernel.spec, path);
     const { sideNodes, siblingData, leaf, flippedBits } = kernel.proveClosest(root, path);
     const query = new Uint8Array(path.length);
@@ -205,14 +209,6 @@ export class SparseMerkleTrie {
       closestValueHash: kernel.storedOf(leaf),
       closestProof,
     };
-  }
-
-  #requireWhole(): void {
-    if (this.#kernel.spec.shardBits === 0) return;
-    throw new CodedError(
-      'TRIE_OPTIONS_INVALID',
-      'A shard cannot produce proofs, because it does not contain the upper levels of the trie.',
-    );
   }
 
   /**
@@ -269,8 +265,8 @@ const shared = new Map<string, TrieKernel>();
 
 function kernelOf(options: TrieOptions | TrieKernel): TrieKernel {
   if (options instanceof TrieKernel) return options;
-  const { sum, hashesValues, hashesPaths, pathBytes, shardBits, shardIndex } = resolveSpec(options);
-  const name = [sum, hashesValues, hashesPaths, pathBytes, shardBits, shardIndex].join();
+  const { sum, hashesValues, hashesPaths, pathBytes } = resolveSpec(options);
+  const name = [sum, hashesValues, hashesPaths, pathBytes].join();
   const present = shared.get(name);
   // After a trap, tries are rebuilt in a fresh arena.
   if (present?.isSound) return present;

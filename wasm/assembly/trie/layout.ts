@@ -26,22 +26,17 @@ export let sums: bool = false;
 export let hashesValues: bool = true;
 export let hashesPaths: bool = true;
 export let pathBytes: usize = 32;
-/** Levels above this one are fixed: the trie is one shard of 2^base. */
-export let base: u32 = 0;
-export let shard: u32 = 0;
 
 export let digestBytes: usize = 32;
 export let leafBytes: usize = 104;
 export let branchBytes: usize = 64;
 let leafValue: usize = 72;
 
-export function setLayout(sum: bool, values: bool, paths: bool, bytes: usize, shardBits: u32, shardIndex: u32): void {
+export function setLayout(sum: bool, values: bool, paths: bool, bytes: usize): void {
   sums = sum;
   hashesValues = values;
   hashesPaths = paths;
   pathBytes = bytes;
-  base = shardBits;
-  shard = shardIndex;
   digestBytes = sum ? HASH_BYTES + TOTALS_BYTES : HASH_BYTES;
   leafValue = 40 + digestBytes;
   leafBytes = leafValue + INLINE_BYTES;

@@ -10,7 +10,6 @@
 import { freeBranch, freeLeaf, newBranch, release } from './arena';
 import { changeCount, changeDifference, changedLeaf, differenceFrom, firstWithBit } from './changes';
 import {
-  base,
   bitOf,
   DELETES,
   forget,
@@ -45,7 +44,7 @@ export function mergeChanges(root: usize, count: u32): usize {
   growth = 0;
   if (root !== 0 && !isLeaf(root) && count > 1 && count <= TOGETHER) warm(root, 0, count);
   const merged = merge(root, 0, count);
-  return merged === 0 ? 0 : place(merged, base);
+  return merged === 0 ? 0 : place(merged, 0);
 }
 
 function merge(node: usize, from: u32, to: u32): usize {

@@ -9,7 +9,6 @@ import { blockBytesFor, hasRoom, newBlock, newLeaf } from './arena';
 import { addChange, changesLeft, openChanges } from './changes';
 import { LEAF } from './encode';
 import {
-  base,
   DELETES,
   HASH_BYTES,
   hashesPaths,
@@ -20,7 +19,6 @@ import {
   PATH_ROOM,
   pathBytes,
   setValueLength,
-  shard,
   sums,
   TOTALS_BYTES,
   valueSlot,
@@ -48,7 +46,6 @@ const PAIRS: usize = memory.data(32, 16);
 /** What a batch can come to. */
 const TAKEN: i32 = 0;
 const FULL: i32 = 1;
-const OF_ANOTHER_SHARD: i32 = 2;
 
 /** Length of the encoding of a leaf whose value is hashed. */
 function leafLength(): usize {
@@ -88,7 +85,6 @@ export function stageBatch(
   if (count > min<u32>(BATCH_MAX, changesLeft())) return FULL;
   if (!hasRoom(changesLeft(), 0, hashesValues ? 0 : blockBytes(count))) return FULL;
   const paths = raw ? keys : pathsOf(count, keys, keyBytes);
-  if (base > 0 && !areInShard(paths, count)) return OF_ANOTHER_SHARD;
   if (hashesValues) {
     let hashes = HASHES;
     if (raw) hashes = values;
@@ -117,13 +113,6 @@ function cutPaths(count: u32, keys: usize, keyBytes: i32): void {
     memory.fill(path, 0, PATH_ROOM);
     memory.copy(path, key, pathBytes);
   }
-}
-
-function areInShard(paths: usize, count: u32): bool {
-  for (let path = paths; path < paths + <usize>count * PATH_ROOM; path += PATH_ROOM) {
-    if (bswap<u32>(load<u32>(path)) >> (32 - base) !== shard) return false;
-  }
-  return true;
 }
 
 /** Blocks that the values of a batch may need. */
