@@ -9,6 +9,7 @@ import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts
 import { scheduleOf } from '../../actors/pocket/chain/governance/activation.ts';
 import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
 import { DEFAULT_OWNER } from '../../actors/pocket/chain/state/params.ts';
+import { decodeSnapshotManifest } from '../../actors/pocket/chain/state/snapshot.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { Database } from '../../actors/pocket/persistence/io/database.ts';
@@ -157,7 +158,7 @@ test("an earlier release's blocks lead to the same states, whether relays are ac
   await sql.end();
 });
 
-test('a chain from an earlier release crosses into version 2, is governed, and stops before an unknown version', async () => {
+test('a chain from an earlier release crosses into versions 2 and 3, is governed, and stops before an unknown version', async () => {
   const old = connect(server.url, 'potoroo');
   await old`drop schema if exists potoroo cascade`;
   await old.end();
@@ -168,8 +169,8 @@ test('a chain from an earlier release crosses into version 2, is governed, and s
   let ledger = await RealLedger.start(server.url, options);
   const tip = () => ledger.persistence.ask.tip({});
   const signer = owner.address;
-  const sign = (message: Message, nonce = message.type as string): Uint8Array =>
-    signTransaction({ message, nonce, networkId: NETWORK, validUntilHeight: BEGIN + 10n }, owner.seed).bytes;
+  const sign = (message: Message, nonce = message.type as string, validUntilHeight = BEGIN + 10n): Uint8Array =>
+    signTransaction({ message, nonce, networkId: NETWORK, validUntilHeight }, owner.seed).bytes;
   const change = (name: string, value: string) =>
     sign({ type: 'utility.MessageChangeParameter', name, value, signer }, name);
   await assert.rejects(ledger.advance([change('message_send_fee', '5')]), /needs protocol version 2/);
@@ -195,30 +196,61 @@ test('a chain from an earlier release crosses into version 2, is governed, and s
   assert.deepEqual(await rows(sql`select name from v_params where value = ${DEFAULT_OWNER}`), []);
 
   // A snapshot has the changed fee and the pending upgrade.
-  const { ask } = ledger.persistence;
   const restored = await RealLedger.start(server.url, { ...options, schema: 'restored' });
-  const manifest = await until('the snapshot', async () => (await ask.manifest({ height: 62n })).manifest ?? false);
-  for (const index of (await restored.persistence.ask.restoreBegin({ manifest })).missing) {
-    await restored.persistence.ask.restoreChunk({ index, chunk: (await ask.chunk({ height: 62n, index })).chunk! });
-  }
-  await restored.persistence.ask.restoreEnd({});
+  const restoreAt = async (height: bigint): Promise<string[]> => {
+    const { ask } = ledger.persistence;
+    const manifest = await until('the snapshot', async () => (await ask.manifest({ height })).manifest ?? false);
+    for (const index of (await restored.persistence.ask.restoreBegin({ manifest })).missing) {
+      await restored.persistence.ask.restoreChunk({ index, chunk: (await ask.chunk({ height, index })).chunk! });
+    }
+    await restored.persistence.ask.restoreEnd({});
+    return decodeSnapshotManifest(manifest).chunks.map(({ tree }) => tree);
+  };
+  await restoreAt(62n);
   await restored.follow(transfer);
-  await restored.stop();
 
-  while ((await tip()).height < 2n * BEGIN - 1n) await ledger.advance();
+  // The last block of version 2 leaves keys in the replay window.
+  const pay = (nonce: string, validUntilHeight: bigint) =>
+    sign({ type: 'utility.MessageSend', from: signer, to: signer, amount: 1n }, nonce, validUntilHeight);
+  const [before, after] = [pay('before', 125n), pay('after', 126n)];
+  while ((await tip()).height < 2n * BEGIN - 2n) await ledger.advance();
+  await ledger.advance([pay('before, brief', 120n), before]);
   await ledger.stop();
   for (const upgradeV2 of [undefined, { height: 120, owner: owner.hex }, { height: 60, owner: leaver.hex }]) {
     await assert.rejects(RealLedger.start(server.url, { ...options, upgradeV2 }), { code: 'UPGRADE_MISMATCH' });
   }
   ledger = await RealLedger.start(server.url, options);
-  await assert.rejects(ledger.advance(), { code: 'UPGRADE_NEEDED', message: /Block 120 needs protocol version 3/ });
+  const unknown = sign({ type: 'utility.MessageUpgrade', version: 99, height: 3n * BEGIN, signer }, 'unknown', 121n);
+  await ledger.advance([pay('after, brief', 121n), after, unknown]);
+  assert.deepEqual(await rows(sql`select * from v_protocol`), ['3,99,180']);
+  await ledger.stop();
+  ledger = await RealLedger.start(server.url, options);
+  while ((await tip()).height < 124n) await ledger.advance();
+  const refusesReplays = async (node: RealLedger): Promise<void> => {
+    for (const replay of [before, after]) await assert.rejects(node.advance([replay]), /already committed/);
+  };
+  await refusesReplays(ledger);
+
+  // A snapshot has both tries of the window, and the restored node lets their leaves expire.
+  const next = [await ledger.advance(), await ledger.advance(), await ledger.advance()];
+  const trees = await restoreAt(124n);
+  assert.ok(trees.includes('transactions') && trees.includes('replay'), trees.join());
+  await refusesReplays(restored);
+  for (const block of next) await restored.follow(block);
+  await restored.stop();
+
+  while ((await tip()).height < 3n * BEGIN - 1n) await ledger.advance();
+  await assert.rejects(ledger.advance(), { code: 'UPGRADE_NEEDED', message: /Block 180 needs protocol version 99/ });
   await ledger.stop();
 
-  const database = new Database({
-    ...{ url: server.url, schema: 'potoroo', poolSize: 2, clock: systemClock, log: silent, onRetry: () => undefined },
-  });
-  const { faults } = await database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined));
-  assert.deepEqual(faults, []);
+  const open = (schema: string) =>
+    new Database({ url: server.url, schema, poolSize: 2, clock: systemClock, log: silent, onRetry: () => undefined });
+  const [database, copy] = [open('potoroo'), open('restored')];
+  for (const checked of [database, copy]) {
+    const { faults } = await checked.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined));
+    assert.deepEqual(faults, []);
+  }
+  await copy.close();
   // Height 57 is in version 1 and has no relays. Both have an unstaking actor.
   for (const height of [HEIGHT, 63n]) {
     const { state } = await database.transaction(Number.POSITIVE_INFINITY, (tx) => exportState(tx, height));
@@ -228,8 +260,15 @@ test('a chain from an earlier release crosses into version 2, is governed, and s
     assert.equal(supply(exported), supply(state));
     assert.equal(ledgerRules(exported).fees.get('message_send_fee'), height === HEIGHT ? 10_000n : 5n);
   }
-  await rollBack(database, { blocks: BEGIN, genesis });
+  // Each rollback checks the state hash of its new tip: 120, 119 and 59.
+  for (const [blocks, protocol] of [
+    [59n, '3,99,180'],
+    [1n, '2,3,120'],
+    [BEGIN, '1,,'],
+  ] as const) {
+    await rollBack(database, { blocks, genesis });
+    assert.deepEqual(await rows(sql`select * from v_protocol`), [protocol]);
+  }
   await database.close();
-  assert.deepEqual(await rows(sql`select * from v_protocol`), ['1,,']);
   await sql.end();
 });

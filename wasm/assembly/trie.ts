@@ -15,7 +15,6 @@ import { openStage, prepareStage } from './trie/stage';
 
 export { branches, leaves, release, usedBytes } from './trie/arena';
 export { digestOf, leafDigest, leafPath, retain, valueAt, valueLength } from './trie/layout';
-export { FOUND, findEach } from './trie/lookup';
 export { growth } from './trie/merge';
 export {
   climb,

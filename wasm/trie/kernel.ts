@@ -43,7 +43,6 @@ const CONSTANTS = [
   'SIDE_COUNTS',
   'FLIPS',
   'FOLDED',
-  'FOUND',
   'HASHES',
   'FOLDED_BYTES',
   'WALKED',
@@ -79,7 +78,6 @@ interface TrieExports extends KernelExports, Record<Constant, Address> {
   usedBytes(): number;
   hashKey(length: number): void;
   find(root: number): number;
-  findEach(root: number, count: number, keys: number, keyBytes: number): void;
   prove(root: number): number;
   proveClosest(root: number): void;
   hashMessages(count: number): void;
@@ -91,7 +89,6 @@ interface TrieExports extends KernelExports, Record<Constant, Address> {
 interface Views {
   readonly bytes: Uint8Array;
   readonly walked: Uint32Array;
-  readonly found: Uint32Array;
   readonly keyOffsets: Uint32Array;
   readonly valueOffsets: Uint32Array;
   readonly weights: BigUint64Array;
@@ -173,11 +170,10 @@ export class TrieKernel implements ProofHasher {
     // Growing the memory detaches the old buffer, which then has length 0.
     if (this.#views !== undefined && this.#views.bytes.length !== 0) return this.#views;
     const { buffer } = this.#exports.memory;
-    const { KEY_OFFSETS, VALUE_OFFSETS, WEIGHTS, WALKED, FOUND, BATCH_MAX } = this.#at;
+    const { KEY_OFFSETS, VALUE_OFFSETS, WEIGHTS, WALKED, BATCH_MAX } = this.#at;
     this.#views = {
       bytes: new Uint8Array(buffer),
       walked: new Uint32Array(buffer, WALKED, 5),
-      found: new Uint32Array(buffer, FOUND, BATCH_MAX),
       keyOffsets: new Uint32Array(buffer, KEY_OFFSETS, BATCH_MAX + 1),
       valueOffsets: new Uint32Array(buffer, VALUE_OFFSETS, BATCH_MAX + 1),
       weights: new BigUint64Array(buffer, WEIGHTS, BATCH_MAX),
@@ -244,27 +240,6 @@ export class TrieKernel implements ProofHasher {
   find(root: number, key: Uint8Array): number {
     this.#askKey(key);
     return this.#call('find', (kernel) => kernel.find(root)) >>> 0;
-  }
-
-  /** The indices of the keys that have a leaf. @throws CodedError TRIE_KEY_INVALID */
-  findEach(root: number, keys: Uint8Array, keyBytes: number): number[] {
-    const count = keys.length / keyBytes;
-    if (!Number.isInteger(count) || keyBytes > HASHED_HERE_BYTES) {
-      throw new CodedError('TRIE_KEY_INVALID', 'The packed keys do not match their declared size.', { keyBytes });
-    }
-    const places: number[] = [];
-    if (count === 0 || root === 0) return places;
-    requireKey(this.spec, keys.subarray(0, keyBytes));
-    const most = Math.min(this.batchMax, Math.floor(HASHED_HERE_BYTES / keyBytes));
-    const input = this.openInput(HASHED_HERE_BYTES);
-    const { bytes, found } = this.views;
-    for (let first = 0; first < count; first += most) {
-      const batch = Math.min(most, count - first);
-      bytes.set(keys.subarray(first * keyBytes, (first + batch) * keyBytes), input);
-      this.#call('findEach', (kernel) => kernel.findEach(root, batch, input, keyBytes));
-      for (let i = 0; i < batch; i++) if (found[i] !== 0) places.push(first + i);
-    }
-    return places;
   }
 
   pathOf(leaf: number): Uint8Array {

@@ -282,24 +282,3 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     );
   });
 }
-
-test('batch lookups give the same results as single lookups', () => {
-  fc.assert(
-    fc.property(optionsArbitrary, fc.array(entryArbitrary), fc.array(entryArbitrary), (options, entries, others) => {
-      const trie = SparseMerkleTrie.empty(options).update(entries);
-      const keys = [...others, ...entries].map(({ key }) => key);
-      const expected = [...keys.keys()].filter((place) => trie.has(keys[place]!));
-      assert.deepEqual(trie.whichOf(Buffer.concat(keys), 2), expected);
-    }),
-  );
-});
-
-test('more keys than a batch holds are found, whatever their size', () => {
-  for (const size of [32, 100]) {
-    const keys = Array.from({ length: 2_500 }, (_, i) => text(String(i).padStart(size)));
-    const places = [...keys.keys()].filter((place) => place % 3 === 0);
-    const trie = SparseMerkleTrie.empty().update(places.map((place) => ({ key: keys[place]!, value: text('v') })));
-    assert.deepEqual(trie.whichOf(Buffer.concat(keys), size), places);
-    assert.throws(() => trie.whichOf(new Uint8Array(size + 1), size), { code: 'TRIE_KEY_INVALID' });
-  }
-});

@@ -164,14 +164,6 @@ export class SparseMerkleTrie {
     return this.#kernel.find(this.#held(), key) !== 0;
   }
 
-  /**
-   * `has` for concatenated keys of equal size. Returns the indices of those present.
-   * @throws CodedError TRIE_KEY_INVALID
-   */
-  whichOf(keys: Uint8Array, keyBytes: number): number[] {
-    return this.#kernel.findEach(this.#held(), keys, keyBytes);
-  }
-
   /** The stored value of a key, followed in a sum trie by weight and count. Null if the key is absent. */
   get(key: Uint8Array): Uint8Array | null {
     const leaf = this.#kernel.find(this.#held(), key);

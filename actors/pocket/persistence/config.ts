@@ -40,7 +40,7 @@ export const databaseConfigSchema = z.strictObject({
     .int()
     .min(1)
     .max(65_536)
-    .default(256)
+    .default(32)
     .describe('Memory limit for the states kept for proofs. At the limit, the oldest heights are pruned'),
   retention: z
     .union([z.literal('archive'), z.int().min(1).max(MAX_KEEP_BLOCKS)], {

@@ -291,18 +291,22 @@ describe('persistence', () => {
     const actor = await startFresh();
     const tip = await actor.ask.tip({});
     const hashes: Uint8Array[] = [];
-    for (let index = 0; index < 129; index++) {
+    for (let index = 0; index < 257; index++) {
       // The first stays in use.
       if (index > 0) await actor.ask.block({ blockHash: hashes[0] as Uint8Array });
-      hashes.push((await actor.ask.stage(draft(tip, { time: 2_000_000_000_000n + BigInt(index) }))).blockHash);
+      hashes.push(
+        (await actor.ask.stage({ ...draft(tip, { time: 2_000_000_000_000n + BigInt(index) }), isDecided: index > 2 }))
+          .blockHash,
+      );
     }
     const block = async (index: number) => (await actor.ask.block({ blockHash: hashes[index] as Uint8Array })).block;
     assert.notEqual(await block(0), null);
     assert.equal(await block(1), null);
     assert.notEqual(await block(2), null);
     let parent = { height: 1n, blockHash: hashes[0] as Uint8Array };
-    for (; parent.height < 16n; ) {
-      parent = { height: parent.height + 1n, blockHash: (await actor.ask.stage(draft(parent))).blockHash };
+    for (; parent.height < 128n; ) {
+      const { blockHash } = await actor.ask.stage({ ...draft(parent), isDecided: true });
+      parent = { height: parent.height + 1n, blockHash };
     }
     await assert.rejects(actor.ask.stage(draft(parent)), coded('STAGING_FULL'));
   });

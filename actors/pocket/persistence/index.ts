@@ -40,7 +40,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         sessions: () => listSessions(store),
         session: (body) => getSession(store, body),
         fishermanSessions: (body) => getFishermanSessions(store, body),
-        read: (body, envelope) => readState(store, body, envelope),
+        read: (body) => readState(store, body),
         stage: (body, envelope) => stageBlock(store, body, envelope),
         commit: (body, envelope) => committer.commit(store, body, envelope),
         block: (body, envelope) => getBlock(store, body, envelope),

@@ -1,13 +1,11 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { beaconOf } from '../chain/blocks/beacon.ts';
-import { BalanceCache } from './core/balance-cache.ts';
 import type { ChainState } from './core/chain-state.ts';
 import type { Tip } from './protocol.ts';
 
-/** The chain in memory and the balances cached for its tip. Restoring a snapshot replaces both. */
+/** The chain in memory. Restoring a snapshot replaces it. */
 export class LiveChain {
   #state: ChainState;
-  #caches = emptyCaches();
   #isRestoring = false;
 
   constructor(state: ChainState) {
@@ -16,10 +14,6 @@ export class LiveChain {
 
   get state(): ChainState {
     return this.#state;
-  }
-
-  get caches(): Record<'accounts' | 'pools', BalanceCache> {
-    return this.#caches;
   }
 
   get isRestoring(): boolean {
@@ -48,7 +42,6 @@ export class LiveChain {
       const restored = await restore();
       this.#state.release();
       this.#state = restored;
-      this.#caches = emptyCaches();
     } finally {
       this.#isRestoring = false;
     }
@@ -61,8 +54,4 @@ export class LiveChain {
       tip: this.#state.tip.header.height,
     });
   }
-}
-
-function emptyCaches(): Record<'accounts' | 'pools', BalanceCache> {
-  return { accounts: new BalanceCache(), pools: new BalanceCache() };
 }

@@ -14,6 +14,7 @@ export interface PersistenceMetrics {
   readonly evicted: Counter;
   readonly cacheLookups: Counter<'result'>;
   readonly trieLeaves: Gauge<'tree'>;
+  readonly replayKeys: Gauge;
   readonly proofHeights: Gauge;
   readonly proofBytes: Gauge;
   readonly retries: Counter;
@@ -44,7 +45,7 @@ export function persistenceMetrics(registry: Registry): PersistenceMetrics {
     ),
     stageSeconds: seconds('stage', 'Time to hash and store a proposed block. Every vote waits for this'),
     hashSeconds: seconds('hash', 'Time to compute the state hash of a block; part of staging'),
-    readSeconds: seconds('read', 'Time to read balances, from the cache or the database'),
+    readSeconds: seconds('read', 'Time to read balances, which are all in memory'),
     height: gauge('height', 'Height of the last block in the database'),
     rows: counter('rows', 'Rows written by commits'),
     staged: gauge(
@@ -57,7 +58,7 @@ export function persistenceMetrics(registry: Registry): PersistenceMetrics {
     ),
     cacheLookups: new Counter({
       name: 'potoroo_persistence_cache_lookups_total',
-      help: 'Balance lookups by result: hit (memory) or miss (database)',
+      help: 'Balance lookups. All balances are in memory, so the result is always hit',
       labelNames: ['result'],
       registers,
     }),
@@ -67,6 +68,7 @@ export function persistenceMetrics(registry: Registry): PersistenceMetrics {
       labelNames: ['tree'],
       registers,
     }),
+    replayKeys: gauge('replay_keys', 'Transactions in the replay window. Each takes about 60 bytes of memory'),
     proofHeights: gauge(
       'proof_heights',
       'Heights for which state proofs are available. Grows to database.proof_heights after a start, and falls at the memory limit',

@@ -190,7 +190,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
     /**
      * The state at the tip (`at` is null) or a staged block: balances, pools, and which replay keys are in the window. `accounts` holds
      * concatenated addresses, which may repeat.
-     * @throws PARENT_UNKNOWN, DATABASE_DIVERGED
+     * @throws PARENT_UNKNOWN
      */
     read: question<
       { at: Uint8Array | null; accounts: Uint8Array; pools: Uint8Array[]; replayKeys: HashList },

@@ -105,6 +105,7 @@ export function updateGauges({ chain: { state }, metrics }: Store): void {
   const { header, tries } = state.tip;
   metrics.height.set(Number(header.height));
   metrics.staged.set(state.stagedBlocks);
+  metrics.replayKeys.set(state.replayKeys);
   metrics.proofHeights.set(state.proofHeights);
   metrics.proofBytes.set(tries.othersBytes);
   for (const tree of TREE_NAMES) metrics.trieLeaves.set({ tree }, tries.size(tree));

@@ -154,7 +154,7 @@ describe('potoroo genesis', () => {
       '203.0.113.7:42069',
       'node1.example.org:42069',
     ]);
-    assert.equal(genesis.params.get('protocol_version'), '2');
+    assert.equal(genesis.params.get('protocol_version'), '3');
     assert.match(stderr, /nobody governs/);
     const other = join(directory, 'governed.json');
     assert.match(run(other, ...flags, '--owner', DEFAULT_OWNER.toUpperCase()).stderr, /^error USAGE: .*private key/);

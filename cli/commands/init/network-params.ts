@@ -56,7 +56,7 @@ export function parseOwner(text: string): string {
 }
 
 export function protocolVersionOption(): Option {
-  const description = 'protocol version of a new network; nodes of earlier releases can join only version 1';
+  const description = 'protocol version of a new network; releases before 0.4.0 cannot join version 3';
   return new Option('--protocol-version <n>', description).choices(
     Array.from({ length: LATEST_VERSION }, (_, index) => String(index + 1)),
   );

@@ -202,10 +202,12 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           gauge('potoroo_persistence_journal_transactions'),
           '{{instance}}',
         ]),
-        panel('Balance cache hit rate', 'percentunit', '', [
-          'sum by (instance) (rate(potoroo_persistence_cache_lookups_total{instance=~"$node", result="hit"}[$__rate_interval])) / sum by (instance) (rate(potoroo_persistence_cache_lookups_total{instance=~"$node"}[$__rate_interval]))',
-          '{{instance}}',
-        ]),
+        panel(
+          'Replay window',
+          'none',
+          'Committed transactions that have not expired. Each takes about 60 bytes of memory.',
+          [gauge('potoroo_persistence_replay_keys'), '{{instance}}'],
+        ),
         panel('State trie leaves', 'none', 'Determines how much memory the chain state uses.', [
           gauge('potoroo_persistence_trie_leaves'),
           '{{instance}} {{tree}}',

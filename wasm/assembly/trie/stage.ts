@@ -98,7 +98,7 @@ export function stageBatch(
 }
 
 /** Where the paths of the keys of a batch are, until the next one. */
-export function pathsOf(count: u32, keys: usize, keyBytes: i32): usize {
+function pathsOf(count: u32, keys: usize, keyBytes: i32): usize {
   if (!hashesPaths) cutPaths(count, keys, keyBytes);
   else if (keyBytes < 0) hashMixed(0, KEY_OFFSETS, count, PATHS);
   else hashEqual(keys, count, keyBytes, keyBytes, PATHS);

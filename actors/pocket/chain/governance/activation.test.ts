@@ -26,7 +26,7 @@ test('a version 2 genesis survives its canonical form, and omitted owners are ac
 
 test('a genesis file is refused if it uses what its version lacks', () => {
   const invalid = [
-    { protocol_version: 3 },
+    { protocol_version: 99 },
     { features: ['burn_fees'] },
     { params: { target_num_relays: 5 } },
     { protocol_version: 2, features: ['unknown'] },

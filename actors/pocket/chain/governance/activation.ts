@@ -45,7 +45,8 @@ export function scheduleOf(
   const refuse = (fix: string): never => {
     throw new CodedError('UPGRADE_CONFIG_INVALID', `upgrade_v2 in config.json is invalid: ${fix}.`, { ...upgradeV2 });
   };
-  if (protocolVersion(genesis.params) > 1) refuse('remove it, because this network began at protocol version 2');
+  if (protocolVersion(genesis.params) > 1)
+    refuse('remove it, because this network began at protocol version 2 or later');
   const rules = relayRulesOf(genesis, configured ?? (genesis.hasRelays ? null : 0))!;
   if (findOversizedTerms(rules) !== null)
     refuse('remove it, because this network keeps too many sessions open for version 2');

@@ -1,5 +1,5 @@
 /** The highest protocol version that this software implements. */
-export const LATEST_VERSION = 2;
+export const LATEST_VERSION = 3;
 
 /** The protocol version from which each rule holds. Code asks `hasRule` and never compares versions itself. */
 export const RULES_SINCE = {
@@ -22,6 +22,8 @@ export const RULES_SINCE = {
   boundClaims: 2,
   /** Evidence is accepted at once, even if its maximum age is longer than the transaction window. */
   promptEvidence: 2,
+  /** A block adds its replay keys to the state in groups (trie `replay`), and not one leaf per transaction. */
+  compactReplayWindow: 3,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

@@ -30,6 +30,7 @@ export const SNAPSHOT_TREES = [
   'gateway',
   'params',
   'pool',
+  'replay',
   'report',
   'service',
   'servicer',

@@ -61,6 +61,7 @@ export const OPTIONAL_TREES: ReadonlySet<string> = new Set([
   'card',
   'claim',
   'gateway',
+  'replay',
   'report',
   'service',
   'session',

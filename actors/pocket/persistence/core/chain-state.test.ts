@@ -1,11 +1,25 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import fc from 'fast-check';
+import { sha3_256, sha256 } from '../../../../wasm/hash/hash.ts';
 import { TrieKernel } from '../../../../wasm/trie/trie.ts';
 import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../../chain/blocks/block.ts';
+import { MAX_AMOUNT } from '../../chain/encoding/amounts.ts';
+import { joinHashes } from '../../chain/encoding/hash-list.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import { encodeAccount } from '../../chain/state/account.ts';
 import type { Actor } from '../../chain/state/actor.ts';
+import { packAmounts, packBalances } from '../../chain/state/balance-list.ts';
+import { encodeParam } from '../../chain/state/params.ts';
+import { decodeReplayGroup, MAX_GROUP_KEYS } from '../../chain/state/replay-group.ts';
 import { testValidators } from '../../chain/testing/fixtures.ts';
+import { packReceipts } from '../../chain/transactions/receipts.ts';
+import type { AccountRow, ValueChange } from '../protocol.ts';
 import { ChainState } from './chain-state.ts';
-import { ReplayWindow } from './replay-window.ts';
+import { packWindowEntries } from './replay-changes.ts';
+import { isInWindow, type WindowEntry } from './replay-window.ts';
+import type { StagedBlock } from './staging.ts';
+import { StateIndex } from './state-index.ts';
 import { StateTries } from './tries.ts';
 import { Validators } from './validators.ts';
 
@@ -43,7 +57,7 @@ function chainIn(memory: TrieKernel | undefined, heights: number, memoryBytes = 
     voters: validators.active,
     params: new Map(),
   };
-  return new ChainState(tip, new ReplayWindow(), { heights, memoryBytes });
+  return new ChainState(tip, new StateIndex(), { heights, memoryBytes });
 }
 
 /** Every block sets all accounts, so no trie node is shared with the previous state. */
@@ -52,9 +66,15 @@ function advance(chain: ChainState, actors: Actor[] = []): void {
     address: new Uint8Array(20).fill(number & 255).fill(number >> 8, 0, 4),
     amount: chain.tip.header.height,
   }));
-  const changes = { accounts, pools: [], actors, removedActors: [], values: [] };
+  const changes = { pools: [], actors, removedActors: [], values: [] };
   const header = headerOn(chain.tip.header);
-  const block = chain.execute({ header, transactions: [], receipts: [], changes });
+  const block = chain.execute({
+    header,
+    body: none,
+    receipts: packReceipts([]),
+    balances: packBalances(accounts),
+    changes,
+  });
   chain.stage(block);
   chain.commit(block, none);
 }
@@ -121,4 +141,136 @@ it('does not retain a message in memory through an actor that it carried', () =>
   const { actors } = chain.tip.validators;
   assert.equal(actors.length, 2);
   for (const { publicKey } of actors) assert.ok(publicKey.buffer.byteLength <= Buffer.poolSize);
+});
+
+function stageOn(
+  chain: ChainState,
+  parent: Header,
+  block: { added: WindowEntry[]; accounts?: AccountRow[]; isActivation: boolean },
+): StagedBlock {
+  const { added, accounts = [] } = block;
+  const header = headerOn(parent);
+  const version = { name: 'protocol_version', value: '3', height: header.height };
+  const activation: ValueChange = {
+    tree: 'params',
+    key: sha3_256(Buffer.from(version.name)),
+    value: encodeParam(version),
+  };
+  const { body, receipts } = packWindowEntries(added);
+  const executed = chain.execute({
+    header,
+    body,
+    receipts: { ...packReceipts([]), ...receipts, hashes: receipts.replayKeys },
+    balances: packBalances(accounts),
+    changes: { pools: [], actors: [], removedActors: [], values: block.isActivation ? [activation] : [] },
+  });
+  if (chain.staged(executed.hash) === undefined) chain.stage(executed);
+  return chain.staged(executed.hash)!;
+}
+
+function transaction(number: number, validUntilHeight: bigint): WindowEntry {
+  const bytes = Buffer.from(`transaction ${number}`);
+  return { replayKey: sha256(bytes), validUntilHeight, bytes };
+}
+
+/** A state as plain lists. */
+interface Model {
+  readonly header: Header;
+  readonly amounts: readonly (bigint | undefined)[];
+  readonly window: readonly (WindowEntry & { height: bigint })[];
+}
+
+const ADDRESSES = [1, 2, 3, 4, 5].map((number) => new Uint8Array(20).fill(number));
+
+/** The roots that the protocol specifies, computed from nothing but the model. */
+function rootsOf({ amounts, window }: Model, activation: bigint): string[] {
+  const groups = new Map<string, Uint8Array[]>();
+  for (const { replayKey, validUntilHeight, height } of window.filter((entry) => entry.height >= activation)) {
+    const key = `${[validUntilHeight, height].map((value) => value.toString(16).padStart(16, '0')).join('')}00000000`;
+    groups.set(key, [...(groups.get(key) ?? [Buffer.from(key, 'hex')]), replayKey]);
+  }
+  const tries = StateTries.empty().update({
+    account: ADDRESSES.flatMap((address, index) => {
+      const amount = amounts[index];
+      return amount === undefined ? [] : { key: address, value: encodeAccount({ address, amount }) };
+    }),
+    replay: [...groups.values()].map((parts) => ({ key: parts[0]!, value: Buffer.concat(parts) })),
+    transactions: window
+      .filter(({ height }) => height < activation)
+      .map(({ replayKey, bytes }) => ({ key: replayKey, value: bytes })),
+  });
+  return namedRoots(tries.treeHashes);
+}
+
+function namedRoots(trees: Header['stateTreeHashes']): string[] {
+  return trees.filter(({ name }) => name !== 'params').map(({ name, root }) => `${name} ${toHex(root)}`);
+}
+
+it('on every branch, has the balances and replay keys of a plain model, before and after version 3 begins', () => {
+  const step = fc.record({
+    /** Counted back from the newest state. */
+    parent: fc.constantFrom(0, 0, 0, 1, 2),
+    /** How far ahead each transaction is valid; null if it never expires. */
+    aheads: fc.array(fc.option(fc.bigInt(0n, 4n)), { maxLength: 5 }),
+    amounts: fc.array(fc.option(fc.bigInt(0n, MAX_AMOUNT), { nil: undefined, freq: 2 }), { maxLength: 5 }),
+    commits: fc.constantFrom(false, false, true),
+  });
+  const property = fc.property(fc.bigInt(1n, 12n), fc.array(step, { minLength: 20 }), (activation, steps) => {
+    const chain = chainIn(undefined, 1);
+    let models: Model[] = [{ header: chain.tip.header, amounts: [], window: [] }];
+    const keys: Uint8Array[] = [];
+    for (const { parent: back, aheads, amounts: changed, commits } of steps) {
+      const parent = models.at(-1 - back) ?? models[0]!;
+      const height = parent.header.height + 1n;
+      const added = aheads.map((ahead, at) => transaction(keys.length + at, ahead === null ? 0n : height + ahead));
+      keys.push(...added.map(({ replayKey }) => replayKey));
+      const accounts = changed.flatMap((amount, at) =>
+        amount === undefined ? [] : { address: ADDRESSES[at]!, amount },
+      );
+      const block = stageOn(chain, parent.header, { added, accounts, isActivation: height === activation });
+      const model = {
+        header: block.header,
+        amounts: ADDRESSES.map((_, at) => changed[at] ?? parent.amounts[at]),
+        window: [
+          ...parent.window.filter((one) => isInWindow(one, height)),
+          ...added.map((one) => ({ ...one, height })),
+        ],
+      };
+      assert.deepEqual(namedRoots(block.header.stateTreeHashes), rootsOf(model, activation));
+      models.push(model);
+      if (commits) {
+        chain.commit(chain.pathTo(block.hash)[0]!, none);
+        const isAlive = (hash: Uint8Array) => chain.staged(hash) !== undefined || toHex(hash) === toHex(chain.tip.hash);
+        models = models.filter(({ header }) => isAlive(blockHash(header)));
+        assert.equal(chain.replayKeys, models[0]!.window.length);
+      }
+      for (const { header, amounts, window } of [models[0]!, ...models.slice(-2)]) {
+        const request = { accounts: Buffer.concat(ADDRESSES), pools: [], replayKeys: joinHashes(keys) };
+        const found = chain.lookUp(chain.view(blockHash(header)), request);
+        assert.deepEqual(found.amounts, packAmounts(ADDRESSES.map((_, at) => amounts[at] ?? 0n)));
+        assert.deepEqual(
+          found.replayed,
+          window.map(({ replayKey }) => keys.indexOf(replayKey)),
+        );
+      }
+    }
+  });
+  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 20 });
+});
+
+it('splits the keys of a large block into leaves that fit a snapshot, and refuses an expired transaction', () => {
+  const chain = chainIn(undefined, 1);
+  const added = Array.from({ length: MAX_GROUP_KEYS + 1 }, (_, number) => transaction(number, 1n));
+  const full = stageOn(chain, chain.tip.header, { added, isActivation: true });
+  const groups = full.values.map(({ value }) => decodeReplayGroup(value));
+  assert.deepEqual(
+    groups.map(({ part, keys }) => [part, keys.length / 32]),
+    [
+      [0, MAX_GROUP_KEYS],
+      [1, 1],
+    ],
+  );
+  assert.equal(stageOn(chain, full.header, { added: [], isActivation: false }).tries.size('replay'), 0);
+  const late = { added: [transaction(-1, 1n)], isActivation: false };
+  assert.throws(() => stageOn(chain, full.header, late), { code: 'HEADER_INVALID' });
 });

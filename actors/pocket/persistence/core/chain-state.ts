@@ -1,12 +1,15 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { blockHash, type Header } from '../../chain/blocks/block.ts';
+import { splitBody } from '../../chain/blocks/body.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { paramsAfter } from '../../chain/governance/activation.ts';
-import type { Params } from '../../chain/governance/protocol-state.ts';
+import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
+import { hasRule } from '../../chain/governance/versions.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { type Actor, decodeActor, encodeActor } from '../../chain/state/actor.ts';
-import type { ChangeSet, ReceiptRow } from '../protocol.ts';
+import { receiptCount } from '../../chain/transactions/receipts.ts';
+import { BalanceEntries } from './balance-entries.ts';
 import { accountEntries, actorEntries, valueEntries } from './entries.ts';
 import { completeHeader, requireBeacon } from './header.ts';
 import { type CommittedState, type ProofLimits, RecentStates } from './recent-states.ts';
@@ -14,8 +17,10 @@ import { buildRelayLayer } from './relays/layer.ts';
 import { RelayState } from './relays/relay-state.ts';
 import { RelayView } from './relays/relay-view.ts';
 import { valueRows } from './relays/value-rows.ts';
-import { isInWindow, type ReplayWindow, type WindowEntry, windowEntries } from './replay-window.ts';
-import { type StagedBlock, StagingTree } from './staging.ts';
+import { compactChanges, type ReplayChanges, transactionChanges } from './replay-changes.ts';
+import { isInWindow } from './replay-window.ts';
+import { type ExecutedBlock, type StagedBlock, StagingTree } from './staging.ts';
+import { type LookupRequest, type LookupResult, StateIndex } from './state-index.ts';
 import type { StateTries, TreeChanges } from './tries.ts';
 import type { Validators } from './validators.ts';
 
@@ -26,14 +31,6 @@ export interface TipState extends CommittedState {
   readonly params: Params;
 }
 
-/** A block as submitted by its proposer or executor. */
-export interface ExecutedBlock {
-  readonly header: Header;
-  readonly transactions: readonly Uint8Array[];
-  readonly changes: ChangeSet;
-  readonly receipts: readonly ReceiptRow[];
-}
-
 /** A state that can be read or built on. */
 export interface StateView {
   readonly header: Header;
@@ -42,8 +39,6 @@ export interface StateView {
   readonly validators: Validators;
   readonly voters: ValidatorSet;
   readonly params: Params;
-  /** Amounts that are not yet in the database, by hex address. */
-  readonly overlay: ReturnType<StagingTree['lookUp']>;
 }
 
 /** The relay configuration of a chain. */
@@ -56,25 +51,32 @@ export interface ChainRelays {
 /** The committed state and the staged branches on top of it. It does no I/O: the caller handles durability. */
 export class ChainState {
   readonly #staging = new StagingTree();
-  readonly #window: ReplayWindow;
+  readonly #index: StateIndex;
+  /** The changes of the staged branch that was read last, oldest block first. */
+  #branch: { blocks: readonly StagedBlock[]; index: StateIndex } | null = null;
   readonly #recent: RecentStates;
   readonly #relays: ChainRelays;
   #tip: TipState;
 
   constructor(
     tip: TipState,
-    window: ReplayWindow,
+    index: StateIndex,
     proofs: ProofLimits,
     relays: ChainRelays = { state: new RelayState(), rules: null },
   ) {
     this.#tip = tip;
-    this.#window = window;
+    this.#index = index;
     this.#recent = new RecentStates(proofs);
     this.#relays = relays;
   }
 
   get tip(): TipState {
     return this.#tip;
+  }
+
+  /** The number of keys in the replay window at the tip. */
+  get replayKeys(): number {
+    return this.#index.window.size;
   }
 
   /** Heights that can be proven now. */
@@ -104,14 +106,30 @@ export class ChainState {
 
   /** @throws PARENT_UNKNOWN */
   view(hash: Uint8Array | null): StateView {
-    const overlay = this.#staging.lookUp(hash ?? this.#tip.hash);
-    if (hash === null || equalBytes(hash, this.#tip.hash)) return { ...this.#tip, overlay };
+    if (hash === null || equalBytes(hash, this.#tip.hash)) return this.#tip;
     const staged = this.#staging.get(hash);
-    if (staged !== undefined) return { ...staged, overlay };
+    if (staged !== undefined) return staged;
     throw new CodedError('PARENT_UNKNOWN', `block ${toHex(hash)} is neither the tip nor staged`, {
       block: toHex(hash),
       tip: this.#tip.header.height,
     });
+  }
+
+  /** Balances and replay keys in a state that `view` returned. */
+  lookUp({ hash, header }: StateView, request: LookupRequest): LookupResult {
+    return this.#index.lookUp(request, header.height, this.#branchIndex(hash));
+  }
+
+  /** A branch usually grows by one block between reads, so its index is extended. A read costs the same at any depth. */
+  #branchIndex(hash: Uint8Array): StateIndex | null {
+    const blocks = this.pathTo(hash);
+    if (blocks.length === 0) return null;
+    const last = this.#branch;
+    const kept = last !== null && last.blocks.at(-1) === blocks[last.blocks.length - 1] ? last : null;
+    const index = kept?.index ?? new StateIndex();
+    for (const block of blocks.slice(kept?.blocks.length ?? 0)) index.apply(block);
+    this.#branch = { blocks, index };
+    return index;
   }
 
   /**
@@ -133,26 +151,26 @@ export class ChainState {
    * @throws PARENT_UNKNOWN, STAGING_FULL, HEADER_INVALID, STATE_HASH_MISMATCH
    */
   execute(block: ExecutedBlock): StagedBlock {
-    const { transactions, receipts } = block;
+    const { body, receipts, balances } = block;
     const changes = { ...block.changes, actors: block.changes.actors.map(ownActor) };
-    requireReceipts(block);
     const parent = this.view(block.header.parentHash);
     const height = parent.header.height + 1n;
     this.#staging.requireRoom(height, this.#tip.header.height);
     requireBeacon(block.header, parent.header, parent.validators.active);
-    const added = windowOf(receipts, transactions);
+    const params = paramsAfter(parent.params, changes.values);
+    const replay = this.#replayChanges(block, params);
+    requireReceipts(block, replay);
     const tries = this.#update(parent.tries, {
-      account: accountEntries(changes.accounts),
+      account: new BalanceEntries(balances),
       pool: accountEntries(changes.pools),
-      transactions: windowEntries(height, this.#expiredBy(parent, height), added),
+      ...replay.tries,
       ...actorEntries(changes),
       ...valueEntries(changes.values),
     });
     try {
       const relays = buildRelayLayer(changes);
       const { rules } = this.#relays;
-      const values = rules === null ? [] : valueRows(changes.values, rules);
-      const params = paramsAfter(parent.params, changes.values);
+      const values = [...(rules === null ? [] : valueRows(changes.values, rules)), ...replay.rows];
       const validators = parent.validators.after(changes);
       const header = completeHeader(block.header, {
         height,
@@ -162,11 +180,10 @@ export class ChainState {
         stateTreeHashes: tries.treeHashes,
         valSetHash: parent.validators.hash,
         nextValSetHash: validators.hash,
-        transactions,
       });
       const voters = parent.validators.active;
-      const executed = { header, hash: blockHash(header), transactions, changes, receipts };
-      return { ...executed, tries, validators, voters, params, relays, values };
+      const executed = { header, hash: blockHash(header), body, receipts, balances, changes };
+      return { ...executed, tries, validators, voters, params, relays, values, replayGroups: replay.groups };
     } catch (error) {
       tries.release();
       throw error;
@@ -193,8 +210,8 @@ export class ChainState {
     const { header, hash, tries, validators, voters, params } = block;
     const before = this.#tip;
     this.#tip = { header, hash, tries, commitQc, validators, voters, params };
-    this.#window.add(header.height, windowOf(block.receipts, block.transactions));
-    this.#window.advance(header.height);
+    this.#index.apply(block);
+    this.#branch = null;
     this.#relays.state.apply(block.relays);
     for (const staged of this.#staging.settle(hash)) if (staged.tries !== tries) staged.tries.release();
     this.#recent.add(before, this.#tip);
@@ -217,13 +234,13 @@ export class ChainState {
     this.#recent.release();
   }
 
-  /** Replay keys that block `height` on this parent removes from the window. */
-  #expiredBy(parent: StateView, height: bigint): Uint8Array[] {
-    const last = height - 1n;
-    const staged = this.#staging
-      .branch(parent.hash)
-      .flatMap(({ receipts }) => receipts.filter((receipt) => receipt.validUntilHeight === last));
-    return [...this.#window.lastAt(last), ...staged.map(({ replayKey }) => replayKey)];
+  /** @param params those after the block, which include a version that it activates */
+  #replayChanges(block: ExecutedBlock, params: Params): ReplayChanges {
+    const { height, parentHash } = block.header;
+    const staged = this.#staging.branch(parentHash).flatMap(({ replayGroups }) => replayGroups);
+    const expired = this.#index.window.expiredBy(height, staged);
+    if (hasRule(protocolVersion(params), 'compactReplayWindow')) return compactChanges(height, block, expired);
+    return transactionChanges(block, expired);
   }
 }
 
@@ -232,22 +249,14 @@ function ownActor(actor: Actor): Actor {
   return decodeActor(encodeActor(actor));
 }
 
-function windowOf(receipts: readonly ReceiptRow[], transactions: readonly Uint8Array[]): WindowEntry[] {
-  const entries: WindowEntry[] = [];
-  for (const [index, { replayKey, validUntilHeight }] of receipts.entries()) {
-    entries.push({ replayKey, validUntilHeight, bytes: transactions[index]! });
-  }
-  return entries;
-}
-
 /** Requires one receipt per transaction and no expired transaction. Otherwise the replay window would be wrong. */
-function requireReceipts({ header, transactions, receipts }: ExecutedBlock): void {
-  let valid = 0;
-  for (const receipt of receipts) if (isInWindow(receipt, header.height)) valid++;
-  if (valid === receipts.length && valid === transactions.length) return;
+function requireReceipts({ header, body, receipts }: ExecutedBlock, { groups }: ReplayChanges): void {
+  const transactions = splitBody(body).starts.length;
+  const isUnexpired = groups.every(({ lastHeight }) => isInWindow({ validUntilHeight: lastHeight }, header.height));
+  if (isUnexpired && transactions === receiptCount(receipts)) return;
   throw new CodedError('HEADER_INVALID', 'every transaction needs one receipt, and must not be expired', {
     height: header.height,
-    transactions: transactions.length,
-    receipts: receipts.length,
+    transactions,
+    receipts: receiptCount(receipts),
   });
 }

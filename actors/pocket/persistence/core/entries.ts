@@ -1,11 +1,14 @@
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import type { TrieEntry } from '../../../../wasm/trie/trie.ts';
-import { encodeAccount } from '../../chain/state/account.ts';
 import { type Actor, encodeActor } from '../../chain/state/actor.ts';
+import { packBalances } from '../../chain/state/balance-list.ts';
 import { encodeParam } from '../../chain/state/params.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
 import type { AccountRow, ChangeSet, ValueChange } from '../protocol.ts';
-import type { TreeChanges, TreeName } from './tries.ts';
+import { BalanceEntries } from './balance-entries.ts';
+import type { TreeName } from './tries.ts';
+
+type TreeEntries = Partial<Record<TreeName, TrieEntry[]>>;
 
 /** A governance parameter as it is stored: `height` is that of its last change. */
 export interface ParamRow {
@@ -15,12 +18,8 @@ export interface ParamRow {
 }
 
 /** Accounts and pools: address -> Account. */
-export function accountEntries(rows: readonly AccountRow[]): TrieEntry[] {
-  return rows.map(accountEntry);
-}
-
-function accountEntry(row: AccountRow): TrieEntry {
-  return { key: row.address, value: encodeAccount(row) };
+export function accountEntries(rows: readonly AccountRow[]): BalanceEntries {
+  return new BalanceEntries(packBalances(rows));
 }
 
 function actorEntry(actor: Actor): TrieEntry {
@@ -28,8 +27,8 @@ function actorEntry(actor: Actor): TrieEntry {
 }
 
 /** The changes to the actor tries. */
-export function actorEntries(changes: Pick<ChangeSet, 'actors' | 'removedActors'>): TreeChanges {
-  const entries: TreeChanges = {};
+export function actorEntries(changes: Pick<ChangeSet, 'actors' | 'removedActors'>): TreeEntries {
+  const entries: TreeEntries = {};
   const add = (type: number, entry: TrieEntry) => {
     const tree = actorTree(type);
     const list = entries[tree] ?? [];
@@ -46,8 +45,8 @@ export function actorTree(type: number): TreeName {
 }
 
 /** The changes to the tries of sessions, records and parameters. */
-export function valueEntries(values: readonly ValueChange[]): TreeChanges {
-  const entries: TreeChanges = {};
+export function valueEntries(values: readonly ValueChange[]): TreeEntries {
+  const entries: TreeEntries = {};
   for (const { tree, key, value } of values) {
     entries[tree] ??= [];
     entries[tree].push({ key, value });

@@ -1,10 +1,10 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { continuesBeacon, hasValidBeaconProof } from '../../chain/blocks/beacon.ts';
-import { bodyRoot, type Header } from '../../chain/blocks/block.ts';
+import type { Header } from '../../chain/blocks/block.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 
-/** The expected header fields, derived from the block's parent, transactions and execution. */
+/** The expected header fields, derived from the block's parent and execution. */
 export interface HeaderFacts {
   readonly height: bigint;
   readonly networkId: string;
@@ -13,10 +13,9 @@ export interface HeaderFacts {
   readonly stateTreeHashes: readonly { name: string; root: Uint8Array }[];
   readonly valSetHash: Uint8Array;
   readonly nextValSetHash: Uint8Array;
-  readonly transactions: readonly Uint8Array[];
 }
 
-const FILLED_IN = ['prevStateHash', 'valSetHash', 'nextValSetHash', 'bodyRoot'] as const;
+const FILLED_IN = ['prevStateHash', 'valSetHash', 'nextValSetHash'] as const;
 
 /**
  * Fills in a draft (a header without state hash), or checks a complete header.
@@ -26,12 +25,11 @@ export function completeHeader(header: Header, facts: HeaderFacts): Header {
   if (header.height !== facts.height) throw invalid('height', String(facts.height), String(header.height));
   if (header.networkId !== facts.networkId) throw invalid('network_id', facts.networkId, header.networkId);
   const isDraft = header.stateHash.length === 0;
-  const known = { ...facts, bodyRoot: bodyRoot(facts.transactions) };
   const complete: Header = { ...header };
   for (const field of FILLED_IN) {
-    if (isDraft && header[field].length === 0) complete[field] = known[field];
-    else if (!equalBytes(header[field], known[field])) {
-      throw invalid(field, toHex(known[field]), toHex(header[field]));
+    if (isDraft && header[field].length === 0) complete[field] = facts[field];
+    else if (!equalBytes(header[field], facts[field])) {
+      throw invalid(field, toHex(facts[field]), toHex(header[field]));
     }
   }
   if (!isDraft) requireState(header, facts);

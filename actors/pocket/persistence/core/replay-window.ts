@@ -1,8 +1,8 @@
-import type { TrieEntry } from '../../../../wasm/trie/trie.ts';
-import { type HashList, hashAt, joinHashes } from '../../chain/encoding/hash-list.ts';
+import { ABSENT, fitted, KeyTable } from '../../../../wasm/key-table.ts';
+import type { HashList } from '../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 
-/** A committed or staged transaction, as the replay window needs it. */
+/** A transaction in the trie `transactions`, which holds those committed before protocol version 3. */
 export interface WindowEntry {
   readonly replayKey: Uint8Array;
   /** The last height at which it can be committed. 0 means unbound: it stays in the window forever. */
@@ -10,59 +10,85 @@ export interface WindowEntry {
   readonly bytes: Uint8Array;
 }
 
+/** Replay keys that enter and leave the window together. */
+export interface KeyGroup {
+  /** 0 means unbound. */
+  readonly lastHeight: bigint;
+  readonly keys: HashList;
+  /** The key of the group's leaf in the trie `replay`. Null if each key has its own leaf in the trie `transactions`. */
+  readonly leaf: Uint8Array | null;
+}
+
+/** The leaves that a block removes from the two tries of the window. */
+export interface ExpiredLeaves {
+  readonly replay: Uint8Array[];
+  readonly transactions: HashList[];
+}
+
 /**
- * Tracks when committed transactions leave the `transactions` trie. The state at height h holds the unbound ones and
- * those with `validUntilHeight >= h`, so block h removes those whose last height was h - 1.
+ * The replay keys of committed transactions, at about 60 bytes each. The state at height h holds the unbound ones and
+ * those with a last height >= h, so block h removes those whose last height was h - 1.
  */
 export class ReplayWindow {
-  /** Each block's keys are copied into one buffer. As views, they would keep the whole original message in memory. */
-  readonly #byLastHeight = new Map<bigint, HashList[]>();
+  readonly #keys = new KeyTable(HASH_BYTES);
+  /** By entry number. Infinity for an unbound key. */
+  #lastHeights = new Float64Array();
+  readonly #byLastHeight = new Map<bigint, { entries: Int32Array; leaf: Uint8Array | null }[]>();
 
-  /** Adds the transactions of the block at `height`. */
-  add(height: bigint, entries: readonly WindowEntry[]): void {
-    const added = new Map<bigint, Uint8Array[]>();
-    for (const entry of entries) {
-      if (entry.validUntilHeight !== 0n && isInWindow(entry, height)) {
-        push(added, entry.validUntilHeight, entry.replayKey);
-      }
-    }
-    for (const [last, keys] of added) push(this.#byLastHeight, last, joinHashes(keys));
+  get size(): number {
+    return this.#keys.size;
   }
 
-  /** The keys whose last valid height is `height`. */
-  lastAt(height: bigint): readonly Uint8Array[] {
-    const keys: Uint8Array[] = [];
-    for (const piece of this.#byLastHeight.get(height) ?? []) {
-      for (let place = 0; place < piece.length / HASH_BYTES; place++) keys.push(hashAt(piece, place));
+  /** Copies the keys of the group. None of them may be in the window. */
+  add({ lastHeight, keys, leaf }: KeyGroup): void {
+    const entries = new Int32Array(keys.length / HASH_BYTES);
+    for (let index = 0; index < entries.length; index++) entries[index] = this.#keys.add(keys, index * HASH_BYTES);
+    this.#lastHeights = fitted(this.#lastHeights, this.#keys.capacity);
+    const last = lastHeight === 0n ? Number.POSITIVE_INFINITY : Number(lastHeight);
+    for (let index = 0; index < entries.length; index++) this.#lastHeights[entries[index]!] = last;
+    if (lastHeight === 0n) return;
+    const groups = this.#byLastHeight.get(lastHeight);
+    if (groups === undefined) this.#byLastHeight.set(lastHeight, [{ entries, leaf }]);
+    else groups.push({ entries, leaf });
+  }
+
+  /** True if the key at `index` is here and has not expired in the state at `height`, which may be above the tip. */
+  has(keys: HashList, index: number, height: number): boolean {
+    const entry = this.#keys.find(keys, index * HASH_BYTES);
+    return entry !== ABSENT && this.#lastHeights[entry]! >= height;
+  }
+
+  /** @param staged the groups of the block's ancestors that are not committed yet */
+  expiredBy(height: bigint, staged: readonly KeyGroup[] = []): ExpiredLeaves {
+    const expired: ExpiredLeaves = { replay: [], transactions: [] };
+    for (const { entries, leaf } of this.#byLastHeight.get(height - 1n) ?? []) {
+      if (leaf !== null) expired.replay.push(leaf);
+      else expired.transactions.push(this.#keysOf(entries));
     }
-    return keys;
+    for (const { lastHeight, keys, leaf } of staged) {
+      if (lastHeight !== height - 1n) continue;
+      if (leaf !== null) expired.replay.push(leaf);
+      else expired.transactions.push(keys);
+    }
+    return expired;
   }
 
   /** Forgets what block `height` removed. */
   advance(height: bigint): void {
+    for (const { entries } of this.#byLastHeight.get(height - 1n) ?? []) {
+      for (let index = 0; index < entries.length; index++) this.#keys.deleteEntry(entries[index]!);
+    }
     this.#byLastHeight.delete(height - 1n);
   }
-}
 
-function push(lists: Map<bigint, Uint8Array[]>, last: bigint, bytes: Uint8Array): void {
-  const list = lists.get(last);
-  if (list === undefined) lists.set(last, [bytes]);
-  else list.push(bytes);
+  #keysOf(entries: Int32Array): HashList {
+    const keys = new Uint8Array(entries.length * HASH_BYTES);
+    for (let index = 0; index < entries.length; index++) this.#keys.copyKey(entries[index]!, keys, index * HASH_BYTES);
+    return keys;
+  }
 }
 
 /** True if the transaction is in the replay window at `height`. */
 export function isInWindow({ validUntilHeight }: Pick<WindowEntry, 'validUntilHeight'>, height: bigint): boolean {
   return validUntilHeight === 0n || validUntilHeight >= height;
-}
-
-/** What block `height` changes in the trie `transactions`. */
-export function windowEntries(
-  height: bigint,
-  expired: readonly Uint8Array[],
-  added: readonly WindowEntry[],
-): TrieEntry[] {
-  const entries: TrieEntry[] = [];
-  for (const key of expired) entries.push({ key, value: null });
-  for (const entry of added) if (isInWindow(entry, height)) entries.push({ key: entry.replayKey, value: entry.bytes });
-  return entries;
 }

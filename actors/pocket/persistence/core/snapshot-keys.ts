@@ -3,6 +3,7 @@ import { decodeAccount } from '../../chain/state/account.ts';
 import { decodeActor } from '../../chain/state/actor.ts';
 import { decodeParam } from '../../chain/state/params.ts';
 import { isRecordTree, locateRecord } from '../../chain/state/records.ts';
+import { replayGroupKey } from '../../chain/state/replay-group.ts';
 import { decodeSessionStart, sessionKey } from '../../chain/state/session-start.ts';
 import type { SnapshotTree } from '../../chain/state/snapshot.ts';
 import { decodeTransaction, replayKey } from '../../chain/transactions/transaction.ts';
@@ -21,6 +22,8 @@ export function snapshotValueKey(tree: SnapshotTree, value: Uint8Array): Uint8Ar
       return sha3_256(new TextEncoder().encode(decodeParam(value).name));
     case 'transactions':
       return replayKey(decodeTransaction(value));
+    case 'replay':
+      return replayGroupKey(value);
     case 'session':
       return sessionKey(decodeSessionStart(value).height);
     default:

@@ -5,11 +5,12 @@ import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { decodeAccount } from '../../chain/state/account.ts';
 import { type Actor, decodeActor } from '../../chain/state/actor.ts';
 import { decodeParam } from '../../chain/state/params.ts';
+import type { RecordTree } from '../../chain/state/records.ts';
 import { decodeSnapshotChunk, type SnapshotChunk, type SnapshotChunkInfo } from '../../chain/state/snapshot.ts';
 import type { AccountRow } from '../protocol.ts';
 import { actorTree, type ParamRow } from './entries.ts';
 import { indexEntry } from './index-entry.ts';
-import { type ValueRow, valueRow } from './relays/value-rows.ts';
+import { replayRow, type ValueRow, valueRow } from './relays/value-rows.ts';
 import { isInWindow, type WindowEntry } from './replay-window.ts';
 
 /** A transaction in the replay window, without its block. */
@@ -97,6 +98,10 @@ export class SnapshotReader {
           ),
         };
       }
+      case 'replay': {
+        const read = (value: Uint8Array) => readReplayGroup(value, this.#height);
+        return { table: 'state_value', rows: each(read, ({ key }) => key) };
+      }
       case 'transactions': {
         const read = (bytes: Uint8Array) => readRemembered(bytes, this.#height);
         return { table: 'remembered', rows: each(read, (row) => row.replayKey) };
@@ -121,7 +126,7 @@ export class SnapshotReader {
   }
 }
 
-function readValue(tree: ValueRow['tree'], value: Uint8Array, relays: RelayRules): ValueRow {
+function readValue(tree: 'session' | RecordTree, value: Uint8Array, relays: RelayRules): ValueRow {
   const row = valueRow(tree, value, relays);
   requireHeights(row.goneHeight);
   return row;
@@ -141,6 +146,12 @@ function readActor(tree: string, value: Uint8Array): Actor {
   requireHeights(actor.missedBlocks, actor.punishedHeight);
   requireText(actor.serviceUrl, ...actor.chains, ...actor.terms.flatMap(({ chains }) => chains));
   return actor;
+}
+
+function readReplayGroup(value: Uint8Array, height: bigint): ValueRow {
+  const row = replayRow(value);
+  require(row.goneHeight > height, 'the replay window contains an expired transaction');
+  return row;
 }
 
 function readRemembered(bytes: Uint8Array, height: bigint): ReplayWindowRow {

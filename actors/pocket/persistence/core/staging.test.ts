@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { BLOCK_VERSION } from '../../chain/blocks/block.ts';
 import { testValidators } from '../../chain/testing/fixtures.ts';
+import { packReceipts } from '../../chain/transactions/receipts.ts';
 import { emptyRecordMaps } from './relays/layer.ts';
 import { type StagedBlock, StagingTree } from './staging.ts';
 import { StateTries } from './tries.ts';
@@ -11,9 +12,8 @@ const validators = Validators.of({ weight: 'validator', limit: 4 }, testValidato
 
 const none = new Uint8Array();
 const hash = (number: number): Uint8Array => new Uint8Array(32).fill(number);
-const key = 'aa'.repeat(20);
 
-function block(number: number, parent: number, amount?: bigint): StagedBlock {
+function block(number: number, parent: number): StagedBlock {
   return {
     header: {
       height: 1n,
@@ -31,16 +31,17 @@ function block(number: number, parent: number, amount?: bigint): StagedBlock {
       bodyRoot: none,
     },
     hash: hash(number),
-    transactions: [],
+    body: none,
+    balances: none,
+    replayGroups: [],
     params: new Map(),
     changes: {
-      accounts: amount === undefined ? [] : [{ address: Buffer.from(key, 'hex'), amount }],
       pools: [],
       actors: [],
       removedActors: [],
       values: [],
     },
-    receipts: [],
+    receipts: packReceipts([]),
     tries: StateTries.empty(),
     validators,
     voters: validators.active,
@@ -48,16 +49,6 @@ function block(number: number, parent: number, amount?: bigint): StagedBlock {
     values: [],
   };
 }
-
-it('reads each balance from the newest block of the branch that set it', () => {
-  const tree = new StagingTree();
-  for (const staged of [block(1, 0, 10n), block(2, 1, 20n), block(3, 2), block(4, 1, 0n)]) tree.add(staged);
-  assert.equal(tree.lookUp(hash(1)).account(key), 10n);
-  assert.equal(tree.lookUp(hash(3)).account(key), 20n);
-  assert.equal(tree.lookUp(hash(4)).account(key), 0n);
-  assert.equal(tree.lookUp(hash(0)).account(key), undefined);
-  assert.equal(tree.lookUp(hash(3)).pool(key), undefined);
-});
 
 it('keeps the descendants of a committed block and drops the rest', () => {
   const tree = new StagingTree();

@@ -1,28 +1,36 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Header } from '../../chain/blocks/block.ts';
+import type { Body } from '../../chain/blocks/body.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Params } from '../../chain/governance/protocol-state.ts';
-import { amountsByAddress } from '../../chain/state/account.ts';
-import type { ChangeSet, ReceiptRow } from '../protocol.ts';
+import type { BalanceList } from '../../chain/state/balance-list.ts';
+import type { PackedReceipts } from '../../chain/transactions/receipts.ts';
+import type { ChangeSet } from '../protocol.ts';
 import type { RelayLayer } from './relays/layer.ts';
 import type { ValueRow } from './relays/value-rows.ts';
+import type { KeyGroup } from './replay-window.ts';
 import type { StateTries } from './tries.ts';
 import type { Validators } from './validators.ts';
 
-/** The most heights that can be staged above the tip. Consensus needs one, and block sync needs several. */
-const MAX_DEPTH = 16n;
+/** The most heights that can be staged above the tip. Consensus needs one, and block sync two runs of 64. */
+const MAX_DEPTH = 128n;
 /** Each round can add a block. This exceeds the number of rounds in a partition that lasts hours. */
-const MAX_BLOCKS = 128;
+const MAX_BLOCKS = 256;
 const MAX_BYTES = 256_000_000;
 
-/** A block that was executed on its parent and is not decided. */
-export interface StagedBlock {
+/** A block as submitted by its proposer or executor. */
+export interface ExecutedBlock {
   readonly header: Header;
+  readonly body: Body;
+  readonly receipts: PackedReceipts;
+  readonly balances: BalanceList;
+  readonly changes: Omit<ChangeSet, 'accounts'>;
+}
+
+/** A block that was executed on its parent and is not decided. */
+export interface StagedBlock extends ExecutedBlock {
   readonly hash: Uint8Array;
-  readonly transactions: readonly Uint8Array[];
-  readonly changes: ChangeSet;
-  readonly receipts: readonly ReceiptRow[];
   readonly tries: StateTries;
   /** The validators in the state after this block. */
   readonly validators: Validators;
@@ -32,16 +40,17 @@ export interface StagedBlock {
   readonly params: Params;
   /** Its decoded changes to the relay state. */
   readonly relays: RelayLayer;
+  /** Its rows of the table `state_value`. */
   readonly values: readonly ValueRow[];
+  /** What it adds to the replay window. */
+  readonly replayGroups: readonly KeyGroup[];
 }
 
-/** A staged block with its lookup indexes. */
+/** A staged block with its place in the tree. */
 class Entry {
   readonly block: StagedBlock;
   /** Hex hash. */
   readonly parent: string;
-  readonly accounts: ReadonlyMap<string, bigint>;
-  readonly pools: ReadonlyMap<string, bigint>;
   readonly bytes: number;
   /** Order of last use. */
   used = 0;
@@ -49,9 +58,7 @@ class Entry {
   constructor(block: StagedBlock) {
     this.block = block;
     this.parent = toHex(block.header.parentHash);
-    this.accounts = amountsByAddress(block.changes.accounts);
-    this.pools = amountsByAddress(block.changes.pools);
-    this.bytes = block.transactions.reduce((sum, transaction) => sum + transaction.length, 0);
+    this.bytes = block.body.length;
   }
 }
 
@@ -79,18 +86,6 @@ export class StagingTree {
   /** The block and its staged ancestors, newest first. */
   branch(hash: Uint8Array): StagedBlock[] {
     return this.#branch(hash).map(({ block }) => block);
-  }
-
-  /** Looks up the latest account and pool balances written on the branch that ends at `hash`. */
-  lookUp(hash: Uint8Array): {
-    account(address: string): bigint | undefined;
-    pool(address: string): bigint | undefined;
-  } {
-    const branch = this.#branch(hash);
-    return {
-      account: (address) => lastAmount(branch, 'accounts', address),
-      pool: (address) => lastAmount(branch, 'pools', address),
-    };
   }
 
   /** @throws STAGING_FULL if this height is too far above the tip */
@@ -158,13 +153,4 @@ export class StagingTree {
     this.#entries.delete(toHex(entry.block.hash));
     this.#bytes -= entry.bytes;
   }
-}
-
-/** @param branch newest first */
-function lastAmount(branch: readonly Entry[], kind: 'accounts' | 'pools', address: string): bigint | undefined {
-  for (const entry of branch) {
-    const amount = entry[kind].get(address);
-    if (amount !== undefined) return amount;
-  }
-  return undefined;
 }

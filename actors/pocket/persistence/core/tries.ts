@@ -1,6 +1,4 @@
-import { type CompactProof, SparseMerkleTrie, type TrieEntry, type TrieKernel } from '../../../../wasm/trie/trie.ts';
-import type { HashList } from '../../chain/encoding/hash-list.ts';
-import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
+import { type CompactProof, SparseMerkleTrie, type TrieChanges, type TrieKernel } from '../../../../wasm/trie/trie.ts';
 import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-root.ts';
 import { OPTIONAL_TREES } from '../../chain/state/state-values.ts';
 
@@ -16,6 +14,7 @@ export const TREE_NAMES = [
   'ibc',
   'params',
   'pool',
+  'replay',
   'report',
   'service',
   'servicer',
@@ -29,7 +28,7 @@ const LEAF_BYTES = 104;
 const BRANCH_BYTES = 64;
 
 export type TreeName = (typeof TREE_NAMES)[number];
-export type TreeChanges = Partial<Record<TreeName, TrieEntry[]>>;
+export type TreeChanges = Partial<Record<TreeName, TrieChanges>>;
 
 /**
  * The immutable tries of one state. A child state shares all unchanged nodes with its parent. The root trie maps each
@@ -70,7 +69,7 @@ export class StateTries {
 
   #next(
     changes: TreeChanges,
-    change: (trie: SparseMerkleTrie, entries: TrieEntry[]) => SparseMerkleTrie,
+    change: (trie: SparseMerkleTrie, entries: TrieChanges) => SparseMerkleTrie,
     keep: (trie: SparseMerkleTrie) => SparseMerkleTrie,
   ): StateTries {
     const tries = new Map<TreeName, SparseMerkleTrie>();
@@ -118,11 +117,6 @@ export class StateTries {
   /** The SHA-256 of a key's value, or null if the key is absent. */
   digest(name: TreeName, key: Uint8Array): Uint8Array | null {
     return this.#of(name).get(key);
-  }
-
-  /** The positions of the given replay keys that are in the window. */
-  replayed(keys: HashList): number[] {
-    return this.#of('transactions').whichOf(keys, HASH_BYTES);
   }
 
   size(name: TreeName): number {

@@ -2,10 +2,10 @@ import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { traceOf } from '../../../../runtime/tracing/span.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
-import { joinHashes } from '../../chain/encoding/hash-list.ts';
+import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { findHaltReason } from '../../chain/governance/halt.ts';
-import { packBalances } from '../../chain/state/balance-list.ts';
+import { receiptCount } from '../../chain/transactions/receipts.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
 import { type DecidedBlock, writeBlocks } from '../io/write-block.ts';
 import { type Reply, type Request, type Store, updateGauges } from '../store.ts';
@@ -79,15 +79,13 @@ function applyCommitted(
   sinceNs: bigint,
   trace: string,
 ): void {
-  const { header, hash, receipts, changes } = block;
+  const { header, hash, receipts, balances } = block;
   const previous = chain.state.tip;
   chain.state.commit(block, commitQc);
   snapshots.committed(header.height);
-  chain.caches.accounts.apply(changes.accounts);
-  chain.caches.pools.apply(changes.pools);
   const facts = {
     height: header.height,
-    txs: receipts.length,
+    txs: receiptCount(receipts),
     block: toHex(hash),
     proposer: toHex(header.proposerAddress),
     // The timestamp comes from the proposer's clock.
@@ -96,17 +94,19 @@ function applyCommitted(
   };
   context.log.info(facts, 'block committed');
   const about = { height: Number(header.height), in: trace };
-  for (const receipt of receipts) {
-    context.tracer?.note({ trace: transactionTrace(toHex(receipt.hash)), name: 'committed', sinceNs: sinceNs, about });
+  if (context.tracer) {
+    for (const hash of hexHashes(receipts.hashes)) {
+      context.tracer.note({ trace: transactionTrace(hash), name: 'committed', sinceNs, about });
+    }
   }
   const event = {
     height: header.height,
     blockHash: hash,
     stateHash: header.stateHash,
     timestamp_ms: header.timestamp_ms,
-    hashes: joinHashes(receipts.map((receipt) => receipt.hash)),
-    replayKeys: joinHashes(receipts.map((receipt) => receipt.replayKey)),
-    balances: packBalances(changes.accounts),
+    hashes: receipts.hashes,
+    replayKeys: receipts.replayKeys,
+    balances,
     validators: block.validators === previous.validators ? null : [...block.validators.active.list],
     params: block.params === previous.params ? null : [...block.params],
     beacon: header.beacon && beaconOf(header),

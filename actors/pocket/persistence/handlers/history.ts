@@ -1,5 +1,6 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
-import { encodeBlock } from '../../chain/blocks/block.ts';
+import { encodeHeader } from '../../chain/blocks/block.ts';
+import { joinBlock } from '../../chain/blocks/body.ts';
 import { readBlock, readBlocks, readHeaders, readValidatorSetChanges } from '../io/read-chain.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
@@ -10,7 +11,7 @@ export async function getBlock(
 ): Promise<Reply<'block'>> {
   const staged = chain.state.staged(blockHash);
   if (staged === undefined) return { block: await database.run(deadlineMs, (sql) => readBlock(sql, blockHash)) };
-  return { block: encodeBlock({ header: staged.header, transactions: [...staged.transactions] }) };
+  return { block: joinBlock(encodeHeader(staged.header), staged.body) };
 }
 
 export async function getBlocks(

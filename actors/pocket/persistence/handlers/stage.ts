@@ -1,10 +1,6 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
-import { toArrays } from '../../../../wasm/slices.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
-import { splitBody } from '../../chain/blocks/body.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
-import { unpackBalances } from '../../chain/state/balance-list.ts';
-import { unpackReceipts } from '../../chain/transactions/receipts.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import { deleteProposals, insertProposal } from '../io/proposals.ts';
 import { readHashAt } from '../io/read-chain.ts';
@@ -25,11 +21,8 @@ export async function stageBlock(
   }
   chain.requireNotRestoring();
   const { state } = chain;
-  const transactions = toArrays(splitBody(request.body));
-  const changes = { ...request.changes, accounts: unpackBalances(request.balances) };
-  const receipts = unpackReceipts(request.receipts);
   const hashed = metrics.hashSeconds.startTimer();
-  const block = state.execute({ header, transactions, changes, receipts });
+  const block = state.execute({ ...request, header });
   hashed();
   const isStaged = (): boolean => state.staged(block.hash) !== undefined;
   // Only a vote needs the block on disk. A decided block can be fetched again.

@@ -1,18 +1,11 @@
-import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
-import { ADDRESS_BYTES, addressHex } from '../../chain/encoding/address.ts';
+import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
 import { paramsAt } from '../../chain/governance/activation.ts';
 import { protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import { readRelayRules } from '../../chain/relays/relay-rules.ts';
-import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '../../chain/state/actor.ts';
-import { packAmounts } from '../../chain/state/balance-list.ts';
-import type { BalanceCache } from '../core/balance-cache.ts';
 import { actorTree } from '../core/entries.ts';
-import { getTipId } from '../io/database-monitor.ts';
-import { readBalances } from '../io/read-chain.ts';
-import type { AccountRow } from '../protocol.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
 /** The actor types that `relays` counts. */
@@ -60,66 +53,13 @@ function relaysAtTip({ chain, context }: Store) {
   return { view, rules: isGoverned ? readRelayRules(next, rules.from) : rules, tip };
 }
 
-/** Balances come from the staged branch, else from the cache, else from the database. */
-export async function readState(store: Store, request: Request<'read'>, envelope: Envelope): Promise<Reply<'read'>> {
-  const { chain, database, monitor, metrics } = store;
+/** Answers from memory. The next commit and the database monitor notice a database that has diverged from it. */
+export function readState({ chain, metrics }: Store, request: Request<'read'>): Reply<'read'> {
   const done = metrics.readSeconds.startTimer();
-  const { state, caches } = chain;
-  const view = state.view(request.at);
-  const addresses = Array.from({ length: request.accounts.length / ADDRESS_BYTES }, (_, i) =>
-    request.accounts.subarray(i * ADDRESS_BYTES, (i + 1) * ADDRESS_BYTES),
-  );
-  const accounts = new BalanceLookup(addresses, view.overlay.account, caches.accounts);
-  const pools = new BalanceLookup(request.pools, view.overlay.pool, caches.pools);
-  metrics.cacheLookups.inc({ result: 'hit' }, addresses.length - accounts.missing.length);
-  metrics.cacheLookups.inc({ result: 'miss' }, accounts.missing.length);
-  // Before the first await: a commit releases the tries of the view.
-  const replayed = view.tries.replayed(request.replayKeys);
-  if (accounts.missing.length + pools.missing.length > 0) {
-    const keys = { accounts: accounts.missing, pools: pools.missing };
-    const tip = getTipId(state);
-    const result = await database
-      .run(envelope.deadlineMs, (sql) =>
-        Promise.all([readBalances(sql, tip.height, keys), monitor.verify(sql, state, tip)]),
-      )
-      .catch((error: unknown) => {
-        monitor.onError(error, state);
-        if (state === chain.state) throw error;
-        return null;
-      });
-    // A snapshot has replaced the rows of this height.
-    if (result === null || state !== chain.state) return readState(store, request, envelope);
-    const [rows] = result;
-    // A block that was committed meanwhile may have changed the balances.
-    const isLatest = state.tip.header.height === tip.height;
-    accounts.fill(rows.accounts, (key, amount) => isLatest && caches.accounts.put(key, amount));
-    pools.fill(rows.pools, (key, amount) => isLatest && caches.pools.put(key, amount));
-  }
+  const view = chain.state.view(request.at);
+  const found = chain.state.lookUp(view, request);
+  metrics.cacheLookups.inc({ result: 'hit' }, request.accounts.length / ADDRESS_BYTES);
   done();
   const { height, timestamp_ms, stateHash } = view.header;
-  const found = amountsByAddress(accounts.rows);
-  const amounts = packAmounts(addresses.map((address) => found.get(addressHex(address)) ?? 0n));
-  return { height, timestamp_ms, stateHash, amounts, pools: pools.rows, replayed };
-}
-
-/** Collects the balances that are in memory, and lists the addresses to read from the database. */
-class BalanceLookup {
-  readonly rows: AccountRow[] = [];
-  readonly missing: Uint8Array[] = [];
-
-  constructor(addresses: readonly Uint8Array[], overlay: (key: string) => bigint | undefined, cache: BalanceCache) {
-    for (const address of addresses) {
-      const key = addressHex(address);
-      const amount = overlay(key) ?? cache.get(key);
-      if (amount === undefined) this.missing.push(address);
-      else if (amount !== null) this.rows.push({ address, amount });
-    }
-  }
-
-  /** Adds the rows from the database. An address without a row has no account. */
-  fill(found: readonly AccountRow[], remember: (key: string, amount: bigint | null) => void): void {
-    this.rows.push(...found);
-    const amounts = amountsByAddress(found);
-    for (const key of this.missing.map(addressHex)) remember(key, amounts.get(key) ?? null);
-  }
+  return { height, timestamp_ms, stateHash, ...found };
 }

@@ -2,16 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { until } from '../../../../test/support/command.ts';
-import {
-  address,
-  advance,
-  draft,
-  qcOf,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testServer,
-} from '../testing/harness.ts';
+import { POOL_DAO } from '../../chain/state/pools.ts';
+import { advance, draft, qcOf, startActor, type TestActor, type TestServer, testServer } from '../testing/harness.ts';
 import { queryValue, startReplicaPair } from '../testing/replica.ts';
 
 let server: TestServer;
@@ -38,11 +30,13 @@ test('no block is committed on a parent that the database lacks', async (t) => {
   await until('the actor reloads', () => actor.failures.some(isDiverged));
 });
 
-test('no balance is read from a database that is behind', async (t) => {
+test('a database that is behind changes no balance, and is noticed without a commit', async (t) => {
   const actor = await start(t, 'stale');
   await queryValue(server.url, 'delete from stale.block where height = 1');
-  const request = { at: null, accounts: [address(2)], pools: [], replayKeys: new Uint8Array() };
-  await assert.rejects(actor.ask.read(request), isDiverged);
+  await queryValue(server.url, 'delete from stale.pool where height = 1');
+  const request = { at: null, accounts: [], pools: [POOL_DAO], replayKeys: new Uint8Array() };
+  assert.equal((await actor.ask.read(request)).pools[0]?.amount, 10n);
+  await until('the actor reloads', () => actor.failures.some(isDiverged));
 });
 
 test('an idle node reloads from a database that is ahead, and reports one that is empty', async (t) => {

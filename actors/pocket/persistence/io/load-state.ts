@@ -5,19 +5,23 @@ import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { storedRelaysStart } from '../../chain/governance/activation.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
 import { parseActorOptionsJson } from '../../chain/state/actor-options.ts';
-import { isRecordTree, RECORD_KINDS, RECORD_TREES } from '../../chain/state/records.ts';
+import { packBalances } from '../../chain/state/balance-list.ts';
+import { isRecordTree, RECORD_KINDS, RECORD_TREES, type RecordTree } from '../../chain/state/records.ts';
+import { BalanceEntries } from '../core/balance-entries.ts';
 import type { TipState } from '../core/chain-state.ts';
-import { accountEntries, actorEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
+import { actorEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
 import { findDifferingTrees } from '../core/header.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
-import type { ValueRow } from '../core/relays/value-rows.ts';
-import { isInWindow, ReplayWindow, type WindowEntry, windowEntries } from '../core/replay-window.ts';
+import { groupOfRow, packWindowEntries, transactionChanges } from '../core/replay-changes.ts';
+import { isInWindow, type WindowEntry } from '../core/replay-window.ts';
+import { StateIndex } from '../core/state-index.ts';
 import { StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators } from '../core/validators.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
 import type { Transaction } from './database.ts';
 import type { Sql } from './pool.ts';
+import { firstCompactHeight, readReplayGroups } from './replay-rows.ts';
 import { decodeTermsJson } from './terms.ts';
 
 /** Rows read at once: bounds the memory of a rebuild. */
@@ -50,7 +54,7 @@ export interface ActorRow {
 /** The state from which a chain resumes. */
 export interface LoadedState {
   readonly tip: TipState;
-  readonly window: ReplayWindow;
+  readonly index: StateIndex;
   readonly relays: RelayState;
   /** The first height with relays, or null if they are not enabled yet. */
   readonly relaysBegan: bigint | null;
@@ -78,7 +82,7 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
     values = values.concat(await readValuesAt(tx(), tree, header.height));
   }
   const params = await latestParams(tx);
-  const { tries, window } = await rebuild(tx, header, BigInt(windowBlocks), { actors, values, params });
+  const { tries, index } = await rebuild(tx, header, BigInt(windowBlocks), { actors, values, params });
   try {
     requireEqual(header, tries);
     const validators = Validators.of(rules, actors);
@@ -87,7 +91,7 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
     relays.apply(buildRelayLayer({ actors, removedActors: [], values }));
     const byName = new Map(params.map(({ name, value }) => [name, value]));
     const tip = { header, hash: block.hash, commitQc: block.commit_qc, tries, validators, voters, params: byName };
-    return { tip, window, relays, relaysBegan: storedRelaysStart(params) };
+    return { tip, index, relays, relaysBegan: storedRelaysStart(params) };
   } catch (error) {
     tries.release();
     throw error;
@@ -99,23 +103,30 @@ async function rebuild(
   { height }: Header,
   windowBlocks: bigint,
   { actors, values, params }: { actors: Actor[]; values: ValueChange[]; params: ParamRow[] },
-): Promise<{ tries: StateTries; window: ReplayWindow }> {
-  const window = new ReplayWindow();
+): Promise<{ tries: StateTries; index: StateIndex }> {
+  const index = new StateIndex();
   let tries = StateTries.empty();
   try {
-    for (const table of ['account', 'pool'] as const) {
-      for await (const rows of latestBalances(tx, table)) tries = tries.advance({ [table]: accountEntries(rows) });
-    }
+    for await (const rows of latestBalances(tx, 'account')) index.accounts.apply(packBalances(rows));
+    for await (const rows of latestBalances(tx, 'pool')) index.pools.apply(packBalances(rows));
+    // One update hashes each node once. Many small ones would hash the upper levels again and again.
     tries = tries.advance({
+      account: new BalanceEntries(index.accounts.toList()),
+      pool: new BalanceEntries(index.pools.toList()),
       ...actorEntries({ actors, removedActors: [] }),
       ...valueEntries(values),
       params: paramEntries(params),
     });
-    for await (const entries of windowRows(tx, height, windowBlocks)) {
-      tries = tries.advance({ transactions: windowEntries(height, [], entries) });
-      window.add(height, entries);
+    for await (const rows of readReplayGroups(tx(), height)) {
+      tries = tries.advance({ replay: rows });
+      for (const row of rows) index.window.add(groupOfRow(row));
     }
-    return { tries, window };
+    for await (const entries of windowRows(tx, height, windowBlocks, await firstCompactHeight(tx()))) {
+      const changes = transactionChanges(packWindowEntries(entries), null);
+      tries = tries.advance(changes.tries);
+      for (const group of changes.groups) index.window.add(group);
+    }
+    return { tries, index };
   } catch (error) {
     tries.release();
     throw error;
@@ -191,7 +202,7 @@ export function decodeActorRow(row: ActorRow): Actor {
 }
 
 /** The sessions or the records of one trie at a height, ordered by key. Await it or use a cursor. */
-export function readValuesAt(sql: Sql, tree: ValueRow['tree'], height: bigint) {
+export function readValuesAt(sql: Sql, tree: 'session' | RecordTree, height: bigint) {
   const expires = !isRecordTree(tree) || RECORD_KINDS[tree].goneHeight !== undefined;
   const source = expires ? sql`values_at(${tree}, ${height})` : sql`lasting_values_at(${tree}, ${height})`;
   return sql<{ tree: typeof tree; key: Uint8Array; value: Uint8Array }[]>`
@@ -207,15 +218,21 @@ async function latestParams(tx: Transaction): Promise<ParamRow[]> {
  * The replay window at `height`. A bound transaction was committed at most one window ago, except for evidence, which
  * has no signer and is valid for the maximum evidence age.
  */
-async function* windowRows(tx: Transaction, height: bigint, windowBlocks: bigint): AsyncGenerator<WindowEntry[]> {
+async function* windowRows(
+  tx: Transaction,
+  height: bigint,
+  windowBlocks: bigint,
+  below: bigint | null,
+): AsyncGenerator<WindowEntry[]> {
+  const end = below ?? height + 1n;
   const from = height > windowBlocks ? height - windowBlocks : 0n;
   const batches = tx()<{ replay_key: Uint8Array; valid_until_height: bigint; bytes: Uint8Array }[]>`
-    select replay_key, valid_until_height, bytes from tx where height >= ${from} and valid_until_height >= ${height}
+    select replay_key, valid_until_height, bytes from tx where height >= ${from} and height < ${end} and valid_until_height >= ${height}
     union all
     select replay_key, valid_until_height, bytes from tx
-    where signer = ''::bytea and height < ${from} and valid_until_height >= ${height}
+    where signer = ''::bytea and height < ${from} and height < ${end} and valid_until_height >= ${height}
     union all
-    select replay_key, valid_until_height, bytes from tx where valid_until_height = 0
+    select replay_key, valid_until_height, bytes from tx where valid_until_height = 0 and height < ${end}
     union all
     select replay_key, valid_until_height, bytes from remembered
   `.cursor(BATCH_ROWS);

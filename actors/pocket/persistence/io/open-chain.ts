@@ -2,11 +2,14 @@ import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { type PinnedText, readPinnedText } from '../../../../runtime/files/pinned-text.ts';
 import { decodeBlock } from '../../chain/blocks/block.ts';
+import { splitBlock } from '../../chain/blocks/body.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type FullGenesis, type Genesis, genesisJson } from '../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { type Schedule, storedUpgradeV2 } from '../../chain/governance/activation.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
+import { packBalances } from '../../chain/state/balance-list.ts';
+import { packReceipts } from '../../chain/transactions/receipts.ts';
 import { ChainState } from '../core/chain-state.ts';
 import { genesisActors, genesisBlock, genesisHash, genesisRecords } from '../core/genesis.ts';
 import type { ProofLimits } from '../core/recent-states.ts';
@@ -58,7 +61,7 @@ export async function openChain(
 
 /** @throws RELAYS_HEIGHT, UPGRADE_MISMATCH */
 export function buildChainState(loaded: LoadedState, { relays: rules, schedule, proofs }: ChainOptions): ChainState {
-  const { tip, window, relays } = loaded;
+  const { tip, index, relays } = loaded;
   try {
     requireUpgradeV2(loaded, schedule);
     requireRelaysStart(loaded, rules);
@@ -66,7 +69,7 @@ export function buildChainState(loaded: LoadedState, { relays: rules, schedule, 
     tip.tries.release();
     throw error;
   }
-  return new ChainState(tip, window, proofs, { state: relays, rules });
+  return new ChainState(tip, index, proofs, { state: relays, rules });
 }
 
 function requireUpgradeV2({ tip }: LoadedState, { upgradeV2 }: Schedule): void {
@@ -138,7 +141,9 @@ function takeUp(chain: ChainState, row: ProposalRow, log: Logger): boolean {
     if (header.height <= chain.tip.header.height) return false;
     const outcome = decodeExecutionResult(row.outcome, transactions);
     if (outcome === null) return false;
-    chain.stage(chain.execute({ header, transactions, ...outcome }));
+    const { accounts, ...changes } = outcome.changes;
+    const [receipts, balances] = [packReceipts(outcome.receipts), packBalances(accounts)];
+    chain.stage(chain.execute({ header, body: splitBlock(row.block).body, receipts, balances, changes }));
     return true;
   } catch (error) {
     if (!hasCode(error, 'PARENT_UNKNOWN')) {

@@ -1,5 +1,8 @@
 import { Packr } from 'msgpackr/pack';
-import { encodeBlock } from '../../chain/blocks/block.ts';
+import { encodeHeader } from '../../chain/blocks/block.ts';
+import { joinBlock } from '../../chain/blocks/body.ts';
+import { unpackBalances } from '../../chain/state/balance-list.ts';
+import { unpackReceipts } from '../../chain/transactions/receipts.ts';
 import { indexEntry } from '../core/index-entry.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { ChangeSet, ReceiptRow } from '../protocol.ts';
@@ -55,9 +58,10 @@ export function decodeExecutionResult(bytes: Uint8Array, transactions: readonly 
 
 /** Stores a staged block durably. An existing row is left unchanged. */
 export async function insertProposal(sql: Sql, block: StagedBlock): Promise<void> {
-  const { header, hash, changes, receipts } = block;
-  const bytes = encodeBlock({ header, transactions: [...block.transactions] });
-  const outcome = encodeExecutionResult({ changes, receipts: [...receipts] });
+  const { header, hash, body, receipts, balances } = block;
+  const bytes = joinBlock(encodeHeader(header), body);
+  const changes = { ...block.changes, accounts: unpackBalances(balances) };
+  const outcome = encodeExecutionResult({ changes, receipts: unpackReceipts(receipts) });
   await sql`
     insert into proposal (hash, parent, height, block, outcome)
     values (${hash}, ${header.parentHash}, ${header.height}, ${bytes}, ${outcome}) on conflict (hash) do nothing`;

@@ -1,12 +1,16 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { toArrays } from '../../../../wasm/slices.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { encodeHeader, type Header } from '../../chain/blocks/block.ts';
+import { splitBody } from '../../chain/blocks/body.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { sharesJson } from '../../chain/state/actor-options.ts';
+import { unpackBalances } from '../../chain/state/balance-list.ts';
 import { decodeParam } from '../../chain/state/params.ts';
 import { stateValueJson } from '../../chain/state/state-proof-json.ts';
 import { decodeStateValue } from '../../chain/state/state-values.ts';
+import { unpackReceipts } from '../../chain/transactions/receipts.ts';
 import type { ParamRow } from '../core/entries.ts';
 import type { GenesisBlock, GenesisRecord } from '../core/genesis.ts';
 import { recordRow, removalRows, type ValueRow } from '../core/relays/value-rows.ts';
@@ -109,7 +113,11 @@ export interface WriteResult {
  * @throws COMMIT_CONFLICT, DATABASE_DIVERGED, CHAIN_MISSING
  */
 export async function writeBlocks(tx: Transaction, decided: readonly DecidedBlock[]): Promise<WriteResult> {
-  const blocks = decided.map(({ block, commitQc }) => ({ ...block, commitQc }));
+  const blocks = decided.map(({ block, commitQc }) => ({
+    ...block,
+    commitQc,
+    transactions: toArrays(splitBody(block.body)),
+  }));
   const { height, parentHash } = blocks[0]!.header;
   const parent = { height: height - 1n, hash: parentHash };
   // The check shares the round trip of the insert, and holds before and after it. A conflict is reported by the insert.
@@ -135,7 +143,10 @@ function tablesOf(blocks: readonly StagedBlock[]): TableRows[] {
     blocks.flatMap((block) => rowsOf(block, block.header.height));
   return [
     { target: TRANSACTIONS, rows: all(transactionRows) },
-    { target: balancesOf('account'), rows: all(({ changes }, height) => balanceRows(height, changes.accounts)) },
+    {
+      target: balancesOf('account'),
+      rows: all(({ balances }, height) => balanceRows(height, unpackBalances(balances))),
+    },
     { target: balancesOf('pool'), rows: all(({ changes }, height) => balanceRows(height, changes.pools)) },
     { target: ACTORS, rows: all(({ changes }, height) => changes.actors.map((actor) => actorRow(height, actor))) },
     {
@@ -243,11 +254,11 @@ function balanceRows(height: bigint, rows: readonly AccountRow[]): ColumnValue[]
 
 function valueRows(height: bigint, rows: readonly ValueRow[]): ColumnValue[][] {
   const factsOf = ({ tree, value }: ValueRow): string =>
-    JSON.stringify(value.length === 0 ? null : stateValueJson(decodeStateValue(tree, value)));
+    JSON.stringify(value.length === 0 || tree === 'replay' ? null : stateValueJson(decodeStateValue(tree, value)));
   return rows.map((row) => [row.tree, row.key, height, row.value, factsOf(row), row.goneHeight]);
 }
 
-function changedParams({ values }: ChangeSet): ParamRow[] {
+function changedParams({ values }: Pick<ChangeSet, 'values'>): ParamRow[] {
   return values.flatMap(({ tree, value }) => (tree === 'params' && value !== null ? decodeParam(value) : []));
 }
 
@@ -259,9 +270,10 @@ function rememberedRows(rows: readonly ReplayWindowRow[]): ColumnValue[][] {
   return rows.map(({ replayKey, hash, validUntilHeight, bytes }) => [replayKey, hash, validUntilHeight, bytes]);
 }
 
-function transactionRows({ receipts, transactions }: StagedBlock, height: bigint): ColumnValue[][] {
+function transactionRows({ receipts, body }: StagedBlock, height: bigint): ColumnValue[][] {
+  const transactions = toArrays(splitBody(body));
   const rows: ColumnValue[][] = [];
-  for (const [index, receipt] of receipts.entries()) {
+  for (const [index, receipt] of unpackReceipts(receipts).entries()) {
     const { hash, replayKey, validUntilHeight, code, error, signer, recipient, messageType } = receipt;
     const values = [hash, replayKey, validUntilHeight, code, error, signer, recipient, messageType];
     rows.push([height, index, ...values, transactions[index]!]);

@@ -2,6 +2,7 @@ import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { sessionRules } from '../../../chain/relays/session-rules.ts';
 import { sessionWindows } from '../../../chain/relays/windows.ts';
 import { isRecordTree, locateRecord, RECORD_KINDS, type RecordTree } from '../../../chain/state/records.ts';
+import { decodeReplayGroup, replayGroupKey } from '../../../chain/state/replay-group.ts';
 import { decodeSessionStart, sessionKey } from '../../../chain/state/session-start.ts';
 import type { ValueChange } from '../../protocol.ts';
 
@@ -13,7 +14,7 @@ const NEVER = 2n ** 63n - 1n;
  * expiry is not known in advance is removed by a row with an empty value.
  */
 export interface ValueRow {
-  readonly tree: 'session' | RecordTree;
+  readonly tree: 'session' | 'replay' | RecordTree;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   /** The height of the block that removes it from the state. */
@@ -21,7 +22,7 @@ export interface ValueRow {
 }
 
 /** @throws STATE_*, AMOUNT_INVALID */
-export function valueRow(tree: ValueRow['tree'], value: Uint8Array, rules: RelayRules): ValueRow {
+export function valueRow(tree: 'session' | RecordTree, value: Uint8Array, rules: RelayRules): ValueRow {
   if (isRecordTree(tree)) return recordRow(tree, value);
   const session = decodeSessionStart(value);
   const { offsets } = sessionRules(session, rules);
@@ -32,6 +33,13 @@ export function valueRow(tree: ValueRow['tree'], value: Uint8Array, rules: Relay
 export function recordRow(tree: RecordTree, value: Uint8Array): ValueRow {
   const { key, goneHeight } = locateRecord(tree, value);
   return { tree, key, value, goneHeight: goneHeight ?? NEVER };
+}
+
+/** @throws STATE_MALFORMED */
+export function replayRow(value: Uint8Array): ValueRow {
+  const { lastHeight } = decodeReplayGroup(value);
+  const goneHeight = lastHeight === 0n || lastHeight >= NEVER ? NEVER : lastHeight + 1n;
+  return { tree: 'replay', key: replayGroupKey(value), value, goneHeight };
 }
 
 /** The rows that remove those of a block's deleted values that do not expire by themselves. */

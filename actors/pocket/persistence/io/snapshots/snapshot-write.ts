@@ -13,6 +13,7 @@ import type { AccountRow } from '../../protocol.ts';
 import type { Transaction } from '../database.ts';
 import { decodeActorRow, readActorRowsAt, readValuesAt, readVoters } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
+import { firstCompactHeight, readReplayGroups } from '../replay-rows.ts';
 import type { SnapshotStore, UnfinishedSnapshot } from './snapshot-store.ts';
 
 /** Rows per slice of work: about 10 ms, which may delay a vote. */
@@ -85,8 +86,11 @@ async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest)
     yield (await paramsAt(sql, height)).map(encodeParam);
   } else if (tree === 'session' || isRecordTree(tree)) {
     for await (const rows of readValuesAt(sql, tree, height).cursor(SLICE_ROWS)) yield rows.map(({ value }) => value);
+  } else if (tree === 'replay') {
+    for await (const rows of readReplayGroups(sql, height)) yield rows.map(({ value }) => value);
   } else if (tree === 'transactions') {
-    for await (const rows of windowAt(sql, request)) yield rows.map(({ bytes }) => bytes);
+    for await (const rows of windowAt(sql, request, await firstCompactHeight(sql)))
+      yield rows.map(({ bytes }) => bytes);
   } else {
     const { type } = ACTOR_KINDS.find((kind) => kind.tree === tree)!;
     const actors = readActorRowsAt(sql, height, type).cursor(SLICE_ROWS);
@@ -113,17 +117,23 @@ export function paramsAt(sql: Sql, height: bigint): Promise<ParamRow[]> {
 /**
  * The replay window at a height (core/replay-window.ts): the committed transactions that must not be committed again.
  */
-function windowAt(sql: Sql, { height, windowBlocks }: SnapshotRequest): AsyncIterable<{ bytes: Uint8Array }[]> {
+function windowAt(
+  sql: Sql,
+  { height, windowBlocks }: SnapshotRequest,
+  below: bigint | null,
+): AsyncIterable<{ bytes: Uint8Array }[]> {
+  const last = below !== null && below <= height ? below - 1n : height;
   const from = height - BigInt(windowBlocks);
   return sql<{ bytes: Uint8Array }[]>`
     select bytes from (
       select replay_key, bytes from tx
-      where height between ${from} and ${height} and valid_until_height >= ${height}
+      where height between ${from} and ${last} and valid_until_height >= ${height}
       union all
       -- Evidence has no signer, and may be valid for longer than the window.
-      select replay_key, bytes from tx where signer = ''::bytea and height < ${from} and valid_until_height >= ${height}
+      select replay_key, bytes from tx where signer = ''::bytea and height < ${from} and height <= ${last}
+        and valid_until_height >= ${height}
       union all
-      select replay_key, bytes from tx where height <= ${height} and valid_until_height = 0
+      select replay_key, bytes from tx where height <= ${last} and valid_until_height = 0
       union all
       select replay_key, bytes from remembered where valid_until_height >= ${height} or valid_until_height = 0) w
     order by replay_key`.cursor(SLICE_ROWS);

@@ -244,11 +244,11 @@ test('a feature switches at its height, and a pending switch can be replaced or 
 test('a node halts before the first version or feature that it lacks, unless that is cancelled', () => {
   const chain = new GovernedChain();
   const needs = (height: bigint) => findHaltReason(chain.params, height, undefined)?.data.needs;
-  chain.do(upgrade(4, 20n), upgrade(3, 30n), feature('constructor', true, 20n), feature('burn_fees', true, 10n));
-  assert.deepEqual(pendingUpgrade(chain.params), { version: 3, height: 30n });
+  chain.do(upgrade(98, 20n), upgrade(99, 30n), feature('constructor', true, 20n), feature('burn_fees', true, 10n));
+  assert.deepEqual(pendingUpgrade(chain.params), { version: 99, height: 30n });
   assert.deepEqual([needs(19n), needs(20n)], [undefined, 'feature constructor']);
   chain.do(feature('constructor', false, 20n));
-  assert.deepEqual([needs(29n), needs(30n)], [undefined, 'protocol version 3']);
+  assert.deepEqual([needs(29n), needs(30n)], [undefined, 'protocol version 99']);
   // The state of a later snapshot has the version in force.
   assert.equal(findHaltReason(chain.to(31n).params, 32n, undefined)?.code, 'UPGRADE_NEEDED');
   assert.equal(pendingUpgrade(chain.params), null);

@@ -1,0 +1,119 @@
+import { copyBytes, type Slices, viewOf } from '../../../../wasm/slices.ts';
+import type { EntrySource, TrieEntry } from '../../../../wasm/trie/trie.ts';
+import { type Body, encodeBody, splitBody } from '../../chain/blocks/body.ts';
+import { type HashList, joinHashes } from '../../chain/encoding/hash-list.ts';
+import { HASH_BYTES, MAX_TRANSACTION_BYTES } from '../../chain/encoding/sizes.ts';
+import { decodeReplayGroup, encodeReplayGroup, MAX_GROUP_KEYS } from '../../chain/state/replay-group.ts';
+import { HEIGHT_BYTES, type PackedReceipts } from '../../chain/transactions/receipts.ts';
+import { replayRow, type ValueRow } from './relays/value-rows.ts';
+import type { ExpiredLeaves, KeyGroup, WindowEntry } from './replay-window.ts';
+import type { TreeChanges } from './tries.ts';
+
+/** Transactions that enter the replay window. */
+export interface WindowAdditions {
+  readonly body: Body;
+  readonly receipts: Pick<PackedReceipts, 'replayKeys' | 'validUntil'>;
+}
+
+/** What a block does to the replay window. */
+export interface ReplayChanges {
+  /** For the window in memory. */
+  readonly groups: KeyGroup[];
+  /** The new leaves of the trie `replay`, for the database. */
+  readonly rows: ValueRow[];
+  readonly tries: TreeChanges;
+}
+
+const NO_TRANSACTIONS = splitBody(new Uint8Array());
+
+/** From protocol version 3 on, a block adds one leaf for each last valid height. Earlier leaves stay until they expire. */
+export function compactChanges(blockHeight: bigint, added: WindowAdditions, expired: ExpiredLeaves): ReplayChanges {
+  const rows: ValueRow[] = [];
+  for (const { lastHeight, keys: all } of groupByLastHeight(added.receipts)) {
+    const partBytes = MAX_GROUP_KEYS * HASH_BYTES;
+    for (let part = 0; part * partBytes < all.length; part++) {
+      const keys = all.subarray(part * partBytes, (part + 1) * partBytes);
+      rows.push(replayRow(encodeReplayGroup({ lastHeight, blockHeight, part, keys })));
+    }
+  }
+  const replay: TrieEntry[] = [...expired.replay.map((key) => ({ key, value: null })), ...rows];
+  const transactions = new TransactionEntries(expired.transactions, new Uint8Array(), NO_TRANSACTIONS);
+  return { groups: rows.map(groupOfRow), rows, tries: { replay, transactions } };
+}
+
+/** Before protocol version 3, each transaction is a leaf of the trie `transactions`. */
+export function transactionChanges({ body, receipts }: WindowAdditions, expired: ExpiredLeaves | null): ReplayChanges {
+  const transactions = new TransactionEntries(expired?.transactions ?? [], receipts.replayKeys, splitBody(body));
+  return { groups: groupByLastHeight(receipts), rows: [], tries: { transactions } };
+}
+
+/** The group in a leaf of the trie `replay`. @throws STATE_MALFORMED */
+export function groupOfRow({ key, value }: Pick<ValueRow, 'key' | 'value'>): KeyGroup {
+  const { lastHeight, keys } = decodeReplayGroup(value);
+  return { lastHeight, keys, leaf: new Uint8Array(key) };
+}
+
+/** Packs stored transactions as a block carries them. */
+export function packWindowEntries(entries: readonly WindowEntry[]): WindowAdditions {
+  const validUntil = new Uint8Array(entries.length * HEIGHT_BYTES);
+  const heights = viewOf(validUntil);
+  for (const [index, entry] of entries.entries()) heights.setBigInt64(index * HEIGHT_BYTES, entry.validUntilHeight);
+  const replayKeys = joinHashes(entries.map(({ replayKey }) => replayKey));
+  return { body: encodeBody(entries.map(({ bytes }) => bytes)), receipts: { replayKeys, validUntil } };
+}
+
+/** The keys of each group keep their order. */
+function groupByLastHeight({ replayKeys, validUntil }: WindowAdditions['receipts']): KeyGroup[] {
+  const heights = viewOf(validUntil);
+  const indexes = new Map<bigint, number[]>();
+  let current: number[] = [];
+  for (let index = 0, at = 0; at < validUntil.length; index++, at += HEIGHT_BYTES) {
+    // Neighbours mostly have the same height, and reading a bigint allocates.
+    const isSame =
+      at > 0 &&
+      heights.getInt32(at) === heights.getInt32(at - 8) &&
+      heights.getInt32(at + 4) === heights.getInt32(at - 4);
+    if (!isSame) {
+      const lastHeight = heights.getBigUint64(at);
+      current = indexes.get(lastHeight) ?? [];
+      indexes.set(lastHeight, current);
+    }
+    current.push(index);
+  }
+  return Array.from(indexes, ([lastHeight, list]) => ({ lastHeight, keys: pickKeys(replayKeys, list), leaf: null }));
+}
+
+function pickKeys(keys: HashList, indexes: readonly number[]): HashList {
+  const picked = new Uint8Array(indexes.length * HASH_BYTES);
+  let at = 0;
+  for (const index of indexes) at = copyBytes(keys, index * HASH_BYTES, (index + 1) * HASH_BYTES, picked, at);
+  return picked;
+}
+
+/** The changes to the trie `transactions`: the deletions, then replay key -> transaction. */
+class TransactionEntries implements EntrySource {
+  readonly length: number;
+  readonly keyBytes = HASH_BYTES;
+  readonly maxValueBytes = MAX_TRANSACTION_BYTES;
+  readonly #keys: HashList;
+  readonly #deletions: number;
+  readonly #transactions: Slices;
+
+  constructor(expired: readonly HashList[], added: HashList, transactions: Slices) {
+    this.#keys = Buffer.concat([...expired, added]);
+    this.length = this.#keys.length / HASH_BYTES;
+    this.#deletions = this.length - transactions.starts.length;
+    this.#transactions = transactions;
+  }
+
+  writeKey(index: number, target: Uint8Array, at: number): void {
+    copyBytes(this.#keys, index * HASH_BYTES, (index + 1) * HASH_BYTES, target, at);
+  }
+
+  writeValue(index: number, target: Uint8Array, at: number): number {
+    const added = index - this.#deletions;
+    if (added < 0) return at;
+    const { bytes, starts, ends } = this.#transactions;
+    return copyBytes(bytes, starts[added]!, ends[added]!, target, at);
+  }
+}

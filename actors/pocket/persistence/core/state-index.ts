@@ -1,0 +1,77 @@
+import { viewOf } from '../../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
+import type { HashList } from '../../chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
+import { AMOUNT_BYTES, type AmountList, amountAt, packBalances } from '../../chain/state/balance-list.ts';
+import type { AccountRow } from '../protocol.ts';
+import { BalanceTable } from './balance-table.ts';
+import { ReplayWindow } from './replay-window.ts';
+import type { StagedBlock } from './staging.ts';
+
+export interface LookupRequest {
+  /** Concatenated addresses. */
+  readonly accounts: Uint8Array;
+  readonly pools: readonly Uint8Array[];
+  readonly replayKeys: HashList;
+}
+
+export interface LookupResult {
+  /** 0 for an address without an account. */
+  readonly amounts: AmountList;
+  readonly pools: AccountRow[];
+  /** Positions in `replayKeys`. */
+  readonly replayed: number[];
+}
+
+/**
+ * The values that executing a transfer needs, which the tries hold only as digests. One index has the committed state,
+ * and another the changes of a staged branch.
+ */
+export class StateIndex {
+  readonly accounts = new BalanceTable();
+  readonly pools = new BalanceTable();
+  readonly window = new ReplayWindow();
+
+  /** Applies the next block. */
+  apply({ header, balances, changes, replayGroups }: StagedBlock): void {
+    this.accounts.apply(balances);
+    this.pools.apply(packBalances(changes.pools));
+    this.window.advance(header.height);
+    for (const group of replayGroups) this.window.add(group);
+  }
+
+  /**
+   * Reads the state at a height.
+   * @param branch the changes of the staged blocks up to that height; null at the tip
+   */
+  lookUp(request: LookupRequest, height: bigint, branch: StateIndex | null): LookupResult {
+    return {
+      amounts: readAmounts(request.accounts, this.accounts, branch?.accounts),
+      pools: request.pools.flatMap((address) => readPool(address, this.pools, branch?.pools) ?? []),
+      replayed: findReplayed(request.replayKeys, Number(height), this.window, branch?.window),
+    };
+  }
+}
+
+function readAmounts(addresses: Uint8Array, committed: BalanceTable, staged: BalanceTable | undefined): AmountList {
+  const count = addresses.length / ADDRESS_BYTES;
+  const amounts = new Uint8Array(count * AMOUNT_BYTES);
+  for (let index = 0; index < count; index++) {
+    if (!staged?.read(addresses, index, amounts)) committed.read(addresses, index, amounts);
+  }
+  return amounts;
+}
+
+function readPool(address: Uint8Array, committed: BalanceTable, staged: BalanceTable | undefined): AccountRow | null {
+  const amount = new Uint8Array(AMOUNT_BYTES);
+  const isFound = staged?.read(address, 0, amount) || committed.read(address, 0, amount);
+  return isFound ? { address, amount: amountAt(viewOf(amount), 0) } : null;
+}
+
+function findReplayed(keys: HashList, height: number, committed: ReplayWindow, staged?: ReplayWindow): number[] {
+  const replayed: number[] = [];
+  for (let index = 0; index < keys.length / HASH_BYTES; index++) {
+    if (committed.has(keys, index, height) || staged?.has(keys, index, height)) replayed.push(index);
+  }
+  return replayed;
+}
