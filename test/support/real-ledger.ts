@@ -139,6 +139,7 @@ export class RealLedger {
     const { missing } = await own.restoreBegin({ manifest: (await ask.manifest({ height })).manifest! });
     for (const index of missing) await own.restoreChunk({ index, chunk: (await ask.chunk({ height, index })).chunk! });
     await own.restoreEnd({});
+    await this.#utility.rebound?.('persistence');
   }
 
   async voters(): Promise<string[]> {

@@ -25,7 +25,6 @@ import { NETWORK, type TestKey, testKey } from '../../actors/pocket/utility/test
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { type ActivationHeights, fetchActivationHeights } from '../../cli/commands/init/activation-heights.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { until } from '../support/command.ts';
 import { RealLedger } from '../support/real-ledger.ts';
 
 interface OlderChain {
@@ -197,16 +196,7 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
 
   // A snapshot has the changed fee and the pending upgrade.
   const restored = await RealLedger.start(server.url, { ...options, schema: 'restored' });
-  const restoreAt = async (height: bigint): Promise<string[]> => {
-    const { ask } = ledger.persistence;
-    const manifest = await until('the snapshot', async () => (await ask.manifest({ height })).manifest ?? false);
-    for (const index of (await restored.persistence.ask.restoreBegin({ manifest })).missing) {
-      await restored.persistence.ask.restoreChunk({ index, chunk: (await ask.chunk({ height, index })).chunk! });
-    }
-    await restored.persistence.ask.restoreEnd({});
-    return decodeSnapshotManifest(manifest).chunks.map(({ tree }) => tree);
-  };
-  await restoreAt(62n);
+  await restored.restoreFrom(ledger, 62n);
   await restored.follow(transfer);
 
   // The last block of version 2 leaves keys in the replay window.
@@ -233,7 +223,9 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
 
   // A snapshot has both tries of the window, and the restored node lets their leaves expire.
   const next = [await ledger.advance(), await ledger.advance(), await ledger.advance()];
-  const trees = await restoreAt(124n);
+  await restored.restoreFrom(ledger, 124n);
+  const { manifest } = await ledger.persistence.ask.manifest({ height: 124n });
+  const trees = decodeSnapshotManifest(manifest!).chunks.map(({ tree }) => tree);
   assert.ok(trees.includes('transactions') && trees.includes('replay'), trees.join());
   await refusesReplays(restored);
   for (const block of next) await restored.follow(block);
