@@ -65,7 +65,7 @@ function Chosen({ address, broadcasts, tree, isLatest }: BroadcastsAnswer & { is
     <section>
       <header class="title">
         <h2>{isLatest ? 'Latest broadcast' : `Message ${shortenHex(broadcast.id)}`}</h2>
-        {isLatest ? <a href={toHref('broadcasts', broadcast.id)}>Hold this one</a> : latest}
+        {isLatest ? <a href={toHref('broadcasts', broadcast.id)}>Pin this one</a> : latest}
       </header>
       <div class="broadcast">
         <div>
@@ -152,7 +152,7 @@ function Recent({ broadcasts, chosen }: { broadcasts: readonly Broadcast[]; chos
             {broadcasts.toReversed().map((one) => (
               <tr key={`${one.author} ${one.id}`}>
                 <td>
-                  <a href={toHref('broadcasts', one.id)} aria-current={one.id === chosen}>
+                  <a href={toHref('broadcasts', one.id)} aria-current={one.id === chosen || undefined}>
                     <code>{one.id.slice(0, 8)}</code>
                   </a>
                 </td>

@@ -52,7 +52,7 @@ describe('the operator', { concurrency: true }, () => {
     await untilPeers(second, 1);
     assert.deepEqual(states(second), ['added validator', 'config removed']);
     await change(second, 'remove', added.network.peerId);
-    await change(second, 'add', configured.address);
+    await change(second, 'add', `/ip4/127.0.0.1/tcp/${configured.port}`);
     await until(() => states(second).join() === 'config validator', 'the configured peer');
     assert.deepEqual(JSON.parse(readFileSync(options.rulesFile, 'utf8')).added, []);
   });

@@ -121,11 +121,12 @@ export class PeerAdmin {
     }
   }
 
-  async #add(address: string): Promise<Outcome> {
-    if (!isMultiaddr(address)) {
-      throw new CodedError('PEER_INVALID', `${address} cannot be dialled. Give the peer's host:port or multiaddr`);
+  async #add(given: string): Promise<Outcome> {
+    if (!isMultiaddr(given)) {
+      throw new CodedError('PEER_INVALID', `${given} cannot be dialled. Give the peer's host:port or multiaddr`);
     }
     const { ruleBook, dialer } = this.#options;
+    const address = [...this.#configured, ...ruleBook.rules.added].find((one) => isSameAddress(one, given)) ?? given;
     const banned = this.#peerIdsOf(address).find((peerId) => ruleBook.isBanned(peerId));
     if (banned !== undefined) {
       throw new CodedError('PEER_BANNED', `${banned} is banned. Lift the ban first: potoroo peer unban ${banned}`);
