@@ -186,7 +186,7 @@ export interface State {
   readonly reminded: Set<string>;
   /** Messages for a later view, by sender and position. */
   readonly buffer: Map<string, Map<number, ReceivedMessage>>;
-  /** A cache of verified certificates, keyed by their hex encoding, oldest first. */
+  /** A cache of verified certificates, oldest first. */
   readonly verified: Map<string, VerifiedQc>;
   /** The last timeout certificate that was verified. */
   due: { readonly height: bigint; readonly round: number; readonly bytes: Uint8Array } | null;

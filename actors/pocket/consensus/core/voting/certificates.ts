@@ -15,6 +15,7 @@ import { emit, type State } from '../state.ts';
 
 /** The cache size. A view sees the parent's QC and three of its own, each in a few variants. */
 const MAX_VERIFIED = 64;
+const SIGNATURE_BYTES = 64;
 
 /** The validator set of the tip or of the current height. Later sets are unknown, so the current one stands in. */
 export function votersAt(s: State, height: bigint): ValidatorSet {
@@ -27,13 +28,12 @@ export function votersAt(s: State, height: bigint): ValidatorSet {
  * @param shownBy the author of the message that carried the certificate, who is blamed if it is forged
  */
 export function verifyCertificate(s: State, bytes: Uint8Array, shownBy: Uint8Array | null = null): VerifiedQc | null {
-  const key = toHex(bytes);
-  const earlier = s.verified.get(key);
-  if (earlier) return earlier;
+  const earlier = s.verified.get(cacheKey(bytes));
+  if (earlier && equalBytes(earlier.bytes, bytes)) return earlier;
   try {
     const qc = s.rules.decodeQc(bytes);
     s.rules.verifyQc(qc, votersAt(s, qc.height), s.settings.networkId);
-    return qc.height > s.height ? { qc, bytes } : remember(s, key, { qc, bytes });
+    return qc.height > s.height ? { qc, bytes } : remember(s, { qc, bytes });
   } catch (error) {
     if (!isInvalidData(error)) throw error;
     // A known validator's signature is invalid. That is a forgery, whichever set decides that height.
@@ -78,11 +78,16 @@ export function isRoundJustified(s: State, { height, round, timeout, address, vi
 /** Builds a certificate from votes that were already verified individually. */
 export function buildCertificate(s: State, qc: QuorumCertificate): VerifiedQc {
   const bytes = encodeQc(qc);
-  return remember(s, toHex(bytes), { qc: s.rules.decodeQc(bytes), bytes });
+  return remember(s, { qc: s.rules.decodeQc(bytes), bytes });
 }
 
-function remember(s: State, key: string, certified: VerifiedQc): VerifiedQc {
-  s.verified.set(key, certified);
+/** The length and the last signature. A key made of all the bytes would cost more than the rest of a lookup. */
+function cacheKey(bytes: Uint8Array): string {
+  return `${bytes.length} ${toHex(bytes.subarray(-SIGNATURE_BYTES))}`;
+}
+
+function remember(s: State, certified: VerifiedQc): VerifiedQc {
+  s.verified.set(cacheKey(certified.bytes), certified);
   if (certified.qc.step !== STEP_PRECOMMIT) emit(s, { kind: 'verified', certificate: certified.bytes });
   const oldest = s.verified.keys().next();
   if (s.verified.size > MAX_VERIFIED && !oldest.done) s.verified.delete(oldest.value);
