@@ -26,6 +26,14 @@ export function copyBytes(source: Uint8Array, start: number, end: number, target
   return at + length;
 }
 
+/** Unlike a Buffer, the result shares no memory with other data, and its `slice` copies. */
+export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
+  const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const part of parts) at = copyBytes(part, 0, part.length, whole, at);
+  return whole;
+}
+
 /** True if `a` from `aStart` and `b` from `bStart` have the same `length` bytes. */
 export function equalRanges(a: Uint8Array, aStart: number, b: Uint8Array, bStart: number, length: number): boolean {
   for (let i = 0; i < length; i++) if (a[aStart + i] !== b[bStart + i]) return false;

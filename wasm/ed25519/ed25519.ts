@@ -46,6 +46,14 @@ export function verifyBatch(items: readonly SignedMessage[]): boolean[] {
 }
 
 /**
+ * Like `verifyBatch`, for signatures in the packed form of verify-format.ts. Returns one byte for each (1: valid).
+ * @throws CodedError KERNEL_MISSING, KERNEL_FAILED
+ */
+export function verifyPacked(packed: Uint8Array): Uint8Array {
+  return withEd25519Kernel((kernel) => kernel.verifyPacked(packed));
+}
+
+/**
  * True if all signatures are valid. Use it for certificates: a partly invalid one costs no more than a valid one.
  * @throws CodedError KERNEL_MISSING, KERNEL_FAILED
  */

@@ -1,7 +1,15 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { CodedError } from '../../runtime/errors.ts';
 import { type Build, bestBuild, instantiateKernel, vectorBuild } from '../kernel.ts';
-import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignedMessage } from './verify-format.ts';
+import { copyBytes } from '../slices.ts';
+import {
+  PACKED_MESSAGE_AT,
+  PACKED_SIGNATURE_AT,
+  PUBLIC_KEY_BYTES,
+  packedOffsets,
+  SIGNATURE_BYTES,
+  type SignedMessage,
+} from './verify-format.ts';
 import { type VrfExports, VrfKernel } from './vrf-kernel.ts';
 
 const CHALLENGE_BYTES = 64;
@@ -58,6 +66,9 @@ export class Ed25519Kernel {
   readonly #selected: Uint32Array;
   /** The remaining bisection budget, in signatures. */
   #searchLeft = 0;
+  /** The messages that are written but not hashed: the item of the first, and the end of the last. */
+  #unhashed = 0;
+  #messagesEnd = 0;
 
   /** @throws CodedError KERNEL_MISSING */
   constructor(build: Build) {
@@ -105,6 +116,24 @@ export class Ed25519Kernel {
     return verdicts;
   }
 
+  /** Like `verifyBatch`, for packed signatures. Returns one byte for each (1: valid). */
+  verifyPacked(packed: Uint8Array): Uint8Array {
+    const offsets = packedOffsets(packed);
+    const verdicts = new Uint8Array(offsets.length - 1);
+    for (let first = 0; first < verdicts.length; first += this.#itemsMax) {
+      const count = Math.min(this.#itemsMax, verdicts.length - first);
+      for (let item = 0; item < count; item++) {
+        const start = offsets[first + item]!;
+        const message = start + PACKED_MESSAGE_AT;
+        this.#writeSigner(item, packed, start, packed, start + PACKED_SIGNATURE_AT);
+        this.#writeMessage(item, packed, message, offsets[first + item + 1]!);
+      }
+      this.#hashWritten(count);
+      for (const item of this.#validItems(this.#prepareWritten(count, randomBytes))) verdicts[first + item] = 1;
+    }
+    return verdicts;
+  }
+
   /**
    * True if every signature is valid. It does not search for the invalid ones, so they cost no more than valid ones.
    * @param random as for `verifyBatch`
@@ -126,39 +155,60 @@ export class Ed25519Kernel {
   /** Writes items of valid lengths for batch verification. Returns the indices of the well-formed ones. */
   #prepare(items: readonly SignedMessage[], random: (bytes: number) => Uint8Array): number[] {
     this.#write(items);
-    this.#coefficients.set(random(items.length * COEFFICIENT_BYTES));
-    this.#exports.prepare(items.length);
-    return [...items.keys()].filter((item) => this.#wellFormed[item] === 1);
+    return this.#prepareWritten(items.length, random);
   }
 
-  /** Writes items into the kernel, hashing as many messages at a time as fit. */
+  #prepareWritten(count: number, random: (bytes: number) => Uint8Array): number[] {
+    this.#coefficients.set(random(count * COEFFICIENT_BYTES));
+    this.#exports.prepare(count);
+    const wellFormed: number[] = [];
+    for (let item = 0; item < count; item++) if (this.#wellFormed[item] === 1) wellFormed.push(item);
+    return wellFormed;
+  }
+
   #write(items: readonly SignedMessage[]): void {
-    let first = 0;
-    let end = 0;
-    for (const [i, item] of items.entries()) {
-      const { publicKey, message, signature } = item;
-      this.#signatures.set(signature, i * SIGNATURE_BYTES);
-      this.#keys.set(publicKey, i * PUBLIC_KEY_BYTES);
-      if (end + message.length > this.#messages.length) {
-        this.#hash(first, i, end);
-        [first, end] = [i, 0];
-      }
-      this.#offsets[i - first] = end;
-      if (message.length <= this.#messages.length) {
-        this.#messages.set(message, end);
-        end += message.length;
-      } else {
-        this.#challenges.set(challengeOf(item), i * CHALLENGE_BYTES);
-        first = i + 1;
-      }
+    for (const [item, { publicKey, message, signature }] of items.entries()) {
+      this.#writeSigner(item, publicKey, 0, signature, 0);
+      this.#writeMessage(item, message, 0, message.length);
     }
-    this.#hash(first, items.length, end);
+    this.#hashWritten(items.length);
   }
 
-  /** Hashes the messages of the items in [first, next). The last message ends at `end`. */
-  #hash(first: number, next: number, end: number): void {
-    this.#offsets[next - first] = end;
-    this.#exports.hashMessages(first, next - first);
+  #writeSigner(item: number, keys: Uint8Array, keyAt: number, signatures: Uint8Array, signatureAt: number): void {
+    copyBytes(keys, keyAt, keyAt + PUBLIC_KEY_BYTES, this.#keys, item * PUBLIC_KEY_BYTES);
+    copyBytes(signatures, signatureAt, signatureAt + SIGNATURE_BYTES, this.#signatures, item * SIGNATURE_BYTES);
+  }
+
+  /** Call for items 0, 1, 2 and so on, after `#writeSigner`. As many messages as fit are hashed at a time. */
+  #writeMessage(item: number, bytes: Uint8Array, start: number, end: number): void {
+    if (item === 0) this.#unhashed = 0;
+    if (this.#messagesEnd + end - start > this.#messages.length) this.#hashWritten(item);
+    if (end - start > this.#messages.length) {
+      this.#hashOutside(item, bytes.subarray(start, end));
+      return;
+    }
+    this.#offsets[item - this.#unhashed] = this.#messagesEnd;
+    this.#messagesEnd = copyBytes(bytes, start, end, this.#messages, this.#messagesEnd);
+  }
+
+  /** Hashes the written messages of the items before `next`. */
+  #hashWritten(next: number): void {
+    const count = next - this.#unhashed;
+    if (count > 0) {
+      this.#offsets[count] = this.#messagesEnd;
+      this.#exports.hashMessages(this.#unhashed, count);
+    }
+    this.#unhashed = next;
+    this.#messagesEnd = 0;
+  }
+
+  /** Computes the challenge hash of a message that is too long for the kernel. */
+  #hashOutside(item: number, message: Uint8Array): void {
+    const commitment = this.#signatures.subarray(item * SIGNATURE_BYTES, item * SIGNATURE_BYTES + COMMITMENT_BYTES);
+    const key = this.#keys.subarray(item * PUBLIC_KEY_BYTES, (item + 1) * PUBLIC_KEY_BYTES);
+    const challenge = createHash('sha512').update(commitment).update(key).update(message).digest();
+    this.#challenges.set(challenge, item * CHALLENGE_BYTES);
+    this.#unhashed = item + 1;
   }
 
   /** Returns the valid items among prepared, well-formed ones. */
@@ -195,12 +245,6 @@ export class Ed25519Kernel {
 
 function hasLengths({ publicKey, signature }: SignedMessage): boolean {
   return publicKey.length === PUBLIC_KEY_BYTES && signature.length === SIGNATURE_BYTES;
-}
-
-/** Computes the challenge hash of a message that is too long for the kernel. */
-function challengeOf({ publicKey, message, signature }: SignedMessage): Uint8Array {
-  const commitment = signature.subarray(0, COMMITMENT_BYTES);
-  return createHash('sha512').update(commitment).update(publicKey).update(message).digest();
 }
 
 let kernel: Ed25519Kernel | undefined;

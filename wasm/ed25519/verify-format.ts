@@ -1,3 +1,5 @@
+import { copyBytes, viewOf } from '../slices.ts';
+
 /** A signature to check. */
 export interface SignedMessage {
   readonly publicKey: Uint8Array;
@@ -7,45 +9,43 @@ export interface SignedMessage {
 
 export const PUBLIC_KEY_BYTES = 32;
 export const SIGNATURE_BYTES = 64;
-const LENGTH_BYTES = 4;
-const HEAD_BYTES = PUBLIC_KEY_BYTES + SIGNATURE_BYTES + LENGTH_BYTES;
-
-/** The packed size of a signature. */
-export function packedBytes(item: SignedMessage): number {
-  return HEAD_BYTES + item.message.length;
-}
 
 /**
- * Packs signatures into one buffer that can be transferred to another thread without a copy. Each has the key, the
- * signature, the message length (u32) and the message. Cloning the objects would add more than 10% to verification.
+ * Packed signatures follow each other in one buffer. Each has the key, the signature, the length of the message (u32,
+ * big-endian) and the message. These are the offsets within one.
  */
-export function packSignatures(items: readonly SignedMessage[]): Uint8Array<ArrayBuffer> {
-  const packed = new Uint8Array(items.reduce((bytes, item) => bytes + packedBytes(item), 0));
-  const view = new DataView(packed.buffer);
-  let at = 0;
-  for (const { publicKey, message, signature } of items) {
-    packed.set(publicKey, at);
-    packed.set(signature, at + PUBLIC_KEY_BYTES);
-    view.setUint32(at + PUBLIC_KEY_BYTES + SIGNATURE_BYTES, message.length);
-    packed.set(message, at + HEAD_BYTES);
-    at += HEAD_BYTES + message.length;
+export const PACKED_SIGNATURE_AT = PUBLIC_KEY_BYTES;
+const PACKED_LENGTH_AT = PACKED_SIGNATURE_AT + SIGNATURE_BYTES;
+export const PACKED_MESSAGE_AT = PACKED_LENGTH_AT + 4;
+
+/** Packs signatures from parts of other buffers. Call `addSigner` and then `addMessage` for each. */
+export class PackedSignatureWriter {
+  readonly packed: Uint8Array;
+  readonly #view: DataView;
+  #at = 0;
+
+  /** @param messageBytes of all messages together */
+  constructor(count: number, messageBytes: number) {
+    this.packed = new Uint8Array(count * PACKED_MESSAGE_AT + messageBytes);
+    this.#view = viewOf(this.packed);
   }
-  return packed;
+
+  addSigner(keys: Uint8Array, keyAt: number, signatures: Uint8Array, signatureAt: number): void {
+    this.#at = copyBytes(keys, keyAt, keyAt + PUBLIC_KEY_BYTES, this.packed, this.#at);
+    this.#at = copyBytes(signatures, signatureAt, signatureAt + SIGNATURE_BYTES, this.packed, this.#at);
+  }
+
+  addMessage(bytes: Uint8Array, start: number, end: number): void {
+    this.#view.setUint32(this.#at, end - start);
+    this.#at = copyBytes(bytes, start, end, this.packed, this.#at + PACKED_MESSAGE_AT - PACKED_LENGTH_AT);
+  }
 }
 
-export function unpackSignatures(packed: Uint8Array): SignedMessage[] {
-  const view = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
-  const items: SignedMessage[] = [];
-  for (let at = 0; at < packed.length; ) {
-    const signatureAt = at + PUBLIC_KEY_BYTES;
-    const messageAt = at + HEAD_BYTES;
-    const end = messageAt + view.getUint32(messageAt - LENGTH_BYTES);
-    items.push({
-      publicKey: packed.subarray(at, signatureAt),
-      signature: packed.subarray(signatureAt, messageAt - LENGTH_BYTES),
-      message: packed.subarray(messageAt, end),
-    });
-    at = end;
-  }
-  return items;
+/** The start of each packed signature, and then the end of the last. */
+export function packedOffsets(packed: Uint8Array): number[] {
+  const view = viewOf(packed);
+  const offsets = [0];
+  for (let at = 0; at < packed.length; offsets.push(at))
+    at += PACKED_MESSAGE_AT + view.getUint32(at + PACKED_LENGTH_AT);
+  return offsets;
 }

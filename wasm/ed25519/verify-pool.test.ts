@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import fc from 'fast-check';
-import { publicKeyOf, sign } from './ed25519.ts';
-import { packSignatures, unpackSignatures } from './verify-format.ts';
-import { MAX_INLINE_BATCH, type SignedMessage, VerifyPool } from './verify-pool.ts';
+import { hashMany } from '../hash/hash-many.ts';
+import { toArrays } from '../slices.ts';
+import { publicKeyOf, sign, verifyPacked } from './ed25519.ts';
+import { PackedSignatureWriter, type SignedMessage } from './verify-format.ts';
+import { VerifyPool } from './verify-pool.ts';
 
 const seed = new Uint8Array(32).fill(7);
 const publicKey = publicKeyOf(seed);
@@ -17,64 +18,70 @@ function signed(i: number): SignedMessage {
   return { publicKey, message, signature: sign(seed, message) };
 }
 
+function pack(items: readonly SignedMessage[]): Uint8Array {
+  const writer = new PackedSignatureWriter(
+    items.length,
+    items.reduce((sum, { message }) => sum + message.length, 0),
+  );
+  for (const item of items) {
+    writer.addSigner(item.publicKey, 0, item.signature, 0);
+    writer.addMessage(item.message, 0, item.message.length);
+  }
+  return writer.packed;
+}
+
+const valid = (count: number): Uint8Array => pack(Array.from({ length: count }, (_, i) => signed(i)));
+const ones = (count: number): Uint8Array => new Uint8Array(count).fill(1);
+
 function poolFor(context: TestContext, worker?: URL): VerifyPool {
   const pool = new VerifyPool(worker === undefined ? { threads: 2 } : { threads: 2, worker });
   context.after(() => pool.close());
   return pool;
 }
 
-test('packing is reversible', () => {
-  const bytes = (length: number): fc.Arbitrary<Uint8Array> => fc.uint8Array({ minLength: length, maxLength: length });
-  const item = fc.record(
-    { publicKey: bytes(32), message: fc.uint8Array({ maxLength: 200 }), signature: bytes(64) },
-    { noNullPrototype: true },
-  );
-  fc.assert(
-    fc.property(fc.array(item), (items) => {
-      assert.deepEqual(unpackSignatures(packSignatures(items)), items);
-    }),
-  );
-});
+/** Slices of 0 to 6 bytes with gaps between them. */
+function slices(count: number) {
+  const starts = Uint32Array.from({ length: count }, (_, i) => 8 * i + 1);
+  return {
+    bytes: Uint8Array.from({ length: 8 * count }, (_, i) => i * 7),
+    starts,
+    ends: starts.map((at, i) => at + (i % 7)),
+  };
+}
 
 test('results are returned in order, even if some signatures are invalid', async (context) => {
   const pool = poolFor(context);
   const items = Array.from({ length: 150 }, (_, i) => signed(i));
-  const expected = items.map(() => true);
+  const expected = ones(150);
   const spoil = (i: number, change: Partial<SignedMessage>): void => {
     items[i] = { ...(items[i] as SignedMessage), ...change };
-    expected[i] = false;
+    expected[i] = 0;
   };
   spoil(3, { message: new Uint8Array(0) });
-  spoil(64, { publicKey: new Uint8Array(31) });
-  spoil(65, { signature: new Uint8Array(65) });
+  spoil(74, { publicKey: new Uint8Array(32).fill(2) });
+  spoil(75, { signature: new Uint8Array(64).fill(255) });
   spoil(149, { signature: new Uint8Array(64) });
-  assert.deepEqual(await pool.verifyBatch(items), expected);
-  assert.deepEqual(pool.counts, { inPlace: 0, pooled: 148, refused: 0, retried: 0 });
+  assert.deepEqual(await pool.verify(pack(items)), expected);
+  assert.deepEqual(verifyPacked(pack(items)), expected);
+  assert.deepEqual(await pool.hash('sha3-256', slices(5_000)), hashMany('sha3-256', toArrays(slices(5_000))));
   assert.equal(pool.ready, true);
 });
 
-test('a few signatures are verified in place', async (context) => {
-  const pool = poolFor(context);
-  const items = Array.from({ length: MAX_INLINE_BATCH }, (_, i) => signed(i));
-  assert.deepEqual(
-    await pool.verifyBatch(items),
-    items.map(() => true),
-  );
-  assert.deepEqual(await pool.verifyBatch([]), []);
-  assert.equal(pool.counts.inPlace, MAX_INLINE_BATCH);
+test('packed signatures may be more than the kernel takes at once', () => {
+  const items = new Array<SignedMessage>(4_098).fill(signed(0));
+  items[4_096] = { ...signed(1), message: Uint8Array.of(1) };
+  assert.deepEqual(verifyPacked(pack(items)), ones(4_098).with(4_096, 0));
 });
 
 test('a full queue rejects work, and signals this in advance', async (context) => {
   const pool = poolFor(context);
-  const item = signed(0);
-  const half = pool.verifyBatch(new Array<SignedMessage>(4096).fill(item));
+  const half = pool.hash('sha256', slices(20_000));
   assert.equal(pool.ready, false);
-  await assert.rejects(pool.verifyBatch(new Array<SignedMessage>(4097).fill(item)), { code: 'VERIFY_QUEUE_FULL' });
-  assert.equal(pool.counts.refused, 4097);
+  await assert.rejects(pool.hash('sha256', slices(20_001)), { code: 'VERIFY_QUEUE_FULL' });
   const abandoned = assert.rejects(half, { code: 'VERIFY_POOL_CLOSED' });
   await pool.close();
   await abandoned;
-  await assert.rejects(pool.verifyBatch([item]), { code: 'VERIFY_POOL_CLOSED' });
+  await assert.rejects(pool.verify(valid(1)), { code: 'VERIFY_POOL_CLOSED' });
 });
 
 /** A worker whose thread ends in the first `deaths` tasks that any of its incarnations gets. */
@@ -83,13 +90,13 @@ function dyingWorker(context: TestContext, deaths: number): URL {
   context.after(() => rmSync(folder, { recursive: true }));
   const source = `
     import { mkdirSync } from 'node:fs';
-    import verifyPacked from ${JSON.stringify(new URL('./verify-worker.js', import.meta.url).href)};
-    export default (packed) => {
+    import runTask from ${JSON.stringify(new URL('./verify-worker.js', import.meta.url).href)};
+    export default (task) => {
       for (let i = 0; i < ${deaths}; i++) {
         try { mkdirSync(${JSON.stringify(folder)} + '/death-' + i); } catch { continue; }
         process.exit(1);
       }
-      return verifyPacked(packed);
+      return runTask(task);
     };`;
   const path = join(folder, 'worker.mjs');
   writeFileSync(path, source);
@@ -98,22 +105,12 @@ function dyingWorker(context: TestContext, deaths: number): URL {
 
 test('a thread crash loses no signature', async (context) => {
   const pool = poolFor(context, dyingWorker(context, 1));
-  const items = Array.from({ length: 130 }, (_, i) => signed(i));
-  assert.deepEqual(
-    await pool.verifyBatch(items),
-    items.map(() => true),
-  );
-  // Tasks that waited on the same thread are repeated as well.
-  assert.ok(pool.counts.retried >= 1);
+  assert.deepEqual(await pool.verify(valid(130)), ones(130));
 });
 
 test('signatures that crash two threads are abandoned, and the pool keeps running', async (context) => {
   const pool = poolFor(context, dyingWorker(context, 2));
-  const items = Array.from({ length: 10 }, (_, i) => signed(i));
-  await assert.rejects(pool.verifyBatch(items), { code: 'VERIFY_POOL_FAILED' });
-  assert.deepEqual(
-    await pool.verifyBatch(items),
-    items.map(() => true),
-  );
+  await assert.rejects(pool.verify(valid(10)), { code: 'VERIFY_POOL_FAILED' });
+  assert.deepEqual(await pool.verify(valid(10)), ones(10));
   assert.equal(pool.ready, true);
 });

@@ -1,7 +1,12 @@
-import { verifyBatch } from './ed25519.ts';
-import { unpackSignatures } from './verify-format.ts';
+import { hashSlices } from '../hash/hash-slices.ts';
+import type { Algorithm } from '../hash/kernel.ts';
+import type { Slices } from '../slices.ts';
+import { verifyPacked } from './ed25519.ts';
 
-/** A pool task. Takes a packed list of signatures and returns one byte for each (1: valid). */
-export default function verifyPacked(packed: Uint8Array): Uint8Array {
-  return Uint8Array.from(verifyBatch(unpackSignatures(packed)), Number);
+/** Packed signatures to verify, or slices to hash. */
+export type PoolTask = { readonly bytes: Uint8Array } | (Slices & { readonly algorithm: Algorithm });
+
+/** Returns one byte for each signature (1: valid), or the concatenated digests. */
+export default function runTask(task: PoolTask): Uint8Array {
+  return 'algorithm' in task ? hashSlices(task.algorithm, task) : verifyPacked(task.bytes);
 }

@@ -1,24 +1,18 @@
-import { CodedError, hasCode, INTERNAL_ERROR, toErrorRecord } from '../../../runtime/errors.ts';
-import {
-  type Block,
-  decodeBlock,
-  decodeHeader,
-  encodeBlock,
-  encodeHeader,
-  HASH_BYTES,
-  type Header,
-} from '../chain/blocks/block.ts';
-import { encodeBody } from '../chain/blocks/body.ts';
-import { toHex } from '../chain/encoding/hex.ts';
+import { hasCode } from '../../../runtime/errors.ts';
+import { ABSENT } from '../../../wasm/key-table.ts';
+import { bodyRootOf, encodeHeader, HASH_BYTES, locateBlock, requireBodyRoot } from '../chain/blocks/block.ts';
+import { joinBlock } from '../chain/blocks/body.ts';
+import { hexHashes } from '../chain/encoding/hash-list.ts';
 import { findHaltReason } from '../chain/governance/halt.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';
-import { packBalances } from '../chain/state/balance-list.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';
-import { packReceipts } from '../chain/transactions/receipts.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
-import { transactionHash } from '../chain/transactions/transaction.ts';
 import { persistenceProtocol, type RelayRequest } from '../persistence/protocol.ts';
+import { asBlockInvalid, BlockChecker, judged } from './block-checker.ts';
 import { AdaptiveBlockSize } from './core/adaptive-block-size.ts';
+import { BatchLedger, type BatchView, type BlockOutcome } from './core/batch/batch-ledger.ts';
+import { BlockBalances } from './core/batch/block-balances.ts';
+import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import { type BlockLimits, scaleLimits } from './core/block-space.ts';
 import {
   checkBlock,
@@ -32,16 +26,16 @@ import {
   signersOf,
   TRANSACTION_OVERHEAD_BYTES,
 } from './core/header.ts';
-import { applyBlock, type BlockTerms, type LedgerBlock, selectTransactions } from './core/ledger.ts';
-import { type PreparedTransaction, prepareTransaction } from './core/prepared-transaction.ts';
+import type { BlockTerms } from './core/ledger.ts';
+import type { Entry } from './core/mempool/entry-store.ts';
 import { RelayOverlay, type RelayView } from './core/relays/relay-overlay.ts';
 import { relayPayees, relayRequest, relayView } from './core/relays/relay-view.ts';
 import { type LedgerRules, relaysAt, rulesAt } from './core/rules.ts';
 import { dueActors } from './core/staking.ts';
-import { type StateView, stateView, touchedKeys } from './core/state-view.ts';
+import { stateView, touchedPools } from './core/state-view.ts';
+import type { GossipIntake } from './gossip-intake.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
-import { readState } from './read-state.ts';
 import type { Verifier } from './verifier.ts';
 
 /** Ends the search for includable transactions after 17 reads, even if new ones keep arriving. */
@@ -54,6 +48,8 @@ export class BlockExecutor {
   readonly #rules: LedgerRules;
   readonly #keeper: MempoolSync;
   readonly #verifier: Verifier;
+  readonly #checker: BlockChecker;
+  readonly #gossip: GossipIntake;
   readonly #metrics: UtilityMetrics;
   readonly #room = new AdaptiveBlockSize();
   /** The open sessions at the latest read. Each has its own limits for claims and proofs. */
@@ -66,12 +62,15 @@ export class BlockExecutor {
     rules: LedgerRules,
     keeper: MempoolSync,
     verifier: Verifier,
+    gossip: GossipIntake,
     metrics: UtilityMetrics,
   ) {
     this.#context = context;
     this.#rules = rules;
     this.#keeper = keeper;
     this.#verifier = verifier;
+    this.#checker = new BlockChecker(keeper.mempool, verifier, metrics);
+    this.#gossip = gossip;
     this.#metrics = metrics;
   }
 
@@ -86,8 +85,18 @@ export class BlockExecutor {
   }
 
   /** @throws CodedError BLOCK_INVALID, PARENT_UNKNOWN */
-  execute(bytes: Uint8Array, isDecided: boolean, trace: string): Promise<{ blockHash: Uint8Array }> {
-    return this.#first(this.#execute(bytes, isDecided, trace));
+  execute(
+    bytes: Uint8Array,
+    isDecided: boolean,
+    trace: string,
+    isBodyVerified = false,
+  ): Promise<{ blockHash: Uint8Array }> {
+    return this.#first(this.#execute(bytes, { isDecided, isBodyVerified }, trace));
+  }
+
+  /** Verifies the signatures of blocks that are about to be executed in one batch. It pays off for small blocks. */
+  preverify(blocks: readonly Uint8Array[]): Promise<void> {
+    return this.#first(this.#checker.preverify(blocks));
   }
 
   #first<T>(work: Promise<T>): Promise<T> {
@@ -108,47 +117,49 @@ export class BlockExecutor {
     const sinceNs = this.#context.clock.monotonicNs();
     const ledgerTerms = { ...terms, parentSigners: signersFor(terms) };
     const rules = await this.#rulesAfter(terms.parent, terms.height, trace);
-    const { chosen, parent, view } = await this.#select(ledgerTerms, rules, trace);
-    const transactions = chosen.map(({ bytes }) => bytes);
-    const draft = draftHeader(terms, parent.stateHash, transactions, rules);
-    const staged = await this.#stage(draft, { ...ledgerTerms, transactions: chosen }, view, rules, {
-      isDecided: false,
-      trace,
-    });
-    this.#metrics.blockTransactions.observe(chosen.length);
-    this.#room.note(chosen.length, 1_000 * stop());
-    this.#note('proposed', chosen, { sinceNs, height: terms.height, trace });
-    return { block: encodeBlock({ header: decodeHeader(staged.header), transactions }), blockHash: staged.blockHash };
+    const limits = this.#limits(terms, rules);
+    await this.#gossip.admitForProposal(limits.transactions);
+    const { batch, parent, outcome } = await this.#select(ledgerTerms, rules, limits, trace);
+    const draft = draftHeader(terms, parent.stateHash, bodyRootOf(batch.transactions), rules);
+    const staged = await this.#stage(encodeHeader(draft), batch, outcome, { isDecided: false, trace });
+    this.#room.note(batch.count, 1_000 * stop());
+    this.#note('proposed', batch, { sinceNs, height: terms.height, trace });
+    return { block: joinBlock(staged.header, batch.transactions.bytes), blockHash: staged.blockHash };
   }
 
-  async #execute(bytes: Uint8Array, isDecided: boolean, trace: string): Promise<{ blockHash: Uint8Array }> {
+  async #execute(
+    bytes: Uint8Array,
+    { isDecided, isBodyVerified }: { isDecided: boolean; isBodyVerified: boolean },
+    trace: string,
+  ): Promise<{ blockHash: Uint8Array }> {
     const stop = this.#metrics.apply_seconds.startTimer();
     const sinceNs = this.#context.clock.monotonicNs();
-    const block = judged(() => decodeBlock(bytes));
+    const block = judged(() => locateBlock(bytes));
+    const { header } = block;
     checkBlock(block, bytes.length, this.#rules);
-    const { parentHash, proposerAddress: proposer, height } = block.header;
+    if (!isBodyVerified) judged(() => requireBodyRoot(block));
+    const { parentHash, proposerAddress: proposer, height } = header;
     // First, because a block of an unknown version may hold messages that look invalid.
     const rules = await this.#rulesAfter(parentHash, height, trace);
-    const prepared = await this.#examine(block);
-    const { parent, view } = await this.#read(parentHash, prepared, { proposer, height }, rules, trace);
-    checkSuccession(block.header, parent, rules);
-    await this.#verifier.verifyEvidence(prepared, view.validators, (error) => {
-      throw blockInvalid(error);
+    const batch = await this.#checker.check(block.transactions);
+    const { parent, view } = await this.#read(parentHash, batch, { proposer, height }, rules, trace);
+    checkSuccession(header, parent, rules);
+    await this.#verifier.verifyEvidence(batch, batch.others, view.validators, (_, error) => {
+      throw asBlockInvalid(error);
     });
-    if (view.relays !== null && prepared.some(({ claim }) => claim !== null)) {
-      await this.#verifier.verifyRecords(prepared, new RelayOverlay(view.relays, rules.relays!, height));
+    if (view.relays !== null && batch.decodeOthers().some(({ claim }) => claim !== null)) {
+      await this.#verifier.verifyRecords(batch, batch.others, new RelayOverlay(view.relays, rules.relays!, height));
     }
-    const parentSigners = judged(() => signersOf(block.header.quorumCertificate));
-    const ledgerBlock = { height, proposer, parentSigners, transactions: prepared };
-    const { blockHash } = await this.#stage(block.header, ledgerBlock, view, rules, { isDecided, trace }).catch(
+    const parentSigners = judged(() => signersOf(header.quorumCertificate));
+    const outcome = judged(() => new BatchLedger(batch, view, rules, { height, proposer, parentSigners }).applyAll());
+    const { blockHash } = await this.#stage(block.headerBytes, batch, outcome, { isDecided, trace }).catch(
       (error: unknown) => {
         const invalid = hasCode(error, 'STATE_HASH_MISMATCH') || hasCode(error, 'HEADER_INVALID');
-        throw invalid ? blockInvalid(error) : error;
+        throw invalid ? asBlockInvalid(error) : error;
       },
     );
-    this.#metrics.blockTransactions.observe(prepared.length);
-    this.#room.note(prepared.length, 1_000 * stop());
-    this.#note('executed', prepared, { sinceNs, height, trace });
+    this.#room.note(batch.count, 1_000 * stop());
+    this.#note('executed', batch, { sinceNs, height, trace });
     return { blockHash };
   }
 
@@ -161,48 +172,53 @@ export class BlockExecutor {
     return rulesAt(this.#rules, before, height);
   }
 
-  /** Records a span for each transaction if tracing is enabled. */
+  /** Counts the block, and records a span for each transaction if tracing is enabled. */
   #note(
     name: string,
-    transactions: readonly PreparedTransaction[],
+    batch: TransactionBatch,
     { sinceNs, height, trace }: { sinceNs: bigint; height: bigint; trace: string },
   ): void {
+    this.#metrics.blockTransactions.observe(batch.count);
+    const { tracer } = this.#context;
+    if (tracer === undefined) return;
     const about = { height: Number(height), in: trace };
-    for (const { hashHex } of transactions) {
-      this.#context.tracer?.note({ trace: transactionTrace(hashHex), name, sinceNs, about });
-    }
+    for (const hash of hexHashes(batch.hashes)) tracer.note({ trace: transactionTrace(hash), name, sinceNs, about });
   }
 
   /**
-   * Fills a proposal. The state is read for one block of candidates. If the ledger rejects some, the selection is repeated without
-   * them over twice as many, so the number of reads is logarithmic in the size of the mempool.
+   * Fills a proposal. The state is read for one block of candidates, and usually all of them are taken. If the ledger rejects
+   * some, the selection is repeated without them over twice as many, so the number of reads is logarithmic in the size of the
+   * mempool. The last pass has only the chosen ones.
    */
   async #select(
     terms: ProposalTerms & BlockTerms,
     rules: LedgerRules,
+    limits: BlockLimits,
     trace: string,
-  ): Promise<{ chosen: PreparedTransaction[]; parent: Parent; view: StateView }> {
+  ): Promise<{ batch: TransactionBatch; parent: Parent; outcome: BlockOutcome }> {
     const { mempool } = this.#keeper;
-    const limits = this.#limits(terms, rules);
-    const excluded = new Set<PreparedTransaction>();
+    const excluded = new Set<Entry>();
     let candidates = mempool.candidates(limits);
     for (let blocks = 2; ; blocks *= 2) {
-      const { parent, view } = await this.#read(terms.parent, candidates, terms, rules, trace);
+      const batch = mempool.store.toBatch(candidates);
+      const { parent, view } = await this.#read(terms.parent, batch, terms, rules, trace);
       checkProposal(terms, parent, rules);
-      const { chosen, rejected } = selectTransactions(view, candidates, rules, terms, limits);
-      for (const one of rejected) excluded.add(one);
-      if (rejected.length > 0 && blocks <= MAX_LOOKAHEAD_BLOCKS) {
-        candidates = mempool.candidates(scaleLimits(limits, blocks), excluded);
-        if (candidates.length > chosen.length) continue;
-      }
-      this.#keeper.recheck([...excluded]);
-      return { chosen, parent, view };
+      const ledger = new BatchLedger(batch, view, rules, terms);
+      const { chosen, rejected } = ledger.select(limits);
+      if (chosen.length === batch.count) return { batch, parent, outcome: judged(() => ledger.end()) };
+      const entriesOf = (indexes: number[]): Entry[] =>
+        indexes.map((index) => mempool.store.findExactly(batch, index)).filter((entry) => entry !== ABSENT);
+      for (const entry of entriesOf(rejected)) excluded.add(entry);
+      this.#keeper.recheck(entriesOf(rejected));
+      const looksAhead = rejected.length > 0 && blocks <= MAX_LOOKAHEAD_BLOCKS;
+      const more = looksAhead ? mempool.candidates(scaleLimits(limits, blocks), excluded) : [];
+      candidates = more.length > chosen.length ? more : entriesOf(chosen);
     }
   }
 
   /** Leaves room for what persistence adds to the header. */
   #limits(terms: ProposalTerms, rules: LedgerRules): BlockLimits {
-    const empty = draftHeader(terms, new Uint8Array(HASH_BYTES), [], rules);
+    const empty = draftHeader(terms, new Uint8Array(HASH_BYTES), new Uint8Array(HASH_BYTES), rules);
     const { relays } = rules;
     const sessions = relays === null ? [] : [relays, ...this.#sessions.map((one) => sessionRules(one, relays))];
     return {
@@ -215,49 +231,29 @@ export class BlockExecutor {
     };
   }
 
-  /** Decodes and verifies what this node has not seen yet. @throws CodedError BLOCK_INVALID */
-  async #examine(block: Block): Promise<PreparedTransaction[]> {
-    const prepared: PreparedTransaction[] = [];
-    await this.#verifier.forEachSliced(block.transactions, (bytes) => {
-      const hash = transactionHash(bytes);
-      prepared.push(this.#keeper.mempool.get(toHex(hash)) ?? this.#decode(bytes, hash));
-    });
-    await this.#verifier.verifyBatch(prepared);
-    await this.#verifier.forEachSliced(prepared, (one) => {
-      if (this.#verifier.isValid(one)) return;
-      throw blockInvalid(new CodedError('TX_SIGNATURE_INVALID', `transaction ${one.hashHex} has an invalid signature`));
-    });
-    return prepared;
-  }
-
-  #decode(bytes: Uint8Array, hash: Uint8Array): PreparedTransaction {
-    this.#verifier.decoding();
-    return judged(() => prepareTransaction(bytes, hash));
-  }
-
   async #read(
     at: Uint8Array,
-    transactions: readonly PreparedTransaction[],
+    batch: TransactionBatch,
     { proposer, height }: { proposer: Uint8Array; height: bigint },
     rules: LedgerRules,
     trace: string,
-  ): Promise<{ parent: Parent; view: StateView }> {
+  ): Promise<{ parent: Parent; view: BatchView }> {
     const persistence = this.#context.peer(persistenceProtocol);
     const withRelays = relaysAt(rules, height) !== null;
-    const keys = touchedKeys(transactions, proposer, withRelays);
+    const accounts = new BlockBalances(batch, proposer);
+    const keys = { accounts: accounts.unread(), pools: touchedPools(withRelays), replayKeys: batch.replayKeys };
     const [read, validators, relays] = await Promise.all([
-      readState(persistence, { at, ...keys }, { trace }),
+      persistence.ask('read', { at, ...keys }, { trace }),
       persistence.ask('validators', { at }, { trace }),
-      withRelays ? this.#readRelays(at, relayRequest(transactions, rules, height), rules, trace) : null,
+      withRelays ? this.#readRelays(at, relayRequest(batch.decodeOthers(), rules, height), rules, trace) : null,
     ]);
+    accounts.load(read.amounts);
     // The recipients of end-of-block payouts are known only now. Most blocks have none.
-    const outputs = [
-      ...dueActors(validators.actors, height).map(({ output }) => output),
-      ...(relays === null ? [] : relayPayees(relays, height)),
-    ];
-    const paidOut = { at, accounts: outputs, pools: [], replayKeys: new Uint8Array() };
-    const due = outputs.length > 0 ? await readState(persistence, paidOut, { trace }) : { accounts: [] };
-    const view = stateView({ ...read, accounts: [...read.accounts, ...due.accounts] }, validators, relays);
+    for (const { output } of dueActors(validators.actors, height)) accounts.touch(output);
+    for (const payee of relays === null ? [] : relayPayees(relays, height)) accounts.touch(payee);
+    const paidOut = { at, accounts: accounts.unread(), pools: [], replayKeys: new Uint8Array() };
+    if (paidOut.accounts.length > 0) accounts.load((await persistence.ask('read', paidOut, { trace })).amounts);
+    const view = { ...stateView(read.pools, validators, relays), accounts, replayed: read.replayed };
     return { parent: { ...read, validators: view.validators }, view };
   }
 
@@ -267,39 +263,16 @@ export class BlockExecutor {
     return relayView(request, answer, rules);
   }
 
+  /** @param batch whose buffer is the block's body */
   async #stage(
-    header: Header,
-    ledgerBlock: LedgerBlock,
-    view: StateView,
-    rules: LedgerRules,
+    header: Uint8Array,
+    batch: TransactionBatch,
+    outcome: BlockOutcome,
     { isDecided, trace }: { isDecided: boolean; trace: string },
   ) {
-    const { changes, receipts } = judged(() => applyBlock(view, ledgerBlock, rules));
-    const transactions = ledgerBlock.transactions.map(({ bytes }) => bytes);
-    const { accounts, ...rest } = changes;
-    const packed = {
-      body: encodeBody(transactions),
-      receipts: packReceipts(receipts),
-      balances: packBalances(accounts),
-    };
-    const block = { header: encodeHeader(header), ...packed, changes: rest, isDecided };
+    const block = { header, body: batch.transactions.bytes, ...outcome, isDecided };
     const staged = await this.#context.peer(persistenceProtocol).ask('stage', block, { trace });
-    this.#keeper.staged(staged.blockHash, ledgerBlock.transactions);
+    this.#keeper.staged(staged.blockHash, batch);
     return staged;
   }
-}
-
-/** Turns a coded error from a decoder or the ledger into BLOCK_INVALID. Internal errors pass through. */
-function judged<T>(action: () => T): T {
-  try {
-    return action();
-  } catch (error) {
-    throw toErrorRecord(error).code === INTERNAL_ERROR ? error : blockInvalid(error);
-  }
-}
-
-function blockInvalid(error: unknown): CodedError {
-  const { code, message, data } = toErrorRecord(error);
-  const reason = `${code}: ${message}`;
-  return new CodedError('BLOCK_INVALID', `The block is invalid: ${reason}`, { ...data, reason }, { cause: error });
 }

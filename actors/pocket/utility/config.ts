@@ -16,7 +16,7 @@ export const utilityConfigSchema = z.strictObject({
     .min(16_384)
     .max(1_073_741_824)
     .default(67_108_864)
-    .describe('Maximum total size of the transactions in the mempool. Memory use is about four times this'),
+    .describe('Maximum total size of the transactions in the mempool. Memory use is about three times this'),
   max_per_sender: z
     .int()
     .min(1)
@@ -27,7 +27,7 @@ export const utilityConfigSchema = z.strictObject({
     .int()
     .min(1)
     .max(10_000)
-    .default(2_000)
+    .default(10_000)
     .describe('Maximum number of transactions in a block that this node proposes. Smaller blocks make rounds shorter'),
   verify_threads: z
     .int()
@@ -35,7 +35,7 @@ export const utilityConfigSchema = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      'Worker threads for verifying large batches of signatures; 0 disables them. Default: the number of cores minus 4, up to 8',
+      'Worker threads for hashing and verifying large batches of transactions; 0 disables them. Default: the number of cores minus 4, up to 8',
     ),
 });
 

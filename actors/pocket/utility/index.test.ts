@@ -117,6 +117,7 @@ test('another node executes the block to the same hash; a modified block is reje
 
   const { header, transactions } = decodeBlock(block);
   const variants: [RegExp, object][] = [
+    [/BODY_ROOT_MISMATCH/, { bodyRoot: new Uint8Array(32).fill(9) }],
     [/STATE_HASH_MISMATCH/, { stateHash: new Uint8Array(32).fill(9) }],
     [/previous state hash/, { prevStateHash: new Uint8Array(32).fill(9) }],
     [/not an active validator/, { proposerAddress: alice.address }],
@@ -214,7 +215,7 @@ test('for a transaction signed twice, one copy is kept durably and nothing is le
   const one = send(alice, carol.address, 1n, 'a');
   const two = signedAgain(one, alice);
   w.emitGossip([one]);
-  await w.host.advance(100);
+  await w.host.advance(3_000);
   const results = await w.settle(w.send(two));
   assert.deepEqual([results[0]?.code, results[0]?.hash], [35, hashOf(one)]);
   assert.deepEqual(await w.restored(), [hashOf(one)], 'what 35 promises');
@@ -331,6 +332,54 @@ test('a gossiped transaction is not journaled until its sender submits it to thi
   assert.deepEqual(w.gossiped, [], 'p2p forwards gossip itself');
   assert.deepEqual(await w.submit(tx), [35]);
   assert.deepEqual(await w.restored(), [hashOf(tx)]);
+  await w.host.stop();
+});
+
+test("a validator's transfers are verified once, when they are proposed or executed", async () => {
+  const [w, other] = [await world(), await world()];
+  const [first, second] = ['a', 'b'].map((nonce) => send(alice, carol.address, 1n, nonce)) as [Uint8Array, Uint8Array];
+  const terms = {
+    parent: w.store.tip.hash,
+    height: 1n,
+    timestamp_ms: 1n,
+    proposer: leader.address,
+    quorumCertificate: new Uint8Array(),
+  };
+  await other.submit(first);
+  const { block } = await other.propose(leader.address);
+  const reads = w.store.reads;
+  w.emitGossip([first, second]);
+  await w.host.advance(100);
+  assert.equal(w.store.reads, reads, 'nothing is admitted yet');
+  assert.equal(w.heard.at(-1), 2, 'but they are worth a block');
+  const proposal = await w.settle(w.utility.ask('propose', terms));
+  assert.deepEqual(decodeBlock(proposal.block).transactions.map(hashOf), [first, second].map(hashOf));
+  await w.commit((await w.settle(w.utility.ask('execute', { block }))).blockHash);
+  assert.deepEqual(await w.pendingHashes(), [hashOf(second)]);
+  await other.host.stop();
+  await w.host.stop();
+});
+
+test("a validator's forged copy changes neither a client's answer nor a proposal, and does not make a block valid", async () => {
+  const w = await world();
+  const good = send(alice, carol.address, 1n, 'a');
+  const forged = good.with(-20, good.at(-20)! ^ 1);
+  const { header } = decodeBlock((await w.propose(leader.address)).block);
+  w.emitGossip([forged]);
+  await w.host.advance(100);
+  const block = encodeBlock({ header: { ...header, bodyRoot: bodyRoot([forged]) }, transactions: [forged] });
+  const executed = assert.rejects(w.utility.ask('execute', { block }), { message: /TX_SIGNATURE_INVALID/ });
+  const answers = w.send(forged, good);
+  await w.host.advance(100);
+  await executed;
+  assert.deepEqual(
+    (await answers).map(({ code }) => code),
+    [10, 0],
+  );
+  w.emitGossip([send(bob, carol.address, 1n, 'b').with(-20, 0).with(-21, 0)]);
+  await w.host.advance(100);
+  assert.deepEqual(decodeBlock((await w.propose(leader.address)).block).transactions.map(hashOf), [hashOf(good)]);
+  assert.deepEqual(w.worthless, [], 'a validator may only have forwarded it');
   await w.host.stop();
 });
 
@@ -496,6 +545,6 @@ test('out-of-range requests give coded errors', async () => {
     code: 'PROPOSAL_INVALID',
     message: /certificate/,
   });
-  await assert.rejects(w.submit(...Array.from({ length: 1_001 }, () => new Uint8Array())), { code: 'SUBMIT_TOO_MANY' });
+  await assert.rejects(w.submit(...Array.from({ length: 4_001 }, () => new Uint8Array())), { code: 'SUBMIT_TOO_MANY' });
   await w.host.stop();
 });

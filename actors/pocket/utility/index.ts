@@ -2,13 +2,14 @@ import { defineActor, listen, type Peer } from '../../../runtime/actor/actor.ts'
 import { CodedError } from '../../../runtime/errors.ts';
 import { toArrays } from '../../../wasm/slices.ts';
 import { splitByteList } from '../chain/encoding/byte-list.ts';
-import { fromHex } from '../chain/encoding/hex.ts';
+import { hexHashes } from '../chain/encoding/hash-list.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { type PersistenceProtocol, persistenceProtocol } from '../persistence/protocol.ts';
 import { BatchAdmitter } from './batch-admitter.ts';
 import { BlockExecutor } from './block-executor.ts';
 import type { UtilityStart } from './config.ts';
 import { ledgerRules } from './core/rules.ts';
+import { GossipIntake } from './gossip-intake.ts';
 import { Intake } from './intake.ts';
 import { MempoolSync } from './mempool-sync.ts';
 import { utilityMetrics } from './metrics.ts';
@@ -30,30 +31,26 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
     const { genesis, relaysFrom, upgradeV2 } = context.config;
     const rules = ledgerRules(genesis, { relaysFrom, upgradeV2 });
     const metrics = utilityMetrics(context.metrics);
-    const verifier = new Verifier(context.clock, metrics, context.config.utility.verify_threads);
+    const verifier = new Verifier(context.clock, metrics, genesis.networkId, context.config.utility.verify_threads);
     const keeper = new MempoolSync(context, rules, metrics);
     await keeper.journal.open();
-    const blocks = new BlockExecutor(context, rules, keeper, verifier, metrics);
-    const executorFor = (persistence: Peer<PersistenceProtocol>) =>
-      new BlockExecutor({ ...context, peer: () => persistence as never }, rules, keeper, verifier, metrics);
     const admitter = new BatchAdmitter(context, keeper, verifier, metrics);
-    const intake = new Intake(context, keeper, admitter, metrics, blocks);
+    const gossip = new GossipIntake(context, keeper, admitter, metrics, () => intake.wake());
+    const blocks = new BlockExecutor(context, rules, keeper, verifier, gossip, metrics);
+    const executorFor = (persistence: Peer<PersistenceProtocol>) =>
+      new BlockExecutor({ ...context, peer: () => persistence as never }, rules, keeper, verifier, gossip, metrics);
+    const intake: Intake = new Intake(context, keeper, admitter, gossip, blocks);
     const regossip = new Regossip(context.clock, keeper.mempool, admitter);
     return {
       tell: {},
       ask: {
-        submit: async ({ transactions }) => {
-          const results = await intake.submit(toArrays(splitByteList(transactions)));
-          return {
-            hashes: fromHex(results.map(({ hash }) => hash).join('')),
-            refusals: results.flatMap(({ code, message }, index) => (code === 0 ? [] : [{ index, code, message }])),
-          };
-        },
+        submit: ({ transactions }) => intake.submit(transactions),
         propose: (terms, { trace }) => blocks.propose(terms, trace),
-        execute: ({ block, isDecided = false }, { trace }) => blocks.execute(block, isDecided, trace),
         executeRun: async ({ blocks: run }, { trace }) => ({
           executed: await executeRun(run, context.peer(persistenceProtocol), executorFor, trace),
         }),
+        execute: ({ block, isDecided = false, isBodyVerified = false }, { trace }) =>
+          blocks.execute(block, isDecided, trace, isBodyVerified),
         pending: ({ page, perPage }) => {
           const { mempool } = keeper;
           if (!isPage(page, perPage)) {
@@ -62,9 +59,11 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
               `Page numbers start at 1, and a page holds 1 to ${MAX_PER_PAGE} transactions.`,
             );
           }
-          const transactions = mempool
-            .page((page - 1) * perPage, perPage)
-            .map(({ hashHex, bytes }): PendingTransaction => ({ hash: hashHex, bytes }));
+          const entries = mempool.page((page - 1) * perPage, perPage);
+          const hashes = hexHashes(mempool.store.hashesOf(entries));
+          const transactions = toArrays(splitByteList(mempool.store.toList(entries))).map(
+            (bytes, index): PendingTransaction => ({ hash: hashes[index]!, bytes }),
+          );
           return { transactions, total: mempool.size };
         },
         load: () => ({ transactions: keeper.mempool.size, bytes: keeper.mempool.bytes }),
@@ -73,12 +72,11 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
         ...listen(persistenceProtocol, {
           committed: (event) => {
             if (keeper.committed(event)) intake.reconcile();
-            else intake.resume();
+            else intake.wake();
           },
         }),
         ...listen(p2pProtocol, {
-          transactions: ({ transactions, peerId, isForwarded }) =>
-            intake.gossip(toArrays(splitByteList(transactions)), isForwarded ? null : peerId),
+          transactions: (event) => gossip.receive(event),
           connected: ({ validators }) => regossip.connected(validators),
         }),
       },
@@ -94,6 +92,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
       },
       stop: async () => {
         intake.stop();
+        gossip.stop();
         regossip.stop();
         await keeper.journal.close();
         await verifier.stop();

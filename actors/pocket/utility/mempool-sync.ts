@@ -1,20 +1,25 @@
 import type { Context } from '../../../runtime/actor/actor.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { MessageOf } from '../../../runtime/messaging/protocol.ts';
+import { ABSENT } from '../../../wasm/key-table.ts';
 import { LruMap } from '../../../wasm/lru.ts';
-import { addressHex } from '../chain/encoding/address.ts';
-import { hexHashes, joinHashes } from '../chain/encoding/hash-list.ts';
+import { viewOf } from '../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../chain/encoding/address.ts';
+import type { HashList } from '../chain/encoding/hash-list.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import { HASH_BYTES } from '../chain/encoding/sizes.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
-import { unpackBalances } from '../chain/state/balance-list.ts';
+import { AMOUNT_BYTES, BALANCE_BYTES } from '../chain/state/balance-list.ts';
+import { PARTIES_BYTES } from '../chain/transactions/receipts.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
-import { dropOutdated } from './core/admission.ts';
+import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { BlockLimits } from './core/block-space.ts';
-import { type Dropped, Mempool } from './core/mempool.ts';
-import { type PreparedTransaction, payersOf } from './core/prepared-transaction.ts';
-import { RecentBlocks } from './core/recent-blocks.ts';
-import { feeOf, type LedgerRules, rulesAt } from './core/rules.ts';
+import { dropOutdated, type TipView } from './core/mempool/admission.ts';
+import type { Entry } from './core/mempool/entry-store.ts';
+import { GossipQueue } from './core/mempool/gossip-queue.ts';
+import { type Dropped, Mempool } from './core/mempool/mempool.ts';
+import { feeOf, type LedgerRules, rulesAt, transferFee } from './core/rules.ts';
 import { type FilledSlots, hasSlot, isSuperseded, slotsFilledBy } from './core/slots.ts';
 import { MempoolJournal } from './journal/journal.ts';
 import type { UtilityMetrics } from './metrics.ts';
@@ -25,7 +30,9 @@ export type UtilityContext = Context<UtilityProtocol, UtilityStart>;
 type Committed = MessageOf<(typeof persistenceProtocol)['emit']['committed']>;
 
 /** Transactions checked per read from persistence. */
-const RECONCILE_PAGE = 1_000;
+const RECONCILE_PAGE = 4_000;
+/** A read is repeated if a block is committed before its result is used. That is rare, even while the node syncs. */
+const MAX_READS = 8;
 /** Staged blocks whose slots are remembered until they are committed. Committing a forgotten one costs a reconciliation. */
 const REMEMBERED_BLOCKS = 64;
 /** Finds one transaction that is worth an early block. Claims, reports and proofs are not: their windows are counted in blocks. */
@@ -42,7 +49,7 @@ const ONE_URGENT: BlockLimits = {
 export class MempoolSync {
   readonly mempool: Mempool;
   readonly journal: MempoolJournal;
-  readonly recent = new RecentBlocks();
+  readonly gossip: GossipQueue;
   readonly #context: UtilityContext;
   readonly #genesisRules: LedgerRules;
   readonly #metrics: UtilityMetrics;
@@ -60,7 +67,8 @@ export class MempoolSync {
     this.#params = context.config.genesis.params;
     this.#rules = rulesAt(rules, this.#params, 1n);
     this.#metrics = metrics;
-    this.mempool = new Mempool(context.config.utility);
+    this.mempool = new Mempool(context.config.utility, rules.networkId);
+    this.gossip = new GossipQueue(rules.networkId);
     this.journal = new MempoolJournal(context, this.mempool);
   }
 
@@ -75,22 +83,25 @@ export class MempoolSync {
   }
 
   /** Records the slots that a block will fill if it is committed. */
-  staged(blockHash: Uint8Array, transactions: readonly PreparedTransaction[]): void {
-    this.#stagedSlots.set(toHex(blockHash), slotsFilledBy(transactions));
+  staged(blockHash: Uint8Array, batch: TransactionBatch): void {
+    this.#stagedSlots.set(toHex(blockHash), slotsFilledBy(batch.decodeOthers()));
   }
 
   /** Applies a committed block to the mempool. Returns true if the event was not enough and the mempool must be reconciled. */
   committed(event: Committed): boolean {
     if (event.height <= this.#height) return false;
     const missed = event.height > this.#height + 1n;
-    const replayKeys = hexHashes(event.replayKeys);
-    const accounts = unpackBalances(event.balances);
-    this.recent.add(event.height, replayKeys, accounts);
-    for (const key of replayKeys) this.mempool.removeCommitted(key);
+    const { replayKeys, balances } = event;
+    for (let index = 0; index < replayKeys.length / HASH_BYTES; index++)
+      this.mempool.removeCommitted(replayKeys, index);
+    this.gossip.committed(event.hashes);
     const filled = this.#stagedSlots.get(toHex(event.blockHash));
     if (filled !== undefined) this.#left('superseded', this.mempool.dropFilled(filled));
     this.#moveTo(event.height, event.params === null ? this.#params : new Map(event.params));
-    for (const { address, amount } of accounts) this.#dropUnpayable(addressHex(address), amount);
+    const amounts = viewOf(balances);
+    for (let at = 0; at < balances.length; at += BALANCE_BYTES)
+      this.mempool.setBalance(balances, at, amounts, at + ADDRESS_BYTES);
+    this.#dropUnpayable();
     this.#left('unfunded', this.mempool.dropUnfunded());
     this.announce();
     return missed || (filled === undefined && this.mempool.hasSlotted);
@@ -100,45 +111,77 @@ export class MempoolSync {
   async reconcile(): Promise<void> {
     const { height, params } = await this.#context.peer(persistenceProtocol).ask('params', { at: null });
     if (height >= this.#height) this.#moveTo(height, new Map(params));
-    await this.#check(this.mempool.page(0, this.mempool.size));
+    await this.#check(this.mempool.store.replayKeysOf(this.mempool.page(0, this.mempool.size)));
   }
 
   /** Drops, in the background, the claims, proofs and evidence among these that the tip has superseded. */
-  recheck(transactions: readonly PreparedTransaction[]): void {
-    const suspects = transactions.filter(hasSlot);
+  recheck(entries: readonly Entry[]): void {
+    const { store } = this.mempool;
+    const suspects = entries.filter((entry) => store.other(entry) !== null && hasSlot(store.other(entry)!));
     if (suspects.length === 0) return;
-    this.#check(suspects).catch((error: unknown) => {
+    this.#check(store.replayKeysOf(suspects)).catch((error: unknown) => {
       this.#context.log.warn({ error: toErrorRecord(error), count: suspects.length }, 'mempool recheck failed');
     });
   }
 
-  async #check(transactions: readonly PreparedTransaction[]): Promise<void> {
-    for (let at = 0; at < transactions.length; at += RECONCILE_PAGE) {
-      const page = transactions.slice(at, at + RECONCILE_PAGE);
-      const tip = await readTip(this.#context.peer(persistenceProtocol), page, this.#rules, this.nextHeight);
-      for (const key of tip.replayed) this.mempool.removeCommitted(key);
-      const superseded = page.filter((one) => isSuperseded(one, tip)).map(({ hashHex }) => hashHex);
-      this.#left('superseded', this.mempool.drop(superseded));
-      for (const sender of payersOf(page).keys()) {
-        const balance = this.recent.balanceSince(tip.height, sender) ?? tip.accounts.get(sender) ?? 0n;
-        this.#dropUnpayable(sender, balance);
-      }
+  /**
+   * Reads the tip for a batch and uses it. The tip is at least as new as the last block that the mempool has seen, so nothing
+   * is admitted that this block would have removed.
+   * @param others as for `readTip`
+   * @throws INTAKE_FULL, or an error from persistence
+   */
+  async withTip(
+    batch: TransactionBatch,
+    others: readonly number[],
+    steps: { prepare?(tip: TipView): Promise<void>; use(tip: TipView): void },
+  ): Promise<void> {
+    for (let reads = 0; reads < MAX_READS; reads++) {
+      const tip = await readTip(this.#context.peer(persistenceProtocol), batch, others, this.#rules, this.nextHeight);
+      await steps.prepare?.(tip);
+      if (tip.height >= this.#height) return steps.use(tip);
+    }
+    throw new CodedError('INTAKE_FULL', 'The node is catching up with the chain. Retry in a few seconds.');
+  }
+
+  async #check(replayKeys: HashList): Promise<void> {
+    const { store } = this.mempool;
+    const count = replayKeys.length / HASH_BYTES;
+    for (let first = 0; first < count; first += RECONCILE_PAGE) {
+      const length = Math.min(RECONCILE_PAGE, count - first);
+      const entries = Array.from({ length }, (_, index) => store.find(replayKeys, first + index));
+      const batch = store.toBatch(entries.filter((entry) => entry !== ABSENT));
+      await this.withTip(batch, batch.others, { use: (tip) => this.#compare(batch, tip) });
     }
     this.announce();
   }
 
+  #compare(batch: TransactionBatch, tip: TipView): void {
+    const { mempool } = this;
+    for (const index of tip.replayed) mempool.removeCommitted(batch.replayKeys, index);
+    const superseded = batch.others.filter((index) => isSuperseded(batch.decode(index), tip));
+    const entries = superseded.map((index) => mempool.store.findExactly(batch, index));
+    this.#left('superseded', mempool.drop(entries.filter((entry) => entry !== ABSENT)));
+    const amounts = viewOf(tip.balances);
+    for (let index = 0; index < batch.count; index++) {
+      mempool.setBalance(batch.parties, index * PARTIES_BYTES, amounts, index * AMOUNT_BYTES);
+    }
+    this.#dropUnpayable();
+  }
+
   /**
    * Tells consensus when the mempool becomes empty or non-empty, or unconditionally with `always`. Unfunded transactions
-   * do not count.
+   * do not count. Deferred gossip does, because a proposal would take it.
    */
   announce(always = false): void {
     const { size, bytes } = this.mempool;
     this.#metrics.transactions.set(size);
     this.#metrics.bytes.set(bytes);
-    const isEmpty = this.mempool.candidates(ONE_URGENT).length === 0;
+    const { deferred } = this.gossip;
+    this.#metrics.gossipDeferred.set(deferred);
+    const isEmpty = deferred === 0 && this.mempool.candidates(ONE_URGENT).length === 0;
     if (!always && this.#announcedEmpty === isEmpty) return;
     this.#announcedEmpty = isEmpty;
-    this.#context.emit('mempool', isEmpty ? { transactions: 0, bytes: 0 } : { transactions: size, bytes });
+    this.#context.emit('mempool', isEmpty ? { transactions: 0, bytes: 0 } : { transactions: size + deferred, bytes });
   }
 
   #moveTo(height: bigint, params: Params): void {
@@ -151,17 +194,18 @@ export class MempoolSync {
     if (isChanged) this.#left('outdated', dropOutdated(this.mempool, this.#rules, height + 1n));
   }
 
-  #dropUnpayable(sender: string, balance: bigint): void {
-    this.#left(
-      'unpayable',
-      this.mempool.dropUnpayable(sender, balance, (one) => feeOf(this.#rules, one.transaction.message)),
+  #dropUnpayable(): void {
+    const rules = this.#rules;
+    const dropped = this.mempool.dropUnpayable((other) =>
+      other === null ? transferFee(rules) : feeOf(rules, other.transaction.message),
     );
+    this.#left('unpayable', dropped);
   }
 
-  #left(reason: string, dropped: readonly Dropped[]): void {
-    if (dropped.length === 0) return;
-    this.#metrics.dropped.inc({ reason }, dropped.length);
-    this.#context.log.info({ reason, transactions: dropped.length }, 'dropped transactions from the mempool');
-    this.journal.forget(joinHashes(dropped.filter(({ journaled }) => journaled).map(({ hash }) => hash)));
+  #left(reason: string, { count, journaled }: Dropped): void {
+    if (count === 0) return;
+    this.#metrics.dropped.inc({ reason }, count);
+    this.#context.log.info({ reason, transactions: count }, 'dropped transactions from the mempool');
+    this.journal.forget(journaled);
   }
 }

@@ -35,6 +35,11 @@ export function utilityMetrics(registry: Registry) {
       help: 'Transactions received from other nodes',
       registers,
     }),
+    gossipDeferred: new Gauge({
+      name: 'potoroo_utility_gossip_deferred_transactions',
+      help: "Transfers from validators' gossip that are not verified yet. They wait up to 2 s to turn up in a block",
+      registers,
+    }),
     gossipOut: new Counter({
       name: 'potoroo_utility_gossip_out_transactions_total',
       help: 'Transactions sent to p2p for gossip',

@@ -3,6 +3,9 @@ import type { BeaconProof } from '../chain/blocks/block.ts';
 import type { ByteList } from '../chain/encoding/byte-list.ts';
 import { type HashList, hexHashes } from '../chain/encoding/hash-list.ts';
 
+/** The most transactions in one `submit`. */
+export const MAX_SUBMITTED = 4_000;
+
 export interface SubmitResult {
   /** 0: accepted. 35: already in the mempool. 95: already committed. Other codes are rejections. */
   code: number;
@@ -71,13 +74,13 @@ export const utilityProtocol = defineProtocol('utility', {
     ),
     /**
      * Executes and stages another node's block. A block that is already decided is not made durable until it is
-     * committed.
+     * committed. With `isBodyVerified`, the caller has compared the transactions with the header's body root.
      * @throws BLOCK_INVALID (with the reason), PARENT_UNKNOWN
      */
-    execute: question<{ block: Uint8Array; isDecided?: boolean }, { blockHash: Uint8Array }>(
+    execute: question<{ block: Uint8Array; isDecided?: boolean; isBodyVerified?: boolean }, { blockHash: Uint8Array }>(
       'consensus',
       10_000,
-      ['block', 'isDecided'],
+      ['block', 'isDecided', 'isBodyVerified'],
       ['blockHash'],
     ),
     /**

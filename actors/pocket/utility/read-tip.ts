@@ -1,54 +1,41 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
-import { toHex } from '../chain/encoding/hex.ts';
-import { amountsByAddress } from '../chain/state/account.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
 import { isGovernanceMessage } from '../chain/transactions/governance-messages.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
-import type { TipView } from './core/admission.ts';
-import { getEvidence, type PreparedTransaction, payersOf, replayKeysOf } from './core/prepared-transaction.ts';
+import type { TransactionBatch } from './core/batch/transaction-batch.ts';
+import type { TipView } from './core/mempool/admission.ts';
+import { getEvidence, type PreparedTransaction } from './core/prepared-transaction.ts';
 import { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
 import type { LedgerRules } from './core/rules.ts';
 import { validatorsByAddress } from './core/state-view.ts';
-import { readState } from './read-state.ts';
 
 /**
- * Reads the committed state that these transactions are checked against.
+ * Reads the committed state that a batch is checked against. Persistence answers from memory.
+ * @param others the indexes of those that are not plain transfers and are still to be checked
  * @param nextHeight the first height that could include them
  */
 export async function readTip(
   persistence: Peer<PersistenceProtocol>,
-  prepared: readonly PreparedTransaction[],
+  batch: TransactionBatch,
+  others: readonly number[],
   rules: LedgerRules,
   nextHeight: bigint,
 ): Promise<TipView> {
-  if (prepared.length === 0) {
-    return {
-      height: 0n,
-      accounts: new Map(),
-      replayed: new Set(),
-      validators: new Map(),
-      relays: null,
-      daoBalance: 0n,
-    };
-  }
+  const prepared = others.map((index) => batch.decode(index));
   const needsValidators = prepared.some((one) => getEvidence(one) !== null);
   const claims = prepared.filter(({ claim }) => claim !== null);
   const governs = prepared.some(({ transaction }) => isGovernanceMessage(transaction.message));
+  const keys = { accounts: batch.payers(), pools: governs ? [POOL_DAO] : [], replayKeys: batch.replayKeys };
   const [read, { actors }, relays] = await Promise.all([
-    readState(persistence, {
-      at: null,
-      accounts: [...payersOf(prepared).values()],
-      pools: governs ? [POOL_DAO] : [],
-      replayKeys: replayKeysOf(prepared),
-    }),
+    persistence.ask('read', { at: null, ...keys }),
     needsValidators ? persistence.ask('validators', { at: null }) : { actors: [] },
     claims.length > 0 || governs ? readRelays(persistence, claims, rules, nextHeight) : null,
   ]);
   return {
     height: read.height,
-    accounts: amountsByAddress(read.accounts),
-    replayed: new Set(read.replayed.map(toHex)),
+    balances: read.amounts,
+    replayed: new Set(read.replayed),
     validators: validatorsByAddress(actors),
     relays,
     daoBalance: read.pools[0]?.amount ?? 0n,

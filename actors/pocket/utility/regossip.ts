@@ -1,6 +1,6 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
-import type { Mempool } from './core/mempool.ts';
+import type { Mempool } from './core/mempool/mempool.ts';
 
 /** Time for the gossip mesh to form, and for more peers to connect. */
 const SETTLE_MS = 2_000;
@@ -40,6 +40,6 @@ export class Regossip {
   }
 
   #send(): void {
-    this.#admitter.gossip(this.#mempool.oldestJournaled(MAX_SENT).map(({ bytes }) => bytes));
+    this.#admitter.gossip(this.#mempool.journaled(MAX_SENT));
   }
 }

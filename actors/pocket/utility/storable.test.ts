@@ -11,11 +11,11 @@ import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../rpc/testing/node.ts';
-import { applyBlock } from './core/ledger.ts';
 import { prepareTransaction } from './core/prepared-transaction.ts';
 import { ledgerRules } from './core/rules.ts';
 import { doubleSign } from './testing/chain.ts';
 import { genesisText, NETWORK, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from './testing/fixtures.ts';
+import { applyBlock } from './testing/ledger.ts';
 import { claimOf, serve } from './testing/relays.ts';
 
 const [founder, app, servicer, validator] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];

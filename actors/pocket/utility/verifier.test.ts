@@ -2,36 +2,39 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
-import { type PreparedTransaction, prepareTransaction } from './core/prepared-transaction.ts';
+import { joinByteList, splitByteList } from '../chain/encoding/byte-list.ts';
+import { hexHashes } from '../chain/encoding/hash-list.ts';
+import { prepareTransaction } from './core/prepared-transaction.ts';
 import { utilityMetrics } from './metrics.ts';
-import { send, testKey } from './testing/fixtures.ts';
+import { NETWORK, send, testKey } from './testing/fixtures.ts';
 import { Verifier } from './verifier.ts';
 
-/** Thirty transfers, the eighth with an invalid signature. */
-function payments(): PreparedTransaction[] {
-  const [from, to] = [testKey(1), testKey(2)];
-  const prepared = Array.from({ length: 30 }, (_, i) => prepareTransaction(send(from, to.address, 5n, `n${i}`)));
-  return prepared.with(7, { ...prepared[7]!, bytes: prepared[6]!.bytes });
-}
+const [from, to] = [testKey(1), testKey(2)];
+/** Every tenth has too large an amount for a plain transfer. */
+const transfers = Array.from({ length: 600 }, (_, i) => send(from, to.address, i % 10 === 0 ? 2n ** 64n : 5n, `n${i}`));
+const FORGED = [7, 300, 599];
+for (const index of FORGED) transfers[index]![transfers[index]!.length - 20]! ^= 1;
 
 for (const threads of [0, 2]) {
-  test(`verification results are the same with ${threads} helper threads, and each is computed once`, async () => {
-    const registry = new Registry();
-    const verifier = new Verifier(systemClock, utilityMetrics(registry), threads);
-    const prepared = payments();
-    await verifier.verifyBatch(prepared);
-    const counted = await registry.getSingleMetric('potoroo_utility_signatures_total')!.get();
-    const made = counted.values
-      .filter(({ labels }) => labels.result !== 'known')
-      .reduce((sum, { value }) => sum + value, 0);
-    assert.equal(made, 30, 'verified ahead');
-
-    const verdicts: boolean[] = [];
-    await verifier.forEachSliced(prepared, (one) => verdicts.push(verifier.isValid(one)));
+  test(`hashes and verification results are the same with ${threads} worker threads`, async (t) => {
+    const metrics = utilityMetrics(new Registry());
+    const verifier = new Verifier(systemClock, metrics, NETWORK, threads);
+    t.after(() => verifier.stop());
+    const batch = await verifier.hash(splitByteList(joinByteList(transfers)));
+    await verifier.decode(batch, () => assert.fail('all can be decoded'));
+    const prepared = transfers.map((bytes) => prepareTransaction(bytes));
     assert.deepEqual(
-      verdicts,
-      prepared.map((_, i) => i !== 7),
+      hexHashes(batch.hashes),
+      prepared.map(({ hashHex }) => hashHex),
     );
-    await verifier.stop();
+    assert.deepEqual(
+      hexHashes(batch.replayKeys),
+      prepared.map(({ replayHex }) => replayHex),
+    );
+    assert.deepEqual(await verifier.findForged(batch, [...transfers.keys()]), FORGED);
+    const inPlace = (await metrics.verify_seconds.get()).values.find(({ metricName }) =>
+      metricName?.endsWith('_count'),
+    );
+    assert.equal(inPlace!.value, threads === 0 ? 1 : 0);
   });
 }

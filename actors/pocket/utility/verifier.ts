@@ -1,52 +1,55 @@
 import { availableParallelism } from 'node:os';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { verify, verifyBatch } from '../../../wasm/ed25519/ed25519.ts';
-import { type SignedMessage, VerifyPool } from '../../../wasm/ed25519/verify-pool.ts';
-import { LruMap } from '../../../wasm/lru.ts';
+import { verifyPacked } from '../../../wasm/ed25519/ed25519.ts';
+import { VerifyPool } from '../../../wasm/ed25519/verify-pool.ts';
+import { hashSlices } from '../../../wasm/hash/hash-slices.ts';
+import type { Slices } from '../../../wasm/slices.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Actor } from '../chain/state/actor.ts';
-import { type Evidence, verifyEvidence } from '../chain/transactions/evidence.ts';
-import { signedPart } from '../chain/transactions/transaction.ts';
-import { getEvidence, type PreparedTransaction } from './core/prepared-transaction.ts';
+import { verifyEvidence } from '../chain/transactions/evidence.ts';
+import { TransactionBatch } from './core/batch/transaction-batch.ts';
+import { getEvidence } from './core/prepared-transaction.ts';
 import type { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { preverifyRecord } from './core/relays/submissions.ts';
 import type { UtilityMetrics } from './metrics.ts';
 
-/**
- * Cached results by transaction hash, about 1 MB. Two blocks' worth is enough, because mempool entries cache their own.
- */
-const REMEMBERED = 4_096;
-/** Work per slice before the thread yields, in signature verifications of 80 µs: about 3 ms. */
+/** Work on decoded transactions before the thread yields, in single signature verifications of 80 µs: about 3 ms. */
 const SLICE = 40;
-/** The batch size on this thread: 4 ms. Each signature costs a quarter less than in batches of 64. */
-const IN_PLACE = 256;
-/** The batch size for the pool: an eighth of its capacity. */
-const AHEAD = 1024;
-/** Hashing and decoding take about 13 µs. */
+/** Decoding takes about 13 µs. */
 const DECODING_COST = 1 / 6;
+/** Signatures per batch on this thread: about 40 ms. Each costs a quarter less than in batches of 256. */
+const IN_PLACE = 2_048;
+/** Signatures that are handed to the pool at once: the largest block. */
+const IN_POOL = 10_000;
+/** Smaller batches are done on this thread in about the time that a worker needs to wake up. */
+const MIN_POOLED_SIGNATURES = 16;
+const MIN_POOLED_HASHES = 512;
 
 /** Cores reserved for p2p, utility, persistence and the database. */
 const ACTOR_CORES = 4;
-/** More threads would only wait for the decoding thread. */
+/** More threads would only wait for this one. */
 const THREADS_MAX = 8;
 
 function spareCores(): number {
   return Math.min(THREADS_MAX, Math.max(0, availableParallelism() - ACTOR_CORES));
 }
 
-/** Verifies each signature once, and yields the thread between slices of work. */
+/** Called for each transaction that fails a check, with its index. */
+type Refuse = (index: number, error: unknown) => void;
+
+/** Hashes, decodes and verifies transactions: on worker threads if there are spare cores, and otherwise in slices. */
 export class Verifier {
   readonly #clock: Clock;
   readonly #metrics: UtilityMetrics;
-  /** Worker threads for large batches. Undefined if there are no spare cores. */
+  readonly #networkId: string;
+  /** Undefined if there are no spare cores. */
   readonly #pool: VerifyPool | undefined;
-  /** The hash covers the signature, so a cached result never goes stale. */
-  readonly #verdicts = new LruMap<string, boolean>(REMEMBERED);
 
-  constructor(clock: Clock, metrics: UtilityMetrics, threads = spareCores()) {
+  constructor(clock: Clock, metrics: UtilityMetrics, networkId: string, threads = spareCores()) {
     this.#clock = clock;
     this.#metrics = metrics;
+    this.#networkId = networkId;
     this.#pool = threads > 0 ? new VerifyPool({ threads }) : undefined;
   }
 
@@ -54,122 +57,98 @@ export class Verifier {
     await this.#pool?.close();
   }
 
-  /**
-   * Batch-verifies the signatures that are not cached, which is four times as fast as one by one. `isValid` then returns
-   * the results.
-   */
-  async verifyBatch(prepared: readonly PreparedTransaction[]): Promise<void> {
-    const signed = prepared.filter(({ payer }) => payer !== null);
-    const unknown = signed.filter((one) => this.#known(one) === null);
-    if (unknown.length < signed.length)
-      this.#metrics.signatures.inc({ result: 'known' }, signed.length - unknown.length);
-    const left = await this.#inPool(unknown);
-    for (let from = 0; from < left.length; from += IN_PLACE) {
-      if (from > 0) await this.#pause();
-      const batch = left.slice(from, from + IN_PLACE);
-      const verdicts = this.#timed(() => verifyBatch(batch.map(signedMessage)));
-      this.#learn(batch, verdicts);
-    }
+  /** A batch of these transactions, with their hashes and the replay keys of the plain transfers. */
+  async hash(transactions: Slices): Promise<TransactionBatch> {
+    const hashes = this.#sha3(transactions);
+    const batch = new TransactionBatch(transactions, this.#networkId);
+    [batch.hashes, batch.replayKeys] = await Promise.all([hashes, this.#sha3(batch.signedParts())]);
+    return batch;
   }
 
-  /** Verifies as many as the pool accepts. @returns the rest, or all if there is no pool */
-  async #inPool(unknown: readonly PreparedTransaction[]): Promise<readonly PreparedTransaction[]> {
-    let from = 0;
-    for (; from < unknown.length && this.#pool?.ready; from += AHEAD) {
-      const batch = unknown.slice(from, from + AHEAD);
+  /** Decodes the transactions that are not plain transfers. */
+  decode(batch: TransactionBatch, refuse: Refuse): Promise<void> {
+    return this.#forEachSliced(batch.others, (index) => {
       try {
-        const verdicts = await this.#pool.verifyBatch(batch.map(signedMessage));
-        this.#learn(batch, verdicts);
-      } catch {
-        break; // The pool is full, or its threads are failing.
+        batch.decode(index);
+      } catch (error) {
+        refuse(index, error);
       }
-    }
-    return unknown.slice(from);
-  }
-
-  /** Processes the items in order, and yields between slices. */
-  async forEachSliced<T>(items: readonly T[], work: (item: T, index: number) => void): Promise<void> {
-    let spent = 0;
-    for (const [index, item] of items.entries()) {
-      if (spent >= SLICE) {
-        await this.#pause();
-        spent = 0;
-      }
-      this.#cost = 0;
-      work(item, index);
-      spent += this.#cost;
-    }
-  }
-
-  /** Adds the cost of decoding one transaction to the current slice. */
-  decoding(): void {
-    this.#cost += DECODING_COST;
-  }
-
-  /**
-   * True if the signature is valid, and for evidence, which is verified separately. Adds its cost to the current slice.
-   */
-  isValid(prepared: PreparedTransaction): boolean {
-    if (prepared.payer === null) return true;
-    return this.#verdict(prepared, 1, () => {
-      const { publicKey, message, signature } = signedMessage(prepared);
-      return verify(publicKey, message, signature);
+      return DECODING_COST;
     });
   }
 
-  /**
-   * Verifies evidence against the keys in the state. Unknown offenders are left for the ledger to reject.
-   * @param refused called for each invalid piece, with its index
-   */
+  /** Returns those of these decoded transactions whose signature is invalid. Evidence has none. */
+  async findForged(batch: TransactionBatch, indexes: readonly number[]): Promise<number[]> {
+    const signed = indexes.filter((index) => batch.other(index)?.payer !== null);
+    const forged: number[] = [];
+    for (let from = 0; from < signed.length; ) {
+      if (from > 0) await this.#pause();
+      const isPooled = this.#pool?.ready === true && signed.length - from >= MIN_POOLED_SIGNATURES;
+      const part = signed.slice(from, from + (isPooled ? IN_POOL : evenShare(signed.length - from, IN_PLACE)));
+      const verdicts = await this.#verify(batch.packSignatures(part), isPooled);
+      for (let at = verdicts.indexOf(0); at !== -1; at = verdicts.indexOf(0, at + 1)) forged.push(part[at]!);
+      from += part.length;
+    }
+    this.#count(signed.length, forged.length);
+    return forged;
+  }
+
+  /** Verifies evidence against the keys in the state. Unknown offenders are left for the ledger to reject. */
   verifyEvidence(
-    prepared: readonly (PreparedTransaction | null)[],
+    batch: TransactionBatch,
+    indexes: readonly number[],
     validators: ReadonlyMap<string, Actor>,
-    refused: (error: CodedError, index: number) => void,
+    refuse: Refuse,
   ): Promise<void> {
-    return this.forEachSliced(prepared, (one, index) => {
-      const evidence = one === null ? null : getEvidence(one);
+    return this.#forEachSliced(indexes, (index) => {
+      const prepared = batch.decode(index);
+      const evidence = getEvidence(prepared);
       const offender = evidence === null ? undefined : validators.get(toHex(evidence.address));
-      if (offender === undefined || this.#isProven(one!, evidence!, offender.publicKey)) return;
-      const message = `A signature in evidence ${one!.hashHex} was not made by the accused validator.`;
-      refused(new CodedError('EVIDENCE_SIGNATURE_INVALID', message), index);
+      // An address has only one key, so the result can be cached.
+      if (offender === undefined || prepared.isProven) return 0;
+      prepared.isProven = this.#timed(() =>
+        verifyEvidence(evidence!, offender.publicKey, prepared.transaction.networkId),
+      );
+      this.#count(1, prepared.isProven ? 0 : 1);
+      const message = `A signature in evidence ${prepared.hashHex} was not made by the accused validator.`;
+      if (!prepared.isProven) refuse(index, new CodedError('EVIDENCE_SIGNATURE_INVALID', message));
+      return 2;
     });
   }
 
   /** Verifies the relay records in proofs, and caches the results for the ledger. */
-  verifyRecords(prepared: readonly (PreparedTransaction | null)[], book: RelayOverlay): Promise<void> {
-    return this.forEachSliced(prepared, (one) => {
-      if (one !== null && preverifyRecord(book, one)) this.#cost += 2;
-    });
+  verifyRecords(batch: TransactionBatch, indexes: readonly number[], book: RelayOverlay): Promise<void> {
+    return this.#forEachSliced(indexes, (index) => (preverifyRecord(book, batch.decode(index)) ? 2 : 0));
   }
 
-  /** An address has only one key, so the result can be cached. */
-  #isProven(prepared: PreparedTransaction, evidence: Evidence, publicKey: Uint8Array): boolean {
-    return this.#verdict(prepared, 2, () => verifyEvidence(evidence, publicKey, prepared.transaction.networkId));
+  /** If the pool is full or its threads are failing, this thread does the work. The same holds for `#verify`. */
+  async #sha3(slices: Slices): Promise<Uint8Array> {
+    const inPlace = (): Uint8Array => hashSlices('sha3-256', slices);
+    if (!this.#pool?.ready || slices.starts.length < MIN_POOLED_HASHES) return inPlace();
+    return this.#pool.hash('sha3-256', slices).catch(inPlace);
   }
 
-  #verdict(prepared: PreparedTransaction, cost: number, judge: () => boolean): boolean {
-    const known = this.#known(prepared);
-    if (known !== null) return known;
-    const valid = this.#timed(judge);
-    this.#cost += cost;
-    this.#learn([prepared], [valid]);
-    return valid;
+  async #verify(packed: Uint8Array, isPooled: boolean): Promise<Uint8Array> {
+    const inPlace = (): Uint8Array => this.#timed(() => verifyPacked(packed));
+    return isPooled ? this.#pool!.verify(packed).catch(inPlace) : inPlace();
   }
 
-  /** Null if this transaction has not been verified yet. */
-  #known(prepared: PreparedTransaction): boolean | null {
-    prepared.isValid ??= this.#verdicts.get(prepared.hashHex) ?? null;
-    return prepared.isValid;
-  }
-
-  #learn(prepared: readonly PreparedTransaction[], verdicts: readonly boolean[]): void {
-    for (const [i, one] of prepared.entries()) {
-      one.isValid = verdicts[i]!;
-      this.#verdicts.set(one.hashHex, one.isValid);
+  /** @param work returns what it has cost */
+  async #forEachSliced(indexes: readonly number[], work: (index: number) => number): Promise<void> {
+    let spent = 0;
+    for (const index of indexes) {
+      if (spent >= SLICE) {
+        await this.#pause();
+        spent = 0;
+      }
+      spent += work(index);
     }
-    const valid = verdicts.filter((verdict) => verdict).length;
-    this.#metrics.signatures.inc({ result: 'valid' }, valid);
-    this.#metrics.signatures.inc({ result: 'invalid' }, verdicts.length - valid);
+  }
+
+  #count(signatures: number, invalid: number): void {
+    if (signatures === 0) return;
+    this.#metrics.signatures.inc({ result: 'valid' }, signatures - invalid);
+    this.#metrics.signatures.inc({ result: 'invalid' }, invalid);
   }
 
   #timed<T>(work: () => T): T {
@@ -179,15 +158,12 @@ export class Verifier {
     return result;
   }
 
-  /** The cost of the current item. `work` is synchronous, so interleaved loops can share this field. */
-  #cost = 0;
-
   #pause(): Promise<void> {
     return new Promise((resolve) => this.#clock.after(0, resolve));
   }
 }
 
-function signedMessage({ transaction, bytes }: PreparedTransaction): SignedMessage {
-  const { publicKey, signature } = transaction;
-  return { publicKey, message: signedPart(bytes), signature };
+/** The size of the fewest equal parts of at most `most`. A small last batch would be expensive. */
+function evenShare(total: number, most: number): number {
+  return Math.ceil(total / Math.ceil(total / most));
 }

@@ -1,5 +1,6 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
+import type { Slices } from '../../../../wasm/slices.ts';
 import { VRF_PROOF_BYTES } from '../consensus/ecvrf.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import {
@@ -12,7 +13,7 @@ import {
   NETWORK_ID,
 } from '../encoding/canonical.ts';
 import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
-import { merkleRoot } from '../encoding/merkle.ts';
+import { merkleRoot, merkleRootOfSlices } from '../encoding/merkle.ts';
 import {
   HASH_BYTES,
   MAX_BLOCK_BYTES,
@@ -21,6 +22,7 @@ import {
   MAX_TRANSACTION_BYTES,
 } from '../encoding/sizes.ts';
 import { type BlockHeader, BlockHeaderSchema, BlockSchema } from '../gen/block_pb.ts';
+import { splitBlock, splitBody } from './body.ts';
 
 export { HASH_BYTES };
 /** The header version of genesis, and of all blocks before protocol version 2. */
@@ -80,6 +82,14 @@ export interface Block {
   transactions: Uint8Array[];
 }
 
+/** An encoded block whose header is decoded. The other fields are views into its bytes. */
+export interface LocatedBlock {
+  readonly header: Header;
+  readonly headerBytes: Uint8Array;
+  /** Their buffer is the block's body. */
+  readonly transactions: Slices;
+}
+
 const HEADER: Format<typeof BlockHeaderSchema> = {
   schema: BlockHeaderSchema,
   name: 'block header',
@@ -121,13 +131,32 @@ export function decodeBlock(bytes: Uint8Array): Block {
   const header = headerOf(wire.blockHeader, 'BLOCK');
   checkComplete(header);
   checkTransactions(wire.transactions);
-  if (!equalBytes(bodyRoot(wire.transactions), header.bodyRoot)) {
-    throw new CodedError('BLOCK_BODY_ROOT_MISMATCH', 'the transactions do not match the body root in the header', {
-      height: header.height,
-      transactions: wire.transactions.length,
-    });
-  }
+  checkBodyRoot(header, bodyRoot(wire.transactions), wire.transactions.length);
   return { header, transactions: wire.transactions };
+}
+
+/**
+ * Accepts the same blocks as decodeBlock if `requireBodyRoot` follows, but copies nothing and makes no object for a
+ * transaction. @throws BLOCK_*
+ */
+export function locateBlock(bytes: Uint8Array): LocatedBlock {
+  ensure(bytes.length <= MAX_BLOCK_BYTES, 'BLOCK', 'block', `has at most ${MAX_BLOCK_BYTES} bytes`);
+  const { header: headerBytes, body } = splitBlock(bytes);
+  const { blockHeader } = decodeCanonical(BLOCK, bytes.subarray(0, bytes.length - body.length));
+  const header = headerOf(blockHeader!, 'BLOCK');
+  checkComplete(header);
+  return { header, headerBytes, transactions: splitBody(body) };
+}
+
+/** @throws BLOCK_BODY_ROOT_MISMATCH */
+export function requireBodyRoot({ header, transactions }: LocatedBlock): void {
+  checkBodyRoot(header, bodyRootOf(transactions), transactions.starts.length);
+}
+
+function checkBodyRoot(header: Header, root: Uint8Array, transactions: number): void {
+  if (equalBytes(root, header.bodyRoot)) return;
+  const message = 'the transactions do not match the body root in the header';
+  throw new CodedError('BLOCK_BODY_ROOT_MISMATCH', message, { height: header.height, transactions });
 }
 
 /** A block's ID: the SHA-256 of its encoded header. */
@@ -138,6 +167,11 @@ export function blockHash(header: Header): Uint8Array {
 /** Merkle root over the bytes of the transactions in order (merkle.ts); 32 zero bytes for none. */
 export function bodyRoot(transactions: readonly Uint8Array[]): Uint8Array {
   return merkleRoot(transactions);
+}
+
+/** Like bodyRoot, for transactions that lie in one buffer. */
+export function bodyRootOf(transactions: Slices): Uint8Array {
+  return merkleRootOfSlices(transactions);
 }
 
 function headerFields(header: Header, prefix: CodePrefix) {

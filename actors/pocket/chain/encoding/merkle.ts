@@ -1,6 +1,8 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { hashMany } from '../../../../wasm/hash/hash-many.ts';
+import { hashSlices } from '../../../../wasm/hash/hash-slices.ts';
 import { sha256Batch } from '../../../../wasm/hash/sha256-batch.ts';
+import { copyBytes, type Slices } from '../../../../wasm/slices.ts';
 
 const HASH_BYTES = 32;
 const INNER_BYTES = 1 + 2 * HASH_BYTES;
@@ -11,9 +13,18 @@ const INNER_BYTES = 1 + 2 * HASH_BYTES;
  * zero bytes.
  */
 export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
-  if (leaves.length === 0) return new Uint8Array(HASH_BYTES);
+  return rootOfDigests(hashMany('sha256', encodeLeaves(leaves)));
+}
+
+/** Like merkleRoot, for leaves that lie in one buffer. */
+export function merkleRootOfSlices(leaves: Slices): Uint8Array {
+  return rootOfDigests(hashSlices('sha256', leaves, 0));
+}
+
+function rootOfDigests(digests: Uint8Array): Uint8Array {
+  if (digests.length === 0) return new Uint8Array(HASH_BYTES);
   // Level by level with an odd last node carried up gives the same tree as the recursive definition.
-  let level = hashMany('sha256', encodeLeaves(leaves));
+  let level = digests;
   while (level.length > HASH_BYTES) level = levelAbove(level);
   return level;
 }
@@ -95,9 +106,9 @@ function levelAbove(level: Uint8Array): Uint8Array {
     INNER_BYTES,
     (i, buffer, offset) => {
       buffer[offset] = 1;
-      buffer.set(level.subarray(i * 2 * HASH_BYTES, (i + 1) * 2 * HASH_BYTES), offset + 1);
+      copyBytes(level, i * 2 * HASH_BYTES, (i + 1) * 2 * HASH_BYTES, buffer, offset + 1);
     },
-    (i, buffer, offset) => above.set(buffer.subarray(offset, offset + HASH_BYTES), i * HASH_BYTES),
+    (i, buffer, offset) => copyBytes(buffer, offset, offset + HASH_BYTES, above, i * HASH_BYTES),
   );
   above.set(odd, pairs * HASH_BYTES);
   return above;

@@ -148,9 +148,11 @@ export function recipientOf(message: Message): Uint8Array {
 /** Names of the actor types in parameters, by type. */
 const ACTOR_PARAM_NAMES = ['', 'app', 'servicer', 'fisherman', 'validator', 'gateway'] as const;
 
+export const SEND_FEE_PARAM = 'message_send_fee';
+
 /** The name of the parameter that holds the message's fee. Null if it is free. */
 export function feeParam(message: Message): string | null {
-  if (message.type === 'utility.MessageSend') return 'message_send_fee';
+  if (message.type === 'utility.MessageSend') return SEND_FEE_PARAM;
   if (message.type === 'utility.MessageDoubleSign') return null;
   const verbs = {
     'utility.MessageStake': 'stake',

@@ -1,8 +1,14 @@
 import { fromHex } from '../../chain/encoding/hex.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
 
-/** A block's changes to balances, overlaid on the parent's state. */
-export class Balances {
+/** Balances during a block, by hex address. */
+export interface Funds {
+  get(address: string): bigint;
+  add(address: string, amount: bigint): void;
+}
+
+/** A block's changes to a few balances, overlaid on the parent's state. */
+export class Balances implements Funds {
   readonly #parent: ReadonlyMap<string, bigint>;
   readonly #written = new Map<string, bigint>();
 

@@ -33,22 +33,21 @@ export class BlockSpace {
     this.#limits = limits;
   }
 
-  fit(prepared: PreparedTransaction): Fit {
-    const [limits, used] = [this.#limits, this.#used];
+  fit(length: number, quota: Quota | null): Fit {
+    const limits = this.#limits;
+    const used = this.#used;
     if (used.transactions >= limits.transactions) return 'full';
-    const quota = quotaOf(prepared);
     if (quota !== null && used[quota] >= limits[quota === 'reportProofs' ? 'reports' : quota]) return 'skip';
-    const bytes = prepared.bytes.length + limits.overheadBytes;
+    const bytes = length + limits.overheadBytes;
     // Too large even for an empty block: waiting for it would hold up the queue until it expires.
     if (bytes > limits.bytes) return 'skip';
     return used.bytes + bytes > limits.bytes ? 'full' : 'fits';
   }
 
-  take(prepared: PreparedTransaction): void {
-    const quota = quotaOf(prepared);
+  take(length: number, quota: Quota | null): void {
     if (quota !== null) this.#used[quota]++;
     this.#used.transactions++;
-    this.#used.bytes += prepared.bytes.length + this.#limits.overheadBytes;
+    this.#used.bytes += length + this.#limits.overheadBytes;
   }
 }
 
@@ -65,6 +64,8 @@ export function scaleLimits(limits: BlockLimits, blocks: number): BlockLimits {
   };
 }
 
-export function quotaOf({ claim, transaction }: PreparedTransaction): Quota | null {
-  return claim === null ? null : QUOTAS[transaction.message.type as keyof typeof QUOTAS];
+/** @param prepared null for a plain transfer */
+export function quotaOf(prepared: PreparedTransaction | null): Quota | null {
+  if (prepared === null || prepared.claim === null) return null;
+  return QUOTAS[prepared.transaction.message.type as keyof typeof QUOTAS];
 }

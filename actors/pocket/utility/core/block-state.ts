@@ -1,6 +1,6 @@
 import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { ActorOverlay } from './actor-overlay.ts';
-import type { Balances } from './balances.ts';
+import type { Balances, Funds } from './balances.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
 
@@ -10,7 +10,7 @@ export interface BlockState {
   readonly height: bigint;
   /** The parameters that this block has changed so far. */
   readonly changedParams: Map<string, string>;
-  readonly accounts: Balances;
+  readonly accounts: Funds;
   readonly pools: Balances;
   readonly validators: ActorOverlay;
   /** Null before relays begin. */

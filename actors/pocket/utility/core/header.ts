@@ -3,10 +3,9 @@ import {
   BEACON_BLOCK_VERSION,
   type BeaconProof,
   BLOCK_VERSION,
-  type Block,
-  bodyRoot,
   HASH_BYTES,
   type Header,
+  type LocatedBlock,
 } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { activeValidators } from '../../chain/consensus/validators.ts';
@@ -43,7 +42,7 @@ export const TRANSACTION_OVERHEAD_BYTES = 4;
 export function draftHeader(
   terms: ProposalTerms,
   prevStateHash: Uint8Array,
-  transactions: readonly Uint8Array[],
+  bodyRoot: Uint8Array,
   rules: LedgerRules,
 ): Header {
   return {
@@ -59,7 +58,7 @@ export function draftHeader(
     nextValSetHash: new Uint8Array(),
     ...(terms.beacon ? { version: BEACON_BLOCK_VERSION, beacon: terms.beacon } : { version: BLOCK_VERSION }),
     parentHash: terms.parent,
-    bodyRoot: bodyRoot(transactions),
+    bodyRoot,
   };
 }
 
@@ -89,12 +88,15 @@ function proposalInvalid({ height }: ProposalTerms, reason: string, options?: Er
   return new CodedError('PROPOSAL_INVALID', `Cannot build a block: ${reason}.`, { height }, options);
 }
 
-/** The checks that do not need the parent. The decoder has checked the body root. @throws BLOCK_INVALID */
-export function checkBlock(block: Block, encodedBytes: number, rules: LedgerRules): void {
+/** The checks that do not need the parent. @throws BLOCK_INVALID */
+export function checkBlock(block: LocatedBlock, encodedBytes: number, rules: LedgerRules): void {
   const { header, transactions } = block;
   const check = (ok: boolean, reason: string): void => requireBlock(header, ok, reason);
   check(encodedBytes <= rules.maxBlockBytes, `it has ${encodedBytes} bytes, and the limit is ${rules.maxBlockBytes}`);
-  check(transactions.length <= MAX_BLOCK_TRANSACTIONS, `it has more than ${MAX_BLOCK_TRANSACTIONS} transactions`);
+  check(
+    transactions.starts.length <= MAX_BLOCK_TRANSACTIONS,
+    `it has more than ${MAX_BLOCK_TRANSACTIONS} transactions`,
+  );
   check(header.height > 0n, 'the genesis block cannot be executed');
   check(header.networkId === rules.networkId, `it belongs to network ${header.networkId}`);
 }

@@ -6,10 +6,10 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import { genesisText, NETWORK, send, testKey } from '../testing/fixtures.ts';
-import { applyBlock, type LedgerBlock, selectTransactions } from './ledger.ts';
+import { applyBlock, type LedgerBlock, type MapState, selectTransactions, touchedAccounts } from '../testing/ledger.ts';
 import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
 import { ledgerRules } from './rules.ts';
-import { type StateView, touchedKeys, validatorsByAddress } from './state-view.ts';
+import { validatorsByAddress } from './state-view.ts';
 
 const FEE = 10_000n;
 const keys = [1, 2, 3, 4].map(testKey);
@@ -19,11 +19,7 @@ const rules = ledgerRules(genesis);
 const fees = toHex(POOL_FEE_COLLECTOR);
 const dao = toHex(POOL_DAO);
 
-function view(
-  balances: Record<string, bigint>,
-  pools: Record<string, bigint> = {},
-  replayed: string[] = [],
-): StateView {
+function view(balances: Record<string, bigint>, pools: Record<string, bigint> = {}, replayed: string[] = []): MapState {
   return {
     accounts: new Map(Object.entries(balances)),
     pools: new Map(Object.entries(pools)),
@@ -141,7 +137,7 @@ function prepared({ from, to, amount, nonce }: Plan['sends'][number]): PreparedT
   cache.set(id, known);
   return known;
 }
-const planned = ({ balances, pot }: Plan): StateView =>
+const planned = ({ balances, pot }: Plan): MapState =>
   view(Object.fromEntries(keys.map(({ hex }, i) => [hex, balances[i]!])), { [fees]: pot });
 
 /** A naive model of the ledger: plain numbers in one object, no overlay. Returns null if the block is invalid. */
@@ -213,7 +209,7 @@ test("a proposer's selection always forms a valid block in which every sender pa
   fc.assert(
     fc.property(anyState, (plan) => {
       const limits = { bytes: 1_000_000, overheadBytes: 0, transactions: 1_000, claims: 0, proofs: 0, reports: 0 };
-      const { chosen } = selectTransactions(planned(plan), plan.sends.map(prepared), rules, block([]), limits);
+      const chosen = selectTransactions(planned(plan), plan.sends.map(prepared), rules, block([]), limits);
       const { receipts } = applyBlock(planned(plan), block(chosen), rules);
       assert.ok(receipts.every(({ code }) => code === 0));
     }),
@@ -223,7 +219,7 @@ test("a proposer's selection always forms a valid block in which every sender pa
 
 test('touched keys name each account once', () => {
   const tx = prepareTransaction(send(alice, leader.address, 1n, 'a'));
-  const touched = touchedKeys([tx, tx], leader.address);
-  assert.deepEqual(touched.accounts.map(toHex).sort(), [alice.hex, leader.hex].sort());
+  const touched = touchedAccounts([tx, tx], leader.address);
+  assert.deepEqual(touched.sort(), [alice.hex, leader.hex].sort());
   assert.equal(genesis.networkId, NETWORK);
 });

@@ -10,8 +10,7 @@ import type { Report } from '../../chain/state/report.ts';
 import { type Message, type MessageSend, recipientOf } from '../../chain/transactions/messages.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
 import { ActorOverlay } from './actor-overlay.ts';
-import { Balances } from './balances.ts';
-import { type BlockLimits, BlockSpace } from './block-space.ts';
+import { Balances, type Funds } from './balances.ts';
 import type { BlockState } from './block-state.ts';
 import { applyGovernanceMessage } from './governance/messages.ts';
 import { paramChanges } from './governance/param-changes.ts';
@@ -39,54 +38,50 @@ export interface BlockTerms {
   readonly parentSigners: ReadonlySet<string> | null;
 }
 
-/**
- * A block as the ledger sees it. The caller has verified all signatures, those in evidence against the keys in the
- * parent's state.
- */
-export interface LedgerBlock extends BlockTerms {
-  readonly transactions: readonly PreparedTransaction[];
-}
+/** What a block changes, apart from the balances of accounts. */
+export type LedgerChanges = Omit<ChangeSet, 'accounts'>;
 
-/** A block in progress: the constructor begins it, transactions are applied in order, and `end` finishes it. */
-class BlockLedger {
+/**
+ * The general ledger, for one block: the constructor begins it, transactions are applied in order, and `end` finishes it.
+ * `BatchLedger` drives it, and applies successful plain transfers itself. A rule for Send that is added here must be added there.
+ */
+export class BlockLedger {
   readonly #state: BlockState;
   /** The validators in the parent's state, by hex address. Evidence was verified against their keys. */
   readonly #verified: StateView['validators'];
-  /** The replay window, plus this block's transactions so far. */
-  readonly #replayed: Set<string>;
   /** The claim or report that results from the last admitted transaction. */
   #judged: Claim | Report | null = null;
 
-  constructor(view: StateView, rules: LedgerRules, { height, parentSigners }: BlockTerms) {
+  constructor(view: StateView, accounts: Funds, rules: LedgerRules, { height, parentSigners }: BlockTerms) {
     const relays = relaysAt(rules, height);
     this.#state = {
       rules,
       height,
       changedParams: new Map(rules.activated),
-      accounts: new Balances(view.accounts),
+      accounts,
       pools: new Balances(view.pools),
       validators: new ActorOverlay(view.validators),
       relays: relays && new RelayOverlay(view.relays!, relays, height),
     };
     this.#verified = view.validators;
-    this.#replayed = new Set(view.replayed);
     if (this.#state.relays?.startsSession) retargetServices(this.#state.relays);
     if (parentSigners !== null) countMissedBlocks(this.#state, view.voters, parentSigners);
   }
 
-  /** An account's balance at this point of the block. */
-  balanceOf(address: string): bigint {
-    return this.#state.accounts.get(address);
+  /** Adds fees that were taken from their payers. */
+  collectFees(amount: bigint): void {
+    this.#state.pools.add(FEES, amount);
   }
 
   /**
    * Checks that a transaction is valid at this point of the block. An error makes a block that contains it invalid.
+   * @param isReplay its replay key is in the window, or was used earlier in the block
    * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, INSUFFICIENT_FUNDS (for the fee)
    */
-  admit(prepared: PreparedTransaction): void {
+  admit(prepared: PreparedTransaction, isReplay: boolean): void {
     const { rules, height, accounts, validators, relays } = this.#state;
     checkStatelessRules(prepared, rules, height);
-    if (this.#replayed.has(prepared.replayHex)) {
+    if (isReplay) {
       throw new CodedError('TX_COMMITTED', 'The transaction is already committed.', { hash: prepared.hashHex });
     }
     const evidence = getEvidence(prepared);
@@ -111,11 +106,10 @@ class BlockLedger {
   /** Applies an admitted transaction. The fee is charged first and is kept even if the message fails. */
   apply(prepared: PreparedTransaction): ReceiptRow {
     const { message, validUntilHeight } = prepared.transaction;
-    this.#replayed.add(prepared.replayHex);
     if (prepared.payer !== null) {
       const fee = feeOf(this.#state.rules, message);
       this.#state.accounts.add(prepared.sender, -fee);
-      this.#state.pools.add(FEES, fee);
+      this.collectFees(fee);
     }
     const { code, message: error } = this.#attempt(prepared);
     return {
@@ -148,8 +142,9 @@ class BlockLedger {
   /**
    * Ends the block: splits the fees between the proposer (rounded down) and the DAO, settles due reports and claims, pays out due
    * stakes, and unstakes actors that have been paused too long.
+   * @throws CodedError TX_SERVICE_URL_INVALID
    */
-  end(proposer: Uint8Array): ChangeSet {
+  end(proposer: Uint8Array): LedgerChanges {
     const { rules, accounts, pools, validators, relays } = this.#state;
     const fees = pools.get(FEES);
     const reward = (fees * rules.proposerPercentage) / 100n;
@@ -164,10 +159,11 @@ class BlockLedger {
     unstakeLongPaused(this.#state);
     const decided = validators.changes();
     const relayed = relays?.changes() ?? { actors: [], removedActors: [], values: [] };
+    const actors = [...decided.actors, ...relayed.actors];
+    for (const actor of actors) requireStorable(actor);
     return {
-      accounts: accounts.changes(),
       pools: pools.changes(),
-      actors: [...decided.actors, ...relayed.actors],
+      actors,
       removedActors: [...decided.removedActors, ...relayed.removedActors],
       values: [...relayed.values, ...paramChanges(this.#state)],
     };
@@ -215,26 +211,6 @@ function send({ accounts }: BlockState, { from, to, amount }: MessageSend): void
 }
 
 /**
- * The state transition: returns a block's state changes and the result of each transaction.
- * @throws CodedError with the reason why the block is invalid
- */
-export function applyBlock(
-  view: StateView,
-  block: LedgerBlock,
-  rules: LedgerRules,
-): { changes: ChangeSet; receipts: ReceiptRow[] } {
-  const ledger = new BlockLedger(view, rules, block);
-  const receipts: ReceiptRow[] = [];
-  for (const prepared of block.transactions) {
-    ledger.admit(prepared);
-    receipts.push(ledger.apply(prepared));
-  }
-  const changes = ledger.end(block.proposer);
-  for (const actor of changes.actors) requireStorable(actor);
-  return { changes, receipts };
-}
-
-/**
  * Checks the block's result and not its messages: a stake that fails, or whose URL is replaced in the same block, writes no such
  * row, so existing chains may contain one.
  * @throws CodedError TX_SERVICE_URL_INVALID
@@ -243,48 +219,6 @@ function requireStorable({ address, serviceUrl }: Actor): void {
   if (isStorableText(serviceUrl)) return;
   const actor = toHex(address);
   throw new CodedError('TX_SERVICE_URL_INVALID', `The service URL of ${actor} contains a NUL character.`, { actor });
-}
-
-/**
- * Picks the transactions of a proposal from the candidates, in order, until the block is full.
- * @returns `rejected`: candidates that would make the block invalid or cannot be paid in full. They use none of the limits.
- */
-export function selectTransactions(
-  view: StateView,
-  candidates: readonly PreparedTransaction[],
-  rules: LedgerRules,
-  terms: BlockTerms,
-  limits: BlockLimits,
-): { chosen: PreparedTransaction[]; rejected: PreparedTransaction[] } {
-  const ledger = new BlockLedger(view, rules, terms);
-  const space = new BlockSpace(limits);
-  const chosen: PreparedTransaction[] = [];
-  const rejected: PreparedTransaction[] = [];
-  for (const prepared of candidates) {
-    const fit = space.fit(prepared);
-    if (fit === 'full') break;
-    if (fit === 'skip') continue;
-    if (tryApply(ledger, prepared, rules)) {
-      space.take(prepared);
-      chosen.push(prepared);
-    } else {
-      rejected.push(prepared);
-    }
-  }
-  return { chosen, rejected };
-}
-
-/** Applies a transaction if it is valid at this point of the block and its sender can pay for it in full. */
-function tryApply(ledger: BlockLedger, prepared: PreparedTransaction, rules: LedgerRules): boolean {
-  if (ledger.balanceOf(prepared.sender) < costOf(prepared, rules)) return false;
-  try {
-    ledger.admit(prepared);
-  } catch (error) {
-    if (error instanceof CodedError) return false;
-    throw error;
-  }
-  ledger.apply(prepared);
-  return true;
 }
 
 /**

@@ -1,7 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { addressHex, addressOf } from '../../chain/encoding/address.ts';
-import { type HashList, joinHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { hasControlCharacter } from '../../chain/encoding/text.ts';
 import { hasRule, type ProtocolRule, RULES_SINCE } from '../../chain/governance/versions.ts';
@@ -41,8 +40,8 @@ export interface PreparedTransaction {
   readonly sender: string;
   /** Hex key of the claim or report that it makes or proves. */
   readonly claim: string | null;
-  /** The cached result of verifying its signature or its evidence. Null until it is verified. */
-  isValid: boolean | null;
+  /** True once the signatures in its evidence are verified. */
+  isProven: boolean;
 }
 
 /** Decodes and checks a transaction. The result keeps a reference to `bytes`. @throws CodedError TX_* */
@@ -61,24 +60,13 @@ export function prepareTransaction(bytes: Uint8Array, hash = transactionHash(byt
     isPayersKey: payer === null || equalBytes(addressOf(transaction.publicKey), payer),
     sender: senderOf(transaction.message),
     claim: submissionKeyOf(transaction.message),
-    isValid: null,
+    isProven: false,
   };
 }
 
 /** The evidence in a transaction, or null for other message types. */
 export function getEvidence({ transaction: { message } }: PreparedTransaction): Evidence | null {
   return message.type === 'utility.MessageDoubleSign' ? message : null;
-}
-
-/** The paying addresses of these transactions, keyed by `sender`. */
-export function payersOf(transactions: readonly PreparedTransaction[]): Map<string, Uint8Array> {
-  const payers = new Map<string, Uint8Array>();
-  for (const { sender, payer } of transactions) if (payer !== null) payers.set(sender, payer);
-  return payers;
-}
-
-export function replayKeysOf(transactions: readonly PreparedTransaction[]): HashList {
-  return joinHashes(transactions.map(({ replayKey }) => replayKey));
 }
 
 function submissionKeyOf(message: Message): string | null {

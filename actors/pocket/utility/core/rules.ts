@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import { addressHex } from '../../chain/encoding/address.ts';
 import { minAmount } from '../../chain/encoding/amounts.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
 import { activatedAt, type Schedule, withChanges } from '../../chain/governance/activation.ts';
 import { integerParam } from '../../chain/governance/param-value.ts';
@@ -26,10 +26,10 @@ import {
   POOL_VALIDATOR_STAKE,
   POOLS,
 } from '../../chain/state/pools.ts';
-import { feeParam, type Message } from '../../chain/transactions/messages.ts';
+import { feeParam, type Message, SEND_FEE_PARAM } from '../../chain/transactions/messages.ts';
 
 /**
- * The most transactions in a block on any network. At 100 µs per signature, a full block verifies in about a second on
+ * The most transactions in a block on any network. A full block of transfers verifies in a quarter of a second on
  * one core, well within a round's timeout.
  */
 export const MAX_BLOCK_TRANSACTIONS = 10_000;
@@ -174,11 +174,16 @@ export function relaysAt({ relays }: LedgerRules, height: bigint): RelayRules | 
   return relays !== null && height >= relays.from ? relays : null;
 }
 
-/** True for a pool address at this height. Pools have no keys. */
+/** The hex addresses of the pools at this height. Pools have no keys. */
+export function poolsAt(rules: LedgerRules, height: bigint): string[] {
+  const pools = [...rules.poolAddresses];
+  if (hasRule(rules.version, 'stakedGateways')) pools.push(toHex(POOL_GATEWAY_STAKE));
+  if (relaysAt(rules, height) !== null) pools.push(toHex(POOL_PROPOSER_REWARD));
+  return pools;
+}
+
 export function isPool(rules: LedgerRules, height: bigint, address: Uint8Array): boolean {
-  if (rules.poolAddresses.has(addressHex(address))) return true;
-  if (hasRule(rules.version, 'stakedGateways') && equalBytes(address, POOL_GATEWAY_STAKE)) return true;
-  return relaysAt(rules, height) !== null && equalBytes(address, POOL_PROPOSER_REWARD);
+  return poolsAt(rules, height).includes(addressHex(address));
 }
 
 /** The staking rules of an actor type at this height. @throws CodedError TX_ACTOR_TYPE */
@@ -199,6 +204,11 @@ export function stakingRules(rules: LedgerRules, actorType: number): StakingRule
 export function feeOf(rules: LedgerRules, message: Message): bigint {
   const name = feeParam(message);
   return name === null ? 0n : (rules.fees.get(name) ?? 0n);
+}
+
+/** `feeOf` a Send. */
+export function transferFee(rules: LedgerRules): bigint {
+  return rules.fees.get(SEND_FEE_PARAM) ?? 0n;
 }
 
 function fees(params: Params): ReadonlyMap<string, bigint> {

@@ -7,9 +7,9 @@ import { NO_HEIGHT } from '../../chain/state/actor.ts';
 import { POOL_VALIDATOR_STAKE } from '../../chain/state/pools.ts';
 import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../testing/chain.ts';
 import { genesisText, type TestKey, testKey } from '../testing/fixtures.ts';
+import { touchedAccounts } from '../testing/ledger.ts';
 import { prepareTransaction } from './prepared-transaction.ts';
 import { ledgerRules } from './rules.ts';
-import { touchedKeys } from './state-view.ts';
 
 const FEE = 10_000n;
 const STAKE = 15_000_000_000n;
@@ -329,6 +329,5 @@ test('a message touches the paying accounts, and evidence touches none', () => {
     c.sign(actorMessageOf('Pause', alice, owner), owner),
     prepareTransaction(doubleSign(bob, 1n, MAX_AGE)),
   ];
-  const { accounts } = touchedKeys(transactions, carol.address);
-  assert.deepEqual(accounts.map(toHex), [carol.hex, owner.hex]);
+  assert.deepEqual(touchedAccounts(transactions, carol.address), [carol.hex, owner.hex]);
 });

@@ -16,14 +16,13 @@ import { evidenceOf } from '../../chain/transactions/evidence.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
 import type { ChangeSet, ReceiptRow, RelayRequest, RelayStateReply } from '../../persistence/protocol.ts';
-import { applyBlock, type LedgerBlock } from '../core/ledger.ts';
 import { type PreparedTransaction, prepareTransaction } from '../core/prepared-transaction.ts';
 import type { RelayView } from '../core/relays/relay-overlay.ts';
-import { relayPayees, relayRequest, relayView } from '../core/relays/relay-view.ts';
+import { relayRequest, relayView } from '../core/relays/relay-view.ts';
 import { type LedgerRules, ledgerRules, relaysAt, rulesAt } from '../core/rules.ts';
-import { dueActors } from '../core/staking.ts';
-import { type StateView, touchedKeys, validatorsByAddress } from '../core/state-view.ts';
+import { touchedPools, validatorsByAddress } from '../core/state-view.ts';
 import { NETWORK, type TestKey } from './fixtures.ts';
+import { applyBlock, type LedgerBlock, type MapState } from './ledger.ts';
 
 /** What a block of a test chain is made of. */
 export interface TestBlock {
@@ -44,7 +43,7 @@ export class TestChain {
   /** The parameters in the state. */
   params: Params;
   height = 0n;
-  view: StateView;
+  view: MapState;
   readonly #relays: RelayStore | null;
   #nonce = 0;
 
@@ -142,15 +141,11 @@ export class TestChain {
     return { block, result: applyBlock(this.#viewFor(block), block, this.rules) };
   }
 
-  /** Only the balances that a node would read, so that a payment to any other account shows up as lost funds. */
-  #viewFor(block: LedgerBlock): StateView {
+  /** Only the pools that a node would read, so that a payment to any other shows up as lost funds. */
+  #viewFor(block: LedgerBlock): MapState {
     const relays = this.#relaysFor(block);
-    const { accounts, pools } = touchedKeys(block.transactions, block.proposer, relays !== null);
-    accounts.push(...dueActors(this.view.validators.values(), block.height).map(({ output }) => output));
-    if (relays !== null) accounts.push(...relayPayees(relays, block.height));
-    const read = (keys: Uint8Array[], all: ReadonlyMap<string, bigint>) =>
-      new Map(keys.map(toHex).map((key) => [key, all.get(key) ?? 0n]));
-    return { ...this.view, accounts: read(accounts, this.view.accounts), pools: read(pools, this.view.pools), relays };
+    const pools = touchedPools(relays !== null).map(toHex);
+    return { ...this.view, pools: new Map(pools.map((pool) => [pool, this.view.pools.get(pool) ?? 0n])), relays };
   }
 }
 

@@ -17,9 +17,9 @@ import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { doubleSign, stakeOf, TestChain } from '../../testing/chain.ts';
 import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { TestMempool } from '../../testing/mempool.ts';
 import { claimOf, serve } from '../../testing/relays.ts';
-import { dropOutdated } from '../admission.ts';
-import { Mempool } from '../mempool.ts';
+import { dropOutdated } from '../mempool/admission.ts';
 import { prepareTransaction } from '../prepared-transaction.ts';
 import { checkGovernanceMessage } from './messages.ts';
 
@@ -201,13 +201,13 @@ test('sessions shrink only after the claim window has, and never under a pending
 
 test('a change drops the pending transactions that it makes invalid, and makes room for new evidence', () => {
   const chain = new GovernedChain().to(1n);
-  const mempool = new Mempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
+  const mempool = new TestMempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
   const evidence = (maxAge: bigint) => prepareTransaction(doubleSign(validator, 1n, maxAge));
   const payment = chain.sign(transfer, other);
   for (const one of [evidence(chain.rules.maxEvidenceAge), payment]) mempool.add(one, 0n, 0n, true);
-  assert.deepEqual(dropOutdated(mempool, chain.rules, 2n), []);
+  assert.equal(dropOutdated(mempool.real, chain.rules, 2n).count, 0);
   assert.deepEqual(chain.do(set('validator_max_evidence_age_in_blocks', 5n)), [0]);
-  dropOutdated(mempool, chain.rules, 3n);
+  dropOutdated(mempool.real, chain.rules, 3n);
   assert.deepEqual(mempool.page(0, 9), [payment]);
   mempool.checkRoom(evidence(5n));
 });

@@ -8,6 +8,7 @@ import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { TestChain } from '../../testing/chain.ts';
 import { SHORT_SESSIONS, stakedEntry, type TestKey } from '../../testing/fixtures.ts';
+import { TestMempool } from '../../testing/mempool.ts';
 import { claimOf } from '../../testing/relays.ts';
 import { ServiceChain } from '../../testing/service-chain.ts';
 import {
@@ -20,7 +21,6 @@ import {
   STAKE,
   serviceGenesis,
 } from '../../testing/service-network.ts';
-import { Mempool } from '../mempool.ts';
 
 const FREE = Object.fromEntries(
   ['claim', 'proof', 'report', 'report_proof'].map((name) => [`message_${name}_fee`, '0']),
@@ -138,7 +138,7 @@ test('an invalid report makes its block invalid, and reports have their own room
     assert.throws(() => chain.check(...messages), { code });
   }
 
-  const mempool = new Mempool({ max_transactions: 1, max_bytes: 10_000, max_per_sender: 1 });
+  const mempool = new TestMempool({ max_transactions: 1, max_bytes: 10_000, max_per_sender: 1 });
   const transfer: Message = { type: 'utility.MessageSend', from: FISHERMAN.address, to: APP.address, amount: 1n };
   for (const one of [transfer, first!, second!, third!].map((message) => chain.signed(message))) {
     mempool.checkRoom(one);

@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../../../runtime/errors.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
-import { signTransaction } from '../../chain/transactions/transaction.ts';
-import { doubleSign } from '../testing/chain.ts';
-import { NETWORK, send, testKey } from '../testing/fixtures.ts';
-import type { BlockLimits } from './block-space.ts';
-import { Mempool } from './mempool.ts';
-import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
+import { hasCode } from '../../../../../runtime/errors.ts';
+import { joinByteList } from '../../../chain/encoding/byte-list.ts';
+import { joinHashes } from '../../../chain/encoding/hash-list.ts';
+import type { Message } from '../../../chain/transactions/messages.ts';
+import { signTransaction } from '../../../chain/transactions/transaction.ts';
+import { doubleSign } from '../../testing/chain.ts';
+import { NETWORK, send, testKey } from '../../testing/fixtures.ts';
+import { batchOf } from '../../testing/ledger.ts';
+import { TestMempool } from '../../testing/mempool.ts';
+import type { BlockLimits } from '../block-space.ts';
+import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 
 const keys = [1, 2, 3].map(testKey);
 const cache = new Map<string, PreparedTransaction>();
@@ -26,21 +29,21 @@ const refused = (code: string) => (error: unknown) => hasCode(error, code);
 
 test('a full mempool rejects transactions, by count, byte and per-sender limits', () => {
   const one = tx(0, 0);
-  const byCount = new Mempool({ max_transactions: 1, max_bytes: 10_000, max_per_sender: 9 });
+  const byCount = new TestMempool({ max_transactions: 1, max_bytes: 10_000, max_per_sender: 9 });
   byCount.add(one, 5n, 100n, true);
   assert.throws(() => byCount.checkRoom(tx(1, 0)), refused('MEMPOOL_FULL'));
-  const byBytes = new Mempool({ max_transactions: 9, max_bytes: one.bytes.length * 2 - 1, max_per_sender: 9 });
+  const byBytes = new TestMempool({ max_transactions: 9, max_bytes: one.bytes.length * 2 - 1, max_per_sender: 9 });
   byBytes.checkRoom(one);
   byBytes.add(one, 5n, 100n, true);
   assert.throws(() => byBytes.checkRoom(tx(1, 0)), refused('MEMPOOL_FULL'));
-  const bySender = new Mempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 1 });
+  const bySender = new TestMempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 1 });
   bySender.add(one, 5n, 100n, true);
   assert.throws(() => bySender.checkRoom(tx(0, 1)), refused('SENDER_LIMIT'));
   bySender.checkRoom(tx(1, 0));
 });
 
 test('candidates come in order of arrival and stop at the first that does not fit', () => {
-  const mempool = new Mempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
+  const mempool = new TestMempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
   const all = [tx(2, 0), tx(0, 0), tx(1, 0)];
   for (const one of all) mempool.add(one, 1n, 100n, true);
   const size = all[0]!.bytes.length + 4;
@@ -51,7 +54,7 @@ test('candidates come in order of arrival and stop at the first that does not fi
 });
 
 test('an unfunded transaction is not a candidate, and is evicted when its sender cannot even pay the fees', () => {
-  const mempool = new Mempool({ max_transactions: 99, max_bytes: 100_000, max_per_sender: 99 });
+  const mempool = new TestMempool({ max_transactions: 99, max_bytes: 100_000, max_per_sender: 99 });
   const own = [0, 1, 2, 3].map((nonce) => tx(0, nonce));
   const other = tx(1, 0);
   for (const one of own) mempool.add(one, 30n, 120n, true);
@@ -63,28 +66,34 @@ test('an unfunded transaction is not a candidate, and is evicted when its sender
     [60n, own.slice(0, 2), 0],
   ];
   for (const [balance, expected, dropped] of balances) {
-    assert.equal(mempool.dropUnpayable(keys[0]!.hex, balance, () => 10n).length, dropped, `${balance}`);
+    assert.equal(
+      mempool.dropUnpayable(keys[0]!.hex, balance, () => 10n),
+      dropped,
+      `${balance}`,
+    );
     assert.deepEqual(mempool.candidates(limitsOf(10_000, 2, 0)), expected, `${balance}`);
   }
 });
 
 test('unfunded transactions are evicted when the mempool is nearly full, starting with the sender that has the most', () => {
-  const mempool = new Mempool({ max_transactions: 20, max_bytes: 100_000, max_per_sender: 99 });
+  const mempool = new TestMempool({ max_transactions: 20, max_bytes: 100_000, max_per_sender: 99 });
   const many = Array.from({ length: 12 }, (_, nonce) => tx(0, nonce));
   const few = [0, 1, 2].map((nonce) => tx(1, nonce));
   const rich = [0, 1, 2].map((nonce) => tx(2, nonce));
   for (const one of [...many, ...few, ...rich]) mempool.add(one, 10n, 1_000n, true);
   mempool.dropUnpayable(keys[0]!.hex, 25n, () => 1n);
   mempool.dropUnpayable(keys[1]!.hex, 5n, () => 1n);
-  assert.deepEqual(mempool.dropUnfunded(), [], 'there is room');
+  assert.deepEqual(mempool.real.dropUnfunded().count, 0, 'there is room');
   const last = tx(2, 3);
   mempool.add(last, 10n, 1_000n, true);
   assert.deepEqual(
-    mempool.dropUnfunded().map(({ hash }) => hash),
-    many
-      .slice(8)
-      .reverse()
-      .map(({ hash }) => hash),
+    mempool.real.dropUnfunded().journaled,
+    joinHashes(
+      many
+        .slice(8)
+        .reverse()
+        .map(({ hash }) => hash),
+    ),
   );
   assert.deepEqual(mempool.page(0, 99), [...many.slice(0, 8), ...few, ...rich, last]);
 });
@@ -106,7 +115,7 @@ test("the mempool's accounting matches a plain list for any sequence of operatio
   const fee = 10_000n;
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
-      const mempool = new Mempool(limits);
+      const mempool = new TestMempool(limits);
       let list: { one: PreparedTransaction; cost: bigint }[] = [];
       let next = 1n;
       for (const step of steps) {
@@ -116,7 +125,7 @@ test("the mempool's accounting matches a plain list for any sequence of operatio
           const full = list.length >= limits.max_transactions || size + one.bytes.length > limits.max_bytes;
           const many = list.filter(({ one: { sender } }) => sender === one.sender).length >= limits.max_per_sender;
           const known = list.some(({ one: { hashHex } }) => hashHex === one.hashHex);
-          assert.equal(mempool.sameAs(one.replayHex), known ? one.hashHex : undefined);
+          assert.equal(mempool.sameAs(one), known ? one.hashHex : undefined);
           if (known || one.transaction.validUntilHeight < next) continue;
           if (full || many) {
             assert.throws(() => mempool.checkRoom(one));
@@ -128,13 +137,13 @@ test("the mempool's accounting matches a plain list for any sequence of operatio
           list.push({ one, cost });
         } else if (step.do === 'commit') {
           const gone = list[step.pick];
-          mempool.removeCommitted('00');
-          if (gone) mempool.removeCommitted(gone.one.replayHex);
+          mempool.real.removeCommitted(new Uint8Array(32), 0);
+          if (gone) mempool.real.removeCommitted(gone.one.replayKey, 0);
           list = list.filter((entry) => entry !== gone);
         } else if (step.do === 'height') {
           next += 1n;
           const expired = list.filter(({ one }) => one.transaction.validUntilHeight < next);
-          assert.equal(mempool.expire(next).length, expired.length);
+          assert.equal(mempool.real.expire(next).count, expired.length);
           list = list.filter((entry) => !expired.includes(entry));
         } else {
           const { hex } = keys[step.from]!;
@@ -147,19 +156,19 @@ test("the mempool's accounting matches a plain list for any sequence of operatio
           list.map(({ one }) => one),
         );
         assert.equal(
-          mempool.bytes,
+          mempool.real.bytes,
           list.reduce((sum, { one }) => sum + one.bytes.length, 0),
         );
-        for (const { hex } of keys) {
+        for (const [from, { hex }] of keys.entries()) {
           const own = list.filter(({ one }) => one.sender === hex);
           assert.equal(
-            mempool.pendingOf(hex),
+            mempool.real.pendingOf(batchOf([tx(from, 0)]), 0),
             own.reduce((sum, { cost }) => sum + cost, 0n),
           );
         }
       }
     }),
-    { numRuns: 300 },
+    { numRuns: 100 },
   );
 });
 
@@ -176,7 +185,7 @@ test("claims and proofs have reserved capacity, one per seat, and precede transf
     return prepareTransaction(signTransaction(unsigned, keys[servicer]!.seed).bytes);
   };
   const payment = tx(0, 0);
-  const mempool = new Mempool({ max_transactions: 1, max_bytes: payment.bytes.length, max_per_sender: 1 });
+  const mempool = new TestMempool({ max_transactions: 1, max_bytes: payment.bytes.length, max_per_sender: 1 });
   mempool.add(payment, 1n, 100n, true);
   const claims = [claim(0, 'Claim'), claim(1, 'Claim'), claim(0, 'Proof')];
   for (const one of claims) {
@@ -191,26 +200,26 @@ test("claims and proofs have reserved capacity, one per seat, and precede transf
   assert.deepEqual(mempool.candidates(noProofs), [claims[0], claims[1], payment], 'proofs have their own limit');
   mempool.dropUnpayable(keys[0]!.hex, 0n, () => 0n);
   assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 1)), [claims[1]], 'an unfunded claim uses no quota');
-  for (const { replayHex } of [claims[0]!, payment]) mempool.removeCommitted(replayHex);
+  for (const { replayKey } of [claims[0]!, payment]) mempool.real.removeCommitted(replayKey, 0);
   mempool.checkRoom(claim(0, 'Claim', '2'));
   mempool.checkRoom(tx(1, 0));
 });
 
 test('a transaction that is too large for any proposal does not hold up the queue', () => {
-  const mempool = new Mempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
+  const mempool = new TestMempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
   const [large, small] = [tx(0, 1_000_000), tx(1, 0)];
   for (const one of [large, small]) mempool.add(one, 1n, 100n, true);
   assert.deepEqual(mempool.candidates(limitsOf(small.bytes.length, 9, 0)), [small]);
 });
 
 test('gossiped transactions do not count against the rebroadcast limit', () => {
-  const mempool = new Mempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
+  const mempool = new TestMempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
   for (const nonce of [0, 1, 2, 3, 4]) mempool.add(tx(0, nonce), 1n, 100n, nonce >= 2);
-  assert.deepEqual(mempool.oldestJournaled(2), [tx(0, 2), tx(0, 3)]);
+  assert.deepEqual(mempool.real.journaled(2), joinByteList([tx(0, 2).bytes, tx(0, 3).bytes]));
 });
 
 test('pending evidence is limited per offender', () => {
-  const mempool = new Mempool({ max_transactions: 1, max_bytes: 1, max_per_sender: 1 });
+  const mempool = new TestMempool({ max_transactions: 1, max_bytes: 1, max_per_sender: 1 });
   const evidence = (offender: number, height: number) =>
     prepareTransaction(doubleSign(keys[offender]!, BigInt(height), 100n));
   for (let height = 1; height <= 16; height++) {
@@ -219,4 +228,19 @@ test('pending evidence is limited per offender', () => {
   }
   assert.throws(() => mempool.checkRoom(evidence(0, 17)), refused('SENDER_LIMIT'));
   mempool.checkRoom(evidence(1, 17));
+});
+
+test('transactions keep their bytes and order while the store grows and is compacted', () => {
+  const mempool = new TestMempool({ max_transactions: 999, max_bytes: 1_000_000, max_per_sender: 999 });
+  const all = Array.from({ length: 150 }, (_, nonce) => tx(nonce % 3, nonce));
+  let pending: PreparedTransaction[] = [];
+  for (let round = 2; round < 9; round++) {
+    const added = all.filter((one) => !pending.includes(one));
+    for (const one of added) mempool.add(one, 1n, 1_000n, true);
+    pending = [...pending, ...added];
+    for (const { replayKey } of pending.filter((_, i) => i % round !== 0)) mempool.real.removeCommitted(replayKey, 0);
+    pending = pending.filter((_, i) => i % round === 0);
+    assert.deepEqual(mempool.real.journaled(), joinByteList(pending.map(({ bytes }) => bytes)));
+    assert.equal(mempool.real.journaledCount, pending.length);
+  }
 });

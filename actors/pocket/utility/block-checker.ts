@@ -1,0 +1,81 @@
+import { isInvalidData } from '../chain/encoding/invalid-data.ts';
+import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { ABSENT } from '../../../wasm/key-table.ts';
+import { concatBytes, type Slices } from '../../../wasm/slices.ts';
+import { splitBlock, splitBody } from '../chain/blocks/body.ts';
+import { hashAt } from '../chain/encoding/hash-list.ts';
+import { toHex } from '../chain/encoding/hex.ts';
+import { RecentHashes } from './core/batch/recent-hashes.ts';
+import type { TransactionBatch } from './core/batch/transaction-batch.ts';
+import type { Mempool } from './core/mempool/mempool.ts';
+import type { UtilityMetrics } from './metrics.ts';
+import type { Verifier } from './verifier.ts';
+
+/** Decodes the transactions of other nodes' blocks, and verifies the signatures that this node has not verified before. */
+export class BlockChecker {
+  readonly #mempool: Mempool;
+  readonly #verifier: Verifier;
+  readonly #metrics: UtilityMetrics;
+  /** A later round often proposes the same transactions. The hash covers the signature, so a result never goes stale. */
+  readonly #verified = new RecentHashes();
+
+  constructor(mempool: Mempool, verifier: Verifier, metrics: UtilityMetrics) {
+    this.#mempool = mempool;
+    this.#verifier = verifier;
+    this.#metrics = metrics;
+  }
+
+  /** @throws CodedError BLOCK_INVALID */
+  async check(transactions: Slices): Promise<TransactionBatch> {
+    const batch = await this.#verifier.hash(transactions);
+    await this.#verifier.decode(batch, (_, error) => {
+      throw asBlockInvalid(error);
+    });
+    const unknown = this.#findUnverified(batch);
+    if (unknown.length < batch.count) this.#metrics.signatures.inc({ result: 'known' }, batch.count - unknown.length);
+    const [forged] = await this.#verifier.findForged(batch, unknown);
+    if (forged !== undefined) {
+      const message = `transaction ${toHex(hashAt(batch.hashes, forged))} has an invalid signature`;
+      throw asBlockInvalid(new CodedError('TX_SIGNATURE_INVALID', message));
+    }
+    for (const index of unknown) this.#verified.add(batch.hashes, index);
+    return batch;
+  }
+
+  /** Verifies the signatures of several small blocks in one batch. Faults are left for their execution to report. */
+  async preverify(blocks: readonly Uint8Array[]): Promise<void> {
+    try {
+      await this.check(splitBody(concatBytes(blocks.map((block) => splitBlock(block).body))));
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+    }
+  }
+
+  /** Also takes over the mempool's decodings, which have the results of evidence and relay proofs. */
+  #findUnverified(batch: TransactionBatch): number[] {
+    const { store } = this.#mempool;
+    const unknown: number[] = [];
+    for (let index = 0; index < batch.count; index++) {
+      const entry = store.findExactly(batch, index);
+      if (entry !== ABSENT && !batch.isPlain(index)) batch.adopt(index, store.other(entry)!);
+      if (entry === ABSENT && !this.#verified.has(batch.hashes, index)) unknown.push(index);
+    }
+    return unknown;
+  }
+}
+
+/** Turns a coded error from a decoder or the ledger into BLOCK_INVALID. Faults of this node pass through. */
+export function judged<T>(action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    throw asBlockInvalid(error);
+  }
+}
+
+export function asBlockInvalid(error: unknown): unknown {
+  if (!isInvalidData(error)) return error;
+  const { code, message, data } = toErrorRecord(error);
+  const reason = `${code}: ${message}`;
+  return new CodedError('BLOCK_INVALID', `The block is invalid: ${reason}`, { ...data, reason }, { cause: error });
+}

@@ -1,0 +1,161 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { ABSENT, KeyTable } from '../../../../../wasm/key-table.ts';
+import { viewOf } from '../../../../../wasm/slices.ts';
+import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import type { BalanceList } from '../../../chain/state/balance-list.ts';
+import {
+  detailOf,
+  HEIGHT_BYTES,
+  type PackedReceipts,
+  type ReceiptDetail,
+} from '../../../chain/transactions/receipts.ts';
+import { type BlockLimits, BlockSpace, quotaOf } from '../block-space.ts';
+import { BlockLedger, type BlockTerms, costOf, type LedgerChanges } from '../ledger.ts';
+import type { LedgerRules } from '../rules.ts';
+import type { StateView } from '../state-view.ts';
+import type { BlockBalances } from './block-balances.ts';
+import type { TransactionBatch } from './transaction-batch.ts';
+import { TransferRules } from './transfer-rules.ts';
+
+/** The parent's state, as far as a batch needs it. */
+export interface BatchView extends StateView {
+  /** The ledger writes to them. */
+  readonly accounts: BlockBalances;
+  /** The indexes of the transactions that are in the replay window. */
+  readonly replayed: readonly number[];
+}
+
+/** The result of a block. */
+export interface BlockOutcome {
+  readonly receipts: PackedReceipts;
+  readonly balances: BalanceList;
+  readonly changes: LedgerChanges;
+}
+
+/**
+ * Applies a batch as one block. The fast path handles one case: a plain transfer that succeeds. Every other transaction,
+ * and every failure, goes to the general ledger, which works on the same balances. The caller has verified all signatures,
+ * those in evidence against the keys in the parent's state.
+ */
+export class BatchLedger {
+  readonly #batch: TransactionBatch;
+  readonly #rules: LedgerRules;
+  readonly #proposer: Uint8Array;
+  readonly #accounts: BlockBalances;
+  readonly #general: BlockLedger;
+  readonly #transferRules: TransferRules;
+  /** The batch's replay keys that are in the window, or applied so far. */
+  readonly #usedKeys: KeyTable;
+  readonly #details: ReceiptDetail[] = [];
+  #fastTransfers = 0;
+
+  constructor(batch: TransactionBatch, view: BatchView, rules: LedgerRules, terms: BlockTerms) {
+    this.#batch = batch;
+    this.#rules = rules;
+    this.#proposer = terms.proposer;
+    this.#accounts = view.accounts;
+    this.#general = new BlockLedger(view, view.accounts, rules, terms);
+    this.#transferRules = new TransferRules(rules, terms.height);
+    this.#usedKeys = new KeyTable(HASH_BYTES, batch.count);
+    for (const index of view.replayed) this.#useKey(index);
+  }
+
+  /** The state transition. @throws CodedError with the reason why the block is invalid */
+  applyAll(): BlockOutcome {
+    for (let index = 0; index < this.#batch.count; index++) {
+      if (this.#tryTransfer(index)) continue;
+      this.#general.admit(this.#batch.decode(index), this.#isReplay(index));
+      this.#applyAdmitted(index);
+    }
+    return this.end();
+  }
+
+  /**
+   * Applies the transactions that a proposal can take, in order, until it is full.
+   * @returns `rejected`: those that would make the block invalid or cannot be paid in full. They use none of the limits.
+   */
+  select(limits: BlockLimits): { chosen: number[]; rejected: number[] } {
+    const batch = this.#batch;
+    const space = new BlockSpace(limits);
+    const chosen: number[] = [];
+    const rejected: number[] = [];
+    for (let index = 0; index < batch.count; index++) {
+      const quota = quotaOf(batch.other(index));
+      const fit = space.fit(batch.lengthOf(index), quota);
+      if (fit === 'full') break;
+      if (fit === 'skip') continue;
+      if (this.#tryTransfer(index) || this.#tryGeneral(index)) {
+        space.take(batch.lengthOf(index), quota);
+        chosen.push(index);
+      } else {
+        rejected.push(index);
+      }
+    }
+    return { chosen, rejected };
+  }
+
+  /** Ends the block, after every transaction of the batch was applied. @throws CodedError if the block is invalid */
+  end(): BlockOutcome {
+    const { hashes, replayKeys, parties } = this.#batch;
+    this.#general.collectFees(this.#transferRules.fee * BigInt(this.#fastTransfers));
+    const changes = this.#general.end(this.#proposer);
+    const receipts = { hashes, replayKeys, validUntil: packLastHeights(this.#batch), parties, details: this.#details };
+    return { receipts, balances: this.#accounts.changes(), changes };
+  }
+
+  /** Applies a plain transfer that is valid and fully funded. Otherwise changes nothing and returns false. */
+  #tryTransfer(index: number): boolean {
+    if (!this.#transferRules.allows(this.#batch, index)) return false;
+    const accounts = this.#accounts;
+    const amount = this.#batch.amountOf(index);
+    const sender = accounts.senders[index]!;
+    const left = accounts.at(sender) - amount - this.#transferRules.fee;
+    if (left < 0n || !this.#useKey(index)) return false;
+    accounts.set(sender, left);
+    const recipient = accounts.recipients[index]!;
+    accounts.set(recipient, accounts.at(recipient) + amount);
+    this.#fastTransfers++;
+    return true;
+  }
+
+  /** Applies a transaction if it is valid at this point of the block and its sender can pay for it in full. */
+  #tryGeneral(index: number): boolean {
+    const prepared = this.#batch.decode(index);
+    if (prepared.payer !== null && this.#accounts.get(prepared.sender) < costOf(prepared, this.#rules)) return false;
+    try {
+      this.#general.admit(prepared, this.#isReplay(index));
+    } catch (error) {
+      if (error instanceof CodedError) return false;
+      throw error;
+    }
+    this.#applyAdmitted(index);
+    return true;
+  }
+
+  #applyAdmitted(index: number): void {
+    this.#useKey(index);
+    const detail = detailOf(this.#general.apply(this.#batch.decode(index)), index);
+    if (detail !== null) this.#details.push(detail);
+  }
+
+  #isReplay(index: number): boolean {
+    return this.#usedKeys.find(this.#batch.replayKeys, index * HASH_BYTES) !== ABSENT;
+  }
+
+  /** Returns false if the transaction's replay key was used before. */
+  #useKey(index: number): boolean {
+    const before = this.#usedKeys.size;
+    this.#usedKeys.add(this.#batch.replayKeys, index * HASH_BYTES);
+    return this.#usedKeys.size > before;
+  }
+}
+
+function packLastHeights(batch: TransactionBatch): Uint8Array {
+  const packed = new Uint8Array(batch.count * HEIGHT_BYTES);
+  const view = viewOf(packed);
+  for (let index = 0; index < batch.count; index++) {
+    const height = batch.other(index)?.transaction.validUntilHeight ?? BigInt(batch.lastHeights[index]!);
+    view.setBigUint64(index * HEIGHT_BYTES, height);
+  }
+  return packed;
+}

@@ -1,0 +1,117 @@
+import { fitted, KeyTable } from '../../../../../wasm/key-table.ts';
+import { copyBytes, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { fromHex } from '../../../chain/encoding/hex.ts';
+import {
+  AMOUNT_BYTES,
+  type AmountList,
+  amountAt,
+  BALANCE_BYTES,
+  type BalanceList,
+  setAmount,
+} from '../../../chain/state/balance-list.ts';
+import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
+import type { Funds } from '../balances.ts';
+import type { TransactionBatch } from './transaction-batch.ts';
+
+/** Room for the proposer and a few payouts. */
+const SPARE_ACCOUNTS = 16;
+
+/**
+ * The accounts that a block touches, with their balances in the parent's state and so far. Plain transfers address them
+ * by entry number, and the general ledger by hex address.
+ */
+export class BlockBalances implements Funds {
+  /** The entries of each plain transfer's sender and recipient. */
+  readonly senders: Int32Array;
+  readonly recipients: Int32Array;
+  readonly #accounts: KeyTable;
+  #parent: AmountList = new Uint8Array();
+  #current: AmountList = new Uint8Array();
+  #view = viewOf(this.#current);
+  #loaded = 0;
+
+  /** Names the proposer and the accounts of the transactions. All must be decodable. */
+  constructor(batch: TransactionBatch, proposer: Uint8Array) {
+    this.#accounts = new KeyTable(ADDRESS_BYTES, 2 * batch.count + SPARE_ACCOUNTS);
+    this.senders = new Int32Array(batch.count);
+    this.recipients = new Int32Array(batch.count);
+    this.touch(proposer);
+    for (let index = 0; index < batch.count; index++) {
+      if (!batch.isPlain(index)) continue;
+      this.senders[index] = this.#accounts.add(batch.parties, index * PARTIES_BYTES);
+      this.recipients[index] = this.#accounts.add(batch.parties, index * PARTIES_BYTES + ADDRESS_BYTES);
+    }
+    for (const { payer, transaction } of batch.decodeOthers()) {
+      if (payer !== null) this.touch(payer);
+      if ('to' in transaction.message && transaction.message.to.length > 0) this.touch(transaction.message.to);
+    }
+  }
+
+  /** Names one more account to be read. */
+  touch(address: Uint8Array): void {
+    this.#accounts.add(address);
+  }
+
+  /** The concatenated addresses that were named since the last `load`. */
+  unread(): Uint8Array {
+    const addresses = new Uint8Array((this.#accounts.size - this.#loaded) * ADDRESS_BYTES);
+    for (let entry = this.#loaded; entry < this.#accounts.size; entry++) {
+      this.#accounts.copyKey(entry, addresses, (entry - this.#loaded) * ADDRESS_BYTES);
+    }
+    return addresses;
+  }
+
+  /** Sets the parent's balances of the `unread` addresses. */
+  load(amounts: AmountList): void {
+    this.#fit();
+    this.#parent.set(amounts, this.#loaded * AMOUNT_BYTES);
+    this.#current.set(amounts, this.#loaded * AMOUNT_BYTES);
+    this.#loaded += amounts.length / AMOUNT_BYTES;
+  }
+
+  at(entry: number): bigint {
+    return amountAt(this.#view, entry * AMOUNT_BYTES);
+  }
+
+  set(entry: number, amount: bigint): void {
+    setAmount(this.#view, entry * AMOUNT_BYTES, amount);
+  }
+
+  get(address: string): bigint {
+    return this.at(this.#entryOf(address));
+  }
+
+  add(address: string, amount: bigint): void {
+    const entry = this.#entryOf(address);
+    this.set(entry, this.at(entry) + amount);
+  }
+
+  /** The balances that differ from the parent's. */
+  changes(): BalanceList {
+    const list = new Uint8Array(this.#accounts.size * BALANCE_BYTES);
+    let at = 0;
+    for (let entry = 0; entry < this.#accounts.size; entry++) {
+      const start = entry * AMOUNT_BYTES;
+      if (equalRanges(this.#current, start, this.#parent, start, AMOUNT_BYTES)) continue;
+      this.#accounts.copyKey(entry, list, at);
+      at = copyBytes(this.#current, start, start + AMOUNT_BYTES, list, at + ADDRESS_BYTES);
+    }
+    return list.subarray(0, at);
+  }
+
+  /** An account that was not read is empty. */
+  #entryOf(address: string): number {
+    const entry = this.#accounts.add(fromHex(address));
+    this.#fit();
+    return entry;
+  }
+
+  #fit(): void {
+    const bytes = this.#accounts.capacity * AMOUNT_BYTES;
+    if (this.#current.length === bytes) return;
+    this.#parent = fitted(this.#parent, bytes);
+    this.#current = fitted(this.#current, bytes);
+    this.#view = viewOf(this.#current);
+  }
+}

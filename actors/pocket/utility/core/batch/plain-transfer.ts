@@ -1,0 +1,123 @@
+import { equalRanges } from '../../../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../chain/encoding/sizes.ts';
+
+/*
+ * A plain transfer is a canonical Send for this network with exactly these bytes. `n` is a length of one byte.
+ *
+ *   0a n  0a 27 <type URL>  12 n  0a 14 <from>  12 14 <to>  1a n <amount: 1 to 15 digits>
+ *   12 n <nonce>
+ *   1a 64  0a 20 <public key>  12 40 <signature>
+ *   22 n <network ID>  28 <last valid height: a varint of at most 7 bytes>
+ *
+ * Everything else, valid or not, is left to the general decoder: other messages, further fields, larger numbers.
+ */
+
+const TYPE_URL = new TextEncoder().encode('type.googleapis.com/utility.MessageSend');
+const URL_FIELD = Uint8Array.of(0x0a, TYPE_URL.length, ...TYPE_URL);
+
+/** Offsets from the start of the transaction. */
+const URL_FIELD_AT = 2;
+const SEND_FIELD_AT = URL_FIELD_AT + URL_FIELD.length;
+export const FROM_AT = SEND_FIELD_AT + 4;
+export const TO_AT = FROM_AT + ADDRESS_BYTES + 2;
+const AMOUNT_AT = TO_AT + ADDRESS_BYTES + 2;
+
+/** Offsets from the start of the signature field. */
+export const KEY_AT = 4;
+export const SIGNATURE_AT = KEY_AT + PUBLIC_KEY_BYTES + 2;
+export const SIGNATURE_FIELD_BYTES = SIGNATURE_AT + SIGNATURE_BYTES;
+
+/** These limits keep the amount and the height exact as doubles. */
+const MAX_AMOUNT_DIGITS = 15;
+const MAX_HEIGHT_BYTES = 7;
+const MAX_NONCE_BYTES = 64;
+const ZERO_DIGIT = 0x30;
+
+/** Recognizes plain transfers without allocating. After a successful `read`, the fields describe that transfer. */
+export class PlainTransferReader {
+  /** uPOKT. */
+  amount = 0;
+  lastHeight = 0;
+  /** The position of the signature field in the buffer. */
+  signatureField = 0;
+  /** The network ID field and the tag of the last height. */
+  readonly #binding: Uint8Array;
+
+  constructor(networkId: string) {
+    this.#binding = Uint8Array.of(0x22, networkId.length, ...new TextEncoder().encode(networkId), 0x28);
+  }
+
+  /** Only the last step compares with `end`: a transaction that is cut short fails there at the latest. */
+  read(bytes: Uint8Array, start: number, end: number): boolean {
+    const digits = bytes[start + AMOUNT_AT - 1] ?? 0;
+    const nonceField = start + AMOUNT_AT + digits;
+    if (nonceField >= end || !hasSendLayout(bytes, start, nonceField)) return false;
+    this.amount = readAmount(bytes, start + AMOUNT_AT, digits);
+    if (this.amount === 0 || !isNonceField(bytes, nonceField)) return false;
+    this.signatureField = nonceField + 2 + bytes[nonceField + 1]!;
+    const binding = this.signatureField + SIGNATURE_FIELD_BYTES;
+    if (!isSignatureField(bytes, this.signatureField)) return false;
+    if (!equalRanges(bytes, binding, this.#binding, 0, this.#binding.length)) return false;
+    this.lastHeight = readHeight(bytes, binding + this.#binding.length, end);
+    return this.lastHeight > 0;
+  }
+}
+
+function hasHead(bytes: Uint8Array, at: number, tag: number, length: number): boolean {
+  return bytes[at] === tag && bytes[at + 1] === length;
+}
+
+/** @param end of the message field */
+function hasSendLayout(bytes: Uint8Array, start: number, end: number): boolean {
+  return (
+    hasHead(bytes, start, 0x0a, end - start - 2) &&
+    equalRanges(bytes, start + URL_FIELD_AT, URL_FIELD, 0, URL_FIELD.length) &&
+    hasHead(bytes, start + SEND_FIELD_AT, 0x12, end - start - SEND_FIELD_AT - 2) &&
+    hasHead(bytes, start + FROM_AT - 2, 0x0a, ADDRESS_BYTES) &&
+    hasHead(bytes, start + TO_AT - 2, 0x12, ADDRESS_BYTES) &&
+    bytes[start + AMOUNT_AT - 2] === 0x1a
+  );
+}
+
+/** 0 if it is not a plain positive number. */
+function readAmount(bytes: Uint8Array, start: number, digits: number): number {
+  if (digits > MAX_AMOUNT_DIGITS || bytes[start] === ZERO_DIGIT) return 0;
+  let amount = 0;
+  for (let at = start; at < start + digits; at++) {
+    const digit = bytes[at]! - ZERO_DIGIT;
+    if (digit < 0 || digit > 9) return 0;
+    amount = amount * 10 + digit;
+  }
+  return amount;
+}
+
+function isNonceField(bytes: Uint8Array, start: number): boolean {
+  const length = bytes[start + 1] ?? 0;
+  if (bytes[start] !== 0x12 || length === 0 || length > MAX_NONCE_BYTES) return false;
+  for (let at = start + 2; at < start + 2 + length; at++) {
+    const letter = bytes[at] ?? 0;
+    if (letter < 0x20 || letter > 0x7e) return false;
+  }
+  return true;
+}
+
+function isSignatureField(bytes: Uint8Array, start: number): boolean {
+  return (
+    hasHead(bytes, start, 0x1a, SIGNATURE_FIELD_BYTES - 2) &&
+    hasHead(bytes, start + KEY_AT - 2, 0x0a, PUBLIC_KEY_BYTES) &&
+    hasHead(bytes, start + SIGNATURE_AT - 2, 0x12, SIGNATURE_BYTES)
+  );
+}
+
+/** 0 unless the range is exactly one varint in its shortest form. */
+function readHeight(bytes: Uint8Array, start: number, end: number): number {
+  if (end <= start || end - start > MAX_HEIGHT_BYTES) return 0;
+  let height = bytes[end - 1]!;
+  if (height === 0 || height >= 0x80) return 0;
+  for (let at = end - 2; at >= start; at--) {
+    if (bytes[at]! < 0x80) return 0;
+    height = height * 0x80 + (bytes[at]! - 0x80);
+  }
+  return height;
+}

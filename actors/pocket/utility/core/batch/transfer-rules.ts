@@ -1,0 +1,32 @@
+import { equalRanges } from '../../../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { fromHex } from '../../../chain/encoding/hex.ts';
+import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
+import { type LedgerRules, poolsAt, transferFee } from '../rules.ts';
+import type { TransactionBatch } from './transaction-batch.ts';
+
+/** The stateless rules of one height, as far as they concern plain transfers. */
+export class TransferRules {
+  readonly fee: bigint;
+  readonly #height: number;
+  readonly #lastHeight: number;
+  readonly #pools: Uint8Array;
+
+  constructor(rules: LedgerRules, height: bigint) {
+    this.fee = transferFee(rules);
+    this.#height = Number(height);
+    this.#lastHeight = Number(height + rules.txWindowBlocks);
+    this.#pools = fromHex(poolsAt(rules, height).join(''));
+  }
+
+  /** True only for a plain transfer that passes `checkStatelessRules`. Otherwise that function decides, and gives the reason. */
+  allows(batch: TransactionBatch, index: number): boolean {
+    const last = batch.lastHeights[index]!;
+    if (!batch.isPlain(index) || last < this.#height || last > this.#lastHeight) return false;
+    const recipient = index * PARTIES_BYTES + ADDRESS_BYTES;
+    for (let at = 0; at < this.#pools.length; at += ADDRESS_BYTES) {
+      if (equalRanges(batch.parties, recipient, this.#pools, at, ADDRESS_BYTES)) return false;
+    }
+    return true;
+  }
+}

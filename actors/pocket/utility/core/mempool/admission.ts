@@ -1,0 +1,196 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { ABSENT } from '../../../../../wasm/key-table.ts';
+import { viewOf } from '../../../../../wasm/slices.ts';
+import type { HashList } from '../../../chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
+import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
+import type { Refusal, SubmitReply } from '../../protocol.ts';
+import type { TransactionBatch } from '../batch/transaction-batch.ts';
+import { TransferRules } from '../batch/transfer-rules.ts';
+import { checkGovernanceMessage } from '../governance/messages.ts';
+import { costOf } from '../ledger.ts';
+import {
+  checkStatelessRules,
+  type PreparedTransaction,
+  requireBoundClaim,
+  requirePrintableUrl,
+} from '../prepared-transaction.ts';
+import type { RelayOverlay } from '../relays/relay-overlay.ts';
+import { validateSubmission } from '../relays/submissions.ts';
+import { RESULT_OK, toResult } from '../result-codes.ts';
+import { type LedgerRules, transferFee } from '../rules.ts';
+import { hasSlot, requireOpenSlot } from '../slots.ts';
+import type { StateView } from '../state-view.ts';
+import type { Dropped, Mempool } from './mempool.ts';
+
+export type Source = 'submit' | 'gossip' | 'journal';
+
+/** The committed state that a batch is validated against. */
+export interface TipView extends Pick<StateView, 'validators'> {
+  readonly height: bigint;
+  /** The balance of each transaction's payer. */
+  readonly balances: AmountList;
+  /** The indexes of the transactions that are in the replay window. */
+  readonly replayed: ReadonlySet<number>;
+  /** The relay state at the start of the next block. Null if the batch has no claim, proof or governance message. */
+  readonly relays: RelayOverlay | null;
+  /** 0 if the batch has no governance message. */
+  readonly daoBalance: bigint;
+}
+
+/** These are common under load, and creating an error costs more than admitting a transfer. */
+const DUPLICATE = new CodedError('TX_DUPLICATE', 'The transaction is already in the mempool.');
+const COMMITTED = new CodedError('TX_COMMITTED', 'The transaction is already committed.');
+
+/** The way of one batch into the mempool: `precheck`, then the caller verifies signatures and reads the tip, then `admit`. */
+export class Admission {
+  readonly batch: TransactionBatch;
+  /** The result code of each transaction so far. */
+  readonly codes: Uint16Array;
+  readonly #source: Source;
+  readonly #mempool: Mempool;
+  readonly #refusals: Refusal[] = [];
+  /** For a duplicate, the hash of the version that is kept. */
+  readonly #hashes: HashList;
+
+  constructor(batch: TransactionBatch, source: Source, mempool: Mempool) {
+    this.batch = batch;
+    this.codes = new Uint16Array(batch.count);
+    this.#source = source;
+    this.#mempool = mempool;
+    this.#hashes = batch.hashes.slice();
+  }
+
+  get reply(): SubmitReply {
+    return { hashes: this.#hashes, refusals: this.#refusals.sort((a, b) => a.index - b.index) };
+  }
+
+  /** The indexes of the transactions that are not refused. */
+  remaining(): number[] {
+    const indexes: number[] = [];
+    for (let index = 0; index < this.codes.length; index++) if (this.codes[index] === RESULT_OK) indexes.push(index);
+    return indexes;
+  }
+
+  /** Those of `remaining` that are not plain transfers. */
+  remainingOthers(): number[] {
+    return this.batch.others.filter((index) => this.codes[index] === RESULT_OK);
+  }
+
+  /** @param error is thrown again unless it has a result code */
+  refuse(index: number, error: unknown): void {
+    const { code, message } = toResult(error);
+    this.codes[index] = code;
+    this.#refusals.push({ index, code, message });
+  }
+
+  /** The checks that need neither the state nor the signature. */
+  precheck(rules: LedgerRules, nextHeight: bigint): void {
+    const transferRules = new TransferRules(rules, nextHeight);
+    for (const index of this.remaining()) {
+      try {
+        if (!transferRules.allows(this.batch, index)) checkPolicy(this.batch.decode(index), rules, nextHeight);
+        this.#checkDuplicate(index);
+        if (this.#source !== 'journal') this.#mempool.checkRoom(this.batch, index);
+      } catch (error) {
+        this.refuse(index, error);
+      }
+    }
+  }
+
+  /** Adds the remaining transactions that the state allows to the mempool, in order. */
+  admit(tip: TipView, rules: LedgerRules): void {
+    const fee = transferFee(rules);
+    const balances = viewOf(tip.balances);
+    for (const index of this.remaining()) {
+      try {
+        if (tip.replayed.has(index)) throw COMMITTED;
+        this.#checkDuplicate(index);
+        const other = this.batch.other(index);
+        if (other !== null) this.#checkMessage(index, other, tip, rules);
+        const cost = other === null ? fee + this.batch.amountOf(index) : costOf(other, rules);
+        this.#add(index, cost, amountAt(balances, index * AMOUNT_BYTES));
+      } catch (error) {
+        this.refuse(index, error);
+      }
+    }
+  }
+
+  /** A journaled transaction was accepted before, so it waits for funds or expires as it would have without a restart. */
+  #add(index: number, cost: bigint, balance: bigint): void {
+    const other = this.batch.other(index);
+    const isJournaled = this.#source === 'journal';
+    if (!isJournaled || (other !== null && hasSlot(other))) this.#mempool.checkRoom(this.batch, index);
+    if (!isJournaled && other?.payer !== null) this.#requireFunds(index, cost, balance);
+    const entry = this.#mempool.add(this.batch, index, cost, balance);
+    if (isJournaled) this.#mempool.markJournaled(entry);
+  }
+
+  /** @throws CodedError TX_DUPLICATE */
+  #checkDuplicate(index: number): void {
+    const { store } = this.#mempool;
+    const same = store.find(this.batch.replayKeys, index);
+    if (same === ABSENT) return;
+    this.#hashes.set(store.hashesOf([same]), index * HASH_BYTES);
+    throw DUPLICATE;
+  }
+
+  /**
+   * A client's governance message that would fail in the next block is refused, so that the mistake costs no fee. One that
+   * follows a pending transaction of its sender may depend on it, and peers at other heights may have other owners.
+   * @throws CodedError EVIDENCE_*, and the errors of claims, proofs and governance messages
+   */
+  #checkMessage(index: number, prepared: PreparedTransaction, tip: TipView, { params }: LedgerRules): void {
+    const { message } = prepared.transaction;
+    const height = tip.height + 1n;
+    if (
+      isGovernanceMessage(message) &&
+      this.#source === 'submit' &&
+      this.#mempool.pendingOf(this.batch, index) === 0n
+    ) {
+      checkGovernanceMessage(message, { height, params, sessions: tip.relays!.sessions, daoBalance: tip.daoBalance });
+    }
+    // A journaled claim was in its window when it was accepted, and its last valid height expires it.
+    if (prepared.claim !== null && this.#source !== 'journal') validateSubmission(tip.relays!, prepared, height);
+    requireOpenSlot(prepared, tip);
+  }
+
+  /** @throws CodedError INSUFFICIENT_FUNDS */
+  #requireFunds(index: number, cost: bigint, balance: bigint): void {
+    const needed = this.#mempool.pendingOf(this.batch, index) + cost;
+    if (balance >= needed) return;
+    const message = `The account has ${balance} uPOKT; this transaction and its pending ones need ${needed}.`;
+    throw new CodedError('INSUFFICIENT_FUNDS', message, { balance, needed });
+  }
+}
+
+/**
+ * The stateless rules of blocks, and the mempool's own: a block of protocol version 1 may contain what they refuse.
+ * @throws CodedError TX_*, EVIDENCE_TERMS
+ */
+function checkPolicy(prepared: PreparedTransaction, rules: LedgerRules, height: bigint): void {
+  checkStatelessRules(prepared, rules, height);
+  requirePrintableUrl(prepared);
+  requireBoundClaim(prepared);
+}
+
+/**
+ * After a parameter change or an upgrade, drops the pending transactions that the new rules refuse. They would otherwise
+ * be tried for every proposal until they expire, and outdated evidence would keep out its replacement.
+ */
+export function dropOutdated(mempool: Mempool, rules: LedgerRules, height: bigint): Dropped {
+  const entries = mempool.page(0, mempool.size);
+  const batch = mempool.store.toBatch(entries);
+  const transferRules = new TransferRules(rules, height);
+  const isOutdated = (_: unknown, index: number): boolean => {
+    try {
+      if (!transferRules.allows(batch, index)) checkStatelessRules(batch.decode(index), rules, height);
+      return false;
+    } catch (error) {
+      if (error instanceof CodedError) return true;
+      throw error;
+    }
+  };
+  return mempool.drop(entries.filter(isOutdated));
+}

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { toArrays } from '../../../../../wasm/slices.ts';
+import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
+import { joinHashes } from '../../../chain/encoding/hash-list.ts';
+import { transactionHash } from '../../../chain/transactions/transaction.ts';
+import { NETWORK, send, testKey } from '../../testing/fixtures.ts';
+import { DEFER_MS, GossipQueue, MAX_PEER_BYTES, type TakenGossip } from './gossip-queue.ts';
+
+const alice = testKey(1);
+const [a, b, c, d] = ['a', 'b', 'c', 'd'].map((nonce) => Uint8Array.from(send(alice, alice.address, 1n, nonce))) as [
+  Uint8Array,
+  Uint8Array,
+  Uint8Array,
+  Uint8Array,
+];
+const JUNK = Uint8Array.of(1);
+
+const from = (peerId: string, ...transactions: Uint8Array[]) => ({
+  peerId,
+  isForwarded: peerId !== 'observer',
+  transactions: joinByteList(transactions),
+});
+const contentOf = ({ transactions }: TakenGossip): Uint8Array[] => toArrays(splitByteList(transactions));
+
+test("validators' transfers wait for their block, and only the rest is admitted later", () => {
+  const queue = new GossipQueue(NETWORK);
+  queue.add(from('one', a, b, c), 0);
+  queue.add(from('two', c), 0);
+  queue.committed(joinHashes([b, d].map(transactionHash)));
+  queue.add(from('two', d), 0);
+  assert.equal(queue.deferred, 2);
+  assert.equal(queue.hasDue(DEFER_MS - 1), false);
+  assert.deepEqual(contentOf(queue.takeDue(9, DEFER_MS)), [a, c]);
+  assert.deepEqual([queue.deferred, queue.isEmpty], [0, true]);
+});
+
+test('other messages, other peers and suspects are not deferred, and a proposal does not wait for them', () => {
+  const queue = new GossipQueue(NETWORK);
+  queue.add(from('observer', a), 0);
+  queue.add(from('mixed', JUNK), 0);
+  queue.add(from('suspect', b), 0);
+  queue.suspect('suspect', 0);
+  queue.add(from('suspect', c), 1);
+  queue.add(from('honest', d), 1);
+  assert.deepEqual(contentOf(queue.takeDeferred(9, 1)), [d]);
+  assert.deepEqual(contentOf(queue.takeDue(9, 1)), [a, JUNK, b, c]);
+  queue.add(from('suspect', a), 60_000);
+  assert.equal(queue.deferred, 1);
+});
+
+test('a flood displaces only its own transactions, and other peers keep their turn', () => {
+  const queue = new GossipQueue(NETWORK);
+  queue.add(from('flooder', a), 0);
+  queue.add(from('honest', a, b), 0);
+  const flood = from('flooder', ...Array.from({ length: 10_000 }, () => JUNK));
+  let dropped = 0;
+  for (let i = 0; i < 10; i++) dropped += queue.add(flood, 0);
+  assert.ok(100_000 - dropped <= MAX_PEER_BYTES / 200);
+  const { sources } = queue.takeDue(10_001, DEFER_MS);
+  assert.deepEqual(
+    sources.map(({ peerId, count }) => [peerId, count]),
+    [
+      ['flooder', 10_000],
+      ['honest', 2],
+    ],
+  );
+
+  queue.add(from('honest', c), 0);
+  for (let peer = 0; peer < 40; peer++) queue.add({ ...flood, peerId: `flooder ${peer}` }, 0);
+  assert.deepEqual(contentOf(queue.takeDeferred(9, 0)), [c]);
+  assert.ok(queue.takeDue(Number.POSITIVE_INFINITY, 0).sources.length <= 16, 'all peers together are bounded too');
+});

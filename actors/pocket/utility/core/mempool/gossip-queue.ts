@@ -1,0 +1,200 @@
+import { hashSlices } from '../../../../../wasm/hash/hash-slices.ts';
+import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
+import { concatBytes, type Slices } from '../../../../../wasm/slices.ts';
+import { type ByteList, LENGTH_BYTES, splitByteList } from '../../../chain/encoding/byte-list.ts';
+import type { HashList } from '../../../chain/encoding/hash-list.ts';
+import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import { PlainTransferReader } from '../batch/plain-transfer.ts';
+import { RecentHashes } from '../batch/recent-hashes.ts';
+
+/** How long a validator's transfers wait to turn up in a block: four block intervals. */
+export const DEFER_MS = 2_000;
+/** Five seconds of gossip at 6,000 transfers a second. Above half of it, nothing more is deferred. */
+export const MAX_PEER_BYTES = 8 * 1024 * 1024;
+const MAX_BYTES = 4 * MAX_PEER_BYTES;
+/** A short transaction counts as this long, because refusing it costs as much as admitting a transfer. */
+const MIN_TRANSACTION_BYTES = 200;
+/** For this long after a validator has delivered an invalid transaction, its gossip is kept out of proposals until it is admitted. */
+const SUSPECT_MS = 60_000;
+
+export interface Gossip {
+  readonly transactions: ByteList;
+  readonly peerId: string;
+  /** True for a validator. Another peer's transactions are forwarded only after they are admitted. */
+  readonly isForwarded: boolean;
+}
+
+export interface TakenGossip {
+  readonly transactions: ByteList;
+  /** The senders of consecutive runs of them. */
+  readonly sources: (Omit<Gossip, 'transactions'> & { readonly count: number })[];
+}
+
+interface Received extends Omit<Gossip, 'transactions'> {
+  readonly transactions: Slices;
+  /** Null unless it is deferred. */
+  readonly hashes: HashList | null;
+  readonly weight: number;
+  dueMs: number;
+}
+
+interface PeerQueue {
+  /** Oldest first. */
+  readonly batches: Received[];
+  weight: number;
+}
+
+/**
+ * Gossip that is not yet validated. Most transfers from validators turn up in a block, where they are verified in any
+ * case, so they are deferred: they leave the queue when they are committed, when this node proposes, or after DEFER_MS.
+ * Everything else is due at once. Peers are served in turn, and a peer that sends too much loses only its own oldest batches.
+ */
+export class GossipQueue {
+  readonly #reader: PlainTransferReader;
+  /** In the order in which they are served. */
+  readonly #peers = new Map<string, PeerQueue>();
+  /** The hashes of the deferred transfers that are neither committed nor taken. */
+  readonly #deferred = new KeyTable(HASH_BYTES);
+  /** For each of them, the number of times that it is queued. */
+  #copies = new Uint32Array();
+  /** Gossip often arrives after its block. */
+  readonly #committed = new RecentHashes();
+  /** Until when each peer is suspect. */
+  readonly #suspects = new Map<string, number>();
+  #weight = 0;
+
+  constructor(networkId: string) {
+    this.#reader = new PlainTransferReader(networkId);
+  }
+
+  get isEmpty(): boolean {
+    return this.#peers.size === 0;
+  }
+
+  /** The number of deferred transfers. */
+  get deferred(): number {
+    return this.#deferred.size;
+  }
+
+  /** Queues a copy of a batch. Returns the number of transactions that were dropped to make room. */
+  add({ transactions: list, peerId, isForwarded }: Gossip, nowMs: number): number {
+    const transactions = splitByteList(new Uint8Array(list));
+    const queue = this.#peers.get(peerId) ?? { batches: [], weight: 0 };
+    this.#peers.set(peerId, queue);
+    const isTrusted = isForwarded && (this.#suspects.get(peerId) ?? 0) <= nowMs;
+    const isDeferred = isTrusted && queue.weight < MAX_PEER_BYTES / 2 && this.#arePlain(transactions);
+    // A transaction may depend on the transfers before it.
+    if (!isDeferred) for (const earlier of queue.batches) earlier.dueMs = 0;
+    const hashes = isDeferred ? this.#defer(transactions) : null;
+    const weight = Math.max(list.length, transactions.starts.length * MIN_TRANSACTION_BYTES);
+    queue.batches.push({ peerId, isForwarded, transactions, hashes, weight, dueMs: isDeferred ? nowMs + DEFER_MS : 0 });
+    queue.weight += weight;
+    this.#weight += weight;
+    let dropped = 0;
+    while (queue.weight > MAX_PEER_BYTES) dropped += this.#dropOldest(queue);
+    while (this.#weight > MAX_BYTES) dropped += this.#dropOldest(this.#longest());
+    return dropped;
+  }
+
+  /** Forgets the transactions of a committed block. */
+  committed(hashes: HashList): void {
+    for (let index = 0; index < hashes.length / HASH_BYTES; index++) {
+      if (this.#deferred.delete(hashes, index * HASH_BYTES) === ABSENT) this.#committed.add(hashes, index);
+    }
+  }
+
+  /** Stops deferring a validator's gossip. It is not penalized, because validators forward each other's gossip unchecked. */
+  suspect(peerId: string, nowMs: number): void {
+    for (const [other, untilMs] of this.#suspects) if (untilMs <= nowMs) this.#suspects.delete(other);
+    this.#suspects.set(peerId, nowMs + SUSPECT_MS);
+    for (const batch of this.#peers.get(peerId)?.batches ?? []) batch.dueMs = 0;
+  }
+
+  hasDue(nowMs: number): boolean {
+    for (const { batches } of this.#peers.values()) if (batches[0]!.dueMs <= nowMs) return true;
+    return false;
+  }
+
+  /** Takes whole batches that are due, until they hold `limit` transactions. */
+  takeDue(limit: number, nowMs: number): TakenGossip {
+    return this.#take(limit, ({ dueMs }) => dueMs <= nowMs);
+  }
+
+  /** Like `takeDue`, for a proposal: takes deferred batches whatever their age, and none that could delay it more than those. */
+  takeDeferred(limit: number, nowMs: number): TakenGossip {
+    return this.#take(limit, ({ hashes, peerId }) => hashes !== null && (this.#suspects.get(peerId) ?? 0) <= nowMs);
+  }
+
+  #take(limit: number, isWanted: (batch: Received) => boolean): TakenGossip {
+    const lists: ByteList[] = [];
+    const sources: TakenGossip['sources'] = [];
+    let taken = 0;
+    // A peer that is served moves to the end of the map, so the loop comes to it again.
+    for (const [peerId, queue] of this.#peers) {
+      if (taken >= limit) break;
+      if (!isWanted(queue.batches[0]!)) continue;
+      const batch = this.#shift(queue);
+      if (this.#peers.delete(peerId)) this.#peers.set(peerId, queue);
+      const { list, count } = this.#takeLive(batch);
+      lists.push(list);
+      sources.push({ peerId, isForwarded: batch.isForwarded, count });
+      taken += count;
+    }
+    return { transactions: concatBytes(lists), sources };
+  }
+
+  /** Leaves out the deferred transfers that were committed, or taken from another batch. */
+  #takeLive({ transactions: { bytes, starts, ends }, hashes }: Received): { list: ByteList; count: number } {
+    if (hashes === null) return { list: bytes, count: starts.length };
+    let [count, at] = [0, 0];
+    for (let index = 0; index < starts.length; index++) {
+      if (this.#deferred.delete(hashes, index * HASH_BYTES) === ABSENT) continue;
+      const start = starts[index]! - LENGTH_BYTES;
+      if (at < start) bytes.copyWithin(at, start, ends[index]);
+      at += ends[index]! - start;
+      count++;
+    }
+    return { list: bytes.subarray(0, at), count };
+  }
+
+  #arePlain({ bytes, starts, ends }: Slices): boolean {
+    for (let index = 0; index < starts.length; index++) {
+      if (!this.#reader.read(bytes, starts[index]!, ends[index]!)) return false;
+    }
+    return true;
+  }
+
+  #defer(transactions: Slices): HashList {
+    const hashes = hashSlices('sha3-256', transactions);
+    for (let index = 0; index < transactions.starts.length; index++) {
+      if (this.#committed.has(hashes, index)) continue;
+      const known = this.#deferred.size;
+      const entry = this.#deferred.add(hashes, index * HASH_BYTES);
+      this.#copies = fitted(this.#copies, this.#deferred.capacity);
+      this.#copies[entry] = this.#deferred.size > known ? 1 : this.#copies[entry]! + 1;
+    }
+    return hashes;
+  }
+
+  #longest(): PeerQueue {
+    return [...this.#peers.values()].reduce((longest, queue) => (queue.weight > longest.weight ? queue : longest));
+  }
+
+  /** A transfer that another peer has also delivered stays. */
+  #dropOldest(queue: PeerQueue): number {
+    const { transactions, hashes } = this.#shift(queue);
+    for (let at = 0; hashes !== null && at < hashes.length; at += HASH_BYTES) {
+      const entry = this.#deferred.find(hashes, at);
+      if (entry !== ABSENT && --this.#copies[entry]! === 0) this.#deferred.deleteEntry(entry);
+    }
+    return transactions.starts.length;
+  }
+
+  #shift(queue: PeerQueue): Received {
+    const batch = queue.batches.shift()!;
+    queue.weight -= batch.weight;
+    this.#weight -= batch.weight;
+    if (queue.batches.length === 0) this.#peers.delete(batch.peerId);
+    return batch;
+  }
+}

@@ -1,0 +1,322 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { ABSENT, fitted } from '../../../../../wasm/key-table.ts';
+import { viewOf } from '../../../../../wasm/slices.ts';
+import { MAX_AMOUNT, minAmount } from '../../../chain/encoding/amounts.ts';
+import type { ByteList } from '../../../chain/encoding/byte-list.ts';
+import type { HashList } from '../../../chain/encoding/hash-list.ts';
+import { AMOUNT_BYTES, amountAt, setAmount } from '../../../chain/state/balance-list.ts';
+import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
+import type { TransactionBatch } from '../batch/transaction-batch.ts';
+import { type BlockLimits, BlockSpace, quotaOf } from '../block-space.ts';
+import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { type FilledSlots, hasSlot } from '../slots.ts';
+import { type Entry, EntryStore } from './entry-store.ts';
+import { type Sender, Senders } from './senders.ts';
+import { SlotIndex, senderLimit } from './slot-index.ts';
+
+/** A full mempool refuses new transactions. Only unfunded ones are evicted. */
+export interface MempoolLimits {
+  readonly max_transactions: number;
+  readonly max_bytes: number;
+  readonly max_per_sender: number;
+}
+
+/** Above CROWDED, unfunded transactions are evicted until the mempool is down to ROOMY. */
+const CROWDED = 0.9;
+const ROOMY = 0.75;
+
+/** One error serves all refusals, because an overloaded node makes thousands a second. */
+const FULL = new CodedError('MEMPOOL_FULL', 'The mempool is full. Retry in a few seconds.');
+
+/** Transactions that were removed without being committed. */
+export interface Dropped {
+  readonly count: number;
+  /** The hashes of those that are in the journal. */
+  readonly journaled: HashList;
+}
+
+/** Accepted transactions in order of arrival, with the accounting of their senders. It has no clock and does no I/O. */
+export class Mempool {
+  readonly #limits: MempoolLimits;
+  readonly #store: EntryStore;
+  readonly #senders = new Senders();
+  readonly #slots = new SlotIndex();
+  /** ABSENT for evidence. */
+  #senderOf = new Int32Array();
+  /** Amount plus fee, as an AmountList. */
+  #costs = viewOf(new Uint8Array());
+  /** 0 never expires. */
+  #lastHeights = new Float64Array();
+  /** 1 once it is in this node's journal. Only then is the client told that it is accepted. */
+  #isJournaled = new Uint8Array();
+  #journaledCount = 0;
+  /** No entry has a lower last height, so most blocks need no scan for expired ones. */
+  #firstExpiry = Number.POSITIVE_INFINITY;
+  /** Senders that were found short since `dropUnpayable`. */
+  readonly #short = new Set<Sender>();
+
+  constructor(limits: MempoolLimits, networkId: string) {
+    this.#limits = limits;
+    this.#store = new EntryStore(networkId);
+  }
+
+  /** Finds and reads entries. */
+  get store(): Omit<EntryStore, 'add' | 'remove'> {
+    return this.#store;
+  }
+
+  get size(): number {
+    return this.#store.size;
+  }
+
+  get bytes(): number {
+    return this.#store.bytes;
+  }
+
+  /** True if a claim, a proof or evidence is pending. */
+  get hasSlotted(): boolean {
+    return !this.#slots.isEmpty;
+  }
+
+  get journaledCount(): number {
+    return this.#journaledCount;
+  }
+
+  isJournaled(entry: Entry): boolean {
+    return this.#isJournaled[entry] === 1;
+  }
+
+  markJournaled(entry: Entry): void {
+    if (!this.isJournaled(entry)) this.#journaledCount++;
+    this.#isJournaled[entry] = 1;
+  }
+
+  /** The oldest transactions in this node's journal. */
+  journaled(limit = Number.POSITIVE_INFINITY): ByteList {
+    return this.#store.toList(this.#filter((entry) => this.isJournaled(entry)).slice(0, limit));
+  }
+
+  /** Entries from a position on, oldest first. */
+  page(offset: number, limit: number): Entry[] {
+    const page: Entry[] = [];
+    let position = 0;
+    for (let entry = this.#store.oldest; entry !== ABSENT && page.length < limit; entry = this.#store.after(entry)) {
+      if (position++ >= offset) page.push(entry);
+    }
+    return page;
+  }
+
+  /** What the pending transactions of this transaction's payer cost together. */
+  pendingOf(batch: TransactionBatch, index: number): bigint {
+    return this.#senders.pendingOf(this.#senders.find(batch.parties, index * PARTIES_BYTES));
+  }
+
+  /** @throws CodedError MEMPOOL_FULL, SENDER_LIMIT */
+  checkRoom(batch: TransactionBatch, index: number): void {
+    const other = batch.other(index);
+    if (other !== null && hasSlot(other)) {
+      this.#slots.checkRoom(other);
+      return;
+    }
+    const { max_transactions, max_bytes, max_per_sender } = this.#limits;
+    if (this.#sharedCount >= max_transactions || this.#sharedBytes + batch.lengthOf(index) > max_bytes) throw FULL;
+    const sender = this.#senders.find(batch.parties, index * PARTIES_BYTES);
+    if (this.#senders.countOf(sender) >= max_per_sender) throw senderLimit(batch.decode(index).sender, max_per_sender);
+  }
+
+  /**
+   * Adds a transaction. The caller has checked limits, duplicates and funds.
+   * @param balance the sender's committed balance
+   */
+  add(batch: TransactionBatch, index: number, fullCost: bigint, balance: bigint): Entry {
+    const other = batch.other(index);
+    const entry = this.#store.add(batch, index);
+    if (entry >= this.#senderOf.length) this.#grow();
+    // A rollback can return a failed transfer of the largest amount, whose fee comes on top.
+    const cost = minAmount(fullCost, MAX_AMOUNT);
+    let sender = ABSENT;
+    if (other === null || other.payer !== null) {
+      sender = this.#senders.add(batch.parties, index * PARTIES_BYTES, cost, isClaim(other));
+      this.#senders.setBalance(sender, balance);
+    }
+    if (other !== null && hasSlot(other)) this.#slots.add(other, entry);
+    const lastHeight = batch.lastHeights[index]!;
+    if (lastHeight > 0) this.#firstExpiry = Math.min(this.#firstExpiry, lastHeight);
+    this.#senderOf[entry] = sender;
+    this.#lastHeights[entry] = lastHeight;
+    this.#isJournaled[entry] = 0;
+    setAmount(this.#costs, entry * AMOUNT_BYTES, cost);
+    return entry;
+  }
+
+  /** Removes a committed transaction, even if the block has it with a different signature. */
+  removeCommitted(replayKeys: HashList, index: number): void {
+    const entry = this.#store.find(replayKeys, index);
+    if (entry !== ABSENT) this.#remove(entry);
+  }
+
+  drop(entries: readonly Entry[]): Dropped {
+    const journaled = this.#store.hashesOf(entries.filter((entry) => this.isJournaled(entry)));
+    for (const entry of entries) this.#remove(entry);
+    return { count: entries.length, journaled };
+  }
+
+  /** Drops the claims, proofs and evidence whose slots a committed block has filled. */
+  dropFilled(filled: FilledSlots): Dropped {
+    return this.drop(this.#slots.competingFor(filled));
+  }
+
+  /** Drops transactions whose last valid height is below `nextHeight`. */
+  expire(nextHeight: bigint): Dropped {
+    const next = Number(nextHeight);
+    if (next <= this.#firstExpiry) return this.drop([]);
+    this.#firstExpiry = Number.POSITIVE_INFINITY;
+    const expired = this.#filter((entry) => {
+      const last = this.#lastHeights[entry]!;
+      if (last >= next) this.#firstExpiry = Math.min(this.#firstExpiry, last);
+      return last !== 0 && last < next;
+    });
+    return this.drop(expired);
+  }
+
+  /** Records the committed balance of the address at `offset`, if it has pending transactions. Call `dropUnpayable` next. */
+  setBalance(addresses: Uint8Array, offset: number, amounts: DataView, amountOffset: number): void {
+    const sender = this.#senders.find(addresses, offset);
+    if (sender === ABSENT) return;
+    this.#senders.setBalance(sender, amountAt(amounts, amountOffset));
+    if (this.#senders.isShort(sender)) this.#short.add(sender);
+  }
+
+  /**
+   * Drops the newest transactions of senders whose new balance cannot pay all their fees. Transactions whose fees are
+   * covered stay and wait for funds.
+   * @param feeOf gets null for a plain transfer
+   */
+  dropUnpayable(feeOf: (other: PreparedTransaction | null) => bigint): Dropped {
+    if (this.#short.size === 0) return this.drop([]);
+    const left = new Map<Sender, bigint>();
+    const unpayable = this.#filter((entry) => {
+      const sender = this.#senderOf[entry]!;
+      return this.#short.has(sender) && !this.#spend(left, sender, feeOf(this.#store.other(entry)));
+    });
+    this.#short.clear();
+    return this.drop(unpayable);
+  }
+
+  /**
+   * If the mempool is nearly full, drops transactions whose senders can pay only the fee: the newest first, starting
+   * with the sender that has the most. Unfunded transfers therefore cannot keep others out, but are kept while there is
+   * room.
+   */
+  dropUnfunded(): Dropped {
+    let [count, bytes] = [this.#sharedCount, this.#sharedBytes];
+    if (this.#fullness(count, bytes) <= CROWDED) return this.drop([]);
+    const left = new Map<Sender, bigint>();
+    const unfunded = this.#filter((entry) => !this.#isFunded(left, entry)).reverse();
+    const countOf = (entry: Entry): number => this.#senders.countOf(this.#senderOf[entry]!);
+    unfunded.sort((a, b) => countOf(b) - countOf(a) || this.#senderOf[a]! - this.#senderOf[b]!);
+    const evicted: Entry[] = [];
+    for (const entry of unfunded) {
+      if (this.#fullness(count, bytes) <= ROOMY) break;
+      evicted.push(entry);
+      if (isClaim(this.#store.other(entry))) continue;
+      count--;
+      bytes -= this.#store.lengthOf(entry);
+    }
+    return this.drop(evicted);
+  }
+
+  /**
+   * The candidates for a proposal: evidence, then claims and proofs, then the oldest of the rest. A transaction that its sender
+   * cannot pay at the tip uses none of the limits.
+   * @param excluded transactions that the ledger has already rejected for this proposal
+   */
+  candidates(limits: BlockLimits, excluded?: ReadonlySet<Entry>): Entry[] {
+    const store = this.#store;
+    const chosen: Entry[] = [];
+    const space = new BlockSpace(limits);
+    const left = new Map<Sender, bigint>();
+    /** Returns false when the block is full. */
+    const offer = (entry: Entry, other: PreparedTransaction | null): boolean => {
+      const fit = space.fit(store.lengthOf(entry), quotaOf(other));
+      if (fit === 'skip' || excluded?.has(entry) || !this.#isFunded(left, entry)) return true;
+      if (fit === 'full') return false;
+      space.take(store.lengthOf(entry), quotaOf(other));
+      chosen.push(entry);
+      return true;
+    };
+    if (!this.#slots.entries().every((entry) => offer(entry, store.other(entry)))) return chosen;
+    for (let entry = store.oldest; entry !== ABSENT; entry = store.after(entry)) {
+      const other = store.other(entry);
+      if ((other === null || !hasSlot(other)) && !offer(entry, other)) break;
+    }
+    return chosen;
+  }
+
+  /** The number of funded transactions, counted up to `limit`. */
+  countProposable(limit: number): number {
+    const left = new Map<Sender, bigint>();
+    let count = 0;
+    for (let entry = this.#store.oldest; entry !== ABSENT && count < limit; entry = this.#store.after(entry)) {
+      if (this.#isFunded(left, entry)) count++;
+    }
+    return count;
+  }
+
+  /** @param left the remaining balances of senders that cannot pay for all their transactions */
+  #isFunded(left: Map<Sender, bigint>, entry: Entry): boolean {
+    const sender = this.#senderOf[entry]!;
+    return !this.#senders.isShort(sender) || this.#spend(left, sender, amountAt(this.#costs, entry * AMOUNT_BYTES));
+  }
+
+  /** Takes the amount from what is left of the sender's balance. Returns false if that is not enough. */
+  #spend(left: Map<Sender, bigint>, sender: Sender, amount: bigint): boolean {
+    const rest = (left.get(sender) ?? this.#senders.balanceOf(sender)) - amount;
+    if (rest >= 0n) left.set(sender, rest);
+    return rest >= 0n;
+  }
+
+  /** From 0, empty, to 1. */
+  #fullness(count: number, bytes: number): number {
+    return Math.max(count / this.#limits.max_transactions, bytes / this.#limits.max_bytes);
+  }
+
+  /** Everything except claims and proofs counts against the limits. */
+  get #sharedCount(): number {
+    return this.#store.size - this.#slots.claims;
+  }
+
+  get #sharedBytes(): number {
+    return this.#store.bytes - this.#slots.claimBytes;
+  }
+
+  /** Oldest first. */
+  #filter(isWanted: (entry: Entry) => boolean): Entry[] {
+    const entries: Entry[] = [];
+    for (let entry = this.#store.oldest; entry !== ABSENT; entry = this.#store.after(entry)) {
+      if (isWanted(entry)) entries.push(entry);
+    }
+    return entries;
+  }
+
+  #remove(entry: Entry): void {
+    const other = this.#store.other(entry);
+    const sender = this.#senderOf[entry]!;
+    if (sender !== ABSENT) this.#senders.remove(sender, amountAt(this.#costs, entry * AMOUNT_BYTES), isClaim(other));
+    if (other !== null && hasSlot(other)) this.#slots.remove(other);
+    if (this.isJournaled(entry)) this.#journaledCount--;
+    this.#store.remove(entry);
+  }
+
+  #grow(): void {
+    const { capacity } = this.#store;
+    this.#senderOf = fitted(this.#senderOf, capacity);
+    this.#costs = viewOf(fitted(new Uint8Array(this.#costs.buffer), capacity * AMOUNT_BYTES));
+    this.#lastHeights = fitted(this.#lastHeights, capacity);
+    this.#isJournaled = fitted(this.#isJournaled, capacity);
+  }
+}
+
+function isClaim(other: PreparedTransaction | null): boolean {
+  return other !== null && other.claim !== null;
+}

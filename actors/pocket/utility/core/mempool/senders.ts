@@ -1,0 +1,59 @@
+import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+
+/** The number of an account that has pending transactions. ABSENT stands for one that has none. */
+export type Sender = number;
+
+/** What the mempool knows about each account with pending transactions. */
+export class Senders {
+  readonly #addresses = new KeyTable(ADDRESS_BYTES);
+  #transactions = new Uint32Array();
+  /** Claims and proofs do not count against the sender's limit. */
+  #claims = new Uint32Array();
+  /** The sum of the costs of its transactions. It has no upper bound, so this is not a typed array. */
+  readonly #pending: bigint[] = [];
+  /** The last known committed balance. */
+  readonly #balances: bigint[] = [];
+
+  find(addresses: Uint8Array, offset: number): Sender {
+    return this.#addresses.find(addresses, offset);
+  }
+
+  /** The number of its transactions that count against the limit. */
+  countOf(sender: Sender): number {
+    return sender === ABSENT ? 0 : this.#transactions[sender]! - this.#claims[sender]!;
+  }
+
+  pendingOf(sender: Sender): bigint {
+    return sender === ABSENT ? 0n : this.#pending[sender]!;
+  }
+
+  balanceOf(sender: Sender): bigint {
+    return this.#balances[sender]!;
+  }
+
+  setBalance(sender: Sender, balance: bigint): void {
+    this.#balances[sender] = balance;
+  }
+
+  /** True if it cannot pay for all its transactions. */
+  isShort(sender: Sender): boolean {
+    return sender !== ABSENT && this.#pending[sender]! > this.#balances[sender]!;
+  }
+
+  /** Counts one more transaction of the address at `offset`. */
+  add(addresses: Uint8Array, offset: number, cost: bigint, isClaim: boolean): Sender {
+    const sender = this.#addresses.add(addresses, offset);
+    this.#transactions = fitted(this.#transactions, this.#addresses.capacity);
+    this.#claims = fitted(this.#claims, this.#addresses.capacity);
+    this.#pending[sender] = this.#transactions[sender]!++ === 0 ? cost : this.#pending[sender]! + cost;
+    if (isClaim) this.#claims[sender]!++;
+    return sender;
+  }
+
+  remove(sender: Sender, cost: bigint, isClaim: boolean): void {
+    if (isClaim) this.#claims[sender]!--;
+    if (--this.#transactions[sender]! === 0) this.#addresses.deleteEntry(sender);
+    else this.#pending[sender]! -= cost;
+  }
+}

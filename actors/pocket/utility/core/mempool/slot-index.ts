@@ -1,0 +1,95 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { getEvidence, type PreparedTransaction } from '../prepared-transaction.ts';
+import { claimSlotOf, type FilledSlots } from '../slots.ts';
+import type { Entry } from './entry-store.ts';
+
+/** A validator can sign evidence against itself for every height of the evidence age; one piece is enough to pause it. */
+const MAX_EVIDENCE_PER_OFFENDER = 16;
+
+/**
+ * The pending evidence, claims, reports and proofs. A full mempool must not block slashing or payment for relays, so these
+ * have their own limits: one piece of evidence per offender and height, and one of each other kind per seat in a session.
+ */
+export class SlotIndex {
+  /** By hex offender, then by the height of the offence. */
+  readonly #evidence = new Map<string, Map<bigint, Entry>>();
+  readonly #claims = new Map<string, { readonly entry: Entry; readonly hash: string }>();
+  #claimBytes = 0;
+
+  get isEmpty(): boolean {
+    return this.#claims.size === 0 && this.#evidence.size === 0;
+  }
+
+  /** The number of claims, reports and proofs. */
+  get claims(): number {
+    return this.#claims.size;
+  }
+
+  get claimBytes(): number {
+    return this.#claimBytes;
+  }
+
+  /** Evidence first. */
+  entries(): Entry[] {
+    const evidence = [...this.#evidence.values()].flatMap((pieces) => [...pieces.values()]);
+    return [...evidence, ...[...this.#claims.values()].map(({ entry }) => entry)];
+  }
+
+  /** @throws CodedError SENDER_LIMIT */
+  checkRoom(prepared: PreparedTransaction): void {
+    const evidence = getEvidence(prepared);
+    if (evidence === null) {
+      const hash = this.#claims.get(claimSlotOf(prepared))?.hash;
+      if (hash === undefined) return;
+      const message = `Transaction ${hash} is already pending for this claim. Retry only if it expires.`;
+      throw new CodedError('SENDER_LIMIT', message, { hash });
+    }
+    const offender = toHex(evidence.address);
+    const pieces = this.#evidence.get(offender);
+    if (pieces?.has(evidence.first.height)) throw senderLimit(prepared.sender, 1);
+    const limit = MAX_EVIDENCE_PER_OFFENDER;
+    if ((pieces?.size ?? 0) < limit) return;
+    const message = `${limit} pieces of evidence against ${offender} are already pending. Retry after they are committed.`;
+    throw new CodedError('SENDER_LIMIT', message, { sender: offender, limit });
+  }
+
+  /** The caller has checked that its slot is free. */
+  add(prepared: PreparedTransaction, entry: Entry): void {
+    const evidence = getEvidence(prepared);
+    if (evidence === null) {
+      this.#claims.set(claimSlotOf(prepared), { entry, hash: prepared.hashHex });
+      this.#claimBytes += prepared.bytes.length;
+    } else {
+      const offender = toHex(evidence.address);
+      this.#evidence.set(offender, (this.#evidence.get(offender) ?? new Map()).set(evidence.first.height, entry));
+    }
+  }
+
+  remove(prepared: PreparedTransaction): void {
+    const evidence = getEvidence(prepared);
+    if (evidence === null) {
+      this.#claims.delete(claimSlotOf(prepared));
+      this.#claimBytes -= prepared.bytes.length;
+    } else {
+      const offender = toHex(evidence.address);
+      const pieces = this.#evidence.get(offender)!;
+      pieces.delete(evidence.first.height);
+      if (pieces.size === 0) this.#evidence.delete(offender);
+    }
+  }
+
+  /** The entries that compete for these slots. */
+  competingFor({ claims, offences }: FilledSlots): Entry[] {
+    const entries = new Set(claims.flatMap((slot) => this.#claims.get(slot)?.entry ?? []));
+    for (const { offender, height } of offences) {
+      for (const [offence, entry] of this.#evidence.get(offender) ?? []) if (offence <= height) entries.add(entry);
+    }
+    return [...entries];
+  }
+}
+
+export function senderLimit(sender: string, limit: number): CodedError {
+  const message = `Too many pending transactions for ${sender} (limit ${limit}). Retry after some are committed.`;
+  return new CodedError('SENDER_LIMIT', message, { sender, limit });
+}

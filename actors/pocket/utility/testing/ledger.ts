@@ -1,0 +1,107 @@
+import { compareBytes } from '../../../../wasm/bytes.ts';
+import { hashSlices } from '../../../../wasm/hash/hash-slices.ts';
+import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
+import { hexHashes } from '../../chain/encoding/hash-list.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import { packAmounts, unpackBalances } from '../../chain/state/balance-list.ts';
+import { unpackReceipts } from '../../chain/transactions/receipts.ts';
+import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
+import { Balances } from '../core/balances.ts';
+import { BatchLedger } from '../core/batch/batch-ledger.ts';
+import { BlockBalances } from '../core/batch/block-balances.ts';
+import { TransactionBatch } from '../core/batch/transaction-batch.ts';
+import type { BlockLimits } from '../core/block-space.ts';
+import { BlockLedger, type BlockTerms } from '../core/ledger.ts';
+import type { PreparedTransaction } from '../core/prepared-transaction.ts';
+import { relayPayees } from '../core/relays/relay-view.ts';
+import type { LedgerRules } from '../core/rules.ts';
+import { dueActors } from '../core/staking.ts';
+import type { StateView } from '../core/state-view.ts';
+import { NETWORK } from './fixtures.ts';
+
+/** A whole state in maps, by hex address and hex replay key. */
+export interface MapState extends StateView {
+  readonly accounts: ReadonlyMap<string, bigint>;
+  readonly replayed: ReadonlySet<string>;
+}
+
+export interface LedgerBlock extends BlockTerms {
+  readonly transactions: readonly PreparedTransaction[];
+}
+
+/** A block's result with an object for each receipt and balance. Accounts are in address order. */
+export interface BlockRows {
+  readonly changes: ChangeSet;
+  readonly receipts: ReceiptRow[];
+}
+
+/** Hashed, but not decoded. */
+export function hashedBatch(transactions: readonly Uint8Array[], networkId = NETWORK): TransactionBatch {
+  const batch = new TransactionBatch(splitByteList(joinByteList(transactions)), networkId);
+  batch.hashes = hashSlices('sha3-256', batch.transactions);
+  batch.replayKeys = hashSlices('sha3-256', batch.signedParts());
+  return batch;
+}
+
+export function batchOf(transactions: readonly PreparedTransaction[], networkId = NETWORK): TransactionBatch {
+  const batch = hashedBatch(
+    transactions.map(({ bytes }) => bytes),
+    networkId,
+  );
+  for (const index of batch.others) batch.adopt(index, transactions[index]!);
+  return batch;
+}
+
+/** The hex addresses that a node would read for these transactions. */
+export function touchedAccounts(transactions: readonly PreparedTransaction[], proposer: Uint8Array): string[] {
+  return unreadOf(new BlockBalances(batchOf(transactions), proposer));
+}
+
+/** Applies a block as a node does. Only the balances that it would read are loaded, so a payment to any other account shows up as lost funds. */
+export function applyBlock(state: MapState, block: LedgerBlock, rules: LedgerRules): BlockRows {
+  return applyBatch(state, batchOf(block.transactions, rules.networkId), block, rules);
+}
+
+export function applyBatch(state: MapState, batch: TransactionBatch, terms: BlockTerms, rules: LedgerRules): BlockRows {
+  const { balances, changes, receipts } = ledgerOf(state, batch, terms, rules).applyAll();
+  const accounts = unpackBalances(balances).sort((a, b) => compareBytes(a.address, b.address));
+  return { changes: { accounts, ...changes }, receipts: unpackReceipts(receipts) };
+}
+
+export function selectTransactions(
+  state: MapState,
+  candidates: readonly PreparedTransaction[],
+  rules: LedgerRules,
+  terms: BlockTerms,
+  limits: BlockLimits,
+): PreparedTransaction[] {
+  const { chosen } = ledgerOf(state, batchOf(candidates, rules.networkId), terms, rules).select(limits);
+  return chosen.map((index) => candidates[index]!);
+}
+
+/** The reference for the fast path: the general ledger applies every transaction, on maps. */
+export function applyGenerally(state: MapState, block: LedgerBlock, rules: LedgerRules): BlockRows {
+  const accounts = new Balances(state.accounts);
+  const ledger = new BlockLedger(state, accounts, rules, block);
+  const replayed = new Set(state.replayed);
+  const receipts = block.transactions.map((prepared) => {
+    ledger.admit(prepared, replayed.has(prepared.replayHex));
+    replayed.add(prepared.replayHex);
+    return ledger.apply(prepared);
+  });
+  const changes = ledger.end(block.proposer);
+  return { changes: { accounts: accounts.changes(), ...changes }, receipts };
+}
+
+function ledgerOf(state: MapState, batch: TransactionBatch, terms: BlockTerms, rules: LedgerRules): BatchLedger {
+  const accounts = new BlockBalances(batch, terms.proposer);
+  for (const { output } of dueActors(state.validators.values(), terms.height)) accounts.touch(output);
+  for (const payee of state.relays === null ? [] : relayPayees(state.relays, terms.height)) accounts.touch(payee);
+  accounts.load(packAmounts(unreadOf(accounts).map((address) => state.accounts.get(address) ?? 0n)));
+  const replayed = hexHashes(batch.replayKeys).flatMap((key, index) => (state.replayed.has(key) ? [index] : []));
+  return new BatchLedger(batch, { ...state, accounts, replayed }, rules, terms);
+}
+
+function unreadOf(accounts: BlockBalances): string[] {
+  return toHex(accounts.unread()).match(/.{40}/g) ?? [];
+}
