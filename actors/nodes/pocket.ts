@@ -33,6 +33,9 @@ export interface NodeOptions extends ProcessContext {
   readonly stopping?: Promise<void>;
 }
 
+/** A migration takes as long as the chain is large. Persistence limits its own wait for the database. */
+const MIGRATION_TIMEOUT_MS = 20 * 24 * 3_600_000;
+
 /** A running node. */
 export interface RunningNode {
   /** Resolves with the reason when the node fails permanently, or has committed the last block that it may. */
@@ -164,19 +167,22 @@ export function supervisionGroups(
       validators: genesisValidators(genesis).list,
     }),
     // The mempool is checked against the committed state, so utility restarts with persistence.
-    child<PersistenceStart>(
-      'pocket/persistence',
-      {
-        database,
-        genesis,
-        genesisSource: source,
-        ...schedule,
-        sharedTip,
-        snapshots: homeLayout(home).snapshots,
-        dataDirectory,
-      },
-      ['utility'],
-    ),
+    {
+      ...child<PersistenceStart>(
+        'pocket/persistence',
+        {
+          database,
+          genesis,
+          genesisSource: source,
+          ...schedule,
+          sharedTip,
+          snapshots: homeLayout(home).snapshots,
+          dataDirectory,
+        },
+        ['utility'],
+      ),
+      startTimeoutMs: MIGRATION_TIMEOUT_MS,
+    },
     child<P2pStart>('pocket/p2p', { p2p, genesis }),
     child<UtilityStart>('pocket/utility', {
       utility,

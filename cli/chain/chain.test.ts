@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
+import { damageBalance } from '../../actors/pocket/persistence/testing/damage.ts';
 import {
   address,
   advance,
@@ -120,7 +121,7 @@ describe('the chain of a stopped node', () => {
   it('is reported with a suggested fix when it is corrupt', async () => {
     const embedded = await startEmbedded({ home: own, log: silent });
     const sql = connect(embedded.url);
-    await sql`update account set amount = amount + 1 where height = 3`;
+    await damageBalance(sql, 3);
     await sql.end();
     await embedded.stop();
     const { code, stdout } = await potoroo('db', 'check', '--home', own);

@@ -7,6 +7,8 @@ const SETTINGS = {
   DateStyle: 'ISO, MDY',
   default_transaction_isolation: 'read committed',
   idle_session_timeout: '0',
+  // Compiling takes longer than any of the node's statements runs.
+  jit: 'off',
   lock_timeout: '0',
   standard_conforming_strings: 'on',
   TimeZone: 'UTC',
@@ -15,9 +17,9 @@ const SETTINGS = {
 /**
  * The writer finds all rows by key, with statements that are planned once. Otherwise the server replans every journal write, which
  * takes twice as long as running it. A plan made while a table was small (a new chain, or after a snapshot) would scan the whole table
- * for every transfer. Servers before 18 add a huge cost to a disabled plan type, and would JIT-compile a statement that needs one.
+ * for every transfer.
  */
-const INDEX_PLANS = { plan_cache_mode: 'force_generic_plan', enable_seqscan: 'off', jit: 'off' } as const;
+const INDEX_PLANS = { plan_cache_mode: 'force_generic_plan', enable_seqscan: 'off' } as const;
 
 export interface SessionOptions {
   readonly schema: string;

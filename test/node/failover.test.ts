@@ -23,5 +23,8 @@ test('after a failover to a lagging standby, a validator reloads, syncs the miss
   const persistence = network.victim.status().find(({ name }) => name === 'persistence');
   assert.equal(persistence?.lastDeath?.code, 'DATABASE_DIVERGED');
   assert.equal(await queryValue(pair.standbyUrl, 'select count(*) = max(height) + 1 from block'), true);
-  assert.equal(await queryValue(pair.standbyUrl, "select count(*)::int from tx where message_type like '%Double%'"), 0);
+  assert.equal(
+    await queryValue(pair.standbyUrl, "select count(*)::int from v_transactions where message_type like '%Double%'"),
+    0,
+  );
 });

@@ -5,6 +5,7 @@ import { sha3_256 } from '../../../wasm/hash/hash.ts';
 import { blockHash, decodeBlock, decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
+import { damageBalance } from './testing/damage.ts';
 import {
   address,
   advance,
@@ -252,7 +253,7 @@ describe('persistence', () => {
     await actor.stop();
     await assert.rejects(start({ genesis: testGenesis({ window: 11 }) }), coded('GENESIS_MISMATCH'));
     const sql = connect(server.url, `test_${schemas}`);
-    await sql`update account set amount = amount + 1 where height = 1`;
+    await damageBalance(sql, 1);
     await sql.end();
     await assert.rejects(start(), (error: Error & { data?: { trees?: string[] } }) => {
       assert.deepEqual(error.data?.trees, ['account']);

@@ -9,6 +9,9 @@ export interface PersistenceMetrics {
   readonly hashSeconds: Histogram;
   readonly readSeconds: Histogram;
   readonly height: Gauge;
+  readonly indexedHeight: Gauge;
+  readonly unindexed: Gauge;
+  readonly indexSegments: Gauge;
   readonly rows: Counter;
   readonly staged: Gauge;
   readonly evicted: Counter;
@@ -47,7 +50,19 @@ export function persistenceMetrics(registry: Registry): PersistenceMetrics {
     hashSeconds: seconds('hash', 'Time to compute the state hash of a block; part of staging'),
     readSeconds: seconds('read', 'Time to read balances, which are all in memory'),
     height: gauge('height', 'Height of the last block in the database'),
-    rows: counter('rows', 'Rows written by commits'),
+    indexedHeight: gauge(
+      'indexed_height',
+      'Height up to which the index is merged. Later blocks are found too, but more slowly',
+    ),
+    unindexed: gauge(
+      'unindexed_transactions',
+      'Committed transactions above the indexed height. Commits wait at 200,000',
+    ),
+    indexSegments: gauge(
+      'index_segments',
+      'Segments that a lookup by hash or address probes; a few dozen at most while merging keeps up',
+    ),
+    rows: counter('rows', 'Rows written by commits, not counting the pages of transactions, balances and the index'),
     staged: gauge(
       'staged_blocks',
       'Executed blocks that are not yet decided. Usually one; more indicate failed rounds',

@@ -5,10 +5,12 @@ import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
 import type { PersistenceStart } from './config.ts';
 import type { ProofLimits } from './core/recent-states.ts';
+import type { StagedBlock } from './core/staging.ts';
 import { TREE_NAMES } from './core/tries.ts';
 import { type ValidatorRules, validatorRules } from './core/validators.ts';
 import { Database } from './io/database.ts';
 import { DatabaseMonitor } from './io/database-monitor.ts';
+import { Indexer } from './io/history/indexer.ts';
 import { migrate } from './io/migrate.ts';
 import { openChain } from './io/open-chain.ts';
 import { DiskGauges } from './io/pruning/disk-gauges.ts';
@@ -34,6 +36,9 @@ export interface Store {
   /** Hide it before a write that may move the stored tip. */
   readonly sharedTip: SharedTip;
   readonly monitor: DatabaseMonitor;
+  readonly indexer: Indexer;
+  /** The staged blocks whose proposals and pages this incarnation has stored. */
+  readonly saved: WeakSet<StagedBlock>;
   readonly snapshots: Snapshots;
   readonly disk: DiskGauges;
   readonly rules: ValidatorRules;
@@ -56,9 +61,9 @@ export async function openStore(context: Store['context']): Promise<Store> {
   if (ineffective.length > 0) log.warn({ parameters: ineffective }, 'these database.url parameters have no effect');
   const database = connect(settings.pool_size);
   try {
-    const deadlineMs = clock.monotonicMs() + CONNECT_TIMEOUT_MS;
-    await migrate(database, { schema, deadlineMs: deadlineMs, log });
+    await migrate(database, { schema, deadlineMs: clock.monotonicMs() + CONNECT_TIMEOUT_MS, log });
     const startedMs = clock.monotonicMs();
+    const deadlineMs = startedMs + CONNECT_TIMEOUT_MS;
     const relays = relayRulesOf(genesis, config.relaysFrom);
     const proofs = { heights: settings.proof_heights, memoryBytes: settings.proof_memory_mb * 2 ** 20 };
     const chain = new LiveChain(
@@ -84,8 +89,25 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const volumes = { home: dirname(config.snapshots), database: config.dataDirectory };
     const disk = new DiskGauges({ database, clock, metrics, volumes });
     void disk.start();
+    const indexer = new Indexer({ database, clock, log, metrics, tip: () => chain.state.tip.header.height });
+    indexer.start();
+    const saved = new WeakSet<StagedBlock>();
     const rules = validatorRules(genesis);
-    const store = { context, chain, database, sharedTip, monitor, snapshots, disk, rules, relays, proofs, metrics };
+    const store = {
+      context,
+      chain,
+      database,
+      sharedTip,
+      monitor,
+      indexer,
+      saved,
+      snapshots,
+      disk,
+      rules,
+      relays,
+      proofs,
+      metrics,
+    };
     updateGauges(store);
     return store;
   } catch (error) {
@@ -94,9 +116,10 @@ export async function openStore(context: Store['context']): Promise<Store> {
   }
 }
 
-export async function closeStore({ monitor, snapshots, disk, database }: Store): Promise<void> {
+export async function closeStore({ monitor, indexer, snapshots, disk, database }: Store): Promise<void> {
   disk.stop();
   monitor.stop();
+  indexer.stop();
   await snapshots.stop();
   await database.close();
 }

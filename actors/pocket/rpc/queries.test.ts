@@ -10,8 +10,8 @@ import { blockHash, bodyRoot, encodeHeader, type Header } from '../chain/blocks/
 import { encodeQc, STEP_COMMIT } from '../chain/consensus/consensus.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { replayKey, signTransaction } from '../chain/transactions/transaction.ts';
-import { MIGRATIONS } from '../persistence/io/migrations/index.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../persistence/io/server/embedded.ts';
+import { migrateSchema, ROW_VERSION } from '../persistence/testing/earlier-rows.ts';
 import type { RpcConfig } from './config.ts';
 import * as answers from './core/responses.ts';
 import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
@@ -36,9 +36,9 @@ before(async () => {
   chmodSync(home, 0o755);
   server = await startEmbedded({ home, log: SILENT });
   writer = connect();
-  await writer.unsafe('create schema potoroo');
-  for (const { sql } of MIGRATIONS) await writer.unsafe(`set search_path to potoroo; ${sql}`);
+  await migrateSchema(server.url, 'potoroo', ROW_VERSION);
   await fill();
+  await migrateSchema(server.url, 'potoroo');
 });
 after(async () => {
   await writer.end();
@@ -64,7 +64,7 @@ async function start(config: Partial<RpcConfig> = {}, database = server.url): Pr
   return node;
 }
 
-/** Genesis and five blocks of seven transactions, as persistence writes them. */
+/** Genesis and five blocks of seven transactions, as the rows of an earlier release. */
 async function fill(): Promise<void> {
   const none = new Uint8Array();
   let parentHash = new Uint8Array(32);
@@ -462,7 +462,7 @@ test('the connection pool is read-only', async () => {
     metrics: rpcMetrics(new Registry()),
   });
   await assert.rejects(
-    database.query('write', (sql) => sql`delete from tx`),
+    database.query('write', (sql) => sql`delete from block`),
     /read-only transaction/,
   );
   await database.stop();

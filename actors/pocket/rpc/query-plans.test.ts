@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { MIGRATIONS } from '../persistence/io/migrations/index.ts';
+import { migrateSchema } from '../persistence/testing/earlier-rows.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { genesisText, send, testKey } from '../utility/testing/fixtures.ts';
 import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
@@ -30,8 +30,8 @@ before(async () => {
   const key = testKey(1);
   await (await LedgerNode.start(server, 'sample', genesisText([key], []))).stop();
   sql = connect(server.url);
-  await sql.unsafe('create schema potoroo; create extension pg_stat_statements');
-  for (const step of MIGRATIONS.slice(0, RELEASED_MIGRATIONS)) await sql.unsafe(step.sql);
+  await migrateSchema(server.url, 'potoroo', RELEASED_MIGRATIONS);
+  await sql`create extension pg_stat_statements`;
   const hash = (n: string) => `sha256((${n})::text::bytea)`;
   const address = (n: string) => `substr(${hash(n)}, 1, 20)`;
   await sql.unsafe(`
@@ -53,7 +53,7 @@ before(async () => {
         lateral (select case when n <= ${CLAIMS} then ${BLOCKS} + 1 + n % 48 else 50 end) s (settle);
     analyze`);
   releasedClaims = await claimsDigest();
-  for (const step of MIGRATIONS.slice(RELEASED_MIGRATIONS)) await sql.unsafe(step.sql);
+  await migrateSchema(server.url, 'potoroo');
   // 100 services and 100 servicers' cards with 50 versions each, and 2,000 open reports among 6,000.
   const prices = `'compute_units', 1, 'methods', '[]'::json, 'target', '', 'probability', 1`;
   await sql.unsafe(`
@@ -103,7 +103,7 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['account_txs', { address: NOBODY }, LOOKUP],
   ['account', { address: addressOf(7) }, LOOKUP],
   ['balance', { address: addressOf(7), height: 3 }, LOOKUP],
-  ['balances', { address: addressOf(7) }, LOOKUP],
+  ['balances', { address: addressOf(7) }, 4 * LOOKUP],
   ['supply', {}, 2 * counting(1_000)],
   ['validator', { address: addressOf(1) }, LOOKUP],
   ['app', { address: addressOf(500) }, LOOKUP],

@@ -57,7 +57,7 @@ export class ChainAudit {
   /** How many of these transactions are in blocks. */
   async committed(transactionHashes: readonly string[]): Promise<number> {
     const [row] = await this.#sql<{ count: number }[]>`
-      select count(*)::int from tx where encode(hash, 'hex') = any(${[...transactionHashes]})`;
+      select count(*)::int from v_transactions where hash = any(${[...transactionHashes]})`;
     return row?.count ?? 0;
   }
 
@@ -65,14 +65,15 @@ export class ChainAudit {
   async faults(): Promise<{ height: number; faults: string[] }> {
     const { blocks, rows } = await this.#sql.begin('isolation level repeatable read read only', async (sql) => ({
       blocks: await sql<BlockRow[]>`
-        select b.*, (select array_agg(t.bytes order by t.index) from tx t where t.height = b.height) as bodies
+        select b.*, (select array_agg(t.bytes order by t.index) from v_transactions t where t.height = b.height) as bodies
         from block b order by b.height`,
       rows: await sql<{ fault: string }[]>`
         select 'rows of height ' || height || ', which has no block' as fault from
-          (select height from tx union select height from account union select height from pool) r
+          (select last_height as height from index_segment where state = 'ready' union select height from pool) r
           where height > (select max(height) from block)
         union all select 'money made or lost at height ' || height from (
-          select height, amount - coalesce(lag(amount) over (partition by address order by height), 0) as change from account
+          select height, amount - coalesce(lag(amount) over (partition by address order by height), 0) as change
+          from (select b.*, a.address from v_accounts a, balances_of(a.address) b) history
           union all
           select height, amount - coalesce(lag(amount) over (partition by address order by height), 0) from pool) c
           where height > 0 group by height having sum(change) <> 0

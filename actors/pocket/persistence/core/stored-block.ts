@@ -3,6 +3,7 @@ import { beaconOf, continuesBeacon } from '../../chain/blocks/beacon.ts';
 import { blockHash, bodyRoot, decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
+import type { ReceiptRow } from '../../chain/transactions/receipts.ts';
 import { indexEntry } from './index-entry.ts';
 
 /** A row of the `block` table. */
@@ -22,18 +23,8 @@ export interface BlockRow {
   readonly beacon: Uint8Array | null;
 }
 
-/** A row of the `tx` table. The execution result is omitted, because it cannot be checked here. */
-export interface IndexRow {
-  readonly height: bigint;
-  readonly index: number;
-  readonly hash: Uint8Array;
-  readonly replay_key: Uint8Array;
-  readonly valid_until_height: bigint;
-  readonly signer: Uint8Array;
-  readonly recipient: Uint8Array;
-  readonly message_type: string;
-  readonly bytes: Uint8Array;
-}
+/** The transactions of a block with their receipts. */
+export type StoredBody = readonly (ReceiptRow & { readonly bytes: Uint8Array })[];
 
 /** A decoded header and its computed hash. */
 export interface StoredHeader {
@@ -45,11 +36,7 @@ export interface StoredHeader {
  * Yields each way in which a block's row and transactions contradict its header or its parent.
  * @param parent null if it is missing or unreadable
  */
-export function* findBlockFaults(
-  row: BlockRow,
-  body: readonly IndexRow[],
-  parent: StoredHeader | null,
-): Generator<string> {
+export function* findBlockFaults(row: BlockRow, body: StoredBody, parent: StoredHeader | null): Generator<string> {
   const stored = tryDecode(row);
   if (stored === null) {
     yield 'its header cannot be read';
@@ -69,8 +56,7 @@ export function* findBlockFaults(
   if (row.height > 0n && !isDecided(row)) yield 'the commit certificate is unreadable or belongs to another block';
   if (row.transactions === null) return;
   const bytes = row.header.length + body.reduce((sum, one) => sum + one.bytes.length, 0);
-  const isWhole =
-    row.transactions === body.length && row.size_bytes === bytes && body.every(({ index }, at) => index === at);
+  const isWhole = row.transactions === body.length && row.size_bytes === bytes;
   if (!isWhole || !equalBytes(bodyRoot(body.map((one) => one.bytes)), header.bodyRoot)) {
     yield `the transactions do not match the header (expected ${row.transactions}, found ${body.length})`;
   }
@@ -85,14 +71,13 @@ export function tryDecode({ header: bytes }: BlockRow): StoredHeader | null {
 }
 
 /** False if the index would miss the transaction or list it under the wrong address. */
-export function isIndexed(row: IndexRow): boolean {
+export function isIndexed(row: StoredBody[number]): boolean {
   const entry = orNull(() => indexEntry(row.bytes));
   return (
     entry !== null &&
     equalBytes(entry.hash, row.hash) &&
-    equalBytes(entry.replayKey, row.replay_key) &&
-    entry.validUntilHeight === row.valid_until_height &&
-    entry.messageType === row.message_type &&
+    entry.validUntilHeight === row.validUntilHeight &&
+    entry.messageType === row.messageType &&
     equalBytes(entry.signer, row.signer) &&
     equalBytes(entry.recipient, row.recipient)
   );

@@ -7,7 +7,7 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { findHaltReason } from '../../chain/governance/halt.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
-import { type DecidedBlock, writeBlocks } from '../io/write-block.ts';
+import { commitBlocks, type DecidedBlock } from '../io/commit-blocks.ts';
 import { type Reply, type Request, type Store, updateGauges } from '../store.ts';
 
 /** Commits decided blocks, one request at a time. The database is written first; memory follows. */
@@ -46,7 +46,7 @@ async function commitBranch(
   if (halt?.code === 'HALT_HEIGHT_REACHED') throw halt;
   // A child's header carries the QC that decided its parent.
   const decided = path.map((block, index) => {
-    return { block, commitQc: path[index + 1]?.header.quorumCertificate ?? commitQc };
+    return { block, commitQc: path[index + 1]?.header.quorumCertificate ?? commitQc, isSaved: store.saved.has(block) };
   });
   if (decided.length > 0) await write(store, decided, envelope);
   const { header, validators } = chain.state.tip;
@@ -54,21 +54,21 @@ async function commitBranch(
 }
 
 async function write(store: Store, decided: readonly DecidedBlock[], { deadlineMs, trace }: Envelope): Promise<void> {
-  const { chain, context, database, metrics, monitor } = store;
+  const { chain, context, database, indexer, metrics, monitor } = store;
+  await indexer.makeRoom(deadlineMs);
   chain.requireNotRestoring();
   store.sharedTip.hide();
   const sinceNs = context.clock.monotonicNs();
   const done = metrics.commitSeconds.startTimer();
-  const written = await database
-    .transaction(deadlineMs, (tx) => writeBlocks(tx, decided))
-    .catch((error: unknown) => {
-      monitor.onError(error, chain.state);
-      throw error;
-    });
+  const rows = await commitBlocks(database, decided, deadlineMs).catch((error: unknown) => {
+    monitor.onError(error, chain.state);
+    throw error;
+  });
   done();
   if (!chain.isRestoring) store.sharedTip.show(decided.at(-1)!.block.header.height);
   for (const block of decided) applyCommitted(store, block, sinceNs, trace);
-  metrics.rows.inc(written.rows);
+  indexer.committed(decided.map(({ block }) => ({ ...block, height: block.header.height })));
+  metrics.rows.inc(rows);
   updateGauges(store);
 }
 

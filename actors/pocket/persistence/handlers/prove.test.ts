@@ -9,6 +9,7 @@ import { type Proven, trustGenesis, verifyStateProof } from '../../chain/state/s
 import { stateProofJson } from '../../chain/state/state-proof-json.ts';
 import type { ProvableTree, StateValue } from '../../chain/state/state-values.ts';
 import type { ProofParts } from '../protocol.ts';
+import { damageBalance } from '../testing/damage.ts';
 import {
   address,
   connect,
@@ -169,7 +170,7 @@ describe('a state proof', () => {
     const actor = await startFresh();
     await decide(actor, pay(1n));
     const sql = connect(server.url, `proof_${schemas}`);
-    await sql`update account set amount = amount + 1 where height = 1 and address = ${address(1)}`;
+    await damageBalance(sql, 1);
     await sql.end();
     await assert.rejects(
       actor.ask.prove({ height: 0n, tree: 'account', key: address(1) }),

@@ -15,14 +15,18 @@ export async function listSnapshots(
 
 /** Replaces the chain with the downloaded snapshot. The transaction waits for a commit in progress; no later one starts. */
 export async function finishRestore(store: Store, { deadlineMs, trace }: Envelope): Promise<Tip> {
-  const { chain, context, snapshots } = store;
+  const { chain, context, indexer, snapshots } = store;
   store.sharedTip.hide();
   await chain.replace(async () =>
-    buildChainState(await snapshots.restore(deadlineMs), { ...store, schedule: context.config }),
+    buildChainState(await indexer.exclusive(() => snapshots.restore(deadlineMs)), {
+      ...store,
+      schedule: context.config,
+    }),
   );
   const { voters, commitQc, ...block } = chain.tip;
   const transactions = { hashes: new Uint8Array(), replayKeys: new Uint8Array(), balances: new Uint8Array() };
   context.emit('committed', { ...block, ...transactions, params: [...chain.state.tip.params] }, trace);
+  indexer.start();
   updateGauges(store);
   return { ...block, voters, commitQc };
 }

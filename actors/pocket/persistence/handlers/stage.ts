@@ -47,9 +47,10 @@ async function isKnown(
   return stored !== null && equalBytes(stored, hash);
 }
 
-async function saveProposal({ database }: Store, block: StagedBlock, deadlineMs: number): Promise<void> {
+async function saveProposal({ database, saved }: Store, block: StagedBlock, deadlineMs: number): Promise<void> {
   try {
     await database.run(deadlineMs, (sql) => insertProposal(sql, block));
+    saved.add(block);
   } catch (error) {
     block.tries.release();
     throw error;

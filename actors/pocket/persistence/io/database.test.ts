@@ -7,8 +7,9 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { connect, silent, type TestServer, testServer } from '../testing/harness.ts';
 import { Database } from './database.ts';
-import { lockSchema, migrate } from './migrate.ts';
+import { migrate } from './migrate.ts';
 import { MIGRATIONS } from './migrations/index.ts';
+import { lockSchema } from './schema-lock.ts';
 
 describe('database', () => {
   let server: TestServer;

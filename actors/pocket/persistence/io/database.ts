@@ -88,14 +88,15 @@ export class Database {
     const { schema } = this.#options;
     const once = () => this.#writer.use(attemptMs, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, work));
     // A long operation is expected to be silent for a long time.
-    const attempt = attemptMs > ATTEMPT_TIMEOUT_MS ? once : () => this.#noticing(once);
-    const turn = this.#writing.then(async () => {
-      const result = await this.#repeat(deadlineMs, attempt);
-      this.#fault = '';
-      return result;
-    });
-    this.#writing = turn.catch(() => undefined);
-    return turn;
+    return this.#inTurn(deadlineMs, attemptMs > ATTEMPT_TIMEOUT_MS ? once : () => this.#noticing(once));
+  }
+
+  /**
+   * Runs a statement that is a transaction of its own, in turn with the other transactions.
+   * @throws DATABASE_UNREACHABLE, DATABASE_REFUSED
+   */
+  write<T>(deadlineMs: number, work: (sql: Sql) => Promise<T>): Promise<T> {
+    return this.#inTurn(deadlineMs, () => this.#noticing(() => this.#writer.use(ATTEMPT_TIMEOUT_MS, work)));
   }
 
   /**
@@ -109,6 +110,16 @@ export class Database {
   async close(): Promise<void> {
     this.#closed = true;
     await Promise.all([this.#readers.close(CLOSE_TIMEOUT_S), this.#writer.close(CLOSE_TIMEOUT_S)]);
+  }
+
+  #inTurn<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
+    const turn = this.#writing.then(async () => {
+      const result = await this.#repeat(deadlineMs, attempt);
+      this.#fault = '';
+      return result;
+    });
+    this.#writing = turn.catch(() => undefined);
+    return turn;
   }
 
   async #repeat<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {

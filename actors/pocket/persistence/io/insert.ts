@@ -1,6 +1,7 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type ColumnValue, type CopyTarget, copyRows, formatColumns } from './copy.ts';
 import type { Transaction } from './database.ts';
+import { Statement } from './statement.ts';
 
 /** From this many rows on, the per-row savings of COPY outweigh its three round trips. */
 const COPIED_ROWS = 128;
@@ -16,24 +17,21 @@ export async function insertRows(tx: Transaction, tables: readonly TableRows[]):
   for (const { target, rows } of tables) if (rows.length >= COPIED_ROWS) await copyRows(tx, target, rows);
   const few = tables.filter(({ rows }) => rows.length > 0 && rows.length < COPIED_ROWS);
   if (few.length === 0) return;
-  const inserts = few.map(({ target }, index) => `t${index} as (${insertOf(target, index + 1)})`);
-  await tx().unsafe(`with ${inserts.join(', ')} select`, few.map(jsonOf), { prepare: true });
+  const statement = new Statement();
+  addRows(statement, few);
+  await statement.run(tx());
 }
 
-/** Inserts the rows whose value in a unique column does not exist yet, and returns those values. */
-export async function insertAbsent<Key>(tx: Transaction, table: TableRows, column: string): Promise<Key[]> {
-  const statement = `${insertOf(table.target, 1)} on conflict ("${column}") do nothing returning "${column}" as key`;
-  const rows = await tx().unsafe<{ key: Key }[]>(statement, [jsonOf(table)], { prepare: true });
-  return rows.map(({ key }) => key);
-}
-
-/** @param parameter the number of the statement parameter that holds the rows */
-function insertOf(target: CopyTarget, parameter: number): string {
-  const columns = Object.entries(target.columns);
-  const given = columns.map(([name, type]) => `"${name}" ${type === 'json' ? 'text' : type}`);
-  const values = columns.map(([name, type]) => `"${name}"::${type}`);
-  return `insert into "${target.table}" (${formatColumns(target)})
-    select ${values.join(', ')} from json_to_recordset($${parameter}::text::json) as given (${given.join(', ')})`;
+/** Adds an insert for each table that has rows. */
+export function addRows(statement: Statement, tables: readonly TableRows[]): void {
+  for (const table of tables) {
+    if (table.rows.length === 0) continue;
+    const columns = Object.entries(table.target.columns);
+    const given = columns.map(([name, type]) => `"${name}" ${type === 'json' ? 'text' : type}`);
+    const values = columns.map(([name, type]) => `"${name}"::${type}`);
+    statement.add(`insert into "${table.target.table}" (${formatColumns(table.target)}) select ${values.join(', ')}
+      from gate, json_to_recordset(${statement.value(jsonOf(table), 'json')}) as given (${given.join(', ')})`);
+  }
 }
 
 function jsonOf({ target, rows }: TableRows): string {

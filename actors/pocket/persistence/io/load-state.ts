@@ -14,18 +14,15 @@ import { findDifferingTrees } from '../core/header.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { groupOfRow, packWindowEntries, transactionChanges } from '../core/replay-changes.ts';
-import { isInWindow, type WindowEntry } from '../core/replay-window.ts';
 import { StateIndex } from '../core/state-index.ts';
 import { StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators } from '../core/validators.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
 import type { Transaction } from './database.ts';
+import { committedInWindow, readBalanceLists } from './history/read-pages.ts';
 import type { Sql } from './pool.ts';
 import { firstCompactHeight, readReplayGroups } from './replay-rows.ts';
 import { decodeTermsJson } from './terms.ts';
-
-/** Rows read at once: bounds the memory of a rebuild. */
-const BATCH_ROWS = 10_000;
 
 interface BlockRow {
   hash: Uint8Array;
@@ -82,7 +79,7 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
     values = values.concat(await readValuesAt(tx(), tree, header.height));
   }
   const params = await latestParams(tx);
-  const { tries, index } = await rebuild(tx, header, BigInt(windowBlocks), { actors, values, params });
+  const { tries, index } = await rebuild(tx, header, windowBlocks, { actors, values, params });
   try {
     requireEqual(header, tries);
     const validators = Validators.of(rules, actors);
@@ -101,14 +98,14 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
 async function rebuild(
   tx: Transaction,
   { height }: Header,
-  windowBlocks: bigint,
+  windowBlocks: number,
   { actors, values, params }: { actors: Actor[]; values: ValueChange[]; params: ParamRow[] },
 ): Promise<{ tries: StateTries; index: StateIndex }> {
   const index = new StateIndex();
   let tries = StateTries.empty();
   try {
-    for await (const rows of latestBalances(tx, 'account')) index.accounts.apply(packBalances(rows));
-    for await (const rows of latestBalances(tx, 'pool')) index.pools.apply(packBalances(rows));
+    for await (const list of readBalanceLists(tx(), height)) index.accounts.apply(list);
+    index.pools.apply(packBalances(await tx()<AccountRow[]>`select address, amount from pool_latest`));
     // One update hashes each node once. Many small ones would hash the upper levels again and again.
     tries = tries.advance({
       account: new BalanceEntries(index.accounts.toList()),
@@ -121,7 +118,8 @@ async function rebuild(
       tries = tries.advance({ replay: rows });
       for (const row of rows) index.window.add(groupOfRow(row));
     }
-    for await (const entries of windowRows(tx, height, windowBlocks, await firstCompactHeight(tx()))) {
+    const below = await firstCompactHeight(tx());
+    for await (const entries of committedInWindow(tx(), { height, windowBlocks, below })) {
       const changes = transactionChanges(packWindowEntries(entries), null);
       tries = tries.advance(changes.tries);
       for (const group of changes.groups) index.window.add(group);
@@ -154,11 +152,6 @@ function requireEqual(header: TipState['header'], tries: StateTries): void {
       '`potoroo db check` finds the last intact block and prints the rollback command.',
     { height: header.height, trees, stored: toHex(header.stateHash), computed: toHex(tries.stateHash) },
   );
-}
-
-function latestBalances(tx: Transaction, table: 'account' | 'pool'): AsyncIterable<AccountRow[]> {
-  const sql = tx();
-  return sql<AccountRow[]>`select address, amount from ${sql(`${table}_latest`)}`.cursor(BATCH_ROWS);
 }
 
 async function actorsAt(sql: Sql, height: bigint, type: number | null = null): Promise<Actor[]> {
@@ -212,33 +205,4 @@ export function readValuesAt(sql: Sql, tree: 'session' | RecordTree, height: big
 async function latestParams(tx: Transaction): Promise<ParamRow[]> {
   return tx()<ParamRow[]>`
     select distinct on (name) name, value, height from param order by name desc, height desc`;
-}
-
-/**
- * The replay window at `height`. A bound transaction was committed at most one window ago, except for evidence, which
- * has no signer and is valid for the maximum evidence age.
- */
-async function* windowRows(
-  tx: Transaction,
-  height: bigint,
-  windowBlocks: bigint,
-  below: bigint | null,
-): AsyncGenerator<WindowEntry[]> {
-  const end = below ?? height + 1n;
-  const from = height > windowBlocks ? height - windowBlocks : 0n;
-  const batches = tx()<{ replay_key: Uint8Array; valid_until_height: bigint; bytes: Uint8Array }[]>`
-    select replay_key, valid_until_height, bytes from tx where height >= ${from} and height < ${end} and valid_until_height >= ${height}
-    union all
-    select replay_key, valid_until_height, bytes from tx
-    where signer = ''::bytea and height < ${from} and height < ${end} and valid_until_height >= ${height}
-    union all
-    select replay_key, valid_until_height, bytes from tx where valid_until_height = 0 and height < ${end}
-    union all
-    select replay_key, valid_until_height, bytes from remembered
-  `.cursor(BATCH_ROWS);
-  for await (const rows of batches) {
-    yield rows
-      .map((row) => ({ replayKey: row.replay_key, validUntilHeight: row.valid_until_height, bytes: row.bytes }))
-      .filter((entry) => isInWindow(entry, height));
-  }
 }

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts';
+import type { Database, Transaction } from './database.ts';
 import { MIGRATIONS } from './migrations/index.ts';
 import type { Migration } from './migrations/migration.ts';
 import type { Sql } from './pool.ts';
+import { lockSchema } from './schema-lock.ts';
 
 /** Required settings that a session cannot change. */
 const SERVER_SETTINGS = [
@@ -27,16 +28,12 @@ const SERVER_SETTINGS = [
     fix: "run `create database NAME encoding 'UTF8' template template0`, and name it in database.url",
   },
 ] as const;
-/** An arbitrary advisory lock key: "potoroo" in ASCII. */
-const LOCK_SEED = 0x706f746f726f6fn;
-
-/** Takes the lock for changes to the whole schema, and holds it until the transaction ends. */
-export async function lockSchema(tx: Transaction): Promise<void> {
-  await tx()`select pg_advisory_xact_lock(hashtextextended(current_setting('search_path'), ${LOCK_SEED}))`;
-}
+/** Building an index on a table of years takes hours. */
+const MIGRATION_ATTEMPT_MS = 7 * 24 * 3_600_000;
 
 /**
- * Brings the schema to the version of this program, in one transaction, one node at a time.
+ * Brings the schema to the version of this program, one node at a time. It takes one transaction, and one more after each
+ * migration that has stored rows to convert.
  * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_SCHEMA_MISPLACED, DATABASE_SETTING
  */
 export async function migrate(
@@ -44,26 +41,40 @@ export async function migrate(
   options: { schema: string; deadlineMs: number; log: Logger; migrations?: readonly Migration[] },
 ): Promise<void> {
   const { schema, log, migrations = MIGRATIONS } = options;
-  await database.transaction(
-    options.deadlineMs,
-    async (tx) => {
-      await requireServerSettings(tx());
-      await tx()`set local statement_timeout = 0`;
-      await lockSchema(tx);
-      await requireNoStrayChain(tx(), schema);
-      await tx()`create schema if not exists ${tx()(schema)}`;
-      await tx()`
-      create table if not exists migration (
-        version integer primary key, name text not null, checksum text not null,
-        applied_at timestamptz not null default now()
-      )`;
-      const applied = await tx()<{ version: number; checksum: string }[]>`
-      select version, checksum from migration order by version`;
-      check(applied, migrations, schema);
-      for (const migration of migrations.slice(applied.length)) await apply(tx, migration, log);
-    },
-    LONG_ATTEMPT_MS,
-  );
+  const applyUpTo = (prepared: Migration | null, deadlineMs: number): Promise<Migration | null> =>
+    database.transaction(
+      deadlineMs,
+      async (tx) => {
+        const applied = await openSchema(tx, schema);
+        check(applied, migrations, schema);
+        for (const migration of migrations.slice(applied.length)) {
+          // A new schema has no rows.
+          if (migration.prepare && migration !== prepared && applied.length > 0) return migration;
+          await apply(tx, migration, log);
+        }
+        return null;
+      },
+      MIGRATION_ATTEMPT_MS,
+    );
+  for (let next = await applyUpTo(null, options.deadlineMs); next !== null; ) {
+    await next.prepare?.(database, log);
+    next = await applyUpTo(next, Number.POSITIVE_INFINITY);
+  }
+}
+
+/** Locks the schema and creates it if it is new. @returns the migrations that it has */
+async function openSchema(tx: Transaction, schema: string): Promise<{ version: number; checksum: string }[]> {
+  await requireServerSettings(tx());
+  await tx()`set local statement_timeout = 0`;
+  await lockSchema(tx);
+  await requireNoStrayChain(tx(), schema);
+  await tx()`create schema if not exists ${tx()(schema)}`;
+  await tx()`
+    create table if not exists migration (
+      version integer primary key, name text not null, checksum text not null,
+      applied_at timestamptz not null default now()
+    )`;
+  return tx()<{ version: number; checksum: string }[]>`select version, checksum from migration order by version`;
 }
 
 /**

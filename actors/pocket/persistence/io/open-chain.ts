@@ -1,15 +1,14 @@
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { type PinnedText, readPinnedText } from '../../../../runtime/files/pinned-text.ts';
-import { decodeBlock } from '../../chain/blocks/block.ts';
-import { splitBlock } from '../../chain/blocks/body.ts';
+import { toArrays } from '../../../../wasm/slices.ts';
+import { bodyRoot } from '../../chain/blocks/block.ts';
+import { splitBody } from '../../chain/blocks/body.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type FullGenesis, type Genesis, genesisJson } from '../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { type Schedule, storedUpgradeV2 } from '../../chain/governance/activation.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
-import { packBalances } from '../../chain/state/balance-list.ts';
-import { packReceipts } from '../../chain/transactions/receipts.ts';
 import { ChainState } from '../core/chain-state.ts';
 import { genesisActors, genesisBlock, genesisHash, genesisRecords } from '../core/genesis.ts';
 import type { ProofLimits } from '../core/recent-states.ts';
@@ -17,7 +16,7 @@ import { validatorRules } from '../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts';
 import { type LoadedState, loadState, readGenesisHash } from './load-state.ts';
 import type { Sql } from './pool.ts';
-import { decodeExecutionResult, deleteProposals, type ProposalRow, readProposals } from './proposals.ts';
+import { decodeProposal, deleteProposals, type ProposalRow, readProposalPages, readProposals } from './proposals.ts';
 import { writeGenesis } from './write-block.ts';
 
 interface ChainOptions {
@@ -49,13 +48,12 @@ export async function openChain(
   );
   const chain = buildChainState(loaded, options);
   const proposals = await database.run(deadlineMs, readProposals);
-  const lost = proposals.filter((row) => !takeUp(chain, row, log));
-  await database.run(deadlineMs, (sql) =>
-    deleteProposals(
-      sql,
-      lost.map(({ hash }) => hash),
-    ),
-  );
+  const lost: Uint8Array[] = [];
+  for (const row of proposals) {
+    const pages = await database.run(deadlineMs, (sql) => readProposalPages(sql, row));
+    if (!takeUp(chain, row, pages, log)) lost.push(row.hash);
+  }
+  await database.run(deadlineMs, (sql) => deleteProposals(sql, lost));
   return chain;
 }
 
@@ -135,15 +133,16 @@ function requireSameGenesis(stored: Uint8Array, genesis: FullGenesis): void {
 /**
  * Restages a stored proposal. Returns false if its height is decided, its parent is missing, or its format is unknown.
  */
-function takeUp(chain: ChainState, row: ProposalRow, log: Logger): boolean {
+function takeUp(
+  chain: ChainState,
+  row: ProposalRow,
+  pages: Parameters<typeof decodeProposal>[1],
+  log: Logger,
+): boolean {
   try {
-    const { header, transactions } = decodeBlock(row.block);
-    if (header.height <= chain.tip.header.height) return false;
-    const outcome = decodeExecutionResult(row.outcome, transactions);
-    if (outcome === null) return false;
-    const { accounts, ...changes } = outcome.changes;
-    const [receipts, balances] = [packReceipts(outcome.receipts), packBalances(accounts)];
-    chain.stage(chain.execute({ header, body: splitBlock(row.block).body, receipts, balances, changes }));
+    const block = row.height > chain.tip.header.height ? decodeProposal(row, pages) : null;
+    if (block === null || !equalBytes(bodyRoot(toArrays(splitBody(block.body))), block.header.bodyRoot)) return false;
+    chain.stage(chain.execute(block));
     return true;
   } catch (error) {
     if (!hasCode(error, 'PARENT_UNKNOWN')) {

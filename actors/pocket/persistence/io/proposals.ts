@@ -1,84 +1,102 @@
 import { Packr } from 'msgpackr/pack';
-import { encodeHeader } from '../../chain/blocks/block.ts';
-import { joinBlock } from '../../chain/blocks/body.ts';
-import { unpackBalances } from '../../chain/state/balance-list.ts';
-import { unpackReceipts } from '../../chain/transactions/receipts.ts';
+import { toArrays } from '../../../../wasm/slices.ts';
+import { decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
+import { encodeBody, splitBlock, splitBody } from '../../chain/blocks/body.ts';
+import { packBalances } from '../../chain/state/balance-list.ts';
+import { packReceipts } from '../../chain/transactions/receipts.ts';
+import { decodeBalancePages } from '../core/history/balance-pages.ts';
+import { decodeTransactionPage, type Page, withReplayKey } from '../core/history/transaction-pages.ts';
 import { indexEntry } from '../core/index-entry.ts';
-import type { StagedBlock } from '../core/staging.ts';
+import type { ExecutedBlock, StagedBlock } from '../core/staging.ts';
 import type { ChangeSet, ReceiptRow } from '../protocol.ts';
 import { byteaArray } from './bytea.ts';
+import { addBlockPages, BALANCE_PAGE, contentOf, TRANSACTION_PAGE } from './history/write-pages.ts';
 import type { Sql } from './pool.ts';
-
-/** The result of executing a block. */
-export interface ExecutionResult {
-  readonly changes: ChangeSet;
-  readonly receipts: ReceiptRow[];
-}
-
-/** A transaction that failed in its block. */
-interface Failure extends Pick<ReceiptRow, 'code' | 'error'> {
-  readonly index: number;
-}
-
-/** The form stored with the block. Only this actor reads it, and it is never hashed. */
-interface StoredOutcome {
-  readonly changes: ChangeSet;
-  readonly failures: readonly Failure[];
-}
+import { Statement } from './statement.ts';
 
 /**
- * The first byte of a stored outcome. Versions 1 and 2 hold full receipts and are still read. An outcome of any other
+ * The first byte of column `outcome`. In this version the rest is the block's changes other than balances, column `block`
+ * holds only the header, and everything else is in the block's pages. Earlier versions are still read. A row of a later
  * version is dropped, and the block is executed again.
  */
-const OUTCOME_VERSION = 3;
+const OUTCOME_VERSION = 4;
 // Amounts go up to 2^128 - 1. Field names are stored once per row type.
 const packr = new Packr({ useRecords: true, mapsAsObjects: true, useBigIntExtension: true });
 
-export function encodeExecutionResult({ changes, receipts }: ExecutionResult): Uint8Array {
-  const failures: Failure[] = [];
-  for (const [index, { code, error }] of receipts.entries()) if (code !== 0) failures.push({ index, code, error });
-  const stored: StoredOutcome = { changes, failures };
-  return Buffer.concat([Uint8Array.of(OUTCOME_VERSION), packr.pack(stored)]);
-}
-
-/**
- * Returns null if a newer version wrote it.
- * @param transactions the block's transactions
- */
-export function decodeExecutionResult(bytes: Uint8Array, transactions: readonly Uint8Array[]): ExecutionResult | null {
-  const version = bytes[0] ?? 0;
-  if (version < 1 || version > OUTCOME_VERSION) return null;
-  const stored = packr.unpack(bytes.subarray(1));
-  if (version < OUTCOME_VERSION) return stored as ExecutionResult;
-  const { changes, failures } = stored as StoredOutcome;
-  const receipts = transactions.map((one) => ({ ...indexEntry(one), code: 0, error: '' }));
-  for (const { index, ...failure } of failures) Object.assign(receipts[index]!, failure);
-  return { changes, receipts };
-}
-
-/** Stores a staged block durably. An existing row is left unchanged. */
-export async function insertProposal(sql: Sql, block: StagedBlock): Promise<void> {
-  const { header, hash, body, receipts, balances } = block;
-  const bytes = joinBlock(encodeHeader(header), body);
-  const changes = { ...block.changes, accounts: unpackBalances(balances) };
-  const outcome = encodeExecutionResult({ changes, receipts: unpackReceipts(receipts) });
-  await sql`
-    insert into proposal (hash, parent, height, block, outcome)
-    values (${hash}, ${header.parentHash}, ${header.height}, ${bytes}, ${outcome}) on conflict (hash) do nothing`;
-}
-
-export async function deleteProposals(sql: Sql, hashes: readonly Uint8Array[]): Promise<void> {
-  if (hashes.length === 0) return;
-  await sql`delete from proposal where hash = any(${byteaArray(hashes)}::text::bytea[])`;
+/** Versions 1 and 2 hold all receipts, and version 3 only the failures. Column `block` holds the whole block. */
+interface EarlierOutcome {
+  readonly changes: ChangeSet;
+  readonly receipts?: ReceiptRow[];
+  readonly failures?: readonly { index: number; code: number; error: string }[];
 }
 
 export interface ProposalRow {
   readonly hash: Uint8Array;
+  readonly height: bigint;
   readonly block: Uint8Array;
   readonly outcome: Uint8Array;
 }
 
+/** Stores a staged block and its pages durably, in one statement. Existing rows are left unchanged. */
+export async function insertProposal(sql: Sql, block: StagedBlock): Promise<void> {
+  const { header, hash, changes } = block;
+  const outcome = Buffer.concat([Uint8Array.of(OUTCOME_VERSION), packr.pack(changes)]);
+  const statement = new Statement();
+  const values = [hash, header.parentHash, encodeHeader(header), outcome].map((one) => statement.value(one, 'bytea'));
+  statement.add(`insert into proposal (hash, parent, block, outcome, height)
+    values (${values.join(', ')}, ${statement.value(header.height, 'bigint')}) on conflict (hash) do nothing`);
+  addBlockPages(statement, [contentOf(block)]);
+  await statement.run(sql);
+}
+
+/** Deletes proposals, and their pages unless they were committed. */
+export async function deleteProposals(sql: Sql, hashes: readonly Uint8Array[]): Promise<void> {
+  if (hashes.length === 0) return;
+  await sql`
+    with gone as (delete from proposal where hash = any(${byteaArray(hashes)}::text::bytea[]) returning height, hash)
+    delete from block_page p using gone g
+    where p.height = g.height and p.block = g.hash and (select true from block b where b.hash = g.hash) is null`;
+}
+
 /** All stored proposals, parents before children. */
 export async function readProposals(sql: Sql): Promise<ProposalRow[]> {
-  return sql<ProposalRow[]>`select hash, block, outcome from proposal order by height, staged_at`;
+  return sql<ProposalRow[]>`select hash, height, block, outcome from proposal order by height, staged_at`;
+}
+
+export function readProposalPages(sql: Sql, { height, hash }: ProposalRow): Promise<(Page & { kind: number })[]> {
+  return sql<(Page & { kind: number })[]>`
+    select kind, items, data from block_page where height = ${height} and block = ${hash} order by kind, page`;
+}
+
+/** Returns null if a newer version wrote it. */
+export function decodeProposal(
+  { block, outcome }: Pick<ProposalRow, 'block' | 'outcome'>,
+  pages: readonly (Page & { kind: number })[],
+): ExecutedBlock | null {
+  const version = outcome[0] ?? 0;
+  if (version < 1 || version > OUTCOME_VERSION) return null;
+  const stored = packr.unpack(outcome.subarray(1));
+  if (version < OUTCOME_VERSION) return decodeEarlier(block, stored);
+  const transactions = pages.filter(({ kind }) => kind === TRANSACTION_PAGE).flatMap(decodeTransactionPage);
+  return {
+    header: decodeHeader(block),
+    body: encodeBody(transactions.map(({ bytes }) => bytes)),
+    receipts: packReceipts(transactions.map(withReplayKey)),
+    balances: decodeBalancePages(pages.filter(({ kind }) => kind === BALANCE_PAGE)),
+    changes: stored,
+  };
+}
+
+function decodeEarlier(block: Uint8Array, outcome: EarlierOutcome): ExecutedBlock {
+  const { header, body } = splitBlock(block);
+  const { accounts, ...changes } = outcome.changes;
+  const rows = outcome.receipts ?? toArrays(splitBody(body)).map((one) => ({ ...indexEntry(one), code: 0, error: '' }));
+  for (const { index, ...failure } of outcome.failures ?? []) Object.assign(rows[index]!, failure);
+  return {
+    header: decodeHeader(header),
+    body,
+    receipts: packReceipts(rows),
+    balances: packBalances(accounts),
+    changes,
+  };
 }

@@ -1,10 +1,12 @@
-import { decodeHeader, encodeBlock } from '../../chain/blocks/block.ts';
+import { decodeHeader } from '../../chain/blocks/block.ts';
+import { encodeBody, joinBlock } from '../../chain/blocks/body.ts';
 import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
+import type { StoredTransaction } from '../core/history/transaction-pages.ts';
 import type { ValidatorRules } from '../core/validators.ts';
-import type { AccountRow, StoredBlock, StoredHeader } from '../protocol.ts';
-import { byteaArray } from './bytea.ts';
+import type { StoredBlock, StoredHeader } from '../protocol.ts';
+import { readTransactions } from './history/read-pages.ts';
 import { readValidators } from './load-state.ts';
 import type { Sql } from './pool.ts';
 
@@ -22,29 +24,6 @@ interface StoredRow {
   commit_qc: Uint8Array | null;
 }
 
-/** Balances at a committed height, in one query. Absent ones are left out. */
-export async function readBalances(
-  sql: Sql,
-  height: bigint,
-  keys: { accounts: readonly Uint8Array[]; pools: readonly Uint8Array[] },
-): Promise<{ accounts: AccountRow[]; pools: AccountRow[] }> {
-  const rows = await sql<{ pool: boolean; address: Uint8Array; amount: bigint }[]>`
-    select false as pool, k.address, l.amount
-    from unnest(${byteaArray(keys.accounts)}::text::bytea[]) k(address)
-    cross join lateral (
-      select a.amount from account a where a.address = k.address and a.height <= ${height}
-      order by a.height desc limit 1) l
-    union all
-    select true, k.address, l.amount
-    from unnest(${byteaArray(keys.pools)}::text::bytea[]) k(address)
-    cross join lateral (
-      select p.amount from pool p where p.address = k.address and p.height <= ${height}
-      order by p.height desc limit 1) l`;
-  const of = (pool: boolean): AccountRow[] =>
-    rows.filter((row) => row.pool === pool).map(({ address, amount }) => ({ address, amount }));
-  return { accounts: of(false), pools: of(true) };
-}
-
 /** Hash of the committed block at a height. */
 export async function readHashAt(sql: Sql, height: bigint): Promise<Uint8Array | null> {
   const [row] = await sql<{ hash: Uint8Array }[]>`select hash from block where height = ${height}`;
@@ -55,7 +34,7 @@ export async function readHashAt(sql: Sql, height: bigint): Promise<Uint8Array |
 export async function readBlock(sql: Sql, hash: Uint8Array): Promise<Uint8Array | null> {
   const [row] = await sql<StoredRow[]>`
     select height, header, commit_qc from block where hash = ${hash} and transactions is not null`;
-  return row === undefined ? null : assemble(row, await readBodies(sql, row.height, row.height));
+  return row === undefined ? null : assemble(row, await readTransactions(sql, row.height, row.height));
 }
 
 /** Committed blocks from a height on: as many as fit, but at least one if there is one at that height. */
@@ -76,7 +55,7 @@ export async function readBlocks(
   const last = rows.at(-1);
   // Return nothing if the stored chain starts above the requested height.
   if (last === undefined || rows[0]?.height !== first) return [];
-  const bodies = await readBodies(sql, first, last.height);
+  const bodies = await readTransactions(sql, first, last.height);
   return rows.map((row) => ({ block: assemble(row, bodies), commitQc: row.commit_qc ?? new Uint8Array() }));
 }
 
@@ -153,18 +132,6 @@ export async function readExtent(sql: Sql): Promise<{ stateFrom: bigint; blocksF
   return { stateFrom: row?.state_from ?? 0n, blocksFrom: row?.blocks_from ?? 0n, latest: row?.latest ?? 0n };
 }
 
-async function readBodies(sql: Sql, from: bigint, to: bigint): Promise<Map<bigint, Uint8Array[]>> {
-  const rows = await sql<{ height: bigint; bytes: Uint8Array }[]>`
-    select height, bytes from tx where height between ${from} and ${to} order by height, index`;
-  const bodies = new Map<bigint, Uint8Array[]>();
-  for (const { height, bytes } of rows) {
-    const body = bodies.get(height);
-    if (body === undefined) bodies.set(height, [bytes]);
-    else body.push(bytes);
-  }
-  return bodies;
-}
-
-function assemble(row: StoredRow, bodies: ReadonlyMap<bigint, Uint8Array[]>): Uint8Array {
-  return encodeBlock({ header: decodeHeader(row.header), transactions: bodies.get(row.height) ?? [] });
+function assemble(row: StoredRow, bodies: ReadonlyMap<bigint, readonly StoredTransaction[]>): Uint8Array {
+  return joinBlock(row.header, encodeBody((bodies.get(row.height) ?? []).map(({ bytes }) => bytes)));
 }

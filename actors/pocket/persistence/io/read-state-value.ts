@@ -1,3 +1,4 @@
+import { toHex } from '../../chain/encoding/hex.ts';
 import { encodeAccount } from '../../chain/state/account.ts';
 import { encodeActor } from '../../chain/state/actor.ts';
 import { encodeParam } from '../../chain/state/params.ts';
@@ -5,7 +6,6 @@ import { isRecordTree } from '../../chain/state/records.ts';
 import { ACTOR_KINDS, type ProvableTree } from '../../chain/state/state-values.ts';
 import { type ActorRow, decodeActorRow } from './load-state.ts';
 import type { Sql } from './pool.ts';
-import { readBalances } from './read-chain.ts';
 
 /**
  * Reads a state value at a committed height. The tries hold only digests, and the rows hold the values.
@@ -18,8 +18,8 @@ export async function readStateValue(
   { tree, key }: { tree: ProvableTree; key: Uint8Array },
 ): Promise<Uint8Array | null> {
   if (tree === 'account') {
-    const { accounts } = await readBalances(sql, height, { accounts: [key], pools: [] });
-    return accounts[0] === undefined ? null : encodeAccount(accounts[0]);
+    const [row] = await sql<{ amount: bigint }[]>`select amount from account_at(${toHex(key)}, ${height})`;
+    return row === undefined ? null : encodeAccount({ address: key, amount: row.amount });
   }
   if (tree === 'params') return readParam(sql, height, new TextDecoder().decode(key));
   if (tree === 'session' || isRecordTree(tree)) return readValue(sql, height, tree, key);

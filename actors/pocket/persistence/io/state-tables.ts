@@ -12,13 +12,8 @@ export interface StateTable {
   changesOf(rows: readonly object[]): TreeChanges;
 }
 
-/** Every operation on the whole state uses this list: rollback, check and snapshot restore. */
+/** Rollback, check and snapshot restore use this list. Account balances are in pages instead (`io/history`). */
 export const STATE_TABLES: readonly StateTable[] = [
-  {
-    name: 'account',
-    changes: 'select height, address, amount from account',
-    changesOf: (rows: readonly AccountRow[]) => ({ account: accountEntries(rows) }),
-  },
   {
     name: 'pool',
     changes: 'select height, address, amount from pool',

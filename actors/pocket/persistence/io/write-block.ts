@@ -1,27 +1,24 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { toArrays } from '../../../../wasm/slices.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { encodeHeader, type Header } from '../../chain/blocks/block.ts';
-import { splitBody } from '../../chain/blocks/body.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { type Body, splitBody } from '../../chain/blocks/body.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { sharesJson } from '../../chain/state/actor-options.ts';
-import { unpackBalances } from '../../chain/state/balance-list.ts';
+import { packBalances } from '../../chain/state/balance-list.ts';
 import { decodeParam } from '../../chain/state/params.ts';
 import { stateValueJson } from '../../chain/state/state-proof-json.ts';
 import { decodeStateValue } from '../../chain/state/state-values.ts';
-import { unpackReceipts } from '../../chain/transactions/receipts.ts';
 import type { ParamRow } from '../core/entries.ts';
 import type { GenesisBlock, GenesisRecord } from '../core/genesis.ts';
+import { LatestBalances, withHeight } from '../core/history/balance-pages.ts';
 import { recordRow, removalRows, type ValueRow } from '../core/relays/value-rows.ts';
 import type { ReplayWindowRow, SnapshotRows } from '../core/snapshot-rows.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
 import type { ColumnValue, CopyTarget } from './copy.ts';
 import type { Transaction } from './database.ts';
-import { insertAbsent, insertRows, type TableRows } from './insert.ts';
-import { readHashAt } from './read-chain.ts';
-import { requireStoredChain } from './stored-tip.ts';
+import { writeBaseCheckpoint } from './history/checkpoints.ts';
+import { insertRows, type TableRows } from './insert.ts';
 import { encodeTermsJson } from './terms.ts';
 
 const BLOCKS: CopyTarget = {
@@ -40,22 +37,7 @@ const BLOCKS: CopyTarget = {
     beacon: 'bytea',
   },
 };
-const TRANSACTIONS: CopyTarget = {
-  table: 'tx',
-  columns: {
-    height: 'int8',
-    index: 'int4',
-    hash: 'bytea',
-    replay_key: 'bytea',
-    valid_until_height: 'int8',
-    code: 'int4',
-    error: 'text',
-    signer: 'bytea',
-    recipient: 'bytea',
-    message_type: 'text',
-    bytes: 'bytea',
-  },
-};
+const POOLS: CopyTarget = { table: 'pool', columns: { address: 'bytea', height: 'int8', amount: 'numeric' } };
 const ACTORS: CopyTarget = {
   table: 'actor',
   columns: {
@@ -94,60 +76,21 @@ interface BlockEntry {
   readonly hash: Uint8Array;
   /** Null for genesis. */
   readonly commitQc: Uint8Array | null;
-  /** Null if only the header is stored. */
-  readonly transactions: readonly Uint8Array[] | null;
+  /** The number of its transactions and their total length. Null if only the header is stored. */
+  readonly body: { readonly count: number; readonly bytes: number } | null;
 }
 
-export interface DecidedBlock {
-  readonly block: StagedBlock;
-  readonly commitQc: Uint8Array;
-}
-
-/** The result of a commit. */
-export interface WriteResult {
-  readonly rows: number;
-}
-
-/**
- * Writes decided blocks in order with all their changes, and deletes the proposals that they settle.
- * @throws COMMIT_CONFLICT, DATABASE_DIVERGED, CHAIN_MISSING
- */
-export async function writeBlocks(tx: Transaction, decided: readonly DecidedBlock[]): Promise<WriteResult> {
-  const blocks = decided.map(({ block, commitQc }) => ({
-    ...block,
-    commitQc,
-    transactions: toArrays(splitBody(block.body)),
-  }));
-  const { height, parentHash } = blocks[0]!.header;
-  const parent = { height: height - 1n, hash: parentHash };
-  // The check shares the round trip of the insert, and holds before and after it. A conflict is reported by the insert.
-  const [check, insert] = await Promise.allSettled([
-    requireStoredChain(tx(), parent, (tip) => tip.height <= blocks.at(-1)!.header.height),
-    insertBlocks(tx, blocks),
-  ]);
-  if (check.status === 'rejected') throw check.reason;
-  if (insert.status === 'rejected') throw insert.reason;
-  const fresh = insert.value;
-  if (fresh.length === 0) return { rows: 0 };
-  const tables = tablesOf(fresh);
-  await insertRows(tx, tables);
-  const removed = fresh.flatMap(({ header, changes }) => changes.removedActors.map((key) => ({ key, header })));
-  for (const { key, header } of removed) await removeActor(tx, header.height, key);
-  await tx()`delete from proposal where height <= ${fresh.at(-1)!.header.height}`;
-  const rows = tables.reduce((sum, table) => sum + table.rows.length, fresh.length + removed.length);
-  return { rows };
-}
-
-function tablesOf(blocks: readonly StagedBlock[]): TableRows[] {
+/** The rows of decided blocks in all tables that are not paged. */
+export function tablesOf(decided: readonly { block: StagedBlock; commitQc: Uint8Array }[]): TableRows[] {
+  const blocks = decided.map(({ block }) => block);
   const all = (rowsOf: (block: StagedBlock, height: bigint) => ColumnValue[][]): ColumnValue[][] =>
     blocks.flatMap((block) => rowsOf(block, block.header.height));
   return [
-    { target: TRANSACTIONS, rows: all(transactionRows) },
     {
-      target: balancesOf('account'),
-      rows: all(({ balances }, height) => balanceRows(height, unpackBalances(balances))),
+      target: BLOCKS,
+      rows: decided.map(({ block, commitQc }) => blockRow({ ...block, commitQc, body: measure(block.body) })),
     },
-    { target: balancesOf('pool'), rows: all(({ changes }, height) => balanceRows(height, changes.pools)) },
+    { target: POOLS, rows: all(({ changes }, height) => balanceRows(height, changes.pools)) },
     { target: ACTORS, rows: all(({ changes }, height) => changes.actors.map((actor) => actorRow(height, actor))) },
     {
       target: VALUES,
@@ -172,12 +115,11 @@ export async function writeGenesis(
   },
 ): Promise<void> {
   const { header, hash } = genesis;
-  await insertBlocks(tx, [{ header, hash, commitQc: null, transactions: [] }]);
   await tx()`insert into genesis (hash, json) values (${header.parentHash}, ${genesis.json})`;
   const params = [...state.params].map(([name, value]) => ({ name, value, height: 0n }));
   await insertRows(tx, [
-    { target: balancesOf('account'), rows: balanceRows(0n, state.accounts) },
-    { target: balancesOf('pool'), rows: balanceRows(0n, state.pools) },
+    { target: BLOCKS, rows: [blockRow({ header, hash, commitQc: null, body: { count: 0, bytes: 0 } })] },
+    { target: POOLS, rows: balanceRows(0n, state.pools) },
     { target: ACTORS, rows: state.actors.map((actor) => actorRow(0n, actor)) },
     {
       target: VALUES,
@@ -188,6 +130,9 @@ export async function writeGenesis(
     },
     { target: PARAMS, rows: paramRows(params) },
   ]);
+  const balances = new LatestBalances();
+  balances.add(withHeight(packBalances(state.accounts), 0n));
+  await writeBaseCheckpoint(tx, 0n, balances);
 }
 
 /** Writes the base header of a chain that starts from a snapshot, and the validator set that decided it. */
@@ -195,11 +140,11 @@ export async function writeSnapshotBase(
   tx: Transaction,
   block: { header: Header; hash: Uint8Array; commitQc: Uint8Array; voters: Uint8Array },
 ): Promise<void> {
-  await insertBlocks(tx, [{ ...block, transactions: null }]);
+  await insertRows(tx, [{ target: BLOCKS, rows: [blockRow({ ...block, body: null })] }]);
   await tx()`insert into beginning (height, voters) values (${block.header.height}, ${block.voters})`;
 }
 
-/** Writes rows of a state that is not built from blocks. */
+/** Writes rows of a state that is not built from blocks. Accounts go into a checkpoint instead. */
 export function writeRows(tx: Transaction, height: bigint, rows: SnapshotRows): Promise<void> {
   return insertRows(tx, [snapshotTable(height, rows)]);
 }
@@ -209,41 +154,21 @@ function snapshotTable(height: bigint, { table, rows }: SnapshotRows): TableRows
   if (table === 'param') return { target: PARAMS, rows: paramRows(rows) };
   if (table === 'state_value') return { target: VALUES, rows: valueRows(height, rows) };
   if (table === 'remembered') return { target: REMEMBERED, rows: rememberedRows(rows) };
-  return { target: balancesOf(table), rows: balanceRows(height, rows) };
+  return { target: POOLS, rows: balanceRows(height, rows) };
 }
 
-/**
- * @returns the blocks that were not already stored
- * @throws COMMIT_CONFLICT
- */
-async function insertBlocks<Block extends BlockEntry>(tx: Transaction, blocks: readonly Block[]): Promise<Block[]> {
-  const heights = await insertAbsent<bigint>(tx, { target: BLOCKS, rows: blocks.map(blockRow) }, 'height');
-  for (const block of blocks) if (!heights.includes(block.header.height)) await requireStored(tx, block);
-  return blocks.filter(({ header }) => heights.includes(header.height));
+function measure(body: Body): BlockEntry['body'] {
+  const { starts, ends } = splitBody(body);
+  return { count: starts.length, bytes: ends.reduce((sum, end, index) => sum + end - starts[index]!, 0) };
 }
 
-/** @throws COMMIT_CONFLICT */
-async function requireStored(tx: Transaction, { header, hash }: BlockEntry): Promise<void> {
-  const stored = await readHashAt(tx(), header.height);
-  if (stored !== null && equalBytes(stored, hash)) return;
-  throw new CodedError(
-    'COMMIT_CONFLICT',
-    `The database has a different block at height ${header.height}. Check that no other node uses this schema.`,
-    { height: header.height, ours: toHex(hash), theirs: stored === null ? '' : toHex(stored) },
-  );
-}
-
-function blockRow({ header, hash, commitQc, transactions }: BlockEntry): ColumnValue[] {
+function blockRow({ header, hash, commitQc, body }: BlockEntry): ColumnValue[] {
   const { height, stateHash, parentHash, proposerAddress, timestamp_ms } = header;
   const bytes = encodeHeader(header);
-  const count = transactions?.length ?? null;
-  const size = transactions?.reduce((sum, { length }) => sum + length, bytes.length) ?? null;
+  const count = body?.count ?? null;
+  const size = body && bytes.length + body.bytes;
   const beacon = header.beacon === undefined ? null : beaconOf(header);
   return [height, hash, bytes, stateHash, parentHash, proposerAddress, timestamp_ms, commitQc, count, size, beacon];
-}
-
-function balancesOf(table: 'account' | 'pool'): CopyTarget {
-  return { table, columns: { address: 'bytea', height: 'int8', amount: 'numeric' } };
 }
 
 function balanceRows(height: bigint, rows: readonly AccountRow[]): ColumnValue[][] {
@@ -270,19 +195,8 @@ function rememberedRows(rows: readonly ReplayWindowRow[]): ColumnValue[][] {
   return rows.map(({ replayKey, hash, validUntilHeight, bytes }) => [replayKey, hash, validUntilHeight, bytes]);
 }
 
-function transactionRows({ receipts, body }: StagedBlock, height: bigint): ColumnValue[][] {
-  const transactions = toArrays(splitBody(body));
-  const rows: ColumnValue[][] = [];
-  for (const [index, receipt] of unpackReceipts(receipts).entries()) {
-    const { hash, replayKey, validUntilHeight, code, error, signer, recipient, messageType } = receipt;
-    const values = [hash, replayKey, validUntilHeight, code, error, signer, recipient, messageType];
-    rows.push([height, index, ...values, transactions[index]!]);
-  }
-  return rows;
-}
-
 /** Marks an actor as removed from this height on. It inserts a row, because rows are never updated. */
-async function removeActor(tx: Transaction, height: bigint, { type, address }: ActorKey): Promise<void> {
+export async function removeActor(tx: Transaction, height: bigint, { type, address }: ActorKey): Promise<void> {
   await tx()`
     insert into actor (actor_type, address, height, public_key, chains, service_url, staked_amount, paused_height,
       unstaking_height, output_address, missed_blocks, punished_height, removed)

@@ -13,6 +13,7 @@ import { type TransactionRow, toIndexedTransaction, transactionColumns } from '.
 
 /** Pagination stops after this many items. Longer histories are available in SQL. */
 const MAX_HISTORY = 10_000;
+const ANY_HEIGHT = 2n ** 63n - 1n;
 
 interface Page {
   readonly offset: number;
@@ -70,9 +71,9 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       const rows = await database.query(
         'latest_txs',
         (sql) => sql<TransactionRow[]>`
-        select ${transactionColumns(sql)} from v_transactions ${
-          address === null ? sql`` : sql`join latest_of(${address}, ${offset + limit}) using (height, index)`
-        } order by height desc, index desc limit ${limit} offset ${offset}`,
+        select t.* from (select * from ${address === null ? sql`latest_transactions(${offset + limit})` : sql`latest_of(${address}, ${offset + limit})`} offset ${offset}) l
+        cross join lateral (select ${transactionColumns(sql)} from transaction_at(l.height, l.index) offset 0) t
+        order by t.height desc, t.index desc`,
       );
       return rows.map(toIndexedTransaction);
     },
@@ -82,11 +83,11 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       const [row] = await database.query(
         'latest_txs_count',
         (sql) => sql<{ count: number }[]>`
-        select count(*)::int as count from ${
+        select ${
           address === null
-            ? sql`(select from v_transactions limit ${MAX_HISTORY}) latest`
-            : sql`latest_of(${address}, ${MAX_HISTORY})`
-        }`,
+            ? sql`transaction_count(${MAX_HISTORY})`
+            : sql`(select count(*) from latest_of(${address}, ${MAX_HISTORY}))`
+        }::int as count`,
       );
       return row?.count ?? 0;
     },
@@ -96,8 +97,8 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       const rows = await database.query(
         'balances',
         (sql) => sql<BalanceResponse[]>`
-        select height, amount::text as amount from balances_of(${address})
-        order by height desc limit ${limit} offset ${offset}`,
+        select height, amount::text as amount from latest_balances_of(${address}, ${ANY_HEIGHT}, ${offset + limit})
+        order by height desc offset ${offset}`,
       );
       return [...rows];
     },
@@ -106,7 +107,7 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       const [row] = await database.query(
         'balances_count',
         (sql) => sql<{ count: number }[]>`
-        select count(*)::int as count from (select from balances_of(${address}) limit ${MAX_HISTORY}) latest`,
+        select count(*)::int as count from latest_balances_of(${address}, ${ANY_HEIGHT}, ${MAX_HISTORY})`,
       );
       return row?.count ?? 0;
     },

@@ -40,8 +40,11 @@ export function transactionQueries(database: Database) {
       const rows = await database.query(
         'block_txs',
         (sql) => sql<TransactionRow[]>`
-        select ${transactionColumns(sql)} from v_transactions where height = ${height}
-        order by index ${page.sort === 'asc' ? sql`asc` : sql`desc`} limit ${page.limit} offset ${page.offset}`,
+        select t.* from v_blocks b
+        cross join lateral generate_series(${page.offset}::bigint, least(${page.offset + page.limit}::bigint, b.transactions) - 1) n
+        cross join lateral (select ${transactionColumns(sql)} from transaction_at(b.height,
+          (case when ${page.sort === 'asc'} then n else b.transactions - 1 - n end)::integer) offset 0) t
+        where b.height = ${height} and b.transactions is not null order by n`,
       );
       return rows.map(toIndexedTransaction);
     },

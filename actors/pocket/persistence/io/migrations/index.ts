@@ -12,6 +12,8 @@ import { keyedLookups } from './011-keyed-lookups.ts';
 import { beacon } from './012-beacon.ts';
 import { services } from './013-services.ts';
 import { governance } from './014-governance.ts';
+import { pages } from './015-pages.ts';
+import { pageViews } from './016-page-views.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -30,4 +32,6 @@ export const MIGRATIONS: readonly Migration[] = [
   beacon,
   services,
   governance,
+  pages,
+  pageViews,
 ];

@@ -1,3 +1,6 @@
+import type { Logger } from 'pino';
+import type { Database } from '../database.ts';
+
 /** One step of the schema. A step that was released never changes: its checksum is in the database. */
 export interface Migration {
   /** 1, 2, 3, … without gaps. */
@@ -5,4 +8,6 @@ export interface Migration {
   readonly name: string;
   /** Statements, run once in one transaction with the schema first in the search path. */
   readonly sql: string;
+  /** Converts stored rows before `sql` runs, in transactions of its own. It continues where an earlier run stopped. */
+  prepare?(database: Database, log: Logger): Promise<void>;
 }

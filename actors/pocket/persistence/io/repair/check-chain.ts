@@ -3,22 +3,17 @@ import { decodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { findDifferingTrees } from '../../core/header.ts';
-import {
-  type BlockRow,
-  findBlockFaults,
-  type IndexRow,
-  isIndexed,
-  type StoredHeader,
-  tryDecode,
-} from '../../core/stored-block.ts';
+import { type BlockRow, findBlockFaults, isIndexed, type StoredHeader, tryDecode } from '../../core/stored-block.ts';
 import type { StateTries } from '../../core/tries.ts';
 import type { Transaction } from '../database.ts';
 import { readExtent } from '../read-chain.ts';
+import { decodeBlockPages, findCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
 import { HeightRows } from './height-rows.ts';
 import { StateReplay } from './replay-state.ts';
 
 /** The first faults are enough to diagnose a badly damaged chain. */
 const MAX_FAULTS = 100;
+const INDEX_FAULT = 'the index does not match the transactions';
 
 /** An inconsistency in the database. */
 interface ChainFault {
@@ -63,12 +58,12 @@ export async function checkChain(
     `select height, hash, header, state_hash, parent_hash, proposer, timestamp_ms, commit_qc, transactions, size_bytes,
       beacon from block where height >= ${stateFrom} order by height`,
   );
-  const index = await HeightRows.open<IndexRow>(
+  const pages = await HeightRows.open<PageRow>(
     tx,
-    'tx',
-    `select height, index, hash, replay_key, valid_until_height, signer, recipient, message_type, bytes
-      from tx order by height, index`,
+    'block_page',
+    `select height, kind, page, items, data from committed_page where height > ${stateFrom} order by height, kind, page`,
   );
+  const index = new IndexCheck(stateFrom, latest);
   const state = await StateReplay.open(tx, stateFrom);
   const keys = await readValidatorKeys(tx);
   const faults = new Faults();
@@ -78,18 +73,25 @@ export async function checkChain(
     for (let next = await blocks.next(), due = stateFrom; next !== null; due = next + 1n, next = await blocks.next()) {
       if (next > due) faults.add('blocks', 'blocks are missing', due, next - 1n);
       const [row] = (await blocks.upTo(next)) as [BlockRow];
-      const body = await index.upTo(next);
+      const { body, balances } = decodeBlockPages(await pages.upTo(next));
       for (const fault of findBlockFaults(row, body, next > due ? null : parent)) faults.add('blocks', fault, next);
-      if (!body.every(isIndexed)) faults.add('index', 'the index does not match the transactions', next);
+      if (!body.every(isIndexed)) faults.add('index', INDEX_FAULT, next);
+      else index.addBlock(next, body, balances);
       parent = tryDecode(row);
       if (parent !== null && !hasValidBeaconProof(parent.header, keys))
         faults.add('blocks', 'the beacon proof is invalid', next);
-      const tries = await state.advance(next, body);
+      const tries = await state.advance(next, body, balances);
       if (parent !== null) checkState(parent, tries, faults);
       transactions += body.length;
       onProgress(next, latest);
     }
-    if ((await index.next()) !== null || (await state.isLeft())) {
+    // Another fault of a block explains why the index disagrees with it.
+    for (const [from, to] of await index.findFaults(tx))
+      if (!faults.has(from)) faults.add('index', INDEX_FAULT, from, to);
+    for (const height of await findCheckpointFaults(tx)) {
+      if (!faults.has(height)) faults.add('state', 'the checkpoint does not match the changed balances', height);
+    }
+    if (await state.isLeft()) {
       faults.add('state', 'there are rows above the last block', latest + 1n);
     }
   } finally {
@@ -128,6 +130,10 @@ class Faults {
     const before = this.list.find((one) => one.part === part && one.message === message && one.to === from - 1n);
     if (before !== undefined) before.to = to;
     else if (this.list.length < MAX_FAULTS) this.list.push({ part, from, to, message });
+  }
+
+  has(height: bigint): boolean {
+    return this.list.some(({ from, to }) => from <= height && height <= to);
   }
 
   soundTo(from: bigint, latest: bigint): bigint | null {

@@ -1,7 +1,7 @@
 import type { Transaction } from '../database.ts';
 
 /** Rows per fetch. It bounds memory use, apart from the rows of a single height. */
-const SLICE_ROWS = 2_000;
+const SLICE_ROWS = 500;
 
 /** A cursor that reads the rows of a query one height at a time. Several can be open in one transaction. */
 export class HeightRows<Row extends { readonly height: bigint }> {

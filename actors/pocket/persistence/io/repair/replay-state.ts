@@ -1,8 +1,11 @@
+import type { BalanceList } from '../../../chain/state/balance-list.ts';
+import { BalanceEntries } from '../../core/balance-entries.ts';
+import { withoutHeights } from '../../core/history/balance-pages.ts';
 import { packWindowEntries, transactionChanges } from '../../core/replay-changes.ts';
 import { isInWindow, ReplayWindow, type WindowEntry } from '../../core/replay-window.ts';
-import type { IndexRow } from '../../core/stored-block.ts';
 import { StateTries, type TreeChanges } from '../../core/tries.ts';
 import type { Transaction } from '../database.ts';
+import { readCheckpoint } from '../history/read-pages.ts';
 import { firstCompactHeight } from '../replay-rows.ts';
 import { STATE_TABLES, type StateTable } from '../state-tables.ts';
 import { HeightRows } from './height-rows.ts';
@@ -32,7 +35,11 @@ export class StateReplay {
       tables.push({ rows, changesOf });
     }
     const replay = new StateReplay(tables, await firstCompactHeight(tx()));
-    const remembered = await tx()<IndexRow[]>`select replay_key, valid_until_height, bytes from remembered`;
+    const remembered = await tx()<WindowEntry[]>`
+      select replay_key as "replayKey", valid_until_height as "validUntilHeight", bytes from remembered`;
+    for await (const rows of readCheckpoint((work) => work(tx()), from)) {
+      replay.#tries = replay.#tries.advance({ account: new BalanceEntries(withoutHeights(rows)) });
+    }
     replay.#remember(from, remembered);
     return replay;
   }
@@ -40,9 +47,10 @@ export class StateReplay {
   /**
    * Advances to the next height. The tries are valid until the next call.
    * @param body the transactions of its block
+   * @param balances the account balances that it changed
    */
-  async advance(height: bigint, body: readonly IndexRow[]): Promise<StateTries> {
-    let changes: TreeChanges = {};
+  async advance(height: bigint, body: readonly WindowEntry[], balances: BalanceList): Promise<StateTries> {
+    let changes: TreeChanges = { account: new BalanceEntries(balances) };
     for (const { rows, changesOf } of this.#tables) changes = { ...changes, ...changesOf(await rows.upTo(height)) };
     this.#tries = this.#tries.advance(changes);
     const isCompact = this.#firstCompactHeight !== null && height >= this.#firstCompactHeight;
@@ -60,10 +68,7 @@ export class StateReplay {
     this.#tries.release();
   }
 
-  #remember(height: bigint, transactions: readonly IndexRow[]): void {
-    const entries = transactions.map(({ replay_key, valid_until_height, bytes }): WindowEntry => {
-      return { replayKey: replay_key, validUntilHeight: valid_until_height, bytes };
-    });
+  #remember(height: bigint, entries: readonly WindowEntry[]): void {
     const added = packWindowEntries(entries.filter((entry) => isInWindow(entry, height)));
     const { groups, tries } = transactionChanges(added, this.#window.expiredBy(height));
     this.#tries = this.#tries.advance(tries);

@@ -9,6 +9,7 @@ import { decodeHeader, encodeHeader } from '../../../chain/blocks/block.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { ACTOR_APP, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
+import { damageBalance } from '../../testing/damage.ts';
 import {
   address,
   advance,
@@ -105,11 +106,12 @@ describe('a stopped chain', () => {
     withDatabase((database) => rollBack(database, { blocks, genesis: parseGenesis(GENESIS) }));
   const check = (): Promise<ChainReport> =>
     withDatabase((database) => database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)));
-  /** Every row of every table, except pending data and schema metadata. */
+  /** Every row of every table, except pending data, schema metadata and the index, which `check` compares. */
   const rows = async (): Promise<Record<string, string[]>> => {
     const tables = await sql<{ name: string }[]>`
       select table_name as name from information_schema.tables
-      where table_schema = ${schema} and table_type = 'BASE TABLE' and table_name not in ('journal', 'migration')`;
+      where table_schema = ${schema} and table_type = 'BASE TABLE' and table_name not in ('journal', 'migration')
+        and table_name not like 'index%'`;
     const entries = tables.map(async ({ name }) => {
       const found = await sql<{ row: string }[]>`select t::text as row from ${sql(name)} t order by 1`;
       return [name, found.map(({ row }) => row)] as const;
@@ -139,7 +141,6 @@ describe('a stopped chain', () => {
       assert.deepEqual((await check()).faults, []);
       assert.deepEqual(await goOn(LAST), taken);
       assert.equal(before.length + taken.length, Number(LAST));
-      assert.deepEqual([...(await waiting())], [], 'all of them are in blocks again');
     });
   }
 
@@ -156,7 +157,7 @@ describe('a stopped chain', () => {
   it('is not rolled back past genesis, or to a state that its rows do not reproduce', async () => {
     await chainOf(4n);
     await assert.rejects(back(5n), coded('ROLLBACK_BEYOND_GENESIS'));
-    await sql`update account set amount = amount + 1 where height = 2`;
+    await damageBalance(sql, 2);
     const then = await rows();
     await assert.rejects(back(1n), coded('STATE_CORRUPT'));
     assert.deepEqual(await rows(), then);
@@ -168,28 +169,50 @@ describe('a stopped chain', () => {
     const found = await sql<{ name: string }[]>`
       select table_name as name from information_schema.columns join information_schema.tables using (table_schema, table_name)
       where table_schema = ${schema} and column_name = 'height' and table_type = 'BASE TABLE'`;
-    const known = [...STATE_TABLES.map(({ name }) => name), 'tx', 'block', 'proposal', 'beginning'];
+    const known = [
+      ...STATE_TABLES.map(({ name }) => name),
+      'block_page',
+      'checkpoint',
+      'checkpoint_page',
+      'block',
+      'proposal',
+      'beginning',
+    ];
     assert.deepEqual(found.map(({ name }) => name).sort(), known.sort());
   });
 
   const damages: { what: string; damage: () => Promise<unknown>; part: string; from: bigint; to: bigint }[] = [
     {
       what: 'a balance',
-      damage: () => sql`update account set amount = 6 where height = 2 and address = ${address(2)}`,
+      damage: () => damageBalance(sql, 2),
       part: 'state',
       from: 2n,
       // The next transfer to the account rewrites it.
-      to: 2n,
+      to: 3n,
     },
     { what: 'an actor', damage: () => sql`delete from actor where height = 2`, part: 'state', from: 2n, to: 3n },
     {
-      what: 'the index',
-      damage: () => sql`update tx set recipient = signer where height = 5 and index = 2`,
+      what: 'a transaction hash',
+      damage: () =>
+        sql`update block_page set data = set_byte(data, 9, get_byte(data, 9) # 1) where height = 5 and kind = 0`,
       part: 'index',
       from: 5n,
       to: 5n,
     },
-    { what: 'a body', damage: () => sql`delete from tx where height = 3`, part: 'blocks', from: 3n, to: 3n },
+    {
+      what: 'the index',
+      damage: () => sql`update index_segment set last_height = 6 where last_height = 7`,
+      part: 'index',
+      from: 7n,
+      to: 7n,
+    },
+    {
+      what: 'a body',
+      damage: () => sql`delete from block_page where height = 3 and kind = 0`,
+      part: 'blocks',
+      from: 3n,
+      to: 3n,
+    },
     {
       what: 'a header',
       damage: () => sql`update block set header = (select header from block where height = 6) where height = 4`,

@@ -5,9 +5,10 @@ import type { TipState } from '../../core/chain-state.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { MAX_JOURNAL } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
+import { dropHistoryAbove } from '../history/trim.ts';
 import { loadState, readValidators } from '../load-state.ts';
-import { lockSchema } from '../migrate.ts';
 import { readExtent } from '../read-chain.ts';
+import { lockSchema } from '../schema-lock.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 
 /** The chain after a rollback, and what was removed. */
@@ -43,9 +44,10 @@ export async function rollBack(
       await lockSchema(tx);
       const again = await journalAgain(tx, height);
       if (again.journaled + again.dropped > 0) returned = again;
-      for (const table of [...STATE_TABLES.map(({ name }) => name), 'tx', 'block']) {
+      for (const table of [...STATE_TABLES.map(({ name }) => name), 'block']) {
         await tx()`delete from ${tx()(table)} where height > ${height}`;
       }
+      await dropHistoryAbove(tx, height);
       await tx()`delete from proposal`;
       const { tip } = await loadState(tx, genesis.txWindowBlocks, validatorRules(genesis));
       tip.tries.release();
@@ -84,13 +86,13 @@ function requireState(height: bigint, { latest, stateFrom }: { latest: bigint; s
 /** Returns the transactions above a height to the journal, in order, until it is full. */
 async function journalAgain(tx: Transaction, height: bigint): Promise<{ journaled: number; dropped: number }> {
   const [row] = await tx()<{ waiting: number; removed: number }[]>`
-    select (select count(*) from journal)::integer as waiting, (select count(*) from tx
+    select (select count(*) from journal)::integer as waiting, (select count(*) from v_transactions
       where height > ${height} and (valid_until_height > ${height} or valid_until_height = 0))::integer as removed`;
   const { waiting = 0, removed = 0 } = row ?? {};
   const room = Math.max(0, MAX_JOURNAL - waiting);
   const { count } = await tx()`
     insert into journal (hash, bytes)
-    select hash, bytes from tx
+    select decode(hash, 'hex'), bytes from v_transactions
     where height > ${height} and (valid_until_height > ${height} or valid_until_height = 0)
     order by height, index limit ${room}
     on conflict (hash) do nothing`;

@@ -3,18 +3,22 @@ import { blockHash } from '../../../chain/blocks/block.ts';
 import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
+import { packBalances } from '../../../chain/state/balance-list.ts';
 import type { SnapshotManifest } from '../../../chain/state/snapshot.ts';
+import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
 import { SnapshotReader } from '../../core/snapshot-rows.ts';
 import type { ValidatorRules } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
+import { writeBaseCheckpoint } from '../history/checkpoints.ts';
+import { HISTORY_TABLES } from '../history/trim.ts';
 import { loadState } from '../load-state.ts';
-import { lockSchema } from '../migrate.ts';
+import { lockSchema } from '../schema-lock.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 import { writeRows, writeSnapshotBase } from '../write-block.ts';
 import type { SnapshotSource } from './snapshot-files.ts';
 
 /** The tables of blocks and state. Genesis (block 0 and its file) and the journal are kept. */
-const EMPTIED = [...STATE_TABLES.map(({ name }) => name), 'tx', 'proposal', 'remembered', 'beginning'];
+const EMPTIED = [...STATE_TABLES.map(({ name }) => name), ...HISTORY_TABLES, 'proposal', 'remembered', 'beginning'];
 
 /**
  * Replaces the chain in the database with a snapshot, in the caller's transaction, and rebuilds the state from the rows
@@ -75,9 +79,14 @@ async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: R
   for (const table of EMPTIED) await tx()`delete from ${tx()(table)}`;
   await tx()`delete from block where height > 0`;
   const reader = new SnapshotReader(header.height, relays);
+  const balances = new LatestBalances();
   for await (const { info, bytes } of incoming.chunks()) {
-    for (const rows of reader.read(info, bytes)) await writeRows(tx, header.height, rows);
+    for (const part of reader.read(info, bytes)) {
+      if (part.table === 'account') balances.add(withHeight(packBalances(part.rows), header.height));
+      else await writeRows(tx, header.height, part);
+    }
   }
+  await writeBaseCheckpoint(tx, header.height, balances);
   await writeSnapshotBase(tx, { header, hash: blockHash(header), commitQc, voters: encodeValidatorSet(voters) });
   await tx()`delete from journal using remembered where journal.hash = remembered.hash`;
 }

@@ -1,5 +1,6 @@
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { encodeAccount } from '../../../chain/state/account.ts';
 import { encodeActor } from '../../../chain/state/actor.ts';
 import { encodeParam } from '../../../chain/state/params.ts';
@@ -11,6 +12,7 @@ import { ChunkCutter } from '../../core/snapshot-chunks.ts';
 import type { ValidatorRules } from '../../core/validators.ts';
 import type { AccountRow } from '../../protocol.ts';
 import type { Transaction } from '../database.ts';
+import { committedInWindow } from '../history/read-pages.ts';
 import { decodeActorRow, readActorRowsAt, readValuesAt, readVoters } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
 import { firstCompactHeight, readReplayGroups } from '../replay-rows.ts';
@@ -18,6 +20,9 @@ import type { SnapshotStore, UnfinishedSnapshot } from './snapshot-store.ts';
 
 /** Rows per slice of work: about 10 ms, which may delay a vote. */
 const SLICE_ROWS = 2_000;
+/** The most transactions that are sorted at once: about 60 MB. */
+const SORTED_TRANSACTIONS = 100_000;
+const KEY_PREFIXES = 2 ** 16;
 
 export interface SnapshotRequest {
   readonly height: bigint;
@@ -89,8 +94,7 @@ async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest)
   } else if (tree === 'replay') {
     for await (const rows of readReplayGroups(sql, height)) yield rows.map(({ value }) => value);
   } else if (tree === 'transactions') {
-    for await (const rows of windowAt(sql, request, await firstCompactHeight(sql)))
-      yield rows.map(({ bytes }) => bytes);
+    yield* windowAt(sql, request);
   } else {
     const { type } = ACTOR_KINDS.find((kind) => kind.tree === tree)!;
     const actors = readActorRowsAt(sql, height, type).cursor(SLICE_ROWS);
@@ -100,10 +104,9 @@ async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest)
 
 export function balancesAt(sql: Sql, table: 'account' | 'pool', height: bigint): AsyncIterable<AccountRow[]> {
   return sql<AccountRow[]>`
-    select k.address, l.amount from ${sql(`${table}_latest`)} k cross join lateral (
-      select b.amount from ${sql(table)} b where b.address = k.address and b.height <= ${height}
-      order by b.height desc limit 1) l
-    order by k.address`.cursor(SLICE_ROWS);
+    select decode(address, 'hex') as address, amount from ${sql(`${table}s_at`)}(${height}) order by 1`.cursor(
+    SLICE_ROWS,
+  );
 }
 
 export function paramsAt(sql: Sql, height: bigint): Promise<ParamRow[]> {
@@ -115,26 +118,28 @@ export function paramsAt(sql: Sql, height: bigint): Promise<ParamRow[]> {
 }
 
 /**
- * The replay window at a height (core/replay-window.ts): the committed transactions that must not be committed again.
+ * The transactions in the trie `transactions` at a height, ordered by replay key, in slices. A large window is read several
+ * times, each time for a range of the key's first two bytes that fits in memory.
  */
-function windowAt(
-  sql: Sql,
-  { height, windowBlocks }: SnapshotRequest,
-  below: bigint | null,
-): AsyncIterable<{ bytes: Uint8Array }[]> {
-  const last = below !== null && below <= height ? below - 1n : height;
-  const from = height - BigInt(windowBlocks);
-  return sql<{ bytes: Uint8Array }[]>`
-    select bytes from (
-      select replay_key, bytes from tx
-      where height between ${from} and ${last} and valid_until_height >= ${height}
-      union all
-      -- Evidence has no signer, and may be valid for longer than the window.
-      select replay_key, bytes from tx where signer = ''::bytea and height < ${from} and height <= ${last}
-        and valid_until_height >= ${height}
-      union all
-      select replay_key, bytes from tx where height <= ${last} and valid_until_height = 0
-      union all
-      select replay_key, bytes from remembered where valid_until_height >= ${height} or valid_until_height = 0) w
-    order by replay_key`.cursor(SLICE_ROWS);
+async function* windowAt(sql: Sql, request: SnapshotRequest): AsyncGenerator<Uint8Array[]> {
+  const range = { ...request, below: await firstCompactHeight(sql) };
+  for (let low = 0, width = KEY_PREFIXES; low < KEY_PREFIXES; low += width) {
+    let kept: { prefix: number; key: string; bytes: Uint8Array }[] = [];
+    for await (const entries of committedInWindow(sql, range)) {
+      for (const { replayKey, bytes } of entries) {
+        const prefix = replayKey[0]! * 256 + replayKey[1]!;
+        // The copy releases the page that the bytes came in.
+        if (prefix >= low && prefix < low + width)
+          kept.push({ prefix, key: toHex(replayKey), bytes: new Uint8Array(bytes) });
+      }
+      if (kept.length > SORTED_TRANSACTIONS && width > 1) {
+        width /= 2;
+        kept = kept.filter(({ prefix }) => prefix < low + width);
+      }
+      await request.pause();
+    }
+    kept.sort((a, b) => (a.key < b.key ? -1 : 1));
+    for (let at = 0; at < kept.length; at += SLICE_ROWS)
+      yield kept.slice(at, at + SLICE_ROWS).map(({ bytes }) => bytes);
+  }
 }

@@ -184,7 +184,7 @@ describe('snapshots', () => {
   let read: SnapshotManifest;
 
   before(async () => {
-    server = await testServer();
+    server = await testServer({ max_connections: '80' });
     folder = mkdtempSync(join(tmpdir(), 'potoroo-snapshots-'));
     origin = await start();
     await grow(origin.actor, HEIGHT + 1n);
@@ -287,7 +287,7 @@ describe('snapshots', () => {
       [...(await sql`select state_from, blocks_from, latest from v_extent`)],
       [{ state_from: '4', blocks_from: '5', latest: '6' }],
     );
-    assert.deepEqual([...(await sql`select count(*)::int as n from tx where height <= 4`)], [{ n: 0 }]);
+    assert.deepEqual([...(await sql`select count(*)::int as n from block_page where height <= 4`)], [{ n: 0 }]);
     await sql.end();
   });
 

@@ -1,0 +1,182 @@
+import { sha3_256 } from '../../../../../wasm/hash/hash.ts';
+import { copyBytes, equalRanges, type Slices, viewOf } from '../../../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import {
+  HEIGHT_BYTES,
+  PARTIES_BYTES,
+  type PackedReceipts,
+  type ReceiptDetail,
+  type ReceiptRow,
+} from '../../../chain/transactions/receipts.ts';
+import { signedPart } from '../../../chain/transactions/transaction.ts';
+
+/**
+ * A page holds consecutive transactions of one block. The SQL views read this layout too (migration 15), so it changes
+ * only with a migration. Integers are big-endian.
+ *
+ * - One record per transaction: hash (32), last valid height (8), offset of its content in the page (4), length of the
+ *   transaction (2). The top bit of the length is set if the content is detailed.
+ * - Plain content, for a successful transfer: its bytes without the type URL. The signer and recipient are read from them.
+ * - Detailed content: its bytes; code (4); the lengths of the error (4), signer (1), recipient (1) and message type (1);
+ *   then the signer, recipient, message type and error.
+ */
+export const PAGE_TRANSACTIONS = 64;
+
+const VALID_UNTIL_AT = HASH_BYTES;
+const START_AT = VALID_UNTIL_AT + HEIGHT_BYTES;
+const LENGTH_AT = START_AT + 4;
+const RECORD_BYTES = LENGTH_AT + 2;
+const IS_DETAILED = 0x8000;
+const DETAIL_HEAD_BYTES = 11;
+
+const TRANSFER = 'utility.MessageSend';
+const TRANSFER_URL = Buffer.from(`type.googleapis.com/${TRANSFER}`);
+/** Offsets in the bytes of a transfer. */
+const URL_AT = 4;
+const SIGNER_AT = URL_AT + TRANSFER_URL.length + 4;
+const RECIPIENT_AT = SIGNER_AT + ADDRESS_BYTES + 2;
+
+const FOREVER = 2n ** 63n - 1n;
+
+/** A row of table `block_page`, without its key. */
+export interface Page {
+  readonly items: number;
+  readonly data: Uint8Array;
+  /** The last valid height of its evidence and unbound transactions, which can outlast the replay window. */
+  readonly lastsUntil?: bigint | undefined;
+}
+
+export interface StoredTransaction extends Omit<ReceiptRow, 'replayKey'> {
+  readonly bytes: Uint8Array;
+}
+
+/** The receipt columns that are stored. A replay key follows from the transaction's bytes. */
+export type StoredReceipts = Omit<PackedReceipts, 'replayKeys'>;
+
+export function encodeTransactionPages(transactions: Slices, receipts: StoredReceipts): Page[] {
+  const details = new Map(receipts.details.map((detail) => [detail.index, detail]));
+  const pages: Page[] = [];
+  for (let first = 0; first < transactions.starts.length; first += PAGE_TRANSACTIONS) {
+    pages.push(encodePage(transactions, receipts, details, first));
+  }
+  return pages;
+}
+
+function encodePage(
+  transactions: Slices,
+  receipts: StoredReceipts,
+  details: ReadonlyMap<number, ReceiptDetail>,
+  first: number,
+): Page {
+  const { bytes, starts, ends } = transactions;
+  const items = Math.min(PAGE_TRANSACTIONS, starts.length - first);
+  const suffixes: (Uint8Array | null)[] = [];
+  let size = items * RECORD_BYTES;
+  for (let index = first; index < first + items; index++) {
+    const detail = details.get(index) ?? detailIfUnusual(transactions, receipts.parties, index);
+    const suffix = detail === null ? null : encodeDetail(detail);
+    suffixes.push(suffix);
+    size += ends[index]! - starts[index]! + (suffix?.length ?? -TRANSFER_URL.length);
+  }
+  const data = Buffer.allocUnsafe(size);
+  let lastsUntil: bigint | undefined;
+  for (let item = 0, at = items * RECORD_BYTES; item < items; item++) {
+    const index = first + item;
+    const record = item * RECORD_BYTES;
+    const start = starts[index]!;
+    const end = ends[index]!;
+    const suffix = suffixes[item] ?? null;
+    copyBytes(receipts.hashes, index * HASH_BYTES, (index + 1) * HASH_BYTES, data, record);
+    copyBytes(receipts.validUntil, index * HEIGHT_BYTES, (index + 1) * HEIGHT_BYTES, data, record + VALID_UNTIL_AT);
+    data.writeUInt32BE(at, record + START_AT);
+    data.writeUInt16BE((end - start) | (suffix === null ? 0 : IS_DETAILED), record + LENGTH_AT);
+    if (suffix === null) {
+      at = copyBytes(bytes, start, start + URL_AT, data, at);
+      at = copyBytes(bytes, start + URL_AT + TRANSFER_URL.length, end, data, at);
+    } else {
+      at = copyBytes(suffix, 0, suffix.length, data, copyBytes(bytes, start, end, data, at));
+    }
+    if (data.readInt32BE(record + VALID_UNTIL_AT + 4) === 0 && data.readInt32BE(record + VALID_UNTIL_AT) === 0) {
+      lastsUntil = FOREVER;
+    } else if (suffix !== null && details.get(index)?.signer.length === 0) {
+      const last = data.readBigInt64BE(record + VALID_UNTIL_AT);
+      if (last > (lastsUntil ?? 0n)) lastsUntil = last;
+    }
+  }
+  return { items, data, lastsUntil };
+}
+
+/** Null if the transfer has its fields at the usual offsets. A very long amount shifts them. */
+function detailIfUnusual({ bytes, starts, ends }: Slices, parties: Uint8Array, index: number): ReceiptDetail | null {
+  const start = starts[index]!;
+  const at = index * PARTIES_BYTES;
+  const isUsual =
+    start + RECIPIENT_AT + ADDRESS_BYTES <= ends[index]! &&
+    equalRanges(bytes, start + URL_AT, TRANSFER_URL, 0, TRANSFER_URL.length) &&
+    equalRanges(bytes, start + SIGNER_AT, parties, at, ADDRESS_BYTES) &&
+    equalRanges(bytes, start + RECIPIENT_AT, parties, at + ADDRESS_BYTES, ADDRESS_BYTES);
+  if (isUsual) return null;
+  const signer = parties.subarray(at, at + ADDRESS_BYTES);
+  const recipient = parties.subarray(at + ADDRESS_BYTES, at + PARTIES_BYTES);
+  return { index, code: 0, error: '', signer, recipient, messageType: TRANSFER };
+}
+
+function encodeDetail({ code, error, signer, recipient, messageType }: ReceiptDetail): Uint8Array {
+  // SQL text cannot hold a zero byte.
+  const text = Buffer.from(error.replaceAll('\0', '\ufffd'));
+  const type = Buffer.from(messageType);
+  const head = Buffer.allocUnsafe(DETAIL_HEAD_BYTES);
+  head.writeInt32BE(code, 0);
+  head.writeUInt32BE(text.length, 4);
+  head.set([signer.length, recipient.length, type.length], 8);
+  return Buffer.concat([head, signer, recipient, type, text]);
+}
+
+/** @throws RangeError if the page is damaged */
+export function decodeTransactionPage({ items, data }: Page): StoredTransaction[] {
+  const view = viewOf(data);
+  const transactions: StoredTransaction[] = [];
+  for (let record = 0; record < items * RECORD_BYTES; record += RECORD_BYTES) {
+    const hash = data.subarray(record, record + HASH_BYTES);
+    const validUntilHeight = view.getBigUint64(record + VALID_UNTIL_AT);
+    const start = view.getUint32(record + START_AT);
+    const length = view.getUint16(record + LENGTH_AT);
+    const content = length < IS_DETAILED ? decodePlain(data, start, length) : decodeDetailed(data, start, length);
+    transactions.push({ hash, validUntilHeight, ...content });
+  }
+  return transactions;
+}
+
+type Content = Omit<StoredTransaction, 'hash' | 'validUntilHeight'>;
+
+function decodePlain(data: Uint8Array, start: number, length: number): Content {
+  const bytes = Buffer.allocUnsafe(length);
+  copyBytes(data, start, start + URL_AT, bytes, 0);
+  bytes.set(TRANSFER_URL, URL_AT);
+  bytes.set(data.subarray(start + URL_AT, start + length - TRANSFER_URL.length), URL_AT + TRANSFER_URL.length);
+  const signer = bytes.subarray(SIGNER_AT, SIGNER_AT + ADDRESS_BYTES);
+  const recipient = bytes.subarray(RECIPIENT_AT, RECIPIENT_AT + ADDRESS_BYTES);
+  return { bytes, code: 0, error: '', signer, recipient, messageType: TRANSFER };
+}
+
+function decodeDetailed(data: Uint8Array, start: number, length: number): Content {
+  const page = Buffer.from(data.buffer, data.byteOffset, data.length);
+  const head = start + length - IS_DETAILED;
+  const signerAt = head + DETAIL_HEAD_BYTES;
+  const recipientAt = signerAt + page.readUInt8(head + 8);
+  const typeAt = recipientAt + page.readUInt8(head + 9);
+  const errorAt = typeAt + page.readUInt8(head + 10);
+  return {
+    bytes: page.subarray(start, head),
+    code: page.readInt32BE(head),
+    error: page.toString('utf8', errorAt, errorAt + page.readUInt32BE(head + 4)),
+    signer: page.subarray(signerAt, recipientAt),
+    recipient: page.subarray(recipientAt, typeAt),
+    messageType: page.toString('utf8', typeAt, errorAt),
+  };
+}
+
+export function withReplayKey(transaction: StoredTransaction): StoredTransaction & ReceiptRow {
+  return { ...transaction, replayKey: sha3_256(signedPart(transaction.bytes)) };
+}

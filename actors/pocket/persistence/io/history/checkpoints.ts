@@ -1,0 +1,124 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import {
+  DATED_BYTES,
+  type DatedBalances,
+  decodeBalancePages,
+  LatestBalances,
+  withHeight,
+} from '../../core/history/balance-pages.ts';
+import type { SortedPage } from '../../core/history/index-pages.ts';
+import type { Database, Transaction } from '../database.ts';
+import type { Sql } from '../pool.ts';
+import { type Runner, Statement } from '../statement.ts';
+import { findCheckpoint, readCheckpoint, readPages } from './read-pages.ts';
+import { vacuumIfSmall } from './vacuum.ts';
+import { addSortedPages, BALANCE_PAGE } from './write-pages.ts';
+
+/** Two pages of this size fill a PostgreSQL page. */
+const PAGE_BYTES = 90 * DATED_BYTES;
+const STATEMENT_BYTES = 256 * PAGE_BYTES;
+/** A checkpoint is due after this many changes per account. It bounds what a start reads. */
+const CHANGES_PER_ACCOUNT = 2;
+const MIN_CHANGES = 20_000;
+/** Reading a page costs as much as reading this many balances. */
+export const PAGE_WEIGHT = 16;
+/** One checkpoint in this many is kept, for queries of earlier heights. The others are deleted when the next is complete. */
+const KEPT_EVERY = 8;
+
+/** Writes the balances with which a chain begins. */
+export async function writeBaseCheckpoint(tx: Transaction, height: bigint, balances: LatestBalances): Promise<void> {
+  const rows = balances.sorted();
+  await tx()`insert into checkpoint values (${height}, ${rows.length / DATED_BYTES}, true, 0)`;
+  for (const statement of pageStatements(height, rows)) await statement.run(tx());
+}
+
+/**
+ * Writes a lasting checkpoint of a committed height, while blocks go on.
+ * @throws DATABASE_DIVERGED if the history that it reads is removed meanwhile
+ */
+export function writeCheckpoint(database: Database, height: bigint): Promise<void> {
+  return writeNumbered((work) => database.run(Number.POSITIVE_INFINITY, work), height, 0);
+}
+
+/** Writes a checkpoint of the tip if one is due. @returns the number of changes until the next one is due */
+export async function checkpointIfDue(run: Runner, tip: bigint): Promise<number> {
+  const last = await run((sql) => readLatest(sql, tip));
+  if (last === undefined) return MIN_CHANGES;
+  const left = Math.max(MIN_CHANGES, CHANGES_PER_ACCOUNT * last.accounts) - last.changes;
+  if (left > 0) return left;
+  await writeNumbered(run, tip, (last.ordinal + 1) % KEPT_EVERY);
+  const statement = new Statement();
+  const gone = statement.add(
+    `delete from checkpoint where ordinal > 0 and height < ${statement.value(tip, 'bigint')} returning height`,
+  );
+  statement.add(`delete from checkpoint_page where height = any(array(select height from ${gone}))`);
+  await run((sql) => statement.run(sql, 'lazy'));
+  await run((sql) => vacuumIfSmall(sql, 'checkpoint_page'));
+  return MIN_CHANGES;
+}
+
+async function readLatest(sql: Sql, tip: bigint) {
+  const [row] = await sql<{ accounts: number; ordinal: number; changes: number }[]>`
+    select accounts, ordinal, (
+      select coalesce(sum(p.items + ${PAGE_WEIGHT}), 0)::float8 from block_page p
+      where p.height > c.height and p.height <= ${tip} and p.kind = ${BALANCE_PAGE}) as changes
+    from (select * from checkpoint where is_ready order by height desc limit 1) c`;
+  return row;
+}
+
+/** The balances at `height`, from the checkpoint of an earlier height and the changes since. */
+export async function collectBalances(run: Runner, checkpoint: bigint, height: bigint): Promise<DatedBalances> {
+  const latest = new LatestBalances();
+  for await (const rows of readCheckpoint(run, checkpoint)) latest.add(rows);
+  for await (const pages of readPages(run, BALANCE_PAGE, checkpoint + 1n, height)) {
+    for (const page of pages) latest.add(withHeight(decodeBalancePages([page]), page.height));
+  }
+  return latest.sorted();
+}
+
+/** Every statement can be repeated. The last one makes the checkpoint visible, if all that it was made from still stands. */
+async function writeNumbered(run: Runner, height: bigint, ordinal: number): Promise<void> {
+  const [block] = await run((sql) => sql<{ hash: Uint8Array }[]>`select hash from block where height = ${height}`);
+  const source = await run((sql) => findCheckpoint(sql, height));
+  if (block === undefined || source === null) throw historyRemoved(height);
+  const rows = await collectBalances(run, source, height);
+  await run(
+    (sql) => sql`
+      insert into checkpoint values (${height}, ${rows.length / DATED_BYTES}, false, ${ordinal})
+      on conflict (height) do update set ordinal = least(checkpoint.ordinal, excluded.ordinal)`,
+  );
+  if (source === height) return;
+  for (const statement of pageStatements(height, rows)) await run((sql) => statement.run(sql, 'lazy'));
+  const { count } = await run(
+    (sql) => sql`
+      update checkpoint set is_ready = true where height = ${height}
+        and exists (select from checkpoint where height = ${source} and is_ready)
+        and exists (select from block where height = ${height} and hash = ${block.hash})
+        and (select coalesce(sum(length(data)), 0) from checkpoint_page where height = ${height}) = ${BigInt(rows.length)}`,
+  );
+  if (count > 0) return;
+  await run(
+    (sql) => sql`
+      with gone as (delete from checkpoint where height = ${height} and not is_ready returning height)
+      delete from checkpoint_page where height = (select height from gone)`,
+  );
+  throw historyRemoved(height);
+}
+
+function* pageStatements(height: bigint, rows: DatedBalances): Generator<Statement> {
+  for (let start = 0; start < rows.length; start += STATEMENT_BYTES) {
+    const pages: SortedPage[] = [];
+    for (let at = start; at < Math.min(rows.length, start + STATEMENT_BYTES); at += PAGE_BYTES) {
+      pages.push({ first: rows.subarray(at, at + ADDRESS_BYTES), data: rows.subarray(at, at + PAGE_BYTES) });
+    }
+    const statement = new Statement();
+    addSortedPages(statement, 'checkpoint_page', statement.value(height, 'bigint'), pages);
+    yield statement;
+  }
+}
+
+function historyRemoved(height: bigint): CodedError {
+  const message = `The history up to block ${height} changed while its balances were being collected. Try again.`;
+  return new CodedError('DATABASE_DIVERGED', message, { height });
+}

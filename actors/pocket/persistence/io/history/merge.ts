@@ -1,0 +1,129 @@
+import {
+  decodeIndexPage,
+  ENTRY_BYTES,
+  encodeIndexPages,
+  filterEntries,
+  type SortedPage,
+} from '../../core/history/index-pages.ts';
+import { type MergeTask, planMerge, type Segment } from '../../core/history/merge-plan.ts';
+import { sortRows } from '../../core/history/sort-rows.ts';
+import type { Database } from '../database.ts';
+import type { Sql } from '../pool.ts';
+import { type Runner, Statement } from '../statement.ts';
+import { addSortedPages } from './write-pages.ts';
+
+/** Pages that one step merges: about 10 ms of work, which may delay a vote. */
+const STEP_PAGES = 160;
+const DELETED_PAGES = 4_000;
+
+/** All segments, by ascending height. */
+export function readSegments(sql: Sql): Promise<Segment[]> {
+  return sql<Segment[]>`
+    select id, level, state, first_height, last_height, written_from, transactions,
+      array_to_string(sources, ',') as sources, progress
+    from index_segment order by first_height`;
+}
+
+/** Merges the segments above the tail and deletes dropped ones, until nothing is left to do. Safe beside a running node. */
+export async function compactIndex(database: Database): Promise<void> {
+  const run: Runner = (work) => database.run(Number.POSITIVE_INFINITY, work);
+  for (;;) {
+    const segments = await run(readSegments);
+    const task = planMerge(segments, -1n);
+    if (task === null) return;
+    await runMergeTask(run, task, segments);
+  }
+}
+
+/**
+ * Takes one step. Each write checks that what it builds on is unchanged, so a step can be repeated, lost in a crash, or
+ * raced by another process.
+ * @returns the number of pages that it deleted
+ */
+export async function runMergeTask(run: Runner, task: MergeTask, segments: readonly Segment[]): Promise<number> {
+  if (task.kind === 'delete') return run(deleteDropped);
+  if (task.kind === 'begin') await run((sql) => beginMerge(sql, task.level, task.sources));
+  else await continueMerge(run, task.target, segments);
+  return 0;
+}
+
+async function beginMerge(sql: Sql, level: number, sources: readonly Segment[]): Promise<void> {
+  const statement = new Statement();
+  const ids = statement.value(`{${sources.map(({ id }) => id).join()}}`, 'bigint[]');
+  statement.onlyIf(`not exists (select from index_segment where state = 'building' and sources && ${ids})`).add(`
+    insert into index_segment (level, state, first_height, last_height, written_from, transactions, sources)
+    select ${statement.value(level, 'smallint')}, 'building', min(first_height), max(last_height), min(first_height),
+      sum(transactions), ${ids}
+    from gate, index_segment where id = any(${ids}) having count(*) > 0`);
+  await statement.run(sql, 'lazy');
+}
+
+async function continueMerge(run: Runner, target: Segment, segments: readonly Segment[]): Promise<void> {
+  const ids = target.sources.split(',');
+  const sources = new Map(segments.filter(({ state }) => state === 'ready').map((one) => [String(one.id), one]));
+  if (!ids.every((id) => sources.has(id))) {
+    await run((sql) => sql`update index_segment set state = 'dropped' where id = ${target.id} and state = 'building'`);
+    return;
+  }
+  const { pages, below } = await run((sql) => readStep(sql, target));
+  const entries = pages.map(({ segment, data }) => {
+    const { first_height, last_height } = sources.get(String(segment))!;
+    const heights = { firstHeight: Number(first_height), lastHeight: Number(last_height) };
+    return filterEntries(decodeIndexPage(data), { ...heights, from: target.progress, below });
+  });
+  const merged = encodeIndexPages(sortRows(Buffer.concat(entries), ENTRY_BYTES));
+  await run((sql) => writeStep(sql, target, merged, below));
+}
+
+/**
+ * The next pages of all sources in key order, and the page of each source that the last step ended in. They hold every
+ * entry from `progress` up to `below`, which is null in the last step.
+ */
+async function readStep(sql: Sql, { sources, progress }: Segment) {
+  const from = progress ?? new Uint8Array();
+  const rows = await sql<(SortedPage & { segment: bigint; is_next: boolean })[]>`
+    with source as (select unnest(string_to_array(${sources}, ',')::bigint[]) as id)
+    select p.*, false as is_next from source s cross join lateral (
+      select * from index_page where segment = s.id and first < ${from} order by first desc limit 1) p
+    union all
+    select n.*, (select data from index_page where segment = n.segment and first = n.first), true from (
+      select p.* from source s cross join lateral (
+        select segment, first from index_page where segment = s.id and first >= ${from}
+        order by first limit ${STEP_PAGES + 1}) p
+      order by p.first limit ${STEP_PAGES + 1}) n`;
+  const next = rows.filter(({ is_next }) => is_next).sort((a, b) => Buffer.compare(a.first, b.first));
+  return { pages: rows, below: next[STEP_PAGES]?.first ?? null };
+}
+
+/** The last step replaces the sources with the target, in the same statement. */
+async function writeStep(sql: Sql, target: Segment, pages: readonly SortedPage[], below: Uint8Array | null) {
+  const statement = new Statement();
+  const id = statement.value(target.id, 'bigint');
+  const sources = statement.value(`{${target.sources}}`, 'bigint[]');
+  const progress = statement.value(target.progress ?? new Uint8Array(), 'bytea');
+  statement.onlyIf(`cardinality(${sources}) + 1 = (select count(*) from (
+    select from index_segment where id = any(${sources} || ${id}) and case when id = ${id}
+      then state = 'building' and sources = ${sources} and coalesce(progress, '') = ${progress} else state = 'ready' end
+    order by id for update) unchanged)`);
+  addSortedPages(statement, 'index_page', id, pages);
+  statement.add(
+    below === null
+      ? `update index_segment set state = case when id = ${id} then 'ready' else 'dropped' end, sources = '{}', progress = null
+        from gate where id = any(${sources} || ${id})`
+      : `update index_segment set progress = ${statement.value(below, 'bytea')} from gate where id = ${id}`,
+  );
+  await statement.run(sql, 'lazy');
+}
+
+/** Deletes some pages of dropped segments, and the segments too if those were the last. */
+async function deleteDropped(sql: Sql): Promise<number> {
+  const [row] = await sql<{ pages: number }[]>`
+    with pages as (
+      delete from index_page where ctid = any(array(
+        select p.ctid from index_segment s cross join lateral (
+          select ctid from index_page where segment = s.id order by first limit ${DELETED_PAGES}) p
+        where s.state = 'dropped' limit ${DELETED_PAGES})) returning 1),
+    segments as (delete from index_segment where state = 'dropped' and (select count(*) from pages) < ${DELETED_PAGES})
+    select (select count(*) from pages)::integer as pages, set_config('synchronous_commit', 'off', true)`;
+  return row!.pages;
+}

@@ -1,0 +1,113 @@
+import type { BalanceList } from '../../../chain/state/balance-list.ts';
+import { type DatedBalances, decodeBalancePages, withoutHeights } from '../../core/history/balance-pages.ts';
+import type { SortedPage } from '../../core/history/index-pages.ts';
+import {
+  decodeTransactionPage,
+  type Page,
+  type StoredTransaction,
+  withReplayKey,
+} from '../../core/history/transaction-pages.ts';
+import { isInWindow, type WindowEntry } from '../../core/replay-window.ts';
+import type { Sql } from '../pool.ts';
+import type { Runner } from '../statement.ts';
+import { BALANCE_PAGE, TRANSACTION_PAGE } from './write-pages.ts';
+
+/** Pages per query: usually one or two megabytes. */
+const BATCH_PAGES = 128;
+const REMEMBERED_ROWS = 10_000;
+
+export interface StoredPage extends Page {
+  readonly height: bigint;
+  readonly page: number;
+}
+
+/** The committed pages of one kind in a range of heights, in order, in batches. */
+export async function* readPages(run: Runner, kind: number, from: bigint, to: bigint): AsyncGenerator<StoredPage[]> {
+  for (let after = { height: from, page: -1 }; ; ) {
+    const pages = await run(
+      (sql) => sql<StoredPage[]>`
+        select height, page, items, data from committed_page
+        where (height, kind, page) > (${after.height}, ${kind}, ${after.page}) and height <= ${to} and kind = ${kind}
+        order by height, kind, page limit ${BATCH_PAGES}`,
+    );
+    if (pages.length > 0) yield pages;
+    if (pages.length < BATCH_PAGES) return;
+    after = pages.at(-1)!;
+  }
+}
+
+/** The transactions of the committed blocks in a range, by height. Empty blocks are left out. */
+export async function readTransactions(sql: Sql, from: bigint, to: bigint): Promise<Map<bigint, StoredTransaction[]>> {
+  const bodies = new Map<bigint, StoredTransaction[]>();
+  for await (const pages of readPages((work) => work(sql), TRANSACTION_PAGE, from, to)) {
+    for (const page of pages) {
+      const body = bodies.get(page.height) ?? [];
+      body.push(...decodeTransactionPage(page));
+      bodies.set(page.height, body);
+    }
+  }
+  return bodies;
+}
+
+/** The height of the latest complete checkpoint at or below a height. */
+export async function findCheckpoint(sql: Sql, height: bigint): Promise<bigint | null> {
+  const [row] = await sql<{ height: bigint }[]>`
+    select height from checkpoint where is_ready and height <= ${height} order by height desc limit 1`;
+  return row?.height ?? null;
+}
+
+/** The rows of a checkpoint, ordered by address, in batches. */
+export async function* readCheckpoint(run: Runner, height: bigint): AsyncGenerator<DatedBalances> {
+  for (let after: Uint8Array = new Uint8Array(); ; ) {
+    const pages = await run(
+      (sql) => sql<SortedPage[]>`
+        select first, data from checkpoint_page where height = ${height} and first > ${after}
+        order by first limit ${2 * BATCH_PAGES}`,
+    );
+    if (pages.length === 0) return;
+    yield Buffer.concat(pages.map(({ data }) => data));
+    after = pages.at(-1)!.first;
+  }
+}
+
+/** The balances at a height: a checkpoint, then the changes above it. An address may repeat, and its last row counts. */
+export async function* readBalanceLists(sql: Sql, height: bigint): AsyncGenerator<BalanceList> {
+  const run: Runner = (work) => work(sql);
+  const checkpoint = (await findCheckpoint(sql, height)) ?? -1n;
+  for await (const rows of readCheckpoint(run, checkpoint)) yield withoutHeights(rows);
+  for await (const pages of readPages(run, BALANCE_PAGE, checkpoint + 1n, height)) yield decodeBalancePages(pages);
+}
+
+export interface WindowRange {
+  readonly height: bigint;
+  /** How far ahead a transaction's last valid height can be. */
+  readonly windowBlocks: number;
+  /** Blocks from this height on are left out. */
+  readonly below: bigint | null;
+}
+
+/**
+ * The transactions in the replay window at a height, in no particular order. A bound transaction was committed at most one
+ * window ago, except for evidence, which is valid for the maximum evidence age.
+ */
+export async function* committedInWindow(sql: Sql, range: WindowRange): AsyncGenerator<WindowEntry[]> {
+  const { height, windowBlocks, below } = range;
+  const to = below !== null && below <= height ? below - 1n : height;
+  const [base] = await sql<{ height: bigint }[]>`select height from beginning`;
+  const first = (base?.height ?? 0n) + 1n;
+  const from = height - BigInt(windowBlocks) > first ? height - BigInt(windowBlocks) : first;
+  const entriesIn = (pages: readonly Page[]): WindowEntry[] =>
+    pages
+      .flatMap(decodeTransactionPage)
+      .filter((transaction) => isInWindow(transaction, height))
+      .map(withReplayKey);
+  for await (const pages of readPages((work) => work(sql), TRANSACTION_PAGE, from, to)) yield entriesIn(pages);
+  // The heights are compared as a sum, so that the server searches by `lasts_until`.
+  const lasting = sql<Page[]>`
+    select items, data from committed_page
+    where lasts_until >= ${height} and height + 0 between ${first} and ${from <= to ? from - 1n : to}`;
+  for await (const pages of lasting.cursor(BATCH_PAGES)) yield entriesIn(pages);
+  yield* sql<WindowEntry[]>`
+    select replay_key as "replayKey", valid_until_height as "validUntilHeight", bytes from remembered
+    where valid_until_height >= ${height} or valid_until_height = 0`.cursor(REMEMBERED_ROWS);
+}

@@ -1,0 +1,27 @@
+import type { Transaction } from '../database.ts';
+import type { Sql } from '../pool.ts';
+
+/** The tables that hold transactions and account balances. */
+export const HISTORY_TABLES = ['block_page', 'checkpoint', 'checkpoint_page', 'index_segment', 'index_page'] as const;
+
+/** Removes the transactions and balances above a height. The indexer deletes the pages of the dropped segments later. */
+export async function dropHistoryAbove(tx: Transaction, height: bigint): Promise<void> {
+  for (const table of ['block_page', 'checkpoint', 'checkpoint_page']) {
+    await tx()`delete from ${tx()(table)} where height > ${height}`;
+  }
+  await tx()`update index_segment set state = 'dropped' where first_height > ${height} or state = 'building'`;
+  await tx()`update index_segment set last_height = ${height} where last_height > ${height} and state = 'ready'`;
+}
+
+/**
+ * Makes the checkpoint of a height the base of the history. Afterwards nothing reads the block pages up to that height.
+ * Call it in a transaction, after `writeCheckpoint`.
+ */
+export async function dropHistoryBelow(sql: Sql, height: bigint): Promise<void> {
+  await sql`delete from checkpoint where height < ${height}`;
+  await sql`delete from checkpoint_page where height < ${height}`;
+  // In the order in which a merge locks them.
+  await sql`select from index_segment order by id for update`;
+  await sql`update index_segment set state = 'dropped' where last_height <= ${height}`;
+  await sql`update index_segment set first_height = ${height + 1n} where first_height <= ${height} and state <> 'dropped'`;
+}

@@ -1,0 +1,99 @@
+import type { Slices } from '../../../../../wasm/slices.ts';
+import { splitBody } from '../../../chain/blocks/body.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import { encodeBalancePages } from '../../core/history/balance-pages.ts';
+import {
+  ENTRY_BYTES,
+  encodeIndexPages,
+  entriesOf,
+  type IndexedBlock,
+  type SortedPage,
+} from '../../core/history/index-pages.ts';
+import { sortRows } from '../../core/history/sort-rows.ts';
+import { encodeTransactionPages, type Page } from '../../core/history/transaction-pages.ts';
+import type { StagedBlock } from '../../core/staging.ts';
+import type { Statement } from '../statement.ts';
+
+/** The values of `block_page.kind`. */
+export const TRANSACTION_PAGE = 0;
+export const BALANCE_PAGE = 1;
+
+/** What the pages of a block hold. */
+export interface BlockContent extends IndexedBlock {
+  readonly hash: Uint8Array;
+  readonly transactions: Slices;
+}
+
+export function contentOf({ header, hash, body, receipts, balances }: StagedBlock): BlockContent {
+  return { height: header.height, hash, transactions: splitBody(body), receipts, balances };
+}
+
+/** Adds the pages of blocks. Those that are already stored are left unchanged. */
+export function addBlockPages(statement: Statement, blocks: readonly BlockContent[]): void {
+  const rows: object[] = [];
+  const pages: Page[] = [];
+  for (const { height, hash, transactions, receipts, balances } of blocks) {
+    const key = { height: String(height), block: `\\x${toHex(hash)}` };
+    const kinds = [
+      { kind: TRANSACTION_PAGE, list: encodeTransactionPages(transactions, receipts) },
+      { kind: BALANCE_PAGE, list: encodeBalancePages(balances) },
+    ];
+    for (const { kind, list } of kinds) {
+      for (const [page, one] of list.entries()) {
+        rows.push({ ...key, kind, page, items: one.items, lasts_until: one.lastsUntil?.toString() });
+        pages.push(one);
+      }
+    }
+  }
+  if (pages.length === 0) return;
+  const columns = 'height bigint, kind smallint, page integer, block bytea, items smallint, lasts_until bigint';
+  statement.add(`insert into block_page (height, kind, page, block, items, lasts_until, data)
+    select p.* from gate, (${pageSource(statement, columns, rows, pages)}) p on conflict do nothing`);
+}
+
+/** Adds the index entries of consecutive blocks as one segment. Blocks without any need none. */
+export function addSegment(statement: Statement, blocks: readonly IndexedBlock[], level: number): void {
+  const pages = encodeIndexPages(sortRows(entriesOf(blocks), ENTRY_BYTES));
+  if (pages.length === 0) return;
+  const first = statement.value(blocks[0]!.height, 'bigint');
+  const last = statement.value(blocks.at(-1)!.height, 'bigint');
+  const segment = statement.add(`
+    insert into index_segment (level, state, first_height, last_height, written_from, transactions)
+    select ${level}, 'ready', ${first}, ${last}, ${first}, ${statement.value(countTransactions(blocks), 'bigint')}
+    from gate returning id`);
+  addSortedPages(statement, 'index_page', `(select id from ${segment})`, pages);
+}
+
+export function countTransactions(blocks: readonly Pick<IndexedBlock, 'receipts'>[]): number {
+  return blocks.reduce((sum, { receipts }) => sum + receipts.hashes.length / HASH_BYTES, 0);
+}
+
+/** @param owner the SQL for the segment's ID or the checkpoint's height */
+export function addSortedPages(
+  statement: Statement,
+  table: 'index_page' | 'checkpoint_page',
+  owner: string,
+  pages: readonly SortedPage[],
+): void {
+  const rows = pages.map(({ first }) => ({ first: `\\x${toHex(first)}` }));
+  statement.add(`insert into ${table}
+    select ${owner}, p.* from gate, (${pageSource(statement, 'first bytea', rows, pages)}) p on conflict do nothing`);
+}
+
+/** A query for the rows, with each page's data as the last column. The data travels as one value, which the server cuts. */
+function pageSource(
+  statement: Statement,
+  columns: string,
+  rows: readonly object[],
+  pages: readonly { readonly data: Uint8Array }[],
+): string {
+  let end = 0;
+  const located = pages.map(({ data: { length } }, index) => {
+    end += length;
+    return { ...rows[index], start: end - length + 1, size: length };
+  });
+  const all = statement.value(Buffer.concat(pages.map(({ data }) => data)), 'bytea');
+  return `select ${columns.replace(/ \w+(,|$)/g, '$1')}, substr(${all}, start, size)
+    from json_to_recordset(${statement.value(JSON.stringify(located), 'json')}) given (${columns}, start integer, size integer)`;
+}
