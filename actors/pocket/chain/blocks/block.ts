@@ -148,6 +148,13 @@ export function locateBlock(bytes: Uint8Array): LocatedBlock {
   return { header, headerBytes, transactions: splitBody(body) };
 }
 
+/** The header of a block that decodeBlock would accept, at a fraction of the cost. @throws BLOCK_* */
+export function verifiedHeader(bytes: Uint8Array): Header {
+  const block = locateBlock(bytes);
+  requireBodyRoot(block);
+  return block.header;
+}
+
 /** @throws BLOCK_BODY_ROOT_MISMATCH */
 export function requireBodyRoot({ header, transactions }: LocatedBlock): void {
   checkBodyRoot(header, bodyRootOf(transactions), transactions.starts.length);

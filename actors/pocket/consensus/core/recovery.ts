@@ -1,4 +1,4 @@
-import { decodeBlock } from '../../chain/blocks/block.ts';
+import { verifiedHeader } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';
@@ -107,7 +107,7 @@ function bare({ hash, bytes, executed }: KnownBlock): BareBlock {
 
 function restored(start: Start, memory: Checkpoint): State {
   const { tipHash: _, ...own } = memory;
-  const revived = (block: BareBlock): KnownBlock => ({ ...block, block: decodeBlock(block.bytes) });
+  const revived = (block: BareBlock): KnownBlock => ({ ...block, block: { header: verifiedHeader(block.bytes) } });
   const blocks = new Map([...memory.blocks].map(([key, block]) => [key, revived(block)]));
   const led = memory.view.lead.block;
   const lead = { ...memory.view.lead, block: led && (blocks.get(toHex(led.hash)) ?? revived(led)) };

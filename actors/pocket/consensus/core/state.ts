@@ -49,7 +49,7 @@ export interface Start {
 export interface KnownBlock {
   readonly hash: Uint8Array;
   readonly bytes: Uint8Array;
-  readonly block: Block;
+  readonly block: Pick<Block, 'header'>;
   /** True once the block is executed and durably staged in persistence. */
   executed: boolean;
 }

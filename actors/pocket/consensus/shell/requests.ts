@@ -85,7 +85,11 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
     case 'propose':
       return { kind: 'proposed', id, block: await propose(peers, ask, trace) };
     case 'execute':
-      await peers.utility.ask('execute', { block: ask.block, isDecided: ask.isDecided }, { trace });
+      await peers.utility.ask(
+        'execute',
+        { block: ask.block, isDecided: ask.isDecided, isBodyVerified: true },
+        { trace },
+      );
       return { kind: 'executed', id };
     case 'executeRun': {
       const blocks = ask.blocks.map(({ bytes }) => bytes);

@@ -1,4 +1,4 @@
-import { blockHash, decodeBlock } from '../../../chain/blocks/block.ts';
+import { blockHash, locateBlock, verifiedHeader } from '../../../chain/blocks/block.ts';
 import type { Validator } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
@@ -17,18 +17,21 @@ import {
 /** The most blocks of one height kept in memory. Each view adds one. Unused blocks are evicted and can be reloaded. */
 const MAX_BLOCKS = 8;
 
-/** Decodes and stores a block. Returns null if the bytes are malformed or do not match the hash. */
+/**
+ * Stores a block. Returns null if the bytes are malformed or do not match the hash. The body root is checked here and
+ * not by utility, because a block is forwarded and served before it is executed.
+ */
 export function addBlock(s: State, bytes: Uint8Array, hash: Uint8Array, executed: boolean): KnownBlock | null {
   const earlier = getKnownBlock(s, hash);
   // Compare the bytes: a false body under a known hash would otherwise be accepted and forwarded as genuine.
   if (earlier) return equalBytes(earlier.bytes, bytes) ? earlier : null;
-  const block = nullIfInvalid(() => decodeBlock(bytes));
+  const block = nullIfInvalid(() => ({ header: verifiedHeader(bytes) }));
   return block && equalBytes(blockHash(block.header), hash) ? remember(s, { hash, bytes, block, executed }) : null;
 }
 
 /** Stores a block that this node's ledger built. Returns null if it is malformed. */
 export function addOwnBlock(s: State, bytes: Uint8Array): KnownBlock | null {
-  const block = nullIfInvalid(() => decodeBlock(bytes));
+  const block = nullIfInvalid(() => ({ header: locateBlock(bytes).header }));
   return block && remember(s, { hash: blockHash(block.header), bytes, block, executed: true });
 }
 

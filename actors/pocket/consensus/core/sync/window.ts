@@ -1,7 +1,7 @@
 import { hasCode } from '../../../../../runtime/errors.ts';
-import { blockHash, decodeBlock, type Header } from '../../../chain/blocks/block.ts';
+import { blockHash, decodeBlock, type Header, verifiedHeader } from '../../../chain/blocks/block.ts';
 import type { SyncedBlock } from '../../../chain/blocks/sync.ts';
-import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
+import { isInvalidData, nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { getKnownBlock, report, type State } from '../state.ts';
 import { certifyBlock, isOfCurrentSet } from './certify.ts';
 import {
@@ -162,7 +162,8 @@ function examine(s: State, peer: SyncPeer, height: bigint, { block, commitQc }: 
 
 function headerOf(block: Uint8Array): Header | string {
   try {
-    return decodeBlock(block).header;
+    // Only the full decoder tells a non-canonical block from a malformed one.
+    return nullIfInvalid(() => verifiedHeader(block)) ?? decodeBlock(block).header;
   } catch (error) {
     if (!isInvalidData(error)) throw error;
     // Unknown fields make a block non-canonical before its version is read.
