@@ -3,7 +3,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { blockHashes, latestHeight, MAX_HASH_BLOCKS } from '../client/block-hashes.ts';
 import type { NodeClient } from '../client/node-client.ts';
 
-/** This sets the precision of commit latencies. Each poll costs the node one indexed query. */
+/** This sets the precision of commit latencies. */
 const POLL_MS = 50;
 /** The delay after a failed poll, when the node is down or busy. */
 const RETRY_MS = 250;

@@ -5,56 +5,12 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { Socket } from 'node:net';
-import { join, relative } from 'node:path';
+import { relative } from 'node:path';
 import { MessagePort, workerData } from 'node:worker_threads';
-import { type Call, KILL_HOME, KILL_POINT, type Overwritten, POINT_FILES, type Point, type Target } from './point.ts';
-
-type Any = (...parameters: never[]) => unknown;
-
-const directory = process.env[KILL_POINT];
-const home = process.env[KILL_HOME] ?? '';
-/** As they were before this file changed them. */
-const real = { ...fs };
-const at = (name: keyof typeof POINT_FILES): string => join(directory!, POINT_FILES[name]);
-
-let counted = { id: 0, calls: 0 };
-
-function armed(): Point | undefined {
-  try {
-    return JSON.parse(real.readFileSync(at('armed'), 'utf8')) as Point;
-  } catch {
-    return undefined;
-  }
-}
-
-/** The point, if this call is where it lies. */
-function reached(target: Target, call: Call): Point | undefined {
-  const point = armed();
-  if (point?.target !== target || point.call !== call) return undefined;
-  if (counted.id !== point.id) counted = { id: point.id, calls: 0 };
-  counted.calls++;
-  return counted.calls === point.nth ? point : undefined;
-}
-
-function die(point: Point): never {
-  real.writeFileSync(at('died'), String(point.id));
-  process.kill(process.pid, 'SIGKILL');
-  // The signal ends other threads a moment later than this call returns to them: this one does nothing any more.
-  for (;;) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
-}
-
-/** @param torn does a part of it: from 0 to 1 */
-function pass<T>(target: Target, call: Call, act: () => T, torn: (part: number) => void = act): T {
-  const point = reached(target, call);
-  if (point === undefined) return act();
-  try {
-    if (point.moment === 'torn') torn(point.part);
-    else if (point.moment === 'after') act();
-  } finally {
-    // After a call that failed, too.
-    die(point);
-  }
-}
+import type { Overwritten, Target } from './point.ts';
+import { hookJournal } from './storage/journal-hooks.ts';
+import { hookStatements } from './storage/sql-hooks.ts';
+import { type Any, at, directory, home, pass, real } from './trigger.ts';
 
 /** Files of a home that are watched, by path below it. */
 const WATCHED: Readonly<Record<string, Target>> = {
@@ -178,4 +134,6 @@ if (directory !== undefined) {
   if (name === 'signer' || name === 'consensus') patchFiles();
   if (name === 'signer' || name === 'consensus') patchPorts(name);
   if (name === 'p2p') patchSockets();
+  if (name === 'utility') hookJournal();
+  if (name === 'persistence') hookStatements();
 }

@@ -1,9 +1,10 @@
-/** `npm run sweep -- [--points 200] [--seed S] [--json] [--out FILE] [--broken]` */
+/** `npm run sweep -- [--points 200] [--seed S] [--json] [--out FILE] [--broken] [--storage]` */
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
-import { brokenSweep, type SweepResult, sweep } from './sweep.ts';
+import { sweepStorage } from './storage/sweep.ts';
+import { brokenSweep, type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 
 const POINTS = 200;
 /** A checker that sees anything at all sees a broken validator by then. */
@@ -20,6 +21,8 @@ const { values: flags } = parseArgs({
     out: { type: 'string' },
     /** The validator is broken on purpose: succeeds if that is seen. */
     broken: { type: 'boolean', default: false },
+    /** Kills in the journal, the commit, the indexer and pruning instead of signing. */
+    storage: { type: 'boolean', default: false },
   },
 });
 
@@ -34,14 +37,20 @@ progress(`seed ${seed}`);
 const interrupt = new AbortController();
 process.once('SIGINT', () => interrupt.abort());
 
+async function runSweep(options: SweepOptions) {
+  if (flags.storage) return sweepStorage(options, flags.broken);
+  return flags.broken ? { seed, ...(await brokenSweep(options)) } : sweep(options);
+}
+
 async function run(): Promise<boolean> {
   const options = { points, seed, progress, stop: interrupt.signal };
-  const result = flags.broken ? { seed, ...(await brokenSweep(options)) } : await sweep(options);
+  const result = await runSweep(options);
   const machine = `${cpus().length} × ${cpus()[0]?.model ?? 'unknown'}, Node ${process.version}`;
   const report = { date: new Date().toISOString().slice(0, 10), machine, ...result };
   if (flags.out !== undefined) writeFileSync(flags.out, `${JSON.stringify(report, null, 2)}\n`);
   if (flags.json) process.stdout.write(`${JSON.stringify(report)}\n`);
   else process.stdout.write(`${JSON.stringify(report, null, 2)}\n`);
+  if ('faults' in result) return flags.broken ? result.lost > 0 : result.faults.length === 0;
   return 'caught' in result ? result.caught : isClean(result);
 }
 

@@ -2,7 +2,7 @@ import type { Call, Moment, Point, Power, Target } from './point.ts';
 import { numbersFrom } from './random.ts';
 
 /** A place in the life of a victim at which it can die, in as many ways as there are moments and powers. */
-interface Place {
+export interface Place {
   readonly phase: Point['phase'];
   readonly target: Target;
   readonly call: Call;
@@ -13,13 +13,13 @@ interface Place {
   readonly weight: number;
 }
 
-const BEFORE = ['before', 'none'] as const;
-const TORN = ['torn', 'none'] as const;
-const AFTER = ['after', 'none'] as const;
-const LOST_BEFORE = ['before', 'lost'] as const;
-const LOST_AFTER = ['after', 'lost'] as const;
-const LOST_TORN = ['torn', 'lost'] as const;
-const SCATTERED = ['after', 'scattered'] as const;
+export const BEFORE = ['before', 'none'] as const;
+export const TORN = ['torn', 'none'] as const;
+export const AFTER = ['after', 'none'] as const;
+export const LOST_BEFORE = ['before', 'lost'] as const;
+export const LOST_AFTER = ['after', 'lost'] as const;
+export const LOST_TORN = ['torn', 'lost'] as const;
+export const SCATTERED = ['after', 'scattered'] as const;
 
 /**
  * Signatures of one validator of four in four heights: four in each that it follows, eight in the one that it leads. All
@@ -68,7 +68,7 @@ const VOTING: readonly Place[] = [
 /** Each fourth point or so is in a start: those before it are what such a start comes back from. */
 const VOTING_PER_RETURN = 3;
 
-function place(
+export function place(
   phase: Place['phase'],
   target: Target,
   call: Call,
@@ -111,7 +111,7 @@ function repairOf(random: () => number): Omit<Point, 'id'> {
 }
 
 /** Every way of every place in turn, each time in another order and at another of its calls. */
-function cycle(places: readonly Place[], random: () => number): () => Omit<Point, 'id'> {
+export function cycle(places: readonly Place[], random: () => number): () => Omit<Point, 'id'> {
   const all = places.flatMap((one) =>
     one.ways.flatMap((way) => Array.from({ length: one.weight }, () => ({ place: one, way }))),
   );

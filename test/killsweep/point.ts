@@ -7,7 +7,15 @@ export type Target =
   | 'journal'
   | 'signer'
   | 'consensus'
-  | 'p2p';
+  | 'p2p'
+  | JournalTarget
+  | SqlTarget;
+
+/** The mempool journal, the file that replaces it, and their directory. */
+export type JournalTarget = 'mempool' | 'mempool.new' | 'mempool.directory';
+
+/** The SQL of one kind of work. */
+export type SqlTarget = 'stage' | 'commit' | 'index' | 'checkpoint' | 'prune' | 'import';
 
 /** Calls that are counted: those of node:fs, and what threads and sockets are handed. */
 export type Call =
@@ -15,6 +23,7 @@ export type Call =
   | 'readSync'
   | 'writeSync'
   | 'fdatasyncSync'
+  | 'fdatasync'
   | 'fsyncSync'
   | 'ftruncateSync'
   | 'renameSync'
@@ -60,8 +69,12 @@ export const POINT_FILES = {
   died: 'died',
   /** What the record held where it was written since it was last synced, a JSON line for each write. */
   undo: 'undo.jsonl',
-  /** Exists: syncs of the record are skipped, and its owner is told that they were done. */
+  /** Exists: syncs of the record and of the mempool journal are skipped, and reported as done. */
   lying: 'lying',
+  /** With an inode number appended: the ranges of a mempool journal that are not flushed, one JSON line for each. */
+  unflushed: 'unflushed-',
+  /** The mempool journal before a rename that is not flushed. Empty if there was none. */
+  replaced: 'replaced',
 } as const;
 
 /** A line of the undo file. */
@@ -69,4 +82,9 @@ export interface Overwritten {
   readonly position: number;
   /** Base64. */
   readonly old: string;
+}
+
+export function nameOf({ phase, target, call, moment, power }: Point): string {
+  const loss = power === 'none' ? '' : `, unsynced bytes ${power}`;
+  return `${phase}: ${moment} ${call} of ${target}${loss}`;
 }

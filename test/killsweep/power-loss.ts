@@ -6,7 +6,7 @@ import { type Overwritten, POINT_FILES, type Point } from './point.ts';
 import { numbersFrom } from './random.ts';
 
 /** What a disk writes whole. */
-const SECTOR_BYTES = 512;
+export const SECTOR_BYTES = 512;
 
 export interface VictimFiles {
   readonly record: string;

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { findContradictions, kindOf, type Verdict } from './checker.ts';
 import { SweepNetwork } from './network.ts';
 import { planKillPoints } from './plan.ts';
-import type { Point } from './point.ts';
+import { nameOf, type Point } from './point.ts';
 import { forgetHeight, lastSigned, losePower, type Signed } from './power-loss.ts';
 import { Follower } from './statements.ts';
 import { Victim } from './victim.ts';
@@ -213,11 +213,6 @@ class Run {
     if (BigInt(first.height) === this.#diedAt.height && first.round === this.#diedAt.round) this.#cameBack++;
     this.#diedAt = null;
   }
-}
-
-function nameOf({ phase, target, call, moment, power }: Point): string {
-  const loss = power === 'none' ? '' : `, unsynced bytes ${power}`;
-  return `${phase}: ${moment} ${call} of ${target}${loss}`;
 }
 
 function count(counts: Record<string, number>, key: string): void {

@@ -1,30 +1,34 @@
 /**
  * `npm run storm -- [--blows 40] [--seed S] [--load 20] [--own]`
  *
- * A crash test of the database. Four nodes run under load while nodes and PostgreSQL servers are killed with SIGKILL and blocks are
- * rolled back. It passes if every accepted transaction is committed once, all chains agree, no key signed twice, and
+ * A crash test of the database. Four nodes run under load while nodes and PostgreSQL servers are killed with SIGKILL, and blocks are
+ * rolled back and pruned. It passes if every accepted transaction is committed once, all chains agree, no key signed twice, and
  * `potoroo db check` finds no damage.
  *
  * With `--own`, all nodes share one external server that has unfavourable default settings.
  */
 import { randomInt } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { HOSTILE_SETTINGS } from '../../actors/pocket/persistence/testing/hostile-settings.ts';
+import { blockHashes } from '../../cli/client/block-hashes.ts';
+import { NodeClient } from '../../cli/client/node-client.ts';
 import { localnetLayout } from '../../cli/commands/localnet/files.ts';
 import { Localnet } from '../../cli/commands/localnet/localnet.ts';
 import { prepareNetwork } from '../../cli/commands/localnet/network.ts';
-import { isSettled } from '../../cli/load/transaction-tracker.ts';
+import { verifyChain } from '../../cli/commands/localnet/verify.ts';
 import { loadConfig } from '../../config/load.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { loadOn } from '../support/checks/load.ts';
 import { SafetyWatch } from '../support/checks/safety-watch.ts';
 import { BIN, potoroo, until } from '../support/command.ts';
-import { type PlannedFault, planFaults } from './plan.ts';
+import { editConfig } from '../support/edit-config.ts';
+import { describeFault, injectFault, MAX_LAG_BLOCKS } from './faults.ts';
+import { ARCHIVE_NODES, KEPT_BLOCKS, planFaults } from './plan.ts';
 
 const NODES = 4;
 /** Keeps seeds short enough to retype. */
@@ -32,8 +36,6 @@ const SEEDS = 1_000_000;
 /** Generous, because one machine runs all four nodes. */
 const RECOVERY_MS = 180_000;
 const LOOK_MS = 20;
-/** New blocks are committed while the heights are being read. */
-const MAX_LAG_BLOCKS = 2;
 
 const { values: flags } = parseArgs({
   options: {
@@ -46,37 +48,46 @@ const { values: flags } = parseArgs({
 });
 const report = (text: string): void => void process.stderr.write(`${text}\n`);
 
-/** The process ID of a home's embedded server. */
-function readServerPid(home: string): number {
-  const { data } = JSON.parse(readFileSync(join(home, 'database', 'place.json'), 'utf8')) as { data: string };
-  return Number.parseInt(readFileSync(join(data, 'postmaster.pid'), 'utf8'), 10);
+/** The last node also prunes by itself. States for proofs would hold pruning back. */
+function configurePruning(homes: readonly string[]): void {
+  for (const home of homes.slice(ARCHIVE_NODES)) {
+    const retention = home === homes.at(-1) ? 2 * KEPT_BLOCKS : 'archive';
+    editConfig(homeLayout(home), (config) => ({
+      ...config,
+      database: { ...config.database, retention, proof_heights: 0 },
+    }));
+  }
 }
 
-/** False if the server has not restarted since the previous fault. */
-function killServer(pidOf: () => number): boolean {
+/** Compares the archive nodes in full. A pruned node has the same chain if it has the same last block. */
+async function auditChains(network: Localnet, urls: readonly string[], accepted: readonly string[]): Promise<string[]> {
+  const clients = urls.map((url) => new NodeClient(url));
   try {
-    return process.kill(pidOf(), 'SIGKILL');
-  } catch {
-    return false;
+    const to = Math.min(...(await network.heights()).map((height) => height ?? 0));
+    const last = await Promise.all(clients.map(async (client) => (await blockHashes(client, to, to))[0]?.block_hash));
+    const { difference, committed, repeated } = await verifyChain(
+      clients.slice(0, ARCHIVE_NODES),
+      { from: 0, to },
+      accepted,
+    );
+    report(`height ${to}, ${accepted.length} transactions accepted`);
+    return [
+      ...(difference === '' ? [] : [`the chains differ: ${difference}`]),
+      ...(new Set(last).size === 1 ? [] : [`the nodes have different blocks at height ${to}`]),
+      ...(committed === accepted.length ? [] : [`${accepted.length - committed} accepted transactions are missing`]),
+      ...(repeated === 0 ? [] : [`${repeated} transactions are committed twice`]),
+    ];
+  } finally {
+    for (const client of clients) client.close();
   }
 }
 
-async function injectFault(network: Localnet, own: TestServer | null, fault: PlannedFault): Promise<void> {
-  const { node } = network.member(fault.node);
-  const { home } = node.status;
-  if (fault.kind === 'server') {
-    await until('a server to kill', () => killServer(() => own?.embedded.pid ?? readServerPid(home)));
-  } else if (fault.kind === 'node') {
-    await node.kill();
-    await node.start();
-  } else {
-    await node.stop();
-    const height = Math.max(0, ...(await network.heights()).map((one) => one ?? 0));
-    const blocks = String(Math.max(1, Math.min(fault.blocks, height - MAX_LAG_BLOCKS)));
-    const { code, stderr } = await potoroo('rollback', '--home', home, '--blocks', blocks);
-    if (code !== 0) throw new Error(`rollback of ${blocks} blocks on node ${fault.node}: ${stderr}`);
-    await node.start();
-  }
+async function areMempoolsEmpty(urls: readonly string[]): Promise<boolean> {
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
+  const pages = await Promise.all(
+    urls.map(async (url) => (await fetch(`${url}/v1/query/unconfirmed_txs`, request)).json()),
+  );
+  return pages.every((page) => (page as { total_txs?: number }).total_txs === 0);
 }
 
 /** Waits until all nodes have caught up and the chain has advanced. */
@@ -93,6 +104,8 @@ async function waitForRecovery(network: Localnet): Promise<void> {
 async function runCrashTest(directory: string, own: TestServer | null): Promise<string[]> {
   const layout = localnetLayout(directory);
   const status = await prepareNetwork(layout, { validators: NODES, databaseUrl: own?.url, relays: false });
+  configurePruning(status.nodes.map(({ home }) => home));
+  const urls = status.nodes.map(({ rpc_url }) => rpc_url);
   const network = new Localnet(layout, status, { script: BIN, note: report });
   const lastResort = (): void => network.killNow();
   process.once('exit', lastResort);
@@ -101,35 +114,29 @@ async function runCrashTest(directory: string, own: TestServer | null): Promise<
     await waitForRecovery(network);
     const records = status.nodes.map(({ home }) => loadConfig(home).signer.record_file);
     const watches = records.map((file) => new SafetyWatch(file, LOOK_MS));
-    const load = loadOn(
-      layout,
-      status.nodes.map(({ rpc_url }) => rpc_url),
-      Number(flags.load),
-    );
+    const load = loadOn(layout, urls, Number(flags.load));
     await load.start();
     for (const [index, fault] of planFaults(Number(flags.seed), Number(flags.blows), NODES).entries()) {
       await sleep(fault.afterMs);
-      const { kind, node } = fault;
-      report(`${index + 1}: ${kind} ${node}${kind === 'rollback' ? ` by ${fault.blocks} blocks` : ''}`);
-      // Other nodes must have the blocks that are rolled back. The other faults may overlap.
-      if (kind === 'rollback') await waitForRecovery(network);
+      report(`${index + 1}: ${describeFault(fault)}`);
+      // Other nodes must have the blocks that are rolled back, and pruning needs a running node. The other faults may overlap.
+      if (fault.kind === 'rollback' || fault.kind === 'prune') await waitForRecovery(network);
       await injectFault(network, own, fault);
     }
     await waitForRecovery(network);
     load.halt();
-    await until('all that was accepted is committed', () => isSettled(load.figures()), RECOVERY_MS);
-    const accepted = load.acceptedHashes();
-    const { difference, committed, repeated, height } = await network.verify(0, accepted);
+    await until('a response to every submission', () => load.figures().unanswered === 0, RECOVERY_MS);
+    load.close();
+    await until('empty mempools', () => areMempoolsEmpty(urls), RECOVERY_MS);
+    await waitForRecovery(network);
+    const chainFaults = await auditChains(network, urls, load.acceptedHashes());
     for (const watch of watches) watch.stop();
     await network.stop();
-    report(`height ${height}, ${accepted.length} transactions accepted`);
     const checks = await Promise.all(
       status.nodes.map(({ home }) => potoroo('db', 'check', '--home', homeLayout(home).home)),
     );
     return [
-      ...(difference === '' ? [] : [`the chains differ: ${difference}`]),
-      ...(committed === accepted.length ? [] : [`${accepted.length - committed} accepted transactions are missing`]),
-      ...(repeated === 0 ? [] : [`${repeated} transactions are committed twice`]),
+      ...chainFaults,
       ...watches.flatMap(({ contradictions }) => contradictions.map((place) => `signed twice: ${place}`)),
       ...checks.filter(({ code }) => code !== 0).map(({ stdout, stderr }) => stdout + stderr),
     ];
