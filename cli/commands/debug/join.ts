@@ -10,7 +10,7 @@ export interface NodeReport {
   readonly broadcasts: readonly BroadcastResponse[] | null;
 }
 
-export interface JoinedNode {
+interface JoinedNode {
   /** Null for a validator outside the local network. */
   readonly node: number | null;
   readonly address: string;
