@@ -11,10 +11,12 @@ import { NodeObserver, type NodeView } from './node-observer.ts';
 import { type ChainVerification, verifyChain } from './verify.ts';
 
 /**
- * Nodes that start at the same time. A start also waits for the disk, so two per core keep the machine busy. More would only
- * bring each node closer to its start-up timeouts.
+ * Nodes that start at the same time. More would bring each close to its start-up timeouts. Fewer would take longer, because the
+ * nodes that are up use the CPU while they wait for the others.
  */
-const MAX_STARTING = Math.max(4, 2 * availableParallelism());
+const MAX_STARTING = 8 * availableParallelism();
+/** A network of this size starts within seconds, and needs no progress lines. */
+const SMALL_NETWORK = 4;
 /** Time for the slowest node to catch up with the fastest. */
 const CATCH_UP_MS = 15_000;
 const CATCH_UP_STEP_MS = 100;
@@ -87,7 +89,7 @@ export class Localnet {
     const startNext = async (): Promise<void> => {
       for (let node = waiting.shift(); node !== undefined && !this.#isStopping; node = waiting.shift()) {
         await node.start();
-        if (length > MAX_STARTING) this.#note(`node ${node.number} is up (${++started} of ${length})`);
+        if (length > SMALL_NETWORK) this.#note(`node ${node.number} is up (${++started} of ${length})`);
       }
     };
     await Promise.all(Array.from({ length: MAX_STARTING }, startNext));

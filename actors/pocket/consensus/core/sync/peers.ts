@@ -106,10 +106,26 @@ export function pollPeers(s: State) {
     (peer) => isAvailable(s, peer) && !waiting.has(peer) && s.nowMs - peer.askedMs >= intervalMs,
   );
   due.sort((a, b) => a.askedMs - b.askedMs || (a.hex < b.hex ? -1 : 1));
-  for (const peer of due.slice(0, free)) {
+  for (const peer of limitPolls(s, due).slice(0, free)) {
     peer.askedMs = s.nowMs;
     send(s, peer, { kind: 'fetchMetadata', from: peer.address, timeoutMs: FIRST_TIMEOUT_MS });
   }
+}
+
+/**
+ * A validator with many peers polls one per second, or a few while it is behind. Each poll opens a stream. If every validator
+ * of a stalled network polled every other, that load alone could keep the network stalled.
+ * @param due in polling order. Those that `askSoon` has marked are not limited
+ */
+function limitPolls(s: State, due: readonly SyncPeer[]): readonly SyncPeer[] {
+  const { sync } = s;
+  if (!s.isValidator || sync.connected.length <= MAX_METADATA_REQUESTS || due.length === 0) return due;
+  const urgent = due.filter(({ askedMs }) => askedMs === Number.NEGATIVE_INFINITY);
+  if (s.nowMs - sync.polledMs < POLL_MS) return urgent;
+  sync.polledMs = s.nowMs;
+  const connected = new Set(sync.connected.map(toHex));
+  const routine = due.slice(urgent.length).filter(({ hex }) => connected.has(hex));
+  return [...urgent, ...routine.slice(0, s.catchup ? MAX_METADATA_REQUESTS : 1)];
 }
 
 /** True if no height was decided for longer than a round should take. */

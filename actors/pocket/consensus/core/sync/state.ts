@@ -109,6 +109,8 @@ export interface Sync {
   windowBytes: number;
   /** The smoothed block size, or null before the first block. */
   blockBytes: number | null;
+  /** When a validator with many peers last made a routine poll. */
+  polledMs: number;
   /** The earliest time of the next metadata poll. */
   pollAtMs: number;
   /** True once any peer has reported its height. */
@@ -146,6 +148,7 @@ export function newSync(height: bigint, nowMs: number): Sync {
     window: new Map(),
     windowBytes: 0,
     blockBytes: null,
+    polledMs: Number.NEGATIVE_INFINITY,
     pollAtMs: 0,
     heard: false,
     height,

@@ -42,6 +42,19 @@ function addressesOf(peers: readonly ScriptedPeer[], ...behaviours: Behaviour[])
 }
 
 describe('block sync', () => {
+  it('makes one poll per second in a stalled network, however many peers a validator has', () => {
+    const peers = peersOf(...new Array<Behaviour>(15).fill('empty'));
+    const one = world({ chain: new Chain(1), self: member(1).address, peers });
+    const polledAt = (): number[] => peers.map(({ address }) => one.state.sync.peers.get(toHex(address))!.askedMs);
+    one.run(30_000);
+    const startMs = one.nowMs;
+    one.run(5_000);
+    const polled = polledAt().filter((atMs) => atMs > startMs).length;
+    assert.ok(polled >= 3 && polled <= 5, `${polled} peers in five seconds`);
+    one.run(25_000);
+    assert.ok(polledAt().every((atMs) => atMs > startMs));
+  });
+
   it('fetches from several peers in parallel, within its limits, and reports progress', () => {
     const chain = new Chain(600);
     const one = world({ chain });
