@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Registry } from 'prom-client';
 import { proveBeacon } from '../../actors/pocket/chain/blocks/beacon.ts';
-import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
+import { splitBlock, splitBody } from '../../actors/pocket/chain/blocks/body.ts';
 import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
@@ -26,6 +26,8 @@ import { systemRandom } from '../../runtime/random.ts';
 import { until } from './command.ts';
 
 const KEYS = Array.from({ length: 16 }, (_, n) => testKey(n));
+
+const SUBMISSION_TRANSACTIONS = 1_000;
 
 type StartOptions = NonNullable<Parameters<typeof startActor>[1]> & { genesis: string };
 
@@ -51,7 +53,7 @@ export class RealLedger {
       incarnation: 1,
       config: {
         journalFile: join(mkdtempSync(join(tmpdir(), 'potoroo-journal-')), 'journal'),
-        utility: utilityConfigSchema.parse({ verify_threads: 0 }),
+        utility: utilityConfigSchema.parse({ verify_threads: 0, max_proposed_transactions: 10_000 }),
         genesis: parseGenesis(genesis),
         relaysFrom,
         upgradeV2,
@@ -78,10 +80,17 @@ export class RealLedger {
     rmSync(dirname(this.#start.journalFile), { recursive: true, force: true });
   }
 
+  /** Submits transactions, which must all be accepted. */
+  async submit(all: readonly Uint8Array[]): Promise<void> {
+    for (let first = 0; first < all.length; first += SUBMISSION_TRANSACTIONS) {
+      const transactions = joinByteList(all.slice(first, first + SUBMISSION_TRANSACTIONS));
+      assert.deepEqual((await this.#utility.ask.submit({ transactions }, envelope())).refusals, []);
+    }
+  }
+
   /** Submits, proposes on the tip, and commits; replies with the block. `absent` do not sign it. */
   async advance(transactions: Uint8Array[] = [], absent: readonly { address: Uint8Array }[] = []): Promise<Uint8Array> {
-    const { refusals } = await this.#utility.ask.submit({ transactions: joinByteList(transactions) }, envelope());
-    assert.deepEqual(refusals, []);
+    await this.submit(transactions);
     const tip = await this.persistence.ask.tip({});
     const { block, blockHash } = await this.#utility.ask.propose(
       {
@@ -95,7 +104,7 @@ export class RealLedger {
       envelope(),
     );
     // What waited in the journal may come with them.
-    assert.ok(decodeBlock(block).transactions.length >= transactions.length);
+    assert.ok(splitBody(splitBlock(block).body).starts.length >= transactions.length);
     const present = tip.validators.filter(({ address }) => !absent.some((one) => equalBytes(one.address, address)));
     const signatures = present.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
     const commitQc = encodeQc({ height: tip.height + 1n, round: 0, step: STEP_COMMIT, blockHash, signatures });

@@ -147,6 +147,8 @@ export async function startActor(
   options: {
     schema?: string;
     genesis?: string;
+    /** The whole file, if `genesis` leaves out the accounts. */
+    genesisSource?: PersistenceStart['genesisSource'];
     timeoutMs?: number;
     proofHeights?: number;
     snapshots?: string;
@@ -174,12 +176,12 @@ export async function startActor(
         schema: options.schema ?? 'potoroo',
         pool_size: 3,
         proof_heights: options.proofHeights ?? 100,
-        proof_memory_mb: 256,
+        proof_memory_mb: 32,
         retention: options.retention ?? 'archive',
         snapshot_interval_blocks: options.interval ?? 0,
       },
       genesis: parseGenesis(text),
-      genesisSource: keptText(text),
+      genesisSource: options.genesisSource ?? keptText(text),
       relaysFrom: options.relaysFrom ?? null,
       upgradeV2: options.upgradeV2,
       snapshots,

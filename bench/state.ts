@@ -1,0 +1,98 @@
+/** Measures how the cost of a block and of opening the chain grows with the number of accounts. */
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { parseArgs } from 'node:util';
+import { joinByteList } from '../actors/pocket/chain/encoding/byte-list.ts';
+import { testServer } from '../actors/pocket/persistence/testing/harness.ts';
+import { keptText } from '../runtime/testing/kept-text.ts';
+import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
+import type { NodeOrder, NodeReport } from './state/node.ts';
+import { Workload } from './state/workload.ts';
+
+const TRANSFERS = 5_000;
+const WARM_UP_BLOCKS = 6;
+
+const { values: flags } = parseArgs({
+  options: {
+    /** The sizes of the state. Ratios compare the last with the first. */
+    accounts: { type: 'string', default: '10000,1000000' },
+    /** The number of measured blocks. */
+    blocks: { type: 'string', default: '12' },
+    out: { type: 'string', default: RESULTS },
+  },
+});
+
+interface Row extends NodeReport {
+  readonly accounts: number;
+}
+
+interface Result {
+  readonly date: string;
+  readonly machine: Machine;
+  readonly command: string;
+  readonly rows: readonly Row[];
+}
+
+async function runNode(order: NodeOrder): Promise<NodeReport> {
+  const child = fork(new URL('./state/node.js', import.meta.url), { serialization: 'advanced' });
+  const reports: NodeReport[] = [];
+  child.on('message', (report) => reports.push(report as NodeReport)).send(order);
+  const [code] = await once(child, 'close');
+  if (reports[0] === undefined) throw new Error(`the node ended with ${code} and without a report`);
+  return reports[0];
+}
+
+/** Three processes in turn write the genesis state, run the blocks, and open the resulting chain. */
+async function measure(accounts: number): Promise<Row> {
+  const step = (text: string) => process.stderr.write(`${accounts} accounts: ${text}\n`);
+  step('signing transfers');
+  const count = WARM_UP_BLOCKS + Number(flags.blocks);
+  const workload = new Workload(accounts, count * TRANSFERS);
+  const blocks = Array.from({ length: count }, () => joinByteList(Array.from({ length: TRANSFERS }, () => workload.next())));
+  const genesisSource = keptText(workload.genesis());
+  const server = await testServer();
+  try {
+    const idle = { url: server.url, serverPid: server.embedded.pid, genesisSource, blocks: [], warmUpBlocks: 0 };
+    step('writing the genesis state');
+    await runNode(idle);
+    // A node that has the chain only compares the hash of the file.
+    const restarted = { ...idle, genesisSource: { ...genesisSource, text: null } };
+    step('running blocks');
+    const { block } = await runNode({ ...restarted, blocks, warmUpBlocks: WARM_UP_BLOCKS });
+    step('opening the chain');
+    const { open } = await runNode(restarted);
+    return { accounts, block, open };
+  } finally {
+    await server.stop();
+  }
+}
+
+function markdown({ date, machine: m, command, rows }: Result): string {
+  const line = (name: string, pick: (row: Row) => number, digits = 0): string => {
+    const values = rows.map(pick);
+    const ratio = (values.at(-1)! / values[0]!).toFixed(2);
+    return `| ${name} | ${values.map((value) => value.toFixed(digits)).join(' | ')} | ${ratio} |`;
+  };
+  return `# State size, ${date}
+
+\`${command}\` on ${describeMachine(m)}. A block has ${TRANSFERS.toLocaleString('en')} transfers. See [the method](../README.md#state).
+
+| measurement | ${rows.map(({ accounts }) => `${accounts.toLocaleString('en')} accounts`).join(' | ')} | ratio |
+| --- | ${rows.map(() => '---').join(' | ')} | --- |
+${[
+  line('**CPU time of a block, ms**', ({ block }) => block.node_ms + block.database_ms),
+  line('the same without admission and its signature checks', ({ block }) => block.node_ms + block.database_ms - block.admission_ms),
+  line('of that, the state hash (wall time)', ({ block }) => block.hash_ms),
+  line('of that, PostgreSQL', ({ block }) => block.database_ms),
+  line('**CPU time to open the chain, s**', ({ open }) => (open.node_ms + open.database_ms) / 1_000, 1),
+  line('wall time to open the chain, s', ({ open }) => open.wall_ms / 1_000, 1),
+  line('resident memory after opening, MB', ({ open }) => open.rss_mb),
+].join('\n')}
+`;
+}
+
+const rows: Row[] = [];
+for (const accounts of flags.accounts.split(',')) rows.push(await measure(Number(accounts)));
+const command = `npm run bench -- state --accounts ${flags.accounts} --blocks ${flags.blocks}`;
+const result = { date: today(), machine: machine(), command, rows };
+writeResult(flags.out, 'state', result, markdown(result));

@@ -1,0 +1,87 @@
+/** One node's utility and persistence actors in a fresh process, so that nothing else counts as their CPU time or memory. */
+import { once } from 'node:events';
+import { splitBlock, splitBody } from '../../actors/pocket/chain/blocks/body.ts';
+import { splitByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
+import type { PinnedText } from '../../runtime/files/pinned-text.ts';
+import { RealLedger } from '../../test/support/real-ledger.ts';
+import { toArrays } from '../../wasm/slices.ts';
+import { ProcessTable } from '../processes.ts';
+import { BARE_GENESIS } from './workload.ts';
+
+export interface NodeOrder {
+  readonly url: string;
+  readonly serverPid: number;
+  readonly genesisSource: PinnedText;
+  /** The transfers of each block, as a `ByteList`. */
+  readonly blocks: readonly Uint8Array[];
+  /** The number of first blocks that are not measured. */
+  readonly warmUpBlocks: number;
+}
+
+export interface CpuTime {
+  readonly node_ms: number;
+  readonly database_ms: number;
+}
+
+export interface NodeReport {
+  readonly open: CpuTime & { readonly wall_ms: number; readonly rss_mb: number };
+  /** Means over the measured blocks. Admission and hashing are parts of `node_ms`. */
+  readonly block: CpuTime & { readonly admission_ms: number; readonly hash_ms: number };
+}
+
+function nodeCpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
+}
+
+/** Returns a function that gives the CPU time since this call. Scanning the processes is not counted. */
+function startCpuTimer(serverPid: number): () => CpuTime {
+  const databaseCpuMs = (): number => {
+    const table = new ProcessTable();
+    return 1_000 * (table.cpuOf(serverPid) + table.cpuOfDescendants(serverPid));
+  };
+  const [database, node] = [databaseCpuMs(), nodeCpuMs()];
+  return () => ({ node_ms: nodeCpuMs() - node, database_ms: databaseCpuMs() - database });
+}
+
+async function hashMs({ persistence }: RealLedger): Promise<number> {
+  const { values } = await persistence.metrics.getSingleMetric('potoroo_persistence_hash_seconds')!.get();
+  return 1_000 * values.find((value) => 'metricName' in value && String(value.metricName).endsWith('_sum'))!.value;
+}
+
+/** Admits, proposes and commits each block. Returns the CPU time of admission. */
+async function runBlocks(ledger: RealLedger, blocks: readonly Uint8Array[]): Promise<number> {
+  let admissionMs = 0;
+  for (const list of blocks) {
+    const beforeMs = nodeCpuMs();
+    const transfers = toArrays(splitByteList(list));
+    await ledger.submit(transfers);
+    admissionMs += nodeCpuMs() - beforeMs;
+    const { length } = splitBody(splitBlock(await ledger.advance()).body).starts;
+    if (length !== transfers.length) throw new Error(`a block has ${length} of ${transfers.length} transfers`);
+  }
+  return admissionMs;
+}
+
+async function measure({ url, serverPid, genesisSource, blocks, warmUpBlocks }: NodeOrder): Promise<NodeReport> {
+  const [opening, beganMs] = [startCpuTimer(serverPid), performance.now()];
+  const ledger = await RealLedger.start(url, { genesis: BARE_GENESIS, genesisSource, timeoutMs: 120_000 });
+  const open = { wall_ms: performance.now() - beganMs, ...opening(), rss_mb: process.memoryUsage.rss() / 2 ** 20 };
+  await runBlocks(ledger, blocks.slice(0, warmUpBlocks));
+  const measured = blocks.slice(warmUpBlocks);
+  const [hashedMs, running] = [await hashMs(ledger), startCpuTimer(serverPid)];
+  const admissionMs = await runBlocks(ledger, measured);
+  const { node_ms, database_ms } = running();
+  const mean = (total: number): number => total / measured.length;
+  const block = {
+    node_ms: mean(node_ms),
+    database_ms: mean(database_ms),
+    admission_ms: mean(admissionMs),
+    hash_ms: mean((await hashMs(ledger)) - hashedMs),
+  };
+  await ledger.stop();
+  return { open, block };
+}
+
+const [order] = await once(process, 'message');
+process.send!(await measure(order as NodeOrder), () => process.exit());
