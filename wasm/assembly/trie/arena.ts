@@ -2,6 +2,7 @@
  * Memory for nodes. It grows from the end of what is laid out at compile time up to a limit that the host states, and is
  * taken in chunks; each chunk serves records of one size, and a freed record is used again for its own kind.
  */
+import { popFree, pushFree } from './free-list';
 import {
   branchBytes,
   DELETES,
@@ -10,7 +11,10 @@ import {
   leafBytes,
   leafOf,
   left,
+  next,
+  referencesOf,
   right,
+  setNext,
   valueLength,
   valueSlot,
 } from './layout';
@@ -31,12 +35,12 @@ let limit: usize = 0;
 let freeChunks: usize = 0;
 let freeChunkCount: u32 = 0;
 
-let freeLeaves: usize = 0;
+const FREE_LEAVES: usize = memory.data(4, 4);
 let freeLeafCount: u32 = 0;
 let leafCursor: usize = 0;
 let leafEnd: usize = 0;
 
-let freeBranches: usize = 0;
+const FREE_BRANCHES: usize = memory.data(4, 4);
 let freeBranchCount: u32 = 0;
 let branchCursor: usize = 0;
 let branchEnd: usize = 0;
@@ -126,9 +130,9 @@ export function hasRoom(leafCount: u64, branchCount: u64, blockBytes: u64): bool
 
 export function newLeaf(): usize {
   leaves++;
-  let leaf = freeLeaves;
-  if (leaf !== 0) {
-    freeLeaves = load<u32>(leaf);
+  let leaf: usize;
+  if (freeLeafCount > 0) {
+    leaf = popFree(FREE_LEAVES);
     freeLeafCount--;
   } else {
     if (leafCursor + leafBytes > leafEnd) {
@@ -146,17 +150,16 @@ export function newLeaf(): usize {
 export function freeLeaf(leaf: usize): void {
   const length = valueLength(leaf);
   if (length > <u32>INLINE_BYTES && length !== DELETES) freeBlock(load<u32>(valueSlot(leaf)), length);
-  store<u32>(leaf, <u32>freeLeaves);
-  freeLeaves = leaf;
+  pushFree(FREE_LEAVES, leaf);
   freeLeafCount++;
   leaves--;
 }
 
 export function newBranch(): usize {
   branches++;
-  let branch = freeBranches;
-  if (branch !== 0) {
-    freeBranches = load<u32>(branch);
+  let branch: usize;
+  if (freeBranchCount > 0) {
+    branch = popFree(FREE_BRANCHES);
     freeBranchCount--;
   } else {
     if (branchCursor + branchBytes > branchEnd) {
@@ -171,14 +174,39 @@ export function newBranch(): usize {
 }
 
 export function freeBranch(branch: usize): void {
-  store<u32>(branch, <u32>freeBranches);
-  freeBranches = branch;
+  pushFree(FREE_BRANCHES, branch);
   freeBranchCount++;
   branches--;
 }
 
+/** Branches that are freed together: the machine waits for all their children at once. */
+const FREED_TOGETHER: usize = 32;
+const FREED: usize = memory.data(128, 16);
+/** Branches without an owner that still own their children, linked through their records. */
+let unowned: usize = 0;
+/** Keeps the loads that fetch children from being dropped as useless. */
+let _fetched: u32 = 0;
+
 /** One owner less of a node; what nobody owns then is freed, all the way down. */
 export function release(node: usize): void {
+  disown(node);
+  while (unowned !== 0) {
+    let count: usize = 0;
+    for (; count < FREED_TOGETHER && unowned !== 0; count++) {
+      store<u32>(FREED + (count << 2), <u32>unowned);
+      _fetched ^= referencesOf(left(unowned)) ^ referencesOf(right(unowned));
+      unowned = next(unowned);
+    }
+    for (let i: usize = 0; i < count; i++) {
+      const branch = <usize>load<u32>(FREED + (i << 2));
+      disown(left(branch));
+      disown(right(branch));
+      freeBranch(branch);
+    }
+  }
+}
+
+function disown(node: usize): void {
   const record = node & ~1;
   const references = load<u32>(record) - 1;
   store<u32>(record, references);
@@ -187,9 +215,8 @@ export function release(node: usize): void {
     freeLeaf(leafOf(node));
     return;
   }
-  release(left(node));
-  release(right(node));
-  freeBranch(node);
+  setNext(node, unowned);
+  unowned = node;
 }
 
 /** The number of a size: four to each power of two, from 64 bytes on. */

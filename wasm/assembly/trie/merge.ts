@@ -13,7 +13,6 @@ import {
   bitOf,
   DELETES,
   forget,
-  isDirty,
   isLeaf,
   LEVELS,
   leafOf,
@@ -33,11 +32,13 @@ import {
   valueLength,
 } from './layout';
 import { bitAt, noteSkip, partsAt, skipBit } from './path';
-import { mustSeal } from './seal';
-import { TOGETHER, warm } from './warm';
+import { mustSeal, seal } from './seal';
+import { TOGETHER, warm, warmLeaves } from './warm';
 
 /** Leaves gained by the update, minus leaves lost. */
 export let growth: i32 = 0;
+/** Counts the leaves that were added, replaced or deleted. It may wrap around. */
+let edits: u32 = 0;
 
 /** The trie after `count` changes. */
 export function mergeChanges(root: usize, count: u32): usize {
@@ -79,10 +80,17 @@ function countCopies(node: usize, shared: bool, from: u32, to: u32): u64 {
   return own + countCopies(left(node), isShared, from, middle) + countCopies(right(node), isShared, middle, to);
 }
 
-/** Merges into a child of a branch into which `count` changes go. */
+/**
+ * Merges into a child of a branch into which `count` changes go. A large update is cut into groups of up to TOGETHER changes,
+ * each of which is fetched, merged and hashed while it is in the cache.
+ */
 function mergeChild(child: usize, from: u32, to: u32, count: u32): usize {
-  if (count > TOGETHER && to - from <= TOGETHER && to - from > 1 && !isLeaf(child)) warm(child, from, to);
-  return merge(child, from, to);
+  if (count <= TOGETHER || to - from > TOGETHER || to - from <= 1) return merge(child, from, to);
+  warmLeaves(from, to);
+  if (child !== 0 && !isLeaf(child)) warm(child, from, to);
+  const merged = merge(child, from, to);
+  seal();
+  return merged;
 }
 
 /** A subtree of nothing but changes. */
@@ -90,7 +98,7 @@ function build(from: u32, to: u32): usize {
   if (to - from === 1) return put(from);
   const bit = changeDifference(from, to - 1);
   const middle = firstWithBit(bit, from, to);
-  return join(build(from, middle), build(middle, to), bit);
+  return join(mergeChild(0, from, middle, to - from), mergeChild(0, middle, to, to - from), bit);
 }
 
 function put(i: u32): usize {
@@ -100,6 +108,7 @@ function put(i: u32): usize {
     return 0;
   }
   growth++;
+  edits++;
   return leaf + 1;
 }
 
@@ -110,6 +119,7 @@ function mergeLeaf(node: usize, from: u32, to: u32): usize {
   const leaf = changedLeaf(from);
   if (valueLength(leaf) === DELETES) {
     growth--;
+    edits++;
     freeLeaf(leaf);
     release(node);
     return 0;
@@ -118,6 +128,7 @@ function mergeLeaf(node: usize, from: u32, to: u32): usize {
     freeLeaf(leaf);
     return node;
   }
+  edits++;
   release(node);
   return leaf + 1;
 }
@@ -151,23 +162,17 @@ function join(leftNode: usize, rightNode: usize, bit: u32): usize {
 }
 
 function changeInPlace(branch: usize, from: u32, middle: u32, to: u32): usize {
-  const oldLeft = left(branch);
-  const oldRight = right(branch);
-  const newLeft = mergeChild(oldLeft, from, middle, to - from);
-  const newRight = mergeChild(oldRight, middle, to, to - from);
+  const editsBefore = edits;
+  const newLeft = mergeChild(left(branch), from, middle, to - from);
+  const newRight = mergeChild(right(branch), middle, to, to - from);
   if (newLeft === 0 || newRight === 0) {
     freeBranch(branch);
     return newLeft === 0 ? newRight : newLeft;
   }
   const bit = bitOf(branch);
   setChildren(branch, place(newLeft, bit + 1), place(newRight, bit + 1));
-  if (isChanged(oldLeft, left(branch)) || isChanged(oldRight, right(branch))) mustSeal(branch);
+  if (edits !== editsBefore) mustSeal(branch);
   return branch;
-}
-
-/** A child that stayed where it was may have been changed there. */
-function isChanged(old: usize, node: usize): bool {
-  return node !== old || (!isLeaf(node) && isDirty(node));
 }
 
 /** A branch that other tries see. Its children are merged with an owner more, which keeps them as they are. */

@@ -26,6 +26,7 @@ function push(branch: usize, level: u32): void {
   store<u32>(list, <u32>branch);
 }
 
+/** Hashes all branches that were put down. One that is moved afterwards is put down again. */
 export function seal(): void {
   for (let level = LEVELS; level > 0; level--) sealLevel(level - 1);
 }

@@ -2,7 +2,7 @@
  * Brings what an update will touch into the caches. A descent waits at each level for memory, one change after the
  * other; here many changes go down level by level together, and the machine waits for all of them at once.
  */
-import { changeBit } from './changes';
+import { changeBit, changedLeaf } from './changes';
 import { bitOf, digestBytes, digestOf, isLeaf, left, right } from './layout';
 
 /** Changes that go down together: the nodes that they touch, some 20 each, stay in a cache of the second level. */
@@ -28,6 +28,11 @@ export function warm(branch: usize, from: u32, to: u32): void {
       goesOn = true;
     }
   }
+}
+
+/** The new leaves of the changes `from` to `to - 1`. They lie in the order in which they were staged. */
+export function warmLeaves(from: u32, to: u32): void {
+  for (let i = from; i < to; i++) touch(changedLeaf(i) + 1);
 }
 
 /** The references and the digest of a sibling: where it is copied it gets an owner more, and its digest is hashed. */
