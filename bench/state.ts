@@ -48,7 +48,9 @@ async function measure(accounts: number): Promise<Row> {
   step('signing transfers');
   const count = WARM_UP_BLOCKS + Number(flags.blocks);
   const workload = new Workload(accounts, count * TRANSFERS);
-  const blocks = Array.from({ length: count }, () => joinByteList(Array.from({ length: TRANSFERS }, () => workload.next())));
+  const blocks = Array.from({ length: count }, () =>
+    joinByteList(Array.from({ length: TRANSFERS }, () => workload.next())),
+  );
   const genesisSource = keptText(workload.genesis());
   const server = await testServer();
   try {
@@ -81,7 +83,10 @@ function markdown({ date, machine: m, command, rows }: Result): string {
 | --- | ${rows.map(() => '---').join(' | ')} | --- |
 ${[
   line('**CPU time of a block, ms**', ({ block }) => block.node_ms + block.database_ms),
-  line('the same without admission and its signature checks', ({ block }) => block.node_ms + block.database_ms - block.admission_ms),
+  line(
+    'the same without admission and its signature checks',
+    ({ block }) => block.node_ms + block.database_ms - block.admission_ms,
+  ),
   line('of that, the state hash (wall time)', ({ block }) => block.hash_ms),
   line('of that, PostgreSQL', ({ block }) => block.database_ms),
   line('**CPU time to open the chain, s**', ({ open }) => (open.node_ms + open.database_ms) / 1_000, 1),

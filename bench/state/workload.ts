@@ -35,7 +35,8 @@ export class Workload {
     const random = randomBytes(accounts * ADDRESS_BYTES);
     this.#addresses = Array.from(
       { length: accounts },
-      (_, index) => this.#senders[index]?.address ?? random.subarray(index * ADDRESS_BYTES, (index + 1) * ADDRESS_BYTES),
+      (_, index) =>
+        this.#senders[index]?.address ?? random.subarray(index * ADDRESS_BYTES, (index + 1) * ADDRESS_BYTES),
     );
   }
 

@@ -4,8 +4,12 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
+import { send, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
+import { readGenesis } from '../../config/genesis-file.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
@@ -14,6 +18,9 @@ import { LocalNetwork } from '../support/local-network.ts';
 /** Takes a network that an earlier release wrote through every kind of upgrade. See README.md. */
 
 const UPGRADE_HEIGHT = 50;
+const UNKNOWN_VERSION = 99;
+/** The result code of a replayed transaction. */
+const TX_COMMITTED = 95;
 const COMMAND_LIMIT_MS = 120_000;
 
 const [released] = process.argv.slice(2);
@@ -67,6 +74,37 @@ async function withRelays(network: LocalNetwork, work: () => Promise<void>): Pro
   console.log(`${answered} relays were answered and paid meanwhile`);
 }
 
+/** Switches to version 3 while the replay window holds transfers, and checks that those of both versions stay in it. */
+async function switchToVersion3(network: LocalNetwork, owner: string): Promise<void> {
+  const { home, rpc_url } = network.node(1);
+  const { networkId } = readGenesis(homeLayout(home).genesis).genesis;
+  const post = (path: string, body: object) =>
+    fetch(rpc_url + path, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(body),
+    });
+  const submit = async (bytes: Uint8Array): Promise<number> => {
+    const response = await post('/v1/client/broadcast_tx_sync', { raw_hex_bytes: toHex(bytes) });
+    return ((await response.json()) as { code: number }).code;
+  };
+  const sender = testKey(1);
+  const commit = async (nonce: string): Promise<Uint8Array> => {
+    const bytes = send(sender, sender.address, 1n, nonce, { networkId, validUntilHeight: 900n });
+    assert.equal(await submit(bytes), 0);
+    const hash = toHex(transactionHash(bytes));
+    await network.until('the transfer is committed', async () => (await post('/v1/query/tx', { hash })).ok);
+    return bytes;
+  };
+  await json('account', 'send', owner, sender.hex, '1000000', '--dir', directory, '--wait');
+  const before = await commit('before');
+  const upgrade = await json('governance', 'upgrade', owner, '3', 'next', '--dir', directory, '--wait');
+  await network.reaches(upgrade.activation_height);
+  const after = await commit('after');
+  assert.deepEqual([await submit(before), await submit(after)], [TX_COMMITTED, TX_COMMITTED]);
+  console.log(`the network switched to version 3 at height ${upgrade.activation_height}, and refuses replays`);
+}
+
 async function governAndHalt(network: LocalNetwork, owner: string): Promise<number> {
   const govern = (command: string, ...rest: string[]) =>
     json('governance', command, owner, ...rest, '--dir', directory, '--wait');
@@ -76,12 +114,14 @@ async function governAndHalt(network: LocalNetwork, owner: string): Promise<numb
     await network.reaches(UPGRADE_HEIGHT);
     await govern('change-parameter', 'message_send_fee', '20000');
     await govern('change-parameter', 'blocks_per_session', '7');
-    await network.reaches((await govern('feature', 'burn_fees', 'on', 'next')).activation_height + 8);
+    const { activation_height } = await govern('feature', 'burn_fees', 'on', 'next');
+    await switchToVersion3(network, owner);
+    await network.reaches(activation_height + 8);
   });
   const { protocol_version, features } = await json('query', 'params', '--dir', directory);
-  assert.deepEqual([protocol_version, features[0].enabled], [2, true]);
+  assert.deepEqual([protocol_version, features[0].enabled], [3, true]);
   assert.equal((await json('account', 'send', owner, owner, '1', '--dir', directory, '--wait')).fee, 20_000);
-  console.log('the network runs version 2, with another fee, session length and feature');
+  console.log('the network runs version 3, with another fee, session length and feature');
 
   const height = await network.height(1);
   await json('init', '--home', follower, '--join', network.node(1).rpc_url, '--unencrypted');
@@ -94,10 +134,12 @@ async function governAndHalt(network: LocalNetwork, owner: string): Promise<numb
   assert.deepEqual([own.block_hash, own.genesis_sha256], [theirs.block_hash, theirs.genesis_sha256]);
   console.log(`a new node synced from genesis to its halt height ${height}, with the same hashes`);
 
-  const { activation_height: stop } = await govern('upgrade', '3', 'next');
+  const { activation_height: stop } = await govern('upgrade', String(UNKNOWN_VERSION), 'next');
   await network.until('every node has stopped', () =>
     network.nodes.every(({ log }) =>
-      readFileSync(log, 'utf8').includes(`error UPGRADE_NEEDED: Block ${stop} needs protocol version 3`),
+      readFileSync(log, 'utf8').includes(
+        `error UPGRADE_NEEDED: Block ${stop} needs protocol version ${UNKNOWN_VERSION}`,
+      ),
     ),
   );
   return stop;
@@ -108,7 +150,7 @@ async function restart(homes: readonly string[], stop: number): Promise<void> {
   for (const home of homes) assert.equal(Number((await json('db', 'check', '--home', home)).height), stop - 1);
   await assert.rejects(run(BIN, 'start', '--home', homes[0]!), {
     code: 1,
-    stderr: /UPGRADE_NEEDED.*protocol version 3/,
+    stderr: new RegExp(`UPGRADE_NEEDED.*protocol version ${UNKNOWN_VERSION}`),
   });
   console.log(`all nodes stopped after block ${stop - 1}, also after a restart`);
   const file = join(folder, 'restart.json');
