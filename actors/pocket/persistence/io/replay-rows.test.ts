@@ -18,7 +18,9 @@ const HEIGHT = 4n;
 const BLOCKS = [[3n, 0n, 5n, 3n], [4n], [], [4n, 9n, 0n, 9n], [6n], []].map((heights) => ({
   payments: heights.map((validUntil) => ({ to: address(2), balance: 1n, validUntil })),
 }));
-const RECEIPTS = BLOCKS.map((block, index) => draft({ height: BigInt(index), blockHash: new Uint8Array(32) }, block).receipts);
+const RECEIPTS = BLOCKS.map(
+  (block, index) => draft({ height: BigInt(index), blockHash: new Uint8Array(32) }, block).receipts,
+);
 
 /** Requires exactly the unexpired transfers to be in the window. */
 async function checkWindow({ ask }: TestActor): Promise<void> {
@@ -51,7 +53,9 @@ test('a replay window of version 3 survives a restart and a snapshot, and a chan
     await until('the snapshot', async () => (await origin.ask.manifest({ height: HEIGHT })).manifest ?? false),
   );
   assert.deepEqual(
-    manifest.chunks.flatMap(({ tree, rows }) => (tree === 'replay' || tree === 'transactions' ? `${tree} ${rows}` : [])),
+    manifest.chunks.flatMap(({ tree, rows }) =>
+      tree === 'replay' || tree === 'transactions' ? `${tree} ${rows}` : [],
+    ),
     ['replay 6'],
   );
 
@@ -75,12 +79,27 @@ test('a replay window of version 3 survives a restart and a snapshot, and a chan
     restore((groups) => [...groups.slice(0, -1), { ...groups.at(-1)!, ...change(groups.at(-1)!) }]);
   const mismatch = { code: 'STATE_HASH_MISMATCH' };
   const invalid = { code: 'SNAPSHOT_INVALID' };
-  await assert.rejects(restore((groups) => groups.slice(1)), mismatch);
-  await assert.rejects(changeLast(({ keys }) => ({ keys: keys.subarray(32) })), mismatch);
-  await assert.rejects(changeLast(() => ({ lastHeight: 2n ** 64n - 1n })), mismatch);
-  await assert.rejects(changeLast(({ keys }) => ({ keys: keys.subarray(1) })), invalid);
+  await assert.rejects(
+    restore((groups) => groups.slice(1)),
+    mismatch,
+  );
+  await assert.rejects(
+    changeLast(({ keys }) => ({ keys: keys.subarray(32) })),
+    mismatch,
+  );
+  await assert.rejects(
+    changeLast(() => ({ lastHeight: 2n ** 64n - 1n })),
+    mismatch,
+  );
+  await assert.rejects(
+    changeLast(({ keys }) => ({ keys: keys.subarray(1) })),
+    invalid,
+  );
   // The state hash would not reveal an expired leaf, because it is not loaded.
-  await assert.rejects(restore((groups) => groups.toSpliced(2, 0, { ...groups[0]!, lastHeight: 3n })), invalid);
+  await assert.rejects(
+    restore((groups) => groups.toSpliced(2, 0, { ...groups[0]!, lastHeight: 3n })),
+    invalid,
+  );
 
   await restore((groups) => groups);
   await checkWindow(copy);
