@@ -160,7 +160,9 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
       });
       assert.equal(hex(packed.root), hex(expected.root));
       const half = entries.filter((_, i) => i % 2 === 0).map(({ key }) => ({ key, value: null }));
-      assert.equal(hex(trie.update(half).root), hex(expected.update(half).root));
+      const halved = hex(expected.update(half).root);
+      assert.equal(hex(trie.update(half).root), halved);
+      assert.equal(hex(packed.advance(half).root), halved, 'in place');
     }
   });
 
