@@ -69,7 +69,8 @@ create or replace function latest_of(address text, most bigint) returns table (h
 end;
 
 create or replace function transactions_of(address text) returns setof v_transactions language sql stable begin atomic
-  select t.* from latest_of(address, null) l cross join lateral (select * from transaction_at(l.height, l.index) offset 0) t;
+  select t.* from (select * from latest_of(address, null) order by height, index) l
+  cross join lateral (select * from transaction_at(l.height, l.index) offset 0) t;
 end;
 
 create function latest_transactions(most bigint) returns table (height bigint, index integer)
