@@ -86,9 +86,16 @@ export class Database {
     attemptMs = ATTEMPT_TIMEOUT_MS,
   ): Promise<T> {
     const { schema } = this.#options;
-    const once = () => this.#writer.use(attemptMs, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, work));
+    const isLong = attemptMs > ATTEMPT_TIMEOUT_MS;
+    const patient = async (tx: Transaction): Promise<T> => {
+      // Hashing a large state between two statements must not end the transaction.
+      if (isLong) await tx().unsafe(`set local idle_in_transaction_session_timeout = ${LONG_ATTEMPT_MS}`);
+      return work(tx);
+    };
+    const once = () =>
+      this.#writer.use(attemptMs, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, patient));
     // A long operation is expected to be silent for a long time.
-    return this.#inTurn(deadlineMs, attemptMs > ATTEMPT_TIMEOUT_MS ? once : () => this.#noticing(once));
+    return this.#inTurn(deadlineMs, isLong ? once : () => this.#noticing(once));
   }
 
   /**

@@ -13,7 +13,7 @@ import type { Runner } from '../statement.ts';
 import { BALANCE_PAGE, TRANSACTION_PAGE } from './write-pages.ts';
 
 /** Pages per query: usually one or two megabytes. */
-const BATCH_PAGES = 128;
+const BATCH_PAGES = 64;
 const REMEMBERED_ROWS = 10_000;
 
 export interface StoredPage extends Page {
@@ -62,7 +62,7 @@ export async function* readCheckpoint(run: Runner, height: bigint): AsyncGenerat
     const pages = await run(
       (sql) => sql<SortedPage[]>`
         select first, data from checkpoint_page where height = ${height} and first > ${after}
-        order by first limit ${2 * BATCH_PAGES}`,
+        order by first limit ${4 * BATCH_PAGES}`,
     );
     if (pages.length === 0) return;
     yield Buffer.concat(pages.map(({ data }) => data));

@@ -8,7 +8,7 @@ const LOADED = `(select p.data || ''::bytea as data offset 0) d`;
 
 /** The transactions of page `p` whose numbers `i` the given relation lists, with the columns of `v_transactions`. */
 const transactionsIn = (numbers: string) => `
-  select p.page * 64 + r.i as index, encode(substr(d.data, r.i * 46 + 1, 32), 'hex') as hash,
+  select p.page * 128 + r.i as index, encode(substr(d.data, r.i * 46 + 1, 32), 'hex') as hash,
     case when r.is_plain then 0 else integer_at(d.data, r.head, 4)::bit(32)::integer end as code,
     case when r.is_plain then '' else convert_from(substr(d.data, f.type_at + get_byte(d.data, r.head + 10),
       integer_at(d.data, r.head + 4, 4)::integer), 'UTF8') end collate "default" as error,
@@ -35,8 +35,8 @@ const transactionsIn = (numbers: string) => `
 const addressKey = (hex: string) => `'\\x01'::bytea || decode(${hex}, 'hex')`;
 
 /** The amount at position `l`. As a subquery, it is read only if the caller selects it. */
-const AMOUNT = `(select amount_of(substr(p.data, l.slot % 256 * (length(p.data) / p.items) + 21, length(p.data) / p.items - 20))
-      from committed_page p where p.height = l.height and p.kind = 1 and p.page = l.slot / 256)`;
+const AMOUNT = `(select amount_of(substr(p.data, l.slot % 1024 * (length(p.data) / p.items) + 21, length(p.data) / p.items - 20))
+      from committed_page p where p.height = l.height and p.kind = 1 and p.page = l.slot / 1024)`;
 
 const BASE = '(select min(c.height) from checkpoint c where c.is_ready)';
 
@@ -47,13 +47,13 @@ export const pageViews: Migration = {
   prepare: convertRows,
   sql: `
 create or replace view v_transactions as
-  select p.height, t.* from committed_page p cross join lateral (${transactionsIn('generate_series(0, 63) i')}) t
+  select p.height, t.* from committed_page p cross join lateral (${transactionsIn('generate_series(0, 127) i')}) t
   where p.kind = 0;
 
 create function transaction_at(block_height bigint, block_index integer) returns setof v_transactions
   language sql stable begin atomic
-  select p.height, t.* from committed_page p cross join lateral (${transactionsIn('(select block_index % 64 as i) one')}) t
-  where p.height = block_height and p.kind = 0 and p.page = block_index / 64 and block_index >= 0;
+  select p.height, t.* from committed_page p cross join lateral (${transactionsIn('(select block_index % 128 as i) one')}) t
+  where p.height = block_height and p.kind = 0 and p.page = block_index / 128 and block_index >= 0;
 end;
 
 create or replace function transaction_by_hash(transaction_hash text) returns setof v_transactions
@@ -75,17 +75,17 @@ end;
 
 create function latest_transactions(most bigint) returns table (height bigint, index integer)
   language sql stable begin atomic
-  select p.height, p.page * 64 + i
+  select p.height, p.page * 128 + i
   from (select c.height, c.page, c.items from committed_page c where c.kind = 0
     order by c.height desc, c.page desc limit most) p
-  cross join lateral (select i from generate_series(63, 0, -1) i where i < p.items offset 0) n
+  cross join lateral (select i from generate_series(127, 0, -1) i where i < p.items offset 0) n
   limit most;
 end;
 
 -- Between these heights all pages are committed, because a commit deletes those of its rivals.
 create function transaction_count(most bigint) returns bigint language sql stable begin atomic
   select count(*) from (
-    select from block_page p cross join lateral (select from generate_series(0, 63) i where i < p.items offset 0) n
+    select from block_page p cross join lateral (select from generate_series(0, 127) i where i < p.items offset 0) n
     where p.kind = 0 and p.height between (select blocks_from from v_extent) and (select latest from v_extent)
     limit most) t;
 end;

@@ -42,7 +42,6 @@ export async function convertRows(database: Database, log: Logger): Promise<void
  */
 async function convertBatch(tx: Transaction, done: bigint): Promise<{ height: bigint; latest: bigint } | null> {
   await tx()`set local statement_timeout = 0`;
-  await tx()`set local idle_in_transaction_session_timeout = 0`;
   await lockSchema(tx);
   const [state] = await tx()<{ base: bigint; latest: bigint | null; converted: bigint | null; is_due: boolean }[]>`
     select state_from as base, latest, not exists (select from migration where version = 16) as is_due,
