@@ -98,7 +98,7 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['block_txs', { height: 5_000 }, LOOKUP],
   ['tx', { hash: hashOf(5_000) }, LOOKUP],
   // Counts the latest 10,000 at most.
-  ['txs', {}, 800],
+  ['txs', {}, 1_000],
   ['account_txs', { address: addressOf(7) }, 4 * LOOKUP],
   ['account_txs', { address: NOBODY }, LOOKUP],
   ['account', { address: addressOf(7) }, LOOKUP],

@@ -11,6 +11,7 @@ import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { migrateSchema, ROW_VERSION, withDatabase } from '../../testing/earlier-rows.ts';
 import {
   address,
+  advance,
   connect,
   draft,
   qcOf,
@@ -203,4 +204,25 @@ it('returns the rows of each commit at once, while segments are merged and after
     database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)),
   );
   assert.deepEqual(report.faults, []);
+});
+
+it('refuses commits while the tail is full, and stores a staged block again if the database has lost it', async (t) => {
+  const actor = await startActor(server.url, { schema: 'full' });
+  t.after(() => actor.stop());
+  const payments = (balance: number) => [{ to: address(2), balance: BigInt(balance), validUntil: 0n }];
+  await sql`alter table "full".index_segment add constraint no_merge check (level = 0)`;
+  for (let height = 1; height <= 64; height++) await advance(actor, { payments: payments(height) });
+  const { blockHash } = await actor.ask.stage(draft(await actor.ask.tip({}), { payments: payments(65) }));
+  const commit = () => actor.ask.commit({ blockHash, commitQc: qcOf(blockHash, 65n) });
+  await assert.rejects(commit(), /no_merge/);
+
+  await sql.unsafe(`
+    alter table "full".index_segment drop constraint no_merge;
+    delete from "full".proposal; delete from "full".block_page where height = 65`);
+  await commit();
+  const [row] = await sql`
+    select (select count(*)::int from "full".transactions_of(${toHex(address(2))})) as transactions,
+      (select count(*)::int from "full".index_segment where state = 'ready') as segments`;
+  assert.equal(row?.transactions, 65);
+  assert.ok(row.segments <= 2);
 });
