@@ -99,7 +99,7 @@ export const HEAVY_BAD_INPUTS: readonly BadInput[] = [
   [
     'a flood of unknown references',
     'tree_rate',
-    () => repeated(() => encodeControl({ kind: 'brief', id: randomId(), offset: 0, rest: randomBytes(4_000) })),
+    () => repeated(() => encodeControl({ kind: 'brief', id: randomId(), offset: 0, rest: randomBytes(500) })),
   ],
 ];
 
@@ -109,6 +109,10 @@ export async function sendBadInput(node: TestNode, [name, reason, write]: BadInp
   const copies = () => node.metric('potoroo_p2p_tree_copies_sent_total');
   const [penaltiesBefore, copiesBefore] = [await penalties(), await copies()];
   const { stream, stop } = await connectValidator(node);
+  let ended: Error | undefined;
+  stream.addEventListener('close', ({ error }) => {
+    ended = error;
+  });
   try {
     await until(() => {
       for (let count = 0; count < 8 && stream.status === 'open' && !stream.writableNeedsDrain; count++) {
@@ -119,6 +123,6 @@ export async function sendBadInput(node: TestNode, [name, reason, write]: BadInp
   } finally {
     await stop();
   }
-  assert.ok((await penalties()) > penaltiesBefore, `no penalty for ${name}`);
+  assert.ok((await penalties()) > penaltiesBefore, `no penalty for ${name}: ${ended}`);
   assert.equal(await copies(), copiesBefore);
 }

@@ -17,7 +17,7 @@ const SEEDS_BY_NODES = [
   [10_000, 2],
 ] as const;
 const FLOOD_ROUNDS = 8;
-/** A round sends more than 15 MB. */
+/** A round sends about 10 MB. */
 const MAX_GROWTH_MB = 5;
 
 const [part, released = ''] = process.argv.slice(2);

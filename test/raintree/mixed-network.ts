@@ -15,6 +15,8 @@ const RELEASED = [0, 1];
 const LEAVING = 6;
 const JOINING = 7;
 const STAKE = '15000000000';
+/** Eight nodes and their databases start at once, which can starve a thread for longer than the default allows. */
+const SUPERVISION = { stall_timeout_ms: 60_000 };
 const LIMIT_MS = 180_000;
 
 interface Member {
@@ -72,16 +74,14 @@ async function checkMembers(members: readonly Member[]): Promise<void> {
 }
 
 async function createHomes(directory: string, releasedBin: string): Promise<Member[]> {
-  const members: Member[] = [];
-  for (let index = 0; index <= JOINING; index++) {
-    const home = join(directory, `node-${index + 1}`);
-    members.push({
-      bin: RELEASED.includes(index) ? releasedBin : BIN,
-      home,
-      key: await command(releasedBin, 'keys', 'create', '--name', 'validator', '--home', home, '--unencrypted'),
-      ports: { p2p: await freePort(), rpc: await freePort(), metrics: await freePort() },
-    });
-  }
+  const members = await Promise.all(
+    Array.from({ length: JOINING + 1 }, async (_, index): Promise<Member> => {
+      const home = join(directory, `node-${index + 1}`);
+      const key = await command(releasedBin, 'keys', 'create', '--name', 'validator', '--home', home, '--unencrypted');
+      const [p2p, rpc, metrics] = await Promise.all([freePort(), freePort(), freePort()]);
+      return { bin: RELEASED.includes(index) ? releasedBin : BIN, home, key, ports: { p2p, rpc, metrics } };
+    }),
+  );
   const genesis = join(directory, 'genesis.json');
   const entries = members.flatMap(({ key, ports }, index) => [
     `--account=${key.address}=${STAKE}0`,
@@ -89,15 +89,17 @@ async function createHomes(directory: string, releasedBin: string): Promise<Memb
   ]);
   await command(releasedBin, 'genesis', genesis, '--chain-id', 'mixed', ...entries);
   const addresses = members.map(({ ports }) => `/ip4/127.0.0.1/tcp/${ports.p2p}`);
+  await Promise.all(
+    members.map(({ home }) => command(releasedBin, 'init', '--home', home, '--genesis', genesis, '--unencrypted')),
+  );
   for (const [index, { bin, home, ports }] of members.entries()) {
-    await command(releasedBin, 'init', '--home', home, '--genesis', genesis, '--unencrypted');
     const file = join(home, 'config.json');
     const p2p = {
       listen: [addresses[index]],
       peers: addresses.slice(0, index),
       ...(bin === BIN && { tree: 'always' }),
     };
-    const config = { p2p, rpc: { port: ports.rpc }, telemetry: { port: ports.metrics } };
+    const config = { p2p, rpc: { port: ports.rpc }, telemetry: { port: ports.metrics }, supervision: SUPERVISION };
     writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), ...config }));
   }
   return members;

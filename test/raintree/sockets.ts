@@ -20,7 +20,8 @@ export interface SocketOutcome {
   readonly leader_copies: number;
   readonly leader_bytes: number;
   readonly copies_per_node: number;
-  readonly seconds: number;
+  /** Of all hosts together. */
+  readonly cpu_ms: number;
 }
 
 /** Real p2p hosts in this process, fully meshed over loopback. Host 0 leads. */
@@ -57,14 +58,14 @@ export class SocketMesh {
       host.network.tree.onView(height, 0, [addressOfValidator(0)]);
     }
     const [sentBefore, receivedBefore] = [await sumBytes([leader], 'out'), await sumBytes(receivers, 'in')];
-    const startMs = performance.now();
+    const cpuBefore = process.cpuUsage();
     leader.network.broadcast(message);
     await nextTurn();
     for (const victim of victims) this.hosts.splice(this.hosts.indexOf(victim), 1);
     const stopped = Promise.all(victims.map((victim) => victim.stop()));
     const copyAt = ({ received }: TestNode) => received.find((one) => equalBytes(one.message, message));
     await until(() => receivers.every(copyAt), 'the broadcast');
-    const seconds = (performance.now() - startMs) / 1_000;
+    const { user, system } = process.cpuUsage(cpuBefore);
     await stopped;
     const sent = (await sumBytes([leader], 'out')) - sentBefore;
     const received = (await sumBytes(receivers, 'in')) - receivedBefore;
@@ -76,7 +77,7 @@ export class SocketMesh {
       leader_copies: Math.round(sent / sizeBytes),
       leader_bytes: sent,
       copies_per_node: received / sizeBytes / receivers.length,
-      seconds,
+      cpu_ms: Math.round((user + system) / 1_000),
     };
   }
 

@@ -22,7 +22,7 @@ export function checkTargets(
     assert.ok(holds, `${what}: ${JSON.stringify({ nodes, ...faults, ...summary })}`);
   const levels = levelTargets(nodes).length;
   check(summary.coverage_min === 1, 'an honest node was missed');
-  check(summary.copies_per_node <= 1.3, 'too many copies per node');
+  check(summary.copies_per_node_max <= 1.3, 'too many copies per node');
   if (faults.dead + faults.silent === 0) {
     check(summary.leader_copies_max <= 2 * levels, 'the leader sent too many copies');
     check(summary.hops_max <= levels + 1, 'too many hops');

@@ -12,14 +12,14 @@ export class PeerBroadcast {
   readonly #stepMs: number;
   readonly #announcedAtMs: number;
   readonly #deadlineAtMs: number;
-  /** The children and neighbours that said HAVE. */
-  readonly #holders = new Set<string>();
+  /** The children and neighbours that said HAVE, each with the time from which it may be asked. */
+  readonly #holders = new Map<string, number>();
   readonly #asked = new Set<string>();
   #body: Body | undefined;
   #deliveredAtMs = 0;
   #isForwarded = false;
   #uploads: Uploads | undefined;
-  /** True while the timer counts a repair step, and false while it waits for the deadline. */
+  /** True while the timer waits to ask a neighbour, and false while it waits for the deadline. */
   #isRepairing = false;
   #cancelTimer: () => void = () => undefined;
 
@@ -91,12 +91,11 @@ export class PeerBroadcast {
   onHave(peer: string): void {
     const isNeighbour = this.record.neighbours.includes(peer);
     if (this.#holders.has(peer) || !(isNeighbour || this.record.children.includes(peer))) return;
-    this.#holders.add(peer);
+    // A copy is probably on its way, so a request waits for a step, unless that would delay asking the author.
+    const dueMs = this.#host.clock.monotonicMs() + this.#stepMs;
+    this.#holders.set(peer, this.#asked.has(this.record.author) ? dueMs : Math.min(dueMs, this.#deadlineAtMs));
     this.#uploads?.skip(peer);
-    if (this.#body || this.#isRepairing || !isNeighbour) return;
-    // The parent's copy is probably on its way, so the first request waits for a step, but not beyond the deadline.
-    const leftMs = this.#deadlineAtMs - this.#host.clock.monotonicMs();
-    this.#repairAfter(leftMs > 0 ? Math.min(this.#stepMs, leftMs) : this.#stepMs);
+    if (!this.#body && !this.#isRepairing && isNeighbour) this.#repair();
   }
 
   onWant(peer: string): void {
@@ -127,12 +126,16 @@ export class PeerBroadcast {
   /** Asks one more neighbour that has the body. Earlier requests stay open. */
   #repair(): void {
     const candidates = this.record.neighbours.filter((peer) => this.#holders.has(peer) && !this.#asked.has(peer));
-    if (candidates.length === 0) {
+    const nowMs = this.#host.clock.monotonicMs();
+    const due = candidates.filter((peer) => this.#holders.get(peer)! <= nowMs);
+    if (due.length > 0) {
+      this.#ask(due[Math.floor(this.#host.random.fraction() * due.length)]!);
+      this.#repairAfter(this.#stepMs);
+    } else if (candidates.length > 0) {
+      this.#repairAfter(Math.ceil(Math.min(...candidates.map((peer) => this.#holders.get(peer)!)) - nowMs));
+    } else {
       this.#awaitDeadline();
-      return;
     }
-    this.#ask(candidates[Math.floor(this.#host.random.fraction() * candidates.length)]!);
-    this.#repairAfter(this.#stepMs);
   }
 
   #repairAfter(delayMs: number): void {
