@@ -91,7 +91,8 @@ export class SendQueue {
       bytes += LENGTH_BYTES + message.length;
       items.push(message);
     }
-    const frame = new Uint8Array(FRAME_HEADER_BYTES + bytes);
+    // From the shared pool: a vote does not get memory of its own.
+    const frame = Buffer.allocUnsafe(FRAME_HEADER_BYTES + bytes);
     writeFrameHeader(frame, FRAME_MESSAGES, bytes);
     writeList(items, frame, FRAME_HEADER_BYTES);
     return [frame];

@@ -12,11 +12,10 @@ export interface Gauges {
 
 export type ProtocolName = 'consensus' | 'gossip' | 'sync';
 type Direction = 'in' | 'out';
+type Traffic = Record<'bytes' | 'messages', number>;
 
 /** The metrics of p2p. */
 export class P2pMetrics {
-  readonly bytes: Counter<'protocol' | 'direction'>;
-  readonly messages: Counter<'protocol' | 'direction'>;
   readonly dropped: Counter<'what'>;
   readonly dials: Counter<'outcome'>;
   readonly handshakes: Counter<'direction' | 'outcome'>;
@@ -27,20 +26,22 @@ export class P2pMetrics {
   readonly bans: Counter;
   readonly sync: Counter<'side' | 'outcome'>;
   readonly tree: TreeMetrics;
+  /** Plain numbers until a scrape, because updating a labelled counter for every frame is costly. */
+  readonly #traffic: Record<ProtocolName, Partial<Record<Direction, Traffic>>> = {
+    consensus: {},
+    gossip: {},
+    sync: {},
+  };
 
   constructor(registry: Registry, gauges: Gauges) {
     const registers = [registry];
-    this.bytes = new Counter({
+    this.#exportTraffic(registry, 'bytes', {
       name: 'potoroo_p2p_bytes_total',
       help: 'Payload bytes exchanged with peers, before encryption. Gossip counts each batch once, not per peer.',
-      labelNames: ['protocol', 'direction'],
-      registers,
     });
-    this.messages = new Counter({
+    this.#exportTraffic(registry, 'messages', {
       name: 'potoroo_p2p_messages_total',
       help: 'Consensus messages, gossiped transactions, and sync requests exchanged with peers.',
-      labelNames: ['protocol', 'direction'],
-      registers,
     });
     this.dropped = new Counter({
       name: 'potoroo_p2p_dropped_total',
@@ -116,8 +117,25 @@ export class P2pMetrics {
   }
 
   moved(protocol: ProtocolName, direction: Direction, bytes: number, messages: number): void {
-    this.bytes.inc({ protocol, direction }, bytes);
-    this.messages.inc({ protocol, direction }, messages);
+    this.#traffic[protocol][direction] ??= { bytes: 0, messages: 0 };
+    const traffic = this.#traffic[protocol][direction];
+    traffic.bytes += bytes;
+    traffic.messages += messages;
+  }
+
+  #exportTraffic(registry: Registry, unit: keyof Traffic, metric: { name: string; help: string }): void {
+    const traffic = this.#traffic;
+    new Counter({
+      ...metric,
+      labelNames: ['protocol', 'direction'],
+      registers: [registry],
+      collect() {
+        this.reset();
+        for (const [protocol, directions] of Object.entries(traffic)) {
+          for (const [direction, total] of Object.entries(directions)) this.inc({ protocol, direction }, total[unit]);
+        }
+      },
+    });
   }
 }
 

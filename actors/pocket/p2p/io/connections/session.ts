@@ -23,6 +23,8 @@ export class Session {
   inbound: InboundStream | undefined;
   /** Hex address from the peer's certificate: '' without a certificate, undefined without a hello. */
   address: string | undefined;
+  /** The same address as bytes, which accompany each of the peer's messages. */
+  addressBytes: Uint8Array = new Uint8Array(0);
   /** The peer's advertised addresses. */
   addresses: readonly string[] = [];
   /** The last certificate that was accepted. */

@@ -1,4 +1,4 @@
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { Session } from './session.ts';
 
 /** The sessions of all connected peers. */
@@ -34,6 +34,7 @@ export class Sessions {
   /** Sets the hex address that a peer has proven. */
   setAddress(session: Session, address: string | undefined): void {
     session.address = address;
+    session.addressBytes = fromHex(address ?? '');
     this.#byAddress = undefined;
   }
 

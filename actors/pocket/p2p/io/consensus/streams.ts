@@ -296,7 +296,8 @@ export class ConsensusStreams {
     offences.count(peerId, offence);
   }
 
-  #onMessages({ peerId, address, isValidator }: Session, messages: readonly Uint8Array[], bytes: number): void {
+  #onMessages(session: Session, messages: readonly Uint8Array[], bytes: number): void {
+    const { peerId, address, addressBytes, isValidator } = session;
     if (address === undefined) return;
     const { metrics, offences, clock } = this.#options;
     metrics.moved('consensus', 'in', bytes, messages.length);
@@ -311,8 +312,7 @@ export class ConsensusStreams {
       offences.count(peerId, 'message_observer');
       return;
     }
-    const from = fromHex(address);
-    for (const message of messages) this.#events.message(from, message);
+    for (const message of messages) this.#events.message(addressBytes, message);
   }
 
   /** @param frame undefined for a fragment that does not complete its body */
@@ -348,7 +348,7 @@ export class ConsensusStreams {
    */
   #copyOf(message: Uint8Array): Uint8Array {
     if (this.#lastBlock && equalBytes(this.#lastBlock, message)) return this.#lastBlock;
-    const copy = Uint8Array.from(message);
+    const copy = new Uint8Array(message);
     if (isLarge(copy)) this.#lastBlock = copy;
     return copy;
   }

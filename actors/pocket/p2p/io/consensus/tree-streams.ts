@@ -64,7 +64,7 @@ export class TreeStreams {
       send: (peerId, frame) => sessions.get(peerId)?.link?.pushTreeFrame(frame),
       deliver: (peerId, message) => {
         const session = sessions.get(peerId);
-        if (session?.isValidator) events.message(fromHex(session.address!), message);
+        if (session?.isValidator) events.message(session.addressBytes, message);
       },
       count: (outcome) => metrics.tree.references.inc({ outcome }),
     });
