@@ -15,6 +15,7 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
   relays: ['CPU cost of a relay, compared with a plain HTTP proxy', () => import('./relays.ts')],
   subscribers: ['effect of event subscribers on block intervals', () => import('./subscribers.ts')],
   siege: ['effect of flooding one validator on block intervals and memory', () => import('./siege.ts')],
+  broadcast: ['bytes, copies and time of a broadcast to 4 to 1,000 validators', () => import('./broadcast.ts')],
   journal: ['cost of the consensus journal per block', () => import('./journal.ts')],
   byron: ['validation speed of stored Byron blocks, compared with gouroboros', () => import('./byron.ts')],
   kernels: ['WebAssembly hashes, signatures and tries, compared with other libraries', () => import('./kernels.ts')],
