@@ -213,7 +213,8 @@ test('a block is read once for all subscribers, and not at all if there are none
   const reads = async (): Promise<number> => {
     const { values } = await node.metrics.getSingleMetric('potoroo_rpc_query_duration_seconds')!.get();
     const counts = values.filter((one) => (one as { metricName?: string }).metricName?.endsWith('_count'));
-    return counts.reduce((sum, { value }) => sum + value, 0);
+    // The tip is also polled once a second.
+    return counts.reduce((sum, { labels, value }) => sum + (labels.query === 'tip' ? 0 : value), 0);
   };
   heard(node).committed(await commit());
   heard(node).step(1);
