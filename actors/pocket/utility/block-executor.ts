@@ -1,3 +1,4 @@
+import type { Peer } from '../../../runtime/actor/actor.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { ABSENT } from '../../../wasm/key-table.ts';
 import { bodyRootOf, encodeHeader, HASH_BYTES, locateBlock, requireBodyRoot } from '../chain/blocks/block.ts';
@@ -7,7 +8,7 @@ import { findHaltReason } from '../chain/governance/halt.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
-import { persistenceProtocol, type RelayRequest } from '../persistence/protocol.ts';
+import type { PersistenceProtocol, RelayRequest } from '../persistence/protocol.ts';
 import { asBlockInvalid, BlockChecker, judged } from './block-checker.ts';
 import { AdaptiveBlockSize } from './core/adaptive-block-size.ts';
 import { BatchLedger, type BatchView, type BlockOutcome } from './core/batch/batch-ledger.ts';
@@ -44,6 +45,7 @@ const MAX_LOOKAHEAD_BLOCKS = 65_536;
 /** Proposes and executes blocks: reads all touched keys, runs the pure ledger, and stages the result durably. */
 export class BlockExecutor {
   readonly #context: UtilityContext;
+  readonly #persistence: Peer<PersistenceProtocol>;
   /** The rules at genesis. */
   readonly #rules: LedgerRules;
   readonly #keeper: MempoolSync;
@@ -59,6 +61,7 @@ export class BlockExecutor {
 
   constructor(
     context: UtilityContext,
+    persistence: Peer<PersistenceProtocol>,
     rules: LedgerRules,
     keeper: MempoolSync,
     verifier: Verifier,
@@ -66,6 +69,7 @@ export class BlockExecutor {
     metrics: UtilityMetrics,
   ) {
     this.#context = context;
+    this.#persistence = persistence;
     this.#rules = rules;
     this.#keeper = keeper;
     this.#verifier = verifier;
@@ -165,7 +169,7 @@ export class BlockExecutor {
 
   /** The rules of the block at `height` on this parent. @throws UPGRADE_NEEDED, HALT_HEIGHT_REACHED */
   async #rulesAfter(parent: Uint8Array, height: bigint, trace: string): Promise<LedgerRules> {
-    const { params } = await this.#context.peer(persistenceProtocol).ask('params', { at: parent }, { trace });
+    const { params } = await this.#persistence.ask('params', { at: parent }, { trace });
     const before = new Map(params);
     const halt = findHaltReason(before, height, this.#context.config.haltHeight);
     if (halt !== null) throw halt;
@@ -238,7 +242,7 @@ export class BlockExecutor {
     rules: LedgerRules,
     trace: string,
   ): Promise<{ parent: Parent; view: BatchView }> {
-    const persistence = this.#context.peer(persistenceProtocol);
+    const persistence = this.#persistence;
     const withRelays = relaysAt(rules, height) !== null;
     const accounts = new BlockBalances(batch, proposer);
     const keys = { accounts: accounts.unread(), pools: touchedPools(withRelays), replayKeys: batch.replayKeys };
@@ -258,7 +262,7 @@ export class BlockExecutor {
   }
 
   async #readRelays(at: Uint8Array, request: RelayRequest, rules: LedgerRules, trace: string): Promise<RelayView> {
-    const answer = await this.#context.peer(persistenceProtocol).ask('relays', { at, ...request }, { trace });
+    const answer = await this.#persistence.ask('relays', { at, ...request }, { trace });
     this.#sessions = answer.sessions;
     return relayView(request, answer, rules);
   }
@@ -271,7 +275,7 @@ export class BlockExecutor {
     { isDecided, trace }: { isDecided: boolean; trace: string },
   ) {
     const block = { header, body: batch.transactions.bytes, ...outcome, isDecided };
-    const staged = await this.#context.peer(persistenceProtocol).ask('stage', block, { trace });
+    const staged = await this.#persistence.ask('stage', block, { trace });
     this.#keeper.staged(staged.blockHash, batch);
     return staged;
   }

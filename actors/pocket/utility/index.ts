@@ -36,9 +36,9 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
     await keeper.journal.open();
     const admitter = new BatchAdmitter(context, keeper, verifier, metrics);
     const gossip = new GossipIntake(context, keeper, admitter, metrics, () => intake.wake());
-    const blocks = new BlockExecutor(context, rules, keeper, verifier, gossip, metrics);
     const executorFor = (persistence: Peer<PersistenceProtocol>) =>
-      new BlockExecutor({ ...context, peer: () => persistence as never }, rules, keeper, verifier, gossip, metrics);
+      new BlockExecutor(context, persistence, rules, keeper, verifier, gossip, metrics);
+    const blocks = executorFor(context.peer(persistenceProtocol));
     const intake: Intake = new Intake(context, keeper, admitter, gossip, blocks);
     const regossip = new Regossip(context.clock, keeper.mempool, admitter);
     return {

@@ -1,5 +1,5 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
-import { hasCode } from '../../../runtime/errors.ts';
+import { hasCode, isTrap } from '../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/messaging/protocol.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { equalBytes } from '../chain/encoding/hex.ts';
@@ -26,8 +26,9 @@ export async function executeRun(
   try {
     if (blocks.length > 1) await executor.preverify(blocks);
     for (const block of blocks) await executor.execute(block, true, trace, true);
-  } catch {
+  } catch (error) {
     // The block that failed is executed again on its own, which reports the reason.
+    if (isTrap(error)) throw error;
   }
   return pipeline.countStaged();
 }

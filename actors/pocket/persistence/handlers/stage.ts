@@ -16,8 +16,12 @@ export async function stageBlock(
   const done = metrics.stageSeconds.startTimer();
   const header = decodeHeader(request.header);
   const isComplete = header.stateHash.length > 0;
-  if (isComplete && (await isKnown(store, blockHash(header), header.height, deadlineMs))) {
-    return { header: request.header, blockHash: blockHash(header) };
+  if (isComplete) {
+    const hash = blockHash(header);
+    // A decided block above the tip is staged before the first await: in a run, the reads for its child follow at once.
+    const isOld = header.height <= chain.state.tip.header.height;
+    const isKnown = isOld ? await isCommitted(store, hash, header.height, deadlineMs) : chain.state.staged(hash);
+    if (isKnown) return { header: request.header, blockHash: hash };
   }
   chain.requireNotRestoring();
   const { state } = chain;
@@ -34,15 +38,12 @@ export async function stageBlock(
   return { header: encodeHeader(block.header), blockHash: block.hash };
 }
 
-/** True if the block is already staged or committed. */
-async function isKnown(
-  { chain, database }: Store,
+async function isCommitted(
+  { database }: Store,
   hash: Uint8Array,
   height: bigint,
   deadlineMs: number,
 ): Promise<boolean> {
-  if (chain.state.staged(hash) !== undefined) return true;
-  if (height > chain.state.tip.header.height) return false;
   const stored = await database.run(deadlineMs, (sql) => readHashAt(sql, height));
   return stored !== null && equalBytes(stored, hash);
 }
