@@ -49,8 +49,8 @@ export type CoreRequest =
   | { kind: 'fetchBlocks'; from: Uint8Array; height: bigint; count: number; timeoutMs: number }
   /** The blocks and snapshots that a peer can serve. */
   | { kind: 'fetchMetadata'; from: Uint8Array; timeoutMs: number }
-  /** One header with its commit QC. */
-  | { kind: 'fetchHeader'; from: Uint8Array; height: bigint; timeoutMs: number }
+  /** One header with its commit QC. If the height is pruned at the peer, it sends the next header that it has kept. */
+  | { kind: 'fetchHeader'; from: Uint8Array; height: bigint; isPruned: boolean; timeoutMs: number }
   | { kind: 'fetchManifest'; from: Uint8Array; height: bigint; timeoutMs: number }
   | { kind: 'fetchChunk'; from: Uint8Array; height: bigint; index: number; timeoutMs: number }
   /** Restoring a snapshot in persistence: begin (returns the missing chunks), store each chunk, finish. */

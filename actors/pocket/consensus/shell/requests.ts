@@ -175,7 +175,8 @@ function requestOf(ask: PeerRequest): SyncRequest {
     case 'fetchMetadata':
       return { kind: 'metadata' };
     case 'fetchHeader':
-      return { kind: 'headers', from: ask.height, count: 1 };
+      // A request for a single header is never answered with another height.
+      return { kind: 'headers', from: ask.height, count: ask.isPruned ? 2 : 1 };
     case 'fetchManifest':
       return { kind: 'manifest', height: ask.height };
     case 'fetchChunk':

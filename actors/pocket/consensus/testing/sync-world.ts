@@ -23,8 +23,10 @@ export type Behaviour =
   /** Is connected but never responds. */
   | 'stalls'
   | 'away'
-  /** Has nothing below its snapshot. */
+  /** Below its snapshot, has only the headers that change the validator set. */
   | 'pruned'
+  /** Has nothing below its snapshot. */
+  | 'restored'
   /** Serves certificates with invalid signatures. */
   | 'forges certificates'
   /** Serves false blocks with the certificates of the decided ones. */
@@ -95,6 +97,7 @@ interface Task {
   run(): void;
 }
 
+const SHORT: readonly Behaviour[] = ['pruned', 'restored'];
 const LATENCY_MS = 5;
 /** A peer's speed in bytes per ms. */
 const SPEED = 1_000;
@@ -384,7 +387,7 @@ export class SyncWorld {
       case 'fetchBlocks':
         return { kind: 'blocks', id, blocks: this.#blocks(ask.height, ask.count, behaviour) };
       case 'fetchHeader':
-        return { kind: 'headers', id, headers: this.#headers(ask.height, behaviour) };
+        return { kind: 'headers', id, headers: this.#headers(ask, behaviour) };
       case 'fetchManifest':
         if (behaviour === 'forges snapshots') return { kind: 'manifest', id, manifest: Uint8Array.of(1, 2, 3) };
         if (behaviour === 'forges seals') return { kind: 'manifest', id, manifest: this.#snapshots?.forged ?? null };
@@ -407,14 +410,14 @@ export class SyncWorld {
     if (behaviour === 'drips headers') return { minHeight: 1n, maxHeight: ENDLESS, tipHash, snapshots: [ENDLESS] };
     if (behaviour === 'plants') return { minHeight: 1n, maxHeight: CLAIMED, tipHash, snapshots: [CLAIMED] };
     if (behaviour === 'empty') return { minHeight: 1n, maxHeight: 0n, tipHash, snapshots: [] };
-    const minHeight = behaviour === 'pruned' ? this.earliest : 1n;
+    const minHeight = SHORT.includes(behaviour) ? this.earliest : 1n;
     return { minHeight, maxHeight: chain.height, tipHash, snapshots };
   }
 
   #blocks(from: bigint, count: number, behaviour: Behaviour) {
     const { chain } = this.#options;
     if (EMPTY_HANDED.includes(behaviour)) return [];
-    if (behaviour === 'pruned' && from < this.earliest) {
+    if (SHORT.includes(behaviour) && from < this.earliest) {
       this.prunedRequests++;
       return [];
     }
@@ -447,7 +450,13 @@ export class SyncWorld {
     return found;
   }
 
-  #headers(height: bigint, behaviour: Behaviour) {
+  #headers({ height, isPruned }: { height: bigint; isPruned: boolean }, behaviour: Behaviour) {
+    const { chain, snapshotAt = 0n } = this.#options;
+    if (SHORT.includes(behaviour) && height < snapshotAt) {
+      let kept = behaviour === 'pruned' ? height : snapshotAt - 1n;
+      while (kept < snapshotAt - 1n && chain.shown(kept)!.validators.length === 0) kept++;
+      return isPruned ? [chain.shown(kept)!] : [];
+    }
     if (behaviour === 'drips headers') {
       const { header } = decodeBlock(this.#options.chain.at(1n)!.bytes);
       const foreign = encodeHeader({ ...header, height, valSetHash: new Uint8Array(32).fill(7) });

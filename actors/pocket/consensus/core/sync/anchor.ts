@@ -5,7 +5,7 @@ import { decodeValidatorSet, type ValidatorSet, validatorSetHash } from '../../.
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { emit, type State } from '../state.ts';
-import { penalizePeer } from './peers.ts';
+import { backOffPeer, penalizePeer } from './peers.ts';
 import type { Anchor, SyncPeer } from './state.ts';
 
 /** The local tip is trusted: it is either the genesis block or was verified by certificates. */
@@ -51,6 +51,17 @@ export function verifyProbe(s: State, anchor: Anchor, probe: bigint, shown: Sync
     anchor.changed = null;
     penalizePeer(s, changed.peer, 'header_validators');
   }
+}
+
+/** Verifies the first header after the trusted one that a pruned peer has kept, and advances the anchor. */
+export function verifyKeptHeader(s: State, anchor: Anchor, goal: bigint, shown: SyncedHeader, peer: SyncPeer) {
+  const header = nullIfInvalid(() => decodeHeader(shown.header));
+  if (!header || header.height <= anchor.trusted.header.height) return penalizePeer(s, peer, 'header_malformed');
+  // An honest peer that started from a snapshot lacks the earlier changes, and one that went on pruning may have passed the goal.
+  const isUsable = header.height <= goal && equalBytes(header.valSetHash, anchor.trusted.header.nextValSetHash);
+  if (!isUsable) return backOffPeer(s, peer, 'empty');
+  verifyProbe(s, anchor, header.height, shown, peer);
+  if (anchor.changed && anchor.changed.height <= anchor.trusted.header.height) anchor.changed = null;
 }
 
 function isProven(s: State, { trusted, validators }: Anchor, header: Header, commitQc: Uint8Array): boolean {

@@ -8,7 +8,7 @@ import type { Tip } from '../../../persistence/protocol.ts';
 import type { RestoreRequest, SnapshotStage } from '../effect.ts';
 import { ask, cancelRequests, canRequest, findPendingRequest, getKnownBlock, report, type State } from '../state.ts';
 import { enterHeight } from '../voting/pacemaker.ts';
-import { anchorAtTip, nextProbe, verifyProbe } from './anchor.ts';
+import { anchorAtTip, nextProbe, verifyKeptHeader, verifyProbe } from './anchor.ts';
 import { startCatchup } from './catchup.ts';
 import { backOffPeer, choosePeer, isAvailable, measureRate, penalizePeer, send, timeoutFor } from './peers.ts';
 import type { Offer, PendingRequest, SnapshotSync, SyncPeer } from './state.ts';
@@ -126,12 +126,23 @@ function isServed(s: State, height: bigint): boolean {
 
 function askHeader(s: State, snapshot: SnapshotSync) {
   if (isPending(s, 'fetchHeader')) return;
-  const height = nextProbe(snapshot.anchor, snapshot.height);
-  const has = (peer: SyncPeer) => peer.known && peer.min <= height && height <= peer.max && offers(peer, snapshot);
+  const { anchor } = snapshot;
+  const probe = nextProbe(anchor, snapshot.height);
+  const has = (peer: SyncPeer) =>
+    peer.known && (peer.min <= probe || anchor.changed !== null) && probe <= peer.max && offers(peer, snapshot);
   const peer = choosePeer(s, has);
   if (!peer && ![...s.sync.peers.values()].some((one) => isAvailable(s, one) && has(one))) return abandon(s, snapshot);
   if (!peer) return;
-  send(s, peer, { kind: 'fetchHeader', from: peer.address, height, timeoutMs: timeoutFor(peer, HEADER_BYTES) });
+  // A pruned peer cannot bisect, but it keeps the headers that change the validator set.
+  const isPruned = probe < peer.min;
+  const height = isPruned ? anchor.trusted.header.height + 1n : probe;
+  send(s, peer, {
+    kind: 'fetchHeader',
+    from: peer.address,
+    height,
+    isPruned,
+    timeoutMs: timeoutFor(peer, HEADER_BYTES),
+  });
 }
 
 /** Handles a probed header. Once the snapshot's header is verified, its height is proven to be decided. */
@@ -140,7 +151,8 @@ export function onHeader(s: State, { peer, ask: question }: PendingRequest, head
   if (snapshot?.stage !== 'headers' || question.kind !== 'fetchHeader') return;
   const [shown] = headers;
   if (!shown) return backOffPeer(s, peer, 'empty');
-  verifyProbe(s, snapshot.anchor, question.height, shown, peer);
+  if (question.isPruned) verifyKeptHeader(s, snapshot.anchor, snapshot.height, shown, peer);
+  else verifyProbe(s, snapshot.anchor, question.height, shown, peer);
   if (snapshot.anchor.trusted.header.height !== snapshot.height) return;
   startCatchup(s, snapshot.height);
   enter(s, snapshot, 'manifests');

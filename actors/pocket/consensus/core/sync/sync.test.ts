@@ -345,6 +345,13 @@ describe('snapshot sync', () => {
     assert.equal(one.restores, 1);
   });
 
+  it('is verified across validator set changes that its peers have pruned', () => {
+    const chain = new Chain(320, [1, 40, 41, 298, 299]);
+    const one = world({ chain, peers: peersOf('restored', 'pruned'), snapshotAt: 300n });
+    catchesUp(one, chain);
+    assert.deepEqual([one.restores, ...one.badPeers()], [1]);
+  });
+
   it('is verified by a header chain across validator set changes', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 300 }), { maxLength: 6 }), (changes) => {
