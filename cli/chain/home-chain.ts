@@ -4,10 +4,12 @@ import type { Logger } from 'pino';
 import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { scheduleOf } from '../../actors/pocket/chain/governance/activation.ts';
 import { type RelayRules, relayRulesOf } from '../../actors/pocket/chain/relays/relay-rules.ts';
+import type { DatabaseConfig } from '../../actors/pocket/persistence/config.ts';
 import { Database } from '../../actors/pocket/persistence/io/database.ts';
 import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { hasGenesis, requireGenesis } from '../../actors/pocket/persistence/io/open-chain.ts';
 import { startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
+import { findDataDirectory } from '../../actors/pocket/persistence/io/server/location.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
 import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -31,9 +33,16 @@ export interface HomeChain {
   /** Null if the network has no relays. */
   readonly relays: RelayRules | null;
   readonly database: Database;
+  /** The home's `database` configuration. Its `url` is that of the server in use. */
+  readonly settings: DatabaseConfig;
+  /** The data directory of the embedded server. Undefined with an external one. */
+  readonly dataDirectory: string | undefined;
+  /** True if another process, normally the node, holds the home. */
+  readonly isRunning: boolean;
+  readonly log: Logger;
 }
 interface Options extends TargetFlags {
-  /** The work is read-only, so the node may be running. Otherwise the home is locked and no node can start. */
+  /** The work is safe while the node runs. Otherwise the home is locked and no node can start. */
   readonly mayRun?: boolean;
   /** Write the genesis state if there is no chain yet. */
   readonly mayBeNew?: boolean;
@@ -73,7 +82,10 @@ export async function withChain<T>(options: Options, work: (chain: HomeChain) =>
         // A node does the same at every start.
         if (release !== null) await migrate(database, { schema: config.schema, deadlineMs: NO_DEADLINE, log });
         await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, source, log));
-        return await work({ layout, genesis, relays, database });
+        const settings = { ...config, url: server };
+        const dataDirectory = config.url === '' ? findDataDirectory(layout.home) : undefined;
+        const isRunning = release === null;
+        return await work({ layout, genesis, relays, database, settings, dataDirectory, isRunning, log });
       } finally {
         await database.close();
       }

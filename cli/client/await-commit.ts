@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
-import { blockHashes, latestHeight } from './block-hashes.ts';
+import { hasBlock, latestHeight } from './block-hashes.ts';
 import type { NodeClient } from './node-client.ts';
 
 /** The wait ends when the node commits no block for this long. */
@@ -67,9 +67,9 @@ async function findTransaction(client: NodeClient, hash: string): Promise<Commit
 
 async function expiryError(client: NodeClient, pending: PendingTransaction): Promise<CodedError> {
   const { hash, firstHeight, lastHeight } = pending;
-  // A node that jumped ahead with a snapshot cannot tell what the blocks in between contained.
-  const [first] = await blockHashes(client, firstHeight, firstHeight);
-  if (first === undefined) return unknownOutcome(pending, `${client.url} does not have block ${firstHeight}`);
+  // A node that pruned the blocks, or skipped them with a snapshot, cannot tell what they contained.
+  if (!(await hasBlock(client, firstHeight)))
+    return unknownOutcome(pending, `${client.url} does not have block ${firstHeight}`);
   const message = `Transaction ${hash} expired at height ${lastHeight} and was not committed. No fee was charged. It is safe to send again.`;
   return new CodedError('TX_EXPIRED', message, { hash });
 }

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError, hasCode } from '../../runtime/errors.ts';
 import type { NodeClient } from './node-client.ts';
 
 /** The most heights that a node returns per request. */
@@ -24,6 +24,16 @@ export async function blockHashes(client: NodeClient, from: number, to: number):
   const answer = rowsSchema.safeParse(await client.getJson(`/v1/query/tx_hashes?from=${from}&to=${last}`));
   if (answer.success) return answer.data;
   throw new CodedError('NODE_ANSWER', `${client.url}/v1/query/tx_hashes returned an unexpected response`);
+}
+
+/** False if the node has pruned the block, started from a later snapshot, or has not reached it. */
+export async function hasBlock(client: NodeClient, height: number): Promise<boolean> {
+  try {
+    return (await blockHashes(client, height, height)).length > 0;
+  } catch (error) {
+    if (hasCode(error, 'HEIGHT_PRUNED')) return false;
+    throw error;
+  }
 }
 
 /** All committed heights of the range in order, page by page. Ends early where the node has no more. */

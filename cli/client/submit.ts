@@ -111,7 +111,7 @@ const blockSchema = z.object({ block: z.object({ block_header: z.object({ networ
 async function networkId(client: NodeClient): Promise<string> {
   const answer = blockSchema.safeParse(
     await client.postJson('/v1/query/block', {}).catch((error: unknown) => {
-      if (hasCode(error, 'BLOCK_NOT_FOUND')) return null;
+      if (hasCode(error, 'BLOCK_NOT_FOUND') || hasCode(error, 'HEIGHT_PRUNED')) return null;
       throw error;
     }),
   );

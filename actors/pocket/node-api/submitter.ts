@@ -39,7 +39,8 @@ export class Submitter {
 
   /** A block's beacon, which is its hash in protocol version 1. Null if the node does not have the block. */
   async beacon(height: bigint): Promise<Uint8Array | null> {
-    const [block] = await this.#api.ask(`/v1/query/tx_hashes?from=${height}&to=${height}`, null, hashesSchema);
+    const answer = this.#api.ask(`/v1/query/tx_hashes?from=${height}&to=${height}`, null, hashesSchema);
+    const [block] = (await orNull(answer, 'HEIGHT_PRUNED')) ?? [];
     return block === undefined ? null : fromHex(block.beacon ?? block.block_hash);
   }
 

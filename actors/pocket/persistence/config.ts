@@ -61,7 +61,7 @@ export const databaseConfigSchema = z.strictObject({
         'two are kept, at about 60 bytes per account each. 0 disables snapshots',
     ),
 });
-type DatabaseConfig = z.infer<typeof databaseConfigSchema>;
+export type DatabaseConfig = z.infer<typeof databaseConfigSchema>;
 
 /** The start configuration of the actor. */
 export interface PersistenceStart extends Schedule {

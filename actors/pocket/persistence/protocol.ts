@@ -322,7 +322,10 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['height', 'tree', 'key'],
       ['header', 'commitQc', 'validators', 'value', 'proof'],
     ),
-    /** At most `count` committed headers, and about 4 MB, for light clients. Empty above the tip and below the first stored header. */
+    /**
+     * At most `count` committed headers, and about 4 MB, for light clients. Empty above the tip and below the first stored header.
+     * On a pruned chain, a `count` above 1 then gets the next header that was kept: a validator set change, or the first stored one.
+     */
     headers: question<{ from: bigint; count: number }, { headers: StoredHeader[] }>(
       'sync',
       10_000,

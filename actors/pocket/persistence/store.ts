@@ -14,6 +14,7 @@ import { Indexer } from './io/history/indexer.ts';
 import { migrate } from './io/migrate.ts';
 import { openChain } from './io/open-chain.ts';
 import { DiskGauges } from './io/pruning/disk-gauges.ts';
+import { Pruner } from './io/pruning/pruner.ts';
 import { Snapshots } from './io/snapshots/snapshots.ts';
 import { LiveChain } from './live-chain.ts';
 import { type PersistenceMetrics, persistenceMetrics } from './metrics.ts';
@@ -41,6 +42,7 @@ export interface Store {
   readonly saved: WeakSet<StagedBlock>;
   readonly snapshots: Snapshots;
   readonly disk: DiskGauges;
+  readonly pruner: Pruner;
   readonly rules: ValidatorRules;
   readonly relays: RelayRules | null;
   readonly proofs: ProofLimits;
@@ -92,6 +94,9 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const indexer = new Indexer({ database, clock, log, metrics, tip: () => chain.state.tip.header.height });
     indexer.start();
     const saved = new WeakSet<StagedBlock>();
+    const target = { settings, genesis, snapshots: config.snapshots, isEmbedded: config.dataDirectory !== undefined };
+    const pruner = new Pruner({ target, clock, log, metrics, tip: () => chain.tip.height });
+    pruner.start();
     const rules = validatorRules(genesis);
     const store = {
       context,
@@ -103,6 +108,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
       saved,
       snapshots,
       disk,
+      pruner,
       rules,
       relays,
       proofs,
@@ -116,8 +122,9 @@ export async function openStore(context: Store['context']): Promise<Store> {
   }
 }
 
-export async function closeStore({ monitor, indexer, snapshots, disk, database }: Store): Promise<void> {
+export async function closeStore({ monitor, indexer, snapshots, disk, pruner, database }: Store): Promise<void> {
   disk.stop();
+  await pruner.stop();
   monitor.stop();
   indexer.stop();
   await snapshots.stop();

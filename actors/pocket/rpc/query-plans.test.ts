@@ -85,6 +85,7 @@ const counting = (items: number): number => LOOKUP + 4 * items;
 /** Route, request (null for GET), and the most database pages that it may touch. */
 const BUDGETS: readonly [string, object | null, number][] = [
   ['height', null, LOOKUP],
+  ['retention', null, LOOKUP],
   ['tx_hashes?from=5000&to=5009', null, LOOKUP],
   ['all_chain_params', null, LOOKUP],
   ['param', { param_name: 'message_send_fee' }, LOOKUP],

@@ -2,6 +2,8 @@ import { Command } from 'commander';
 import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { displayPath, EXIT_FAILED, note, print, printJson, programName } from '../../terminal/terminal.ts';
+import { pruneCommand } from './prune-command.ts';
+import { statsCommand } from './stats-command.ts';
 
 /** Interval between progress lines. */
 const PROGRESS_MS = 3_000;
@@ -14,9 +16,19 @@ interface Flags extends TargetFlags {
 
 export function dbCommand(): Command {
   return new Command('db')
-    .description("Check a node's database for corruption")
-    .addHelpText('after', '\nExample:\n  $ potoroo db check --home ./node\n')
-    .addCommand(checkCommand());
+    .description("Check, measure and prune a node's database")
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo db check --home ./node
+  $ potoroo db stats --home ./node
+  $ potoroo db prune --home ./node --keep 100000
+`,
+    )
+    .addCommand(checkCommand())
+    .addCommand(statsCommand())
+    .addCommand(pruneCommand());
 }
 
 function checkCommand(): Command {

@@ -8,7 +8,7 @@ import type { NodeCommand } from './control.ts';
 import { type LocalnetLayout, type LocalnetStatus, type NodeStatus, writeStatus } from './files.ts';
 import { LocalNode } from './local-node.ts';
 import { NodeObserver, type NodeView } from './node-observer.ts';
-import { type ChainVerification, verifyChain } from './verify.ts';
+import { type ChainVerification, verifyNodes } from './verify.ts';
 
 /**
  * Nodes that start at the same time. More would bring each close to its start-up timeouts. Fewer would take longer, because the
@@ -138,11 +138,11 @@ export class Localnet {
   /**
    * Compares the chains of all nodes up to their common height, and checks that they contain the accepted transactions.
    */
-  async verify(from: number, accepted: readonly string[]): Promise<ChainVerification> {
+  async verify(from: number, accepted: readonly string[], seen = 0): Promise<ChainVerification> {
     const to = await this.#commonHeight();
     const clients = this.#status.nodes.map((node) => new NodeClient(node.rpc_url, { timeoutMs: VERIFY_TIMEOUT_MS }));
     try {
-      return await verifyChain(clients, { from, to }, accepted);
+      return await verifyNodes(clients, { from, to }, { accepted, seen });
     } finally {
       for (const client of clients) client.close();
     }

@@ -265,7 +265,7 @@ async function conclude(options: LocalnetOptions, network: Localnet, run: Run, s
 async function gather(network: Localnet, { from, load, chaos }: Run): Promise<ReportParts> {
   const { figures, accepted } = (await load?.finish()) ?? { figures: Load.NOTHING, accepted: [] };
   await Promise.all([network.look(), network.countRestarts()]);
-  const verdict = await network.verify(from, accepted);
+  const verdict = await network.verify(from, accepted, figures.committed);
   return {
     validators: network.status.validators,
     verdict,

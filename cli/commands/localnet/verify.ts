@@ -1,4 +1,4 @@
-import { allBlockHashes, type BlockHashes } from '../../client/block-hashes.ts';
+import { allBlockHashes, type BlockHashes, hasBlock } from '../../client/block-hashes.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 
 /** The result of comparing the chains of all nodes. */
@@ -18,17 +18,35 @@ export interface ChainVerification {
 }
 
 /**
+ * Like `verifyChain`, but a node without the early blocks is compared only at the last height, whose hash covers the whole chain.
+ * @param seen how many of the accepted transactions were seen in blocks during the run. It counts if no node has all blocks.
+ */
+export async function verifyNodes(
+  clients: readonly NodeClient[],
+  range: { from: number; to: number },
+  { accepted, seen }: { accepted: readonly string[]; seen: number },
+): Promise<ChainVerification> {
+  const hasAll = await Promise.all(clients.map((client) => range.to < 1 || hasBlock(client, 1)));
+  const archives = clients.filter((_, index) => hasAll[index]);
+  if (archives.length === clients.length) return verifyChain(clients, range, accepted);
+  const last = await verifyChain(clients, { ...range, first: range.to }, []);
+  if (!last.equal || archives.length === 0) return { ...last, committed: Math.min(seen, accepted.length) };
+  return verifyChain(archives, range, accepted);
+}
+
+/**
  * Compares all nodes at every height from genesis, and checks that they contain the accepted transactions.
  * @param from intervals are measured above this height
  * @param to the last height
+ * @param first the first height, if not genesis
  */
 export async function verifyChain(
   clients: readonly NodeClient[],
-  range: { from: number; to: number },
+  range: { from: number; to: number; first?: number },
   accepted: readonly string[],
 ): Promise<ChainVerification> {
   const found = clients.map(() => new Map<string, number>(accepted.map((hash) => [hash, 0])));
-  const chains = clients.map((client) => allBlockHashes(client, 0, range.to));
+  const chains = clients.map((client) => allBlockHashes(client, range.first ?? 0, range.to));
   const intervalsMs: number[] = [];
   let height = -1;
   let difference = '';

@@ -30,6 +30,7 @@ export const healthSchema = z.object({
 export const syncSchema = z.object({
   sync: z.object({ target: z.number(), rate_blocks_per_s: z.number(), eta_s: z.number().nullable() }),
 });
+const retentionSchema = z.object({ pruned: z.boolean(), blocks_from: z.number() });
 
 export type Health = z.infer<typeof healthSchema>;
 type Sync = z.infer<typeof syncSchema>['sync'];
@@ -53,6 +54,7 @@ export interface NodeProbe {
   /** Why the health request failed, as `CODE: message`. */
   readonly silence: string;
   readonly sync: Sync | null;
+  readonly retention: z.infer<typeof retentionSchema> | null;
   readonly actors: readonly ActorSummary[];
   readonly rssBytes: number | null;
 }
@@ -63,13 +65,14 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
   const [pid, host] = holder === null ? [null, null] : [holder.pid, remoteHostName(holder)];
   const node = pid === null ? null : readNodeFile(layout);
   if (node === null) {
-    const unknown = { startedMs: null, health: null, sync: null, rssBytes: null };
+    const unknown = { startedMs: null, health: null, sync: null, retention: null, rssBytes: null };
     const hasNode = pid !== null || [layout.genesis, layout.validatorKey, layout.signer].some(existsSync);
     return { ...unknown, hasNode, pid, host, silence: '', actors: [] };
   }
-  const [health, sync, actors, metrics] = await Promise.all([
+  const [health, sync, retention, actors, metrics] = await Promise.all([
     ask(node.rpc_url, '/v1/health', healthSchema),
     ask(node.rpc_url, '/v1/consensus/state', syncSchema),
+    ask(node.rpc_url, '/v1/query/retention', retentionSchema),
     new AdminClient(layout.home).status().catch((): ActorStatus[] => []),
     text(node.metrics_url, '/metrics').catch(() => ''),
   ]);
@@ -81,6 +84,7 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
     health: 'answer' in health ? health.answer : null,
     silence: 'answer' in health ? '' : health.silence,
     sync: 'answer' in sync ? sync.answer.sync : null,
+    retention: 'answer' in retention ? retention.answer : null,
     actors,
     rssBytes: sumMetric(metrics, 'process_resident_memory_bytes') || null,
   };

@@ -31,6 +31,9 @@ export interface StatusReport extends RelayStatus {
   readonly exit: number;
   readonly height: number | null;
   readonly block_age_s: number | null;
+  /** The first stored block; 0 if the node has all. */
+  readonly blocks_from: number | null;
+  readonly pruned: boolean | null;
   readonly sync_target: number | null;
   readonly sync_eta_s: number | null;
   readonly peers: number | null;
@@ -64,6 +67,8 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     height: known(health?.height),
     // The clock of a proposer may be ahead of ours.
     block_age_s: sinceBlockMs === null ? null : Math.max(0, Math.round(sinceBlockMs / 1_000)),
+    blocks_from: view.retention?.blocks_from ?? null,
+    pruned: view.retention?.pruned ?? null,
     sync_target: state === 'syncing' ? (sync?.target ?? null) : null,
     sync_eta_s: state === 'syncing' ? (sync?.eta_s ?? null) : null,
     peers: known(health?.peers),
@@ -126,6 +131,10 @@ export function formatStatusReport(verdict: StatusReport): string[] {
   const lines = [`state    ${STATE_TEXTS[state]}${at}${agoText(verdict.block_age_s)}`];
   if (state !== 'stopped' && state !== 'no_node') {
     lines.push(`peers    ${verdict.peers ?? 'unknown'}`, `process  ${processText(verdict)}`);
+  }
+  if (verdict.blocks_from) {
+    const cause = verdict.pruned ? 'earlier ones are pruned' : 'the node started from a snapshot';
+    lines.push(`history  blocks from ${verdict.blocks_from} on; ${cause}`);
   }
   lines.push(...formatRelayRoles(verdict));
   if (problems.length === 0) lines.push('problem  none');

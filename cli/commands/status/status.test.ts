@@ -24,6 +24,7 @@ const WELL: NodeProbe = {
   health: HEALTH,
   silence: '',
   sync: { target: 812, rate_blocks_per_s: 1, eta_s: 0 },
+  retention: { pruned: false, blocks_from: 0 },
   actors: [],
   rssBytes: 302e6,
 };
@@ -41,6 +42,11 @@ test('a healthy validator is shown in four lines', () => {
     'process  4711, up for 2.0 h, 302 MB; no actor restarts',
     'problem  none',
   ]);
+});
+
+test('a pruned node says which blocks it has', () => {
+  const retention = { pruned: true, blocks_from: 700 };
+  assert.equal(lines({ retention })[3], 'history  blocks from 700 on; earlier ones are pruned');
 });
 
 test('a node in another container is identified as such', () => {

@@ -6,6 +6,8 @@ import { type NodeApi, orNull } from '../../node-api/node-api.ts';
 import { fetchSession } from '../../node-api/session-api.ts';
 import { Submitter } from '../../node-api/submitter.ts';
 
+/** The node started from a later snapshot, or has pruned the height. */
+const NO_HISTORY = ['BLOCK_NOT_FOUND', 'HEIGHT_PRUNED'];
 const amountSchema = z
   .string()
   .regex(/^[0-9]{1,78}$/)
@@ -56,7 +58,7 @@ export class ChainApi extends Submitter {
   /** The claims that were open at a past height. Empty if the node cannot tell. */
   async pastClaims(parties: { servicer: string; application: string }, height: bigint): Promise<OpenClaim[]> {
     const claims = this.#pages({ ...parties, height: Number(height) });
-    return (await orNull(claims, 'INVALID_REQUEST', 'BLOCK_NOT_FOUND')) ?? [];
+    return (await orNull(claims, 'INVALID_REQUEST', ...NO_HISTORY)) ?? [];
   }
 
   async #claimsOf(servicers: readonly string[]): Promise<OpenClaim[]> {
@@ -80,7 +82,7 @@ export class ChainApi extends Submitter {
   /** A servicer's stake in uPOKT after the block of a height. Null if the node does not have that state. */
   async stakeAt(address: string, height: bigint): Promise<bigint | null> {
     const answer = this.#api.ask('/v1/query/servicer', { address, height: Number(height) }, stakeSchema);
-    return (await orNull(answer, 'BLOCK_NOT_FOUND'))?.staked_amount ?? null;
+    return (await orNull(answer, ...NO_HISTORY))?.staked_amount ?? null;
   }
 
   /** The part of its pay that a servicer's report card left it in a block, in parts per million. All of it if the node cannot tell. */
@@ -90,7 +92,7 @@ export class ChainApi extends Submitter {
       { servicer, height: Number(height), per_page: PAGE },
       cardsSchema,
     );
-    const cards = (await orNull(answer, 'BLOCK_NOT_FOUND'))?.report_cards;
+    const cards = (await orNull(answer, ...NO_HISTORY))?.report_cards;
     return cards?.find((card) => card.service === service)?.pay_ppm ?? FULL_SCORE;
   }
 

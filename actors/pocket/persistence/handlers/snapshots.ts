@@ -10,7 +10,7 @@ export async function listSnapshots(
 ): Promise<Reply<'snapshots'>> {
   const { blocksFrom } = await database.run(deadlineMs, readExtent);
   // Genesis is not served as a block.
-  return { heights: snapshots.heights, earliest: blocksFrom > 1n ? blocksFrom : 1n };
+  return { heights: await snapshots.heights(blocksFrom), earliest: blocksFrom > 1n ? blocksFrom : 1n };
 }
 
 /** Replaces the chain with the downloaded snapshot. The transaction waits for a commit in progress; no later one starts. */

@@ -7,13 +7,13 @@ import { decodeService } from '../../chain/state/service.ts';
 import type { AccountRow } from '../protocol.ts';
 import type { Transaction } from './database.ts';
 import { decodeActorRow, readActorRowsAt, readValuesAt } from './load-state.ts';
-import { readExtent } from './read-chain.ts';
+import { readExtent, requireUnpruned } from './read-chain.ts';
 import { balancesAt, paramsAt } from './snapshots/snapshot-write.ts';
 
 /**
  * Reads the whole state at a height. Rows are versioned by height, so the node may keep running.
  * @param wanted 0 for the latest height
- * @throws BLOCK_NOT_FOUND
+ * @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED
  */
 export async function exportState(
   tx: Transaction,
@@ -21,8 +21,9 @@ export async function exportState(
 ): Promise<{ height: bigint; blockHash: Uint8Array; state: ExportedState }> {
   await tx()`set transaction isolation level repeatable read, read only`;
   await tx()`set local statement_timeout = 0`;
-  const { stateFrom, latest } = await readExtent(tx());
+  const { stateFrom, latest, isPruned } = await readExtent(tx());
   const height = wanted === 0n ? latest : wanted;
+  requireUnpruned(height, { stateFrom, isPruned });
   if (height < stateFrom || height > latest) {
     const text = `This node has the state of heights ${stateFrom} to ${latest}, but not of ${height}.`;
     throw new CodedError('BLOCK_NOT_FOUND', text, { height });

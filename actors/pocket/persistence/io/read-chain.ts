@@ -1,3 +1,4 @@
+import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader } from '../../chain/blocks/block.ts';
 import { encodeBody, joinBlock } from '../../chain/blocks/body.ts';
 import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
@@ -61,7 +62,7 @@ export async function readBlocks(
 
 /**
  * Committed headers from a height on, each with the validators of the next height where it changes them: as many as fit,
- * but at least one if there is one at that height.
+ * but at least one if there is one at that height. If the height is pruned, a request for several gets the next header that was kept.
  */
 export async function readHeaders(
   sql: Sql,
@@ -74,7 +75,7 @@ export async function readHeaders(
   const rows = await sql<StoredRow[]>`
     select height, header, commit_qc from block where height >= ${first} and height < ${first + BigInt(count)}
     order by height`;
-  if (rows[0]?.height !== first) return [];
+  if (rows[0]?.height !== first) return count > 1 ? readNextKeptHeader(sql, first, rules) : [];
   const headers: StoredHeader[] = [];
   let bytes = 0;
   for (const row of rows) {
@@ -84,6 +85,22 @@ export async function readHeaders(
     headers.push(stored);
   }
   return headers;
+}
+
+/** On a pruned chain, the next change of the validator set, or else the header that the chain now begins with. */
+async function readNextKeptHeader(sql: Sql, from: bigint, rules: ValidatorRules): Promise<StoredHeader[]> {
+  const [beginning] = await sql<StoredRow[]>`
+    select height, header, commit_qc from beginning join block using (height) where pruned and height > ${from}`;
+  if (beginning === undefined) return [];
+  const [change] = await readKeptChanges(sql, from);
+  return [change ?? (await withValidators(sql, beginning, rules))];
+}
+
+/** The validator set changes of pruned blocks. */
+function readKeptChanges(sql: Sql, from: bigint): Promise<StoredHeader[]> {
+  return sql<StoredHeader[]>`
+    select header, commit_qc as "commitQc", validators from validator_change where height >= ${from}
+    order by height limit ${MAX_CHANGES}`;
 }
 
 /** Blocks with a validator change that are examined per query. Most change only a stake or a missed-block count. */
@@ -107,6 +124,9 @@ export async function readValidatorSetChanges(
     const stored = await withValidators(sql, row, rules);
     if (stored.validators.length > 0) headers.push(stored);
   }
+  // Read last, in case pruning has moved changes out of the blocks meanwhile.
+  const kept = await readKeptChanges(sql, from);
+  if (kept.length > 0) return { headers: [...kept], next: decodeHeader(kept.at(-1)!.header).height + 1n };
   const last = rows.at(-1);
   return { headers, next: last && rows.length === MAX_CHANGES ? last.height + 1n : null };
 }
@@ -123,15 +143,32 @@ async function withValidators(sql: Sql, row: StoredRow, rules: ValidatorRules): 
 }
 
 /**
- * The lowest heights with a stored state and a full block (above 1 after a snapshot restore), and the height of the
+ * The lowest heights with a stored state and a full block (above 1 after pruning or a snapshot restore), and the height of the
  * tip.
  */
-export async function readExtent(sql: Sql): Promise<{ stateFrom: bigint; blocksFrom: bigint; latest: bigint }> {
-  const [row] = await sql<{ state_from: bigint; blocks_from: bigint; latest: bigint | null }[]>`
-    select state_from, blocks_from, latest from v_extent`;
-  return { stateFrom: row?.state_from ?? 0n, blocksFrom: row?.blocks_from ?? 0n, latest: row?.latest ?? 0n };
+export async function readExtent(
+  sql: Sql,
+): Promise<{ stateFrom: bigint; blocksFrom: bigint; latest: bigint; isPruned: boolean }> {
+  const [row] = await sql<{ state_from: bigint; blocks_from: bigint; latest: bigint | null; pruned: boolean }[]>`
+    select state_from, blocks_from, latest, pruned from v_retention`;
+  return {
+    stateFrom: row?.state_from ?? 0n,
+    blocksFrom: row?.blocks_from ?? 0n,
+    latest: row?.latest ?? 0n,
+    isPruned: row?.pruned ?? false,
+  };
 }
 
 function assemble(row: StoredRow, bodies: ReadonlyMap<bigint, readonly StoredTransaction[]>): Uint8Array {
   return joinBlock(row.header, encodeBody((bodies.get(row.height) ?? []).map(({ bytes }) => bytes)));
+}
+
+/** @throws HEIGHT_PRUNED */
+export function requireUnpruned(
+  height: bigint,
+  { stateFrom, isPruned }: { stateFrom: bigint; isPruned: boolean },
+): void {
+  if (!isPruned || height >= stateFrom) return;
+  const message = `Height ${height} is pruned: this node has the state from height ${stateFrom} on. Use an archive node.`;
+  throw new CodedError('HEIGHT_PRUNED', message, { height, earliest: stateFrom });
 }

@@ -107,6 +107,18 @@ export const peersResponse = z
 
 export const heightResponse = z.strictObject({ height: integer('Latest committed height.') }).describe('Height.');
 
+export const retentionResponse = z
+  .strictObject({
+    pruned: z.boolean().describe('True if this node has deleted history.'),
+    state_from: integer('Lowest height whose state can be queried. 0: all.'),
+    blocks_from: integer('Lowest height whose block and transactions can be queried. 0: all.'),
+    latest: integer('Latest committed height.'),
+  })
+  .describe('The heights that this node has. Extension of V1.');
+
+/** Present only on a pruned node. */
+const prunedBelow = integer('Blocks below this height are pruned, so the list is incomplete.').optional();
+
 export const submitResponse = z
   .strictObject({
     code: z
@@ -208,7 +220,7 @@ const blockLine = z.strictObject({
     .describe('Members of the validator set that did not sign the block. Null until the next block is committed.'),
 });
 export const blocksResponse = z
-  .strictObject({ blocks: z.array(blockLine), total_blocks: z.int(), ...paged })
+  .strictObject({ blocks: z.array(blockLine), total_blocks: z.int(), pruned_below: prunedBelow, ...paged })
   .describe('Committed blocks. Extension of V1.');
 
 const balanceLine = z.strictObject({ height: integer('Height from which this balance applies.'), amount });
@@ -216,6 +228,7 @@ export const balancesResponse = z
   .strictObject({
     balances: z.array(balanceLine),
     total_balances: z.int().describe('Capped at 10000.'),
+    pruned_below: prunedBelow,
     ...paged,
   })
   .describe('Balances, newest first. Extension of V1.');
@@ -325,7 +338,12 @@ export const blockTxsResponse = z
   .strictObject({ transactions: z.array(txResponse), total_txs: z.int(), ...paged })
   .describe('Transactions of a block.');
 export const accountTxsResponse = z
-  .strictObject({ txs: z.array(txResponse), total_txs: z.int().describe('Capped at 10000.'), ...paged })
+  .strictObject({
+    txs: z.array(txResponse),
+    total_txs: z.int().describe('Capped at 10000.'),
+    pruned_below: prunedBelow,
+    ...paged,
+  })
   .describe('Committed transactions, newest first.');
 export const unconfirmedTxsResponse = z
   .strictObject({ transactions: z.array(transaction), total_txs: z.int(), ...paged })

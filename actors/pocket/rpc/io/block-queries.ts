@@ -3,7 +3,7 @@ import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import type { BlockEvent } from '../core/live/events.ts';
 import type { Database } from './database.ts';
-import { type HeightQueries, unknownHeight } from './height-queries.ts';
+import { type HeightQueries, prunedHint, unknownHeight } from './height-queries.ts';
 
 export interface BlockRecord {
   readonly header: Header;
@@ -24,7 +24,7 @@ interface CommittedRow extends Omit<BlockEvent, 'event' | 'round' | 'signers' | 
 }
 
 /** The SQL for single blocks. */
-export function blockQueries(database: Database, { resolveBlock }: HeightQueries) {
+export function blockQueries(database: Database, { resolveBlock, prunedBelow }: HeightQueries) {
   return {
     async block(height: bigint): Promise<BlockRecord> {
       return blockAt(database, await resolveBlock(height));
@@ -36,7 +36,9 @@ export function blockQueries(database: Database, { resolveBlock }: HeightQueries
         (sql) => sql<{ height: bigint }[]>`select height from block_by_hash(${hash})`,
       );
       if (row !== undefined) return blockAt(database, row.height);
-      throw new CodedError('BLOCK_NOT_FOUND', 'no committed block has this hash', { hash });
+      throw new CodedError('BLOCK_NOT_FOUND', `no committed block has this hash${prunedHint(await prunedBelow())}`, {
+        hash,
+      });
     },
 
     /** The summary of a committed block, for subscribers. @throws BLOCK_NOT_FOUND */
@@ -45,7 +47,7 @@ export function blockQueries(database: Database, { resolveBlock }: HeightQueries
         'committed',
         (sql) => sql<CommittedRow[]>`
         select height, hash as block_hash, state_hash, timestamp_ms, proposer, transactions, size_bytes, header, commit_qc
-        from v_blocks where height = ${height}`,
+        from v_blocks where height = ${height} and require_block(${height})`,
       );
       if (row === undefined) throw unknownHeight(height);
       const { header, commit_qc, transactions, size_bytes, ...block } = row;
@@ -63,17 +65,18 @@ export function blockQueries(database: Database, { resolveBlock }: HeightQueries
   };
 }
 
+/** Genesis is never pruned. */
 async function blockAt(database: Database, at: bigint): Promise<BlockRecord> {
   const [row] = await database.query(
     'block',
     (sql) => sql<{ header: Uint8Array; commit_qc: Uint8Array | null }[]>`
-      select header, commit_qc from v_blocks where height = ${at}`,
+      select header, commit_qc from v_blocks where height = ${at} and (${at === 0n} or require_block(${at}))`,
   );
   if (row === undefined) throw unknownHeight(at);
   const body = await database.query(
     'block_body',
     (sql) => sql<{ bytes: Uint8Array }[]>`
-      select bytes from v_transactions where height = ${at} order by index`,
+      select bytes from v_transactions where height = ${at} and (${at === 0n} or require_block(${at})) order by index`,
   );
   return {
     header: decodeHeader(row.header),

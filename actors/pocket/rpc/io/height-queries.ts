@@ -8,6 +8,8 @@ const TIP_PATIENCE_MS = 2_000;
 
 /** The lowest heights for which the database has the state and the full block, and the latest height. */
 interface Extent {
+  /** False also after a snapshot restore. */
+  readonly pruned: boolean;
   readonly state_from: bigint;
   readonly blocks_from: bigint;
   readonly latest: bigint;
@@ -29,23 +31,23 @@ export function heightQueries(database: Database) {
   };
 
   const extent = async (): Promise<Extent> => {
-    const [row] = await database.query('extent', (sql) => sql<Extent[]>`select * from v_extent`);
+    const [row] = await database.query('extent', (sql) => sql<Extent[]>`select * from v_retention`);
     if (row !== undefined) return { ...row, latest: present(row.latest) };
-    return { state_from: 0n, blocks_from: 0n, latest: present(null) };
+    return { pruned: false, state_from: 0n, blocks_from: 0n, latest: present(null) };
   };
 
   const resolveFrom =
     (lowest: 'state_from' | 'blocks_from') =>
     async (height: bigint): Promise<bigint> => {
-      const { latest, [lowest]: earliest } = await extent();
+      const { latest, pruned, [lowest]: earliest } = await extent();
       if (height > latest) throw unknownHeight(height, latest);
       const at = height === 0n ? latest : height;
-      if (at < earliest) throw beforeBeginning(at, earliest);
+      if (at < earliest) throw pruned ? prunedHeight(at, earliest) : beforeBeginning(at, earliest);
       return at;
     };
-  /** Resolves the height of a state query. 0 means the tip. @throws BLOCK_NOT_FOUND */
+  /** Resolves the height of a state query. 0 means the tip. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
   const resolve = resolveFrom('state_from');
-  /** Resolves the height of a block query. 0 means the tip. @throws BLOCK_NOT_FOUND */
+  /** Resolves the height of a block query. 0 means the tip. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
   const resolveBlock = resolveFrom('blocks_from');
 
   return {
@@ -53,6 +55,12 @@ export function heightQueries(database: Database) {
     extent,
     resolve,
     resolveBlock,
+
+    /** The field that marks a list as limited to the blocks that a pruned node has. Read it after the list. */
+    async prunedBelow(): Promise<{ pruned_below?: bigint }> {
+      const { pruned, blocks_from } = await extent();
+      return pruned ? { pruned_below: blocks_from } : {};
+    },
 
     /** The latest block: its height, and its time in ms since the epoch. */
     async latest(): Promise<LatestBlock> {
@@ -88,6 +96,18 @@ function present(tip: bigint | null | undefined): bigint {
 export function unknownHeight(height: bigint, latest?: bigint): CodedError {
   const hint = latest === undefined ? '' : `: the latest is ${latest}`;
   return new CodedError('BLOCK_NOT_FOUND', `no block is committed at height ${height}${hint}`, { height, latest });
+}
+
+/** Added to the message of a lookup by hash that found nothing. */
+export function prunedHint({ pruned_below }: { pruned_below?: bigint }): string {
+  return pruned_below === undefined
+    ? ''
+    : ` from height ${pruned_below} on. Earlier blocks are pruned: use an archive node`;
+}
+
+function prunedHeight(height: bigint, earliest: bigint): CodedError {
+  const message = `height ${height} is pruned: this node has data from height ${earliest} on. Use an archive node`;
+  return new CodedError('HEIGHT_PRUNED', message, { height, earliest });
 }
 
 function beforeBeginning(height: bigint, earliest: bigint): CodedError {

@@ -16,7 +16,7 @@ export function createQueries(database: Database) {
     ...heights,
     // biome-ignore lint/nursery/noMisusedPromises: a false positive; the function returns a plain object
     ...blockQueries(database, heights),
-    ...transactionQueries(database),
+    ...transactionQueries(database, heights),
     ...stateQueries(database, heights),
     ...claimQueries(database),
     ...serviceQueries(database),

@@ -3,7 +3,7 @@ import { fromHex } from '../../chain/encoding/hex.ts';
 import type { IndexedTransaction } from '../core/render.ts';
 import type { HashesResponse } from '../core/responses.ts';
 import type { Database, Sql } from './database.ts';
-import { unknownHeight } from './height-queries.ts';
+import { type HeightQueries, prunedHint, unknownHeight } from './height-queries.ts';
 
 /** The limit of hashes in a tx_hashes response, which is about 3.5 MB of JSON. */
 const MAX_HASHES = 50_000n;
@@ -21,13 +21,13 @@ export interface TransactionRow {
 }
 
 /** The SQL for committed transactions. */
-export function transactionQueries(database: Database) {
+export function transactionQueries(database: Database, { prunedBelow }: HeightQueries) {
   return {
     async transactionCount(height: bigint): Promise<number> {
       const [row] = await database.query(
         'block_size',
         (sql) => sql<{ transactions: number }[]>`
-        select transactions from v_blocks where height = ${height}`,
+        select transactions from v_blocks where height = ${height} and require_block(${height})`,
       );
       if (row === undefined) throw unknownHeight(height);
       return row.transactions;
@@ -56,7 +56,11 @@ export function transactionQueries(database: Database) {
         select ${transactionColumns(sql)} from transaction_by_hash(${hash})`,
       );
       if (row === undefined) {
-        throw new CodedError('TX_NOT_FOUND', 'no committed transaction has this hash', { hash });
+        throw new CodedError(
+          'TX_NOT_FOUND',
+          `no committed transaction has this hash${prunedHint(await prunedBelow())}`,
+          { hash },
+        );
       }
       return toIndexedTransaction(row);
     },
@@ -81,7 +85,7 @@ export function transactionQueries(database: Database) {
         from (
           select height, hash, beacon, state_hash, timestamp_ms, transactions,
             sum(transactions) over (order by height) as running
-          from v_blocks where height between ${from} and ${to} and transactions is not null
+          from v_blocks where height between ${from} and ${to} and transactions is not null and require_block(${from})
         ) b
         where b.running <= ${MAX_HASHES} or b.height = ${from} order by b.height`,
       );

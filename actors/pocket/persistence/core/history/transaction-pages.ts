@@ -177,6 +177,6 @@ function decodeDetailed(data: Uint8Array, start: number, length: number): Conten
   };
 }
 
-export function withReplayKey(transaction: StoredTransaction): StoredTransaction & ReceiptRow {
+export function withReplayKey<T extends { readonly bytes: Uint8Array }>(transaction: T): T & { replayKey: Uint8Array } {
   return { ...transaction, replayKey: sha3_256(signedPart(transaction.bytes)) };
 }

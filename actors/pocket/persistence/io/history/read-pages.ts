@@ -91,6 +91,12 @@ export interface WindowRange {
  * window ago, except for evidence, which is valid for the maximum evidence age.
  */
 export async function* committedInWindow(sql: Sql, range: WindowRange): AsyncGenerator<WindowEntry[]> {
+  yield* windowInPages(sql, range);
+  yield* readRemembered(sql, range.height);
+}
+
+/** The part of the replay window that is in stored blocks. */
+export async function* windowInPages(sql: Sql, range: WindowRange): AsyncGenerator<WindowEntry[]> {
   const { height, windowBlocks, below } = range;
   const to = below !== null && below <= height ? below - 1n : height;
   const [base] = await sql<{ height: bigint }[]>`select height from beginning`;
@@ -107,6 +113,14 @@ export async function* committedInWindow(sql: Sql, range: WindowRange): AsyncGen
     select items, data from committed_page
     where lasts_until >= ${height} and height + 0 between ${first} and ${from <= to ? from - 1n : to}`;
   for await (const pages of lasting.cursor(BATCH_PAGES)) yield entriesIn(pages);
+}
+
+/** The part of the replay window that came with a snapshot, or whose blocks were pruned. */
+export async function* readRemembered(sql: Sql, height: bigint): AsyncGenerator<WindowEntry[]> {
+  const pruned = sql<Omit<WindowEntry, 'replayKey'>[]>`
+    select t.* from remembered_page p, unnest(p.valid_until_heights, p.transactions) t ("validUntilHeight", bytes)
+    where p.lasts_until >= ${height} and (t."validUntilHeight" >= ${height} or t."validUntilHeight" = 0)`;
+  for await (const rows of pruned.cursor(REMEMBERED_ROWS)) yield rows.map(withReplayKey);
   yield* sql<WindowEntry[]>`
     select replay_key as "replayKey", valid_until_height as "validUntilHeight", bytes from remembered
     where valid_until_height >= ${height} or valid_until_height = 0`.cursor(REMEMBERED_ROWS);

@@ -14,6 +14,7 @@ import { services } from './013-services.ts';
 import { governance } from './014-governance.ts';
 import { pages } from './015-pages.ts';
 import { pageViews } from './016-page-views.ts';
+import { pruning } from './017-pruning.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -34,4 +35,5 @@ export const MIGRATIONS: readonly Migration[] = [
   governance,
   pages,
   pageViews,
+  pruning,
 ];

@@ -5,7 +5,7 @@ import { packWindowEntries, transactionChanges } from '../../core/replay-changes
 import { isInWindow, ReplayWindow, type WindowEntry } from '../../core/replay-window.ts';
 import { StateTries, type TreeChanges } from '../../core/tries.ts';
 import type { Transaction } from '../database.ts';
-import { readCheckpoint } from '../history/read-pages.ts';
+import { readCheckpoint, readRemembered } from '../history/read-pages.ts';
 import { firstCompactHeight } from '../replay-rows.ts';
 import { STATE_TABLES, type StateTable } from '../state-tables.ts';
 import { HeightRows } from './height-rows.ts';
@@ -35,11 +35,11 @@ export class StateReplay {
       tables.push({ rows, changesOf });
     }
     const replay = new StateReplay(tables, await firstCompactHeight(tx()));
-    const remembered = await tx()<WindowEntry[]>`
-      select replay_key as "replayKey", valid_until_height as "validUntilHeight", bytes from remembered`;
     for await (const rows of readCheckpoint((work) => work(tx()), from)) {
       replay.#tries = replay.#tries.advance({ account: new BalanceEntries(withoutHeights(rows)) });
     }
+    let remembered: WindowEntry[] = [];
+    for await (const entries of readRemembered(tx(), from)) remembered = remembered.concat(entries);
     replay.#remember(from, remembered);
     return replay;
   }

@@ -177,6 +177,8 @@ describe('a stopped chain', () => {
       'block',
       'proposal',
       'beginning',
+      // Only heights at or below the beginning, which no rollback reaches.
+      'validator_change',
     ];
     assert.deepEqual(found.map(({ name }) => name).sort(), known.sort());
   });

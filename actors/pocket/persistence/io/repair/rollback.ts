@@ -77,7 +77,7 @@ function requireState(height: bigint, { latest, stateFrom }: { latest: bigint; s
   }
   throw new CodedError(
     'ROLLBACK_BEFORE_STATE',
-    `This node started from a snapshot at height ${stateFrom}, and the last block is ${latest}: remove at most ` +
+    `This node has no state before height ${stateFrom} (it was pruned or started from a snapshot), and the last block is ${latest}: remove at most ` +
       `${latest - stateFrom}, or delete the database of this node and let it sync.`,
     { latest, state_from: stateFrom },
   );

@@ -16,7 +16,7 @@ import { snapshotValueKey } from '../../core/snapshot-keys.ts';
 import { StateTries } from '../../core/tries.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
-import { readExtent } from '../read-chain.ts';
+import { readExtent, requireUnpruned } from '../read-chain.ts';
 import { chunkFile, manifestFile, readIfExists, type SnapshotSource } from './snapshot-files.ts';
 import { restoreSnapshot } from './snapshot-restore.ts';
 import { UnfinishedSnapshot } from './snapshot-store.ts';
@@ -62,17 +62,18 @@ export class SnapshotDirectory implements SnapshotSource {
 /**
  * Writes the snapshot of a height to a new directory, which gets its final name only when it is complete.
  * @param height 0 for the latest possible height
- * @throws SNAPSHOT_HEIGHT
+ * @throws SNAPSHOT_HEIGHT, HEIGHT_PRUNED
  */
 export async function createSnapshot(
   database: Database,
   folder: string,
   { height, genesis }: { height: bigint; genesis: Genesis },
 ): Promise<SnapshotDirectory> {
-  const { stateFrom, latest } = await database.run(Number.POSITIVE_INFINITY, readExtent);
+  const { stateFrom, latest, isPruned } = await database.run(Number.POSITIVE_INFINITY, readExtent);
   const last = latest - 1n;
   const first = stateFrom > 1n ? stateFrom : 1n;
   const chosen = height === 0n ? last : height;
+  if (height > 0n) requireUnpruned(height, { stateFrom, isPruned });
   if (chosen < first || chosen > last) throw noHeight(first, last);
   const unfinished = await mkdtemp(`${folder}.`);
   try {

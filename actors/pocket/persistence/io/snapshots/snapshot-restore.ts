@@ -18,7 +18,14 @@ import { writeRows, writeSnapshotBase } from '../write-block.ts';
 import type { SnapshotSource } from './snapshot-files.ts';
 
 /** The tables of blocks and state. Genesis (block 0 and its file) and the journal are kept. */
-const EMPTIED = [...STATE_TABLES.map(({ name }) => name), ...HISTORY_TABLES, 'proposal', 'remembered', 'beginning'];
+const EMPTIED = [
+  ...STATE_TABLES.map(({ name }) => name),
+  ...HISTORY_TABLES,
+  'proposal',
+  'remembered',
+  'remembered_page',
+  'beginning',
+];
 
 /**
  * Replaces the chain in the database with a snapshot, in the caller's transaction, and rebuilds the state from the rows

@@ -57,6 +57,11 @@ export class SnapshotScheduler {
     if (height >= from) this.#want(height);
   }
 
+  /** Creates a snapshot outside the schedule, unless snapshots are disabled. */
+  request(height: bigint): void {
+    if (this.#options.interval > 0) this.#want(height);
+  }
+
   /** Aborts the snapshot in progress. It is created again at the next start. */
   async stop(): Promise<void> {
     this.#stopped = true;
@@ -85,7 +90,7 @@ export class SnapshotScheduler {
     const database = openDatabase();
     this.#database = database;
     try {
-      const request = { ...this.#options, height, pause: this.#pacer() };
+      const request = { ...this.#options, height, pause: createPacer(clock, () => this.#stopped) };
       const bytes = await database.transaction(
         Number.POSITIVE_INFINITY,
         (tx) => writeSnapshot(tx, this.#store, request),
@@ -105,15 +110,15 @@ export class SnapshotScheduler {
       await database.close();
     }
   }
+}
 
-  #pacer(): () => Promise<void> {
-    const { clock } = this.#options;
-    let beganMs = clock.monotonicMs();
-    return async () => {
-      if (this.#stopped) throw new Error('the actor is stopping');
-      const pauseMs = Math.max(MIN_PAUSE_MS, clock.monotonicMs() - beganMs);
-      await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
-      beganMs = clock.monotonicMs();
-    };
-  }
+/** Pauses between the slices of a snapshot, so that it takes at most half of its thread. */
+export function createPacer(clock: Clock, isStopped: () => boolean): () => Promise<void> {
+  let beganMs = clock.monotonicMs();
+  return async () => {
+    if (isStopped()) throw new Error('the actor is stopping');
+    const pauseMs = Math.max(MIN_PAUSE_MS, clock.monotonicMs() - beganMs);
+    await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
+    beganMs = clock.monotonicMs();
+  };
 }

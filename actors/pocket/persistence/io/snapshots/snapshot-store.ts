@@ -35,6 +35,13 @@ export class SnapshotStore {
     await mkdir(this.#directory, { recursive: true });
     const names = await readdir(this.#directory);
     for (const name of names.filter((one) => one.endsWith(UNFINISHED))) await this.#delete(name);
+    await this.list();
+  }
+
+  /** Reads the list again. `db prune` adds and removes snapshots while the node runs. */
+  async list(): Promise<void> {
+    await mkdir(this.#directory, { recursive: true });
+    const names = await readdir(this.#directory);
     this.#heights = names.filter((name) => /^[1-9][0-9]{0,18}$/.test(name)).map(BigInt);
     this.#heights.sort(ascending);
   }

@@ -42,6 +42,7 @@ export class Snapshots {
   readonly #incoming: IncomingSnapshot;
   /** Serializes operations on the incoming snapshot. */
   #turn: Promise<unknown> = Promise.resolve();
+  #listedFrom = 0n;
 
   constructor(options: SnapshotsOptions) {
     const { directory, genesis } = options;
@@ -62,8 +63,11 @@ export class Snapshots {
       log.warn({ height, tip }, 'removing a snapshot that is damaged or does not belong to the stored chain');
       await this.#store.remove(height);
     }
-    const { stateFrom } = await database.run(deadlineMs, readExtent);
+    const { stateFrom, blocksFrom, isPruned } = await database.run(deadlineMs, readExtent);
     this.#maker.catchUp(tip, stateFrom);
+    // A rollback may have removed the snapshot that new nodes need to join a pruned network.
+    const isJoinable = !isPruned || this.#store.heights.some((height) => height >= blocksFrom);
+    if (!isJoinable && tip > blocksFrom) this.#maker.request(tip - 1n);
   }
 
   /** Blocks matter more than snapshots, so the node keeps running if this directory is unusable. */
@@ -85,8 +89,14 @@ export class Snapshots {
     this.#maker.committed(tip);
   }
 
-  get heights(): bigint[] {
-    return [...this.#store.heights];
+  /** @param blocksFrom the first stored block. When it has moved, pruning may have replaced the snapshots. */
+  async heights(blocksFrom: bigint): Promise<bigint[]> {
+    if (blocksFrom !== this.#listedFrom) {
+      // An unusable directory was reported at startup.
+      await this.#store.list().catch(() => undefined);
+      this.#listedFrom = blocksFrom;
+    }
+    return this.#store.heights.filter((height) => height + 1n >= blocksFrom);
   }
 
   manifest(height: bigint): Promise<Uint8Array | null> {

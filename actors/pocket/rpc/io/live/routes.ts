@@ -22,7 +22,7 @@ const ANSWER = {
     'Server-sent events whose data is one of these objects. A WebSocket receives each object as one text message.',
   content: { 'text/event-stream': { schema: liveEvent } },
 };
-const FAILURES = { 400: errorResponse, 403: errorResponse, 404: errorResponse, 503: errorResponse };
+const FAILURES = { 400: errorResponse, 403: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse };
 
 /** The subscription route. */
 export function registerSubscribeRoute(app: FastifyInstance, config: RpcConfig, hub: Hub, queries: Queries): void {
@@ -70,7 +70,7 @@ function admitted(
   return { events: new Set(events), filter };
 }
 
-/** The first height to send. It may be in the future. @throws BLOCK_NOT_FOUND */
+/** The first height to send. It may be in the future. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
 async function beginning(
   { raw, query }: FastifyRequest<{ Querystring: Query }>,
   tip: bigint,

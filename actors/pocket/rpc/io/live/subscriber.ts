@@ -122,7 +122,7 @@ export class Subscriber {
       for (; !this.#isOver && this.#next <= this.#tip; this.#next++) await this.#sendHeight();
       this.#isBehind = false;
     } catch (error) {
-      if (hasCode(error, 'BLOCK_NOT_FOUND')) this.end(error as CodedError);
+      if (hasCode(error, 'BLOCK_NOT_FOUND') || hasCode(error, 'HEIGHT_PRUNED')) this.end(error as CodedError);
       // Other errors are transient. The next block or tick retries.
     } finally {
       this.#isSending = false;

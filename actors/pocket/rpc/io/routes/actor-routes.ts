@@ -5,7 +5,7 @@ import { addressHeightRequest, heightPageRequest } from '../../core/requests.ts'
 import { actorResponse, actorsResponse, errorResponse } from '../../core/responses.ts';
 import type { Queries } from '../queries.ts';
 
-const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
+const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
 
 /** The types of staked actors, named as in the routes of V1. */
 const KINDS = [

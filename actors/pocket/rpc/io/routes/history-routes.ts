@@ -8,7 +8,7 @@ import type { Database } from '../database.ts';
 import { createHistoryQueries } from '../history-queries.ts';
 import type { Queries } from '../queries.ts';
 
-const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
+const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
 
 function about(summary: string, body: z.ZodType, answer: z.ZodType) {
   return { schema: { tags: ['query'], summary, body, response: { 200: answer, ...FAILURES } } };
@@ -31,6 +31,7 @@ export function registerHistoryRoutes(
     return {
       txs: rows.map((row) => renderIndexed(row, fees.get(row.height)!)),
       total_txs: totalTxs,
+      ...(await queries.prunedBelow()),
       page,
       total_pages,
     };
@@ -49,7 +50,7 @@ export function registerHistoryRoutes(
           ? [blocks_from + first, blocks_from + first + others]
           : [latest - first - others, latest - first];
       const blocks = await history.blocks(from < blocks_from ? blocks_from : from, to, sort);
-      return { blocks, total_blocks: totalBlocks, page, total_pages };
+      return { blocks, total_blocks: totalBlocks, ...(await queries.prunedBelow()), page, total_pages };
     },
   );
   app.post<{ Body: z.infer<typeof latestRequest> }>(
@@ -73,7 +74,7 @@ export function registerHistoryRoutes(
       const totalBalances = await history.balanceCount(address);
       const { offset, total_pages } = paginate(page, per_page, totalBalances);
       const balances = await history.balances(address, { offset, limit: per_page });
-      return { balances, total_balances: totalBalances, page, total_pages };
+      return { balances, total_balances: totalBalances, ...(await queries.prunedBelow()), page, total_pages };
     },
   );
 }

@@ -25,6 +25,7 @@ import {
   heightResponse,
   paramResponse,
   paramsResponse,
+  retentionResponse,
   supplyResponse,
   supportedChainsResponse,
   txResponse,
@@ -33,7 +34,7 @@ import {
 import { JSON_TYPE } from '../error-responses.ts';
 import type { Queries } from '../queries.ts';
 
-const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
+const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
 
 export const HASHES_ROUTE = '/v1/query/tx_hashes';
 
@@ -58,6 +59,11 @@ function chainRoutes(app: FastifyInstance, queries: Queries, recent: RecentBlock
   app.get('/v1/query/height', about('Get the latest committed height.', heightResponse), async () => ({
     height: await queries.tip(),
   }));
+  app.get(
+    '/v1/query/retention',
+    about('Get the range of heights that this node has. Extension of V1.', retentionResponse),
+    () => queries.extent(),
+  );
   app.get<{ Querystring: z.infer<typeof hashesQuery> }>(
     HASHES_ROUTE,
     about('List block, state and transaction hashes for a range of heights. Extension of V1.', hashesResponse, {

@@ -17,7 +17,7 @@ import {
 } from '../../core/responses.ts';
 import type { Queries } from '../queries.ts';
 
-const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
+const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
 
 /** Routes for relay sessions and claims. */
 export function registerRelayRoutes(

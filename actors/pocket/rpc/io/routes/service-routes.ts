@@ -22,7 +22,7 @@ import {
 import type { Queries } from '../queries.ts';
 import type { Listed } from '../service-queries.ts';
 
-const FAILURES = { 400: errorResponse, 404: errorResponse, 503: errorResponse, 504: errorResponse };
+const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
 
 function about(tag: string, summary: string, body: z.ZodType, response: z.ZodType) {
   return { schema: { tags: [tag], summary, body, response: { 200: response, ...FAILURES } } };

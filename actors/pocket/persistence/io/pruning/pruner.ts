@@ -1,0 +1,79 @@
+import type { Logger } from 'pino';
+import type { Clock } from '../../../../../runtime/clock.ts';
+import { pruningStep } from '../../core/retention.ts';
+import type { PersistenceMetrics } from '../../metrics.ts';
+import { type PruneTarget, prune } from './prune.ts';
+
+/** How often the tip is compared with the height of the next pass. */
+const POLL_MS = 1_000;
+/** After a pass the pruner idles for this many times its duration, so that it cannot take over the node. */
+const IDLE_FACTOR = 4;
+/** The first pass over a long history is slow once, which must not suspend pruning for hours. */
+const MAX_IDLE_MS = 600_000;
+const RETRY_MS = 30_000;
+
+interface PrunerOptions {
+  readonly target: PruneTarget;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly metrics: PersistenceMetrics;
+  tip(): bigint;
+}
+
+/** Applies `database.retention` in the background. A failure only delays pruning. */
+export class Pruner {
+  readonly #options: PrunerOptions;
+  readonly #stopping = new AbortController();
+  #nextHeight = 0n;
+  #running: Promise<void> = Promise.resolve();
+  #cancelTimer = (): void => undefined;
+
+  constructor(options: PrunerOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    const { retention } = this.#options.target.settings;
+    if (retention !== 'archive') this.#schedule(BigInt(retention), POLL_MS);
+  }
+
+  /** Aborts the pass in progress. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    this.#cancelTimer();
+    await this.#running;
+  }
+
+  #schedule(keep: bigint, delayMs: number): void {
+    if (this.#stopping.signal.aborted) return;
+    this.#cancelTimer = this.#options.clock.after(delayMs, () => {
+      this.#running = this.#pass(keep).then((idleMs) => this.#schedule(keep, Math.max(POLL_MS, idleMs)));
+    });
+  }
+
+  /** @returns the time to idle */
+  async #pass(keep: bigint): Promise<number> {
+    const { target, clock, log, metrics } = this.#options;
+    const { signal } = this.#stopping;
+    const tip = this.#options.tip();
+    if (tip <= keep || tip < this.#nextHeight) return 0;
+    const beganMs = clock.monotonicMs();
+    try {
+      const onProgress = (text: string): void => log.debug(text);
+      const result = await prune(target, { keep, isRunning: true, mode: 'periodic', clock, log, signal, onProgress });
+      const { blocksFrom, removedBlocks, heldBy, isCompacted } = result;
+      const tookMs = clock.monotonicMs() - beganMs;
+      this.#nextHeight = tip + pruningStep(keep);
+      metrics.earliestHeight.set(Number(blocksFrom));
+      const facts = { blocks_from: blocksFrom, removed: removedBlocks, held_by: heldBy, took_ms: tookMs };
+      if (removedBlocks > 0n) log.info(facts, 'history pruned');
+      if (!isCompacted) log.info('a long transaction in the database keeps pruned rows on disk');
+      return Math.min(MAX_IDLE_MS, IDLE_FACTOR * tookMs);
+    } catch (error) {
+      if (signal.aborted) return 0;
+      metrics.pruneFailures.inc();
+      log.warn({ err: error }, 'pruning failed: it will be retried');
+      return RETRY_MS;
+    }
+  }
+}

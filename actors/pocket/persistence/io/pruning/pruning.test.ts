@@ -1,0 +1,293 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type postgres from 'postgres';
+import { createHome } from '../../../../../config/home.ts';
+import { systemClock } from '../../../../../runtime/clock.ts';
+import { potoroo } from '../../../../../test/support/command.ts';
+import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
+import { decodeHeader } from '../../../chain/blocks/block.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
+import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
+import { healthyPeers, startNode } from '../../../rpc/testing/node.ts';
+import { databaseConfigSchema } from '../../config.ts';
+import {
+  address,
+  advance,
+  connect,
+  seedOf,
+  silent,
+  startActor,
+  type TestActor,
+  type TestServer,
+  testGenesis,
+  testServer,
+} from '../../testing/harness.ts';
+import { Database } from '../database.ts';
+import { exportState } from '../export-state.ts';
+import { checkChain } from '../repair/check-chain.ts';
+import { rollBack } from '../repair/rollback.ts';
+import { createSnapshot } from '../snapshots/snapshot-directory.ts';
+import { type PruneOptions, prune } from './prune.ts';
+
+const GENESIS = testGenesis({ window: 6 });
+const genesis = parseGenesis(GENESIS);
+const PAYEES = Array.from({ length: 30 }, (_, index) => address(index + 2));
+const PAYEE = toHex(PAYEES[0]!);
+const VALIDATOR_50: Actor = {
+  ...{ type: ACTOR_VALIDATOR, address: address(50), publicKey: publicKeyOf(seedOf(50)), output: address(50) },
+  ...{ chains: ['0001'], serviceUrl: 'validator:1', stakedAmount: 9n, terms: [], gateways: [] },
+  ...{ pausedHeight: NO_HEIGHT, unstakingHeight: NO_HEIGHT, missedBlocks: 0n, punishedHeight: 0n },
+};
+
+/** The tests continue one chain. Its first 100 blocks have 3,000 transfers; a validator stakes at 10 and leaves at 20. */
+describe('a pruned chain', () => {
+  let server: TestServer;
+  let sql: postgres.Sql;
+  let database: Database;
+  let actor: TestActor;
+  let home = '';
+
+  const start = (retention?: number) =>
+    startActor(server.url, {
+      ...{ genesis: GENESIS, snapshots: join(home, 'snapshots'), interval: 1_000, proofHeights: 5 },
+      ...(retention && { retention }),
+    });
+  const tip = async (): Promise<bigint> => (await actor.ask.tip({})).height;
+  const grow = async (blocks: number, payees = PAYEES): Promise<void> => {
+    for (let left = blocks; left > 0; left--) {
+      const height = (await tip()) + 1n;
+      // One transfer never leaves the replay window.
+      const validUntil = (index: number) => (height === 3n && index === 0 ? 0n : height + BigInt(index % 6));
+      await advance(actor, {
+        payments: payees.map((to, index) => ({ to, balance: height, validUntil: validUntil(index) })),
+        actors: height === 10n ? [VALIDATOR_50] : [],
+        removedActors: height === 20n ? [{ type: ACTOR_VALIDATOR, address: address(50) }] : [],
+      });
+    }
+  };
+  const run = (keep: bigint, options: Partial<PruneOptions> = {}) => {
+    const settings = databaseConfigSchema.parse({ url: server.url, proof_heights: 5 });
+    const { signal } = new AbortController();
+    return prune(
+      { settings, genesis, snapshots: join(home, 'snapshots'), isEmbedded: true },
+      {
+        keep,
+        isRunning: true,
+        mode: 'once',
+        clock: systemClock,
+        log: silent,
+        signal,
+        onProgress: () => {},
+        ...options,
+      },
+    );
+  };
+  const faults = async () => (await database.transaction(Infinity, (tx) => checkChain(tx, () => undefined))).faults;
+  const bytesOf = async (table: string) => Number((await sql`select pg_total_relation_size(${table}) as n`)[0]!.n);
+  const walFiles = async () => (await sql`select from pg_ls_waldir()`).length;
+
+  before(async () => {
+    server = await testServer();
+    home = join(server.home, 'node');
+    createHome(home, { config: { database: { url: server.url } }, genesis: GENESIS });
+    sql = connect(server.url);
+    const options = { url: server.url, schema: 'potoroo', poolSize: 2, clock: systemClock, log: silent };
+    database = new Database({ ...options, onRetry: () => undefined });
+    actor = await start();
+    await grow(100);
+  });
+  after(async () => {
+    await Promise.all([actor.stop(), sql.end(), database.close()]);
+    await server.stop();
+  });
+
+  it('shrinks while blocks go on, and answers for the kept heights as before', async () => {
+    const answers = async (folder: string) => {
+      await createSnapshot(database, join(home, folder), { height: 80n, genesis });
+      return {
+        snapshot: readFileSync(join(home, folder, 'manifest')),
+        exported: await database.transaction(Infinity, (tx) => exportState(tx, 80n)),
+        accounts: [...(await sql`select * from accounts_at(80) order by 1`)],
+        pools: [...(await sql`select * from pools_at(80) order by 1`)],
+        transactions: [...(await sql`select * from transactions_of(${PAYEE}) where height between 81 and 100`)],
+        blocks: await actor.ask.blocks({ from: 81n, count: 20, maxBytes: 1e7 }),
+        changes: (await actor.ask.changes({ from: 1n })).headers.map((one) => Object.values(one).map(toHex)),
+      };
+    };
+    const [expected, bytes] = [await answers('before'), await bytesOf('block_page')];
+    await sql.unsafe('create table public.filler as select 1; select pg_switch_wal(); drop table public.filler');
+    assert.ok((await walFiles()) > 1);
+    let growing: Promise<void> | undefined;
+    const onProgress = (): void => {
+      growing = growing?.then(() => grow(2, PAYEES.slice(0, 2))) ?? Promise.resolve();
+    };
+    const { blocksFrom, removedBlocks, removedTransactions, snapshot, isCompacted } = await run(20n, { onProgress });
+    await growing;
+    assert.deepEqual(
+      [blocksFrom, removedBlocks, removedTransactions, snapshot, isCompacted],
+      [81n, 80n, 2_400, 99n, true],
+    );
+    assert.ok((await bytesOf('block_page')) < 0.4 * bytes, `${await bytesOf('block_page')} of ${bytes} bytes are left`);
+    assert.equal(await walFiles(), 1);
+    assert.equal(expected.changes.length, 2);
+    assert.deepEqual(await answers('after'), expected);
+    assert.deepEqual(await faults(), []);
+  });
+
+  it('tells peers what it has, and lets a new node join', async () => {
+    assert.deepEqual(await actor.ask.snapshots({}), { heights: [99n], earliest: 81n });
+    assert.deepEqual(await actor.ask.blocks({ from: 80n, count: 5, maxBytes: 1e7 }), { blocks: [] });
+    const heights = async (from: bigint, count: number) =>
+      (await actor.ask.headers({ from, count })).headers.map(({ header }) => decodeHeader(header).height);
+    assert.deepEqual(await heights(1n, 1), []);
+    assert.deepEqual([await heights(1n, 2), await heights(11n, 2), await heights(21n, 2)], [[10n], [20n], [80n]]);
+    const joiner = await startActor(server.url, { schema: 'joiner', genesis: GENESIS });
+    try {
+      const { manifest } = await actor.ask.manifest({ height: 99n });
+      for (const index of (await joiner.ask.restoreBegin({ manifest: manifest! })).missing) {
+        await joiner.ask.restoreChunk({ index, chunk: (await actor.ask.chunk({ height: 99n, index })).chunk! });
+      }
+      assert.equal((await joiner.ask.restoreEnd({})).height, 99n);
+    } finally {
+      await joiner.stop();
+    }
+  });
+
+  it('refuses a pruned height in every documented SQL function', async () => {
+    const readme = readFileSync('actors/pocket/persistence/README.md', 'utf8');
+    const calls = readme.match(/(?<=`)\w+\([\w, ]*\bheight\b[\w, ]*\)(?=`)/g)!;
+    assert.ok(calls.length >= 17, calls.join());
+    const values: Record<string, string> = { type: `'validator'`, descending: 'true', index: '0', most: '1' };
+    for (const call of calls) {
+      const at = (height: number) => {
+        const filled = call.replace(/\w+(?=[,)])/g, (name) =>
+          name === 'height' ? `${height}` : (values[name] ?? `'${PAYEE}'`),
+        );
+        return sql.unsafe(`select * from ${filled}`);
+      };
+      await assert.rejects(at(79), { code: 'PT410', message: /^HEIGHT_PRUNED: height 79 is pruned/ }, call);
+      await at(81);
+    }
+  });
+
+  it('refuses a pruned height in every query route, and marks lists as incomplete', async () => {
+    const node = await startNode(healthyPeers(), {}, server.url);
+    try {
+      const { paths } = (await node.get('/v1/openapi.json')).body;
+      const values: Record<string, string> = { param_name: 'message_send_fee', id: '0001' };
+      let routes = 0;
+      for (const path of Object.keys(paths).filter((one) => /^\/v1\/query\//.test(one))) {
+        const schema = paths[path].post?.requestBody.content['application/json'].schema;
+        if (schema?.properties.height === undefined) continue;
+        const fields = (schema.required ?? []).map((name: string) => [name, values[name] ?? PAYEE]);
+        const { status, body } = await node.post(path, { ...Object.fromEntries(fields), height: 79 });
+        assert.deepEqual([status, body.code], [410, 'HEIGHT_PRUNED'], path);
+        routes++;
+      }
+      assert.ok(routes > 20, `${routes} routes`);
+      const [{ hash }] = (await sql`select hash from v_blocks where height = 80`) as unknown as [{ hash: string }];
+      const answers = [
+        await node.get('/v1/query/tx_hashes?from=80&to=85'),
+        await node.get('/v1/subscribe?events=block&from=80'),
+        await node.post('/v1/query/block', { hash }),
+      ];
+      for (const { body } of answers)
+        assert.match(`${body.code} ${body.message}`, /^HEIGHT_PRUNED height 80 .* from height 81 on/);
+      assert.equal((await node.post('/v1/query/balance', { address: PAYEE, height: 80 })).body.balance, 80);
+      assert.match((await node.post('/v1/query/tx', { hash })).body.message, /from height 81 on/);
+      const latest = Number(await tip());
+      assert.deepEqual((await node.get('/v1/query/retention')).body, {
+        pruned: true,
+        state_from: 80,
+        blocks_from: 81,
+        latest,
+      });
+      for (const [route, body] of Object.entries({ blocks: { sort: 'asc' }, txs: {}, balances: { address: PAYEE } })) {
+        assert.equal((await node.post(`/v1/query/${route}`, body)).body.pruned_below, 81, route);
+      }
+    } finally {
+      await node.behaviour.stop();
+    }
+  });
+
+  it('rolls back to its first state, and no further', async () => {
+    const latest = await tip();
+    await actor.stop();
+    await assert.rejects(rollBack(database, { blocks: latest - 79n, genesis }), { code: 'ROLLBACK_BEFORE_STATE' });
+    await assert.rejects(
+      database.transaction(Infinity, (tx) => exportState(tx, 79n)),
+      { code: 'HEIGHT_PRUNED' },
+    );
+    await rollBack(database, { blocks: latest - 80n, genesis });
+    actor = await start();
+    await grow(60);
+    assert.deepEqual(await faults(), []);
+  });
+
+  it('stays valid when pruning is cut off at any step', async () => {
+    for (let [steps, keep] = [1, 50n]; steps <= 3; steps++, keep -= 12n) {
+      const stopping = new AbortController();
+      let seen = 0;
+      const onProgress = (): void => {
+        if (++seen === steps) setImmediate(() => stopping.abort());
+      };
+      await run(keep, { signal: stopping.signal, onProgress }).catch(() => undefined);
+      assert.deepEqual(await faults(), []);
+    }
+    assert.equal((await run(1n)).heldBy, 'minimum');
+    assert.deepEqual([...(await sql`select from pg_index where not indisvalid`)], []);
+  });
+
+  it('commits blocks while a reader holds every table, and returns the space later', async () => {
+    await grow(40);
+    const reader = connect(server.url);
+    await reader.unsafe('begin isolation level repeatable read; select count(*) from v_transactions, v_extent');
+    const pruning = run(16n, {
+      clock: { ...systemClock, after: (ms, then) => systemClock.after(ms === 200 ? 1 : ms, then) },
+    });
+    await grow(3, []);
+    assert.equal((await pruning).isCompacted, false);
+    const bytes = await bytesOf('block_page');
+    await reader.end();
+    assert.equal((await run(100n)).isCompacted, true);
+    assert.ok((await bytesOf('block_page')) < 0.6 * bytes);
+  });
+
+  it('follows database.retention by itself', async () => {
+    await grow(10, []);
+    await actor.stop();
+    actor = await start(20);
+    const first = (await tip()) - 19n;
+    while ((await actor.ask.snapshots({})).earliest !== first) await sleep(50);
+    await actor.stop();
+    actor = await start();
+  });
+
+  it('is pruned and measured from the command line', async () => {
+    const json = async (...words: string[]) => {
+      const { code, stdout, stderr } = await potoroo('db', ...words, '--home', home, '--json');
+      assert.equal(code, 0, stderr);
+      return JSON.parse(stdout);
+    };
+    const first = Number(await tip()) - 17;
+    const planned = await json('prune', '--keep', '18', '--dry-run');
+    const done = await json('prune', '--keep', '18');
+    for (const report of [planned, done]) {
+      assert.deepEqual([report.blocks_from, report.removed_blocks, report.removed_transactions].map(Number), [
+        first,
+        2,
+        60,
+      ]);
+    }
+    const stats = await json('stats');
+    assert.deepEqual(
+      [stats.pruned, Number(stats.blocks_from), stats.blocks, stats.transactions],
+      [true, first, 18, 150],
+    );
+    assert.ok(stats.sizes.transactions > 150 * 200 && stats.sizes.transactions < stats.database_bytes);
+  });
+});
