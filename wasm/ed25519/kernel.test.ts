@@ -151,6 +151,18 @@ for (const build of BUILDS) {
     assert.ok(kernel.verifyBatch(many).every(Boolean));
   });
 
+  test(`${build}: keys that are restored from their remembered roots give the same results`, () => {
+    const key = (i: number): Uint8Array => Uint8Array.from({ length: 32 }, (_, j) => (j < 2 ? i >> (8 * j) : 7));
+    // These push all others out of the cache of points. An R of y = 2 is no point, so nothing is verified.
+    const signature = new Uint8Array(64).with(0, 2);
+    const others = Array.from({ length: 3 * ITEMS_MAX }, (_, i) => ({ publicKey: key(i), message: key(0), signature }));
+    const items = [...cases, ...many.slice(0, 90)];
+    const results = [...verdicts, ...new Array<boolean>(90).fill(true)];
+    assert.deepEqual(kernel.verifyBatch(items), results);
+    assert.ok(!kernel.verifyBatch(others).includes(true));
+    assert.deepEqual(kernel.verifyBatch(items), results);
+  });
+
   test(`${build}: full batches`, () => {
     const items = Array.from({ length: ITEMS_MAX }, (_, i) => many[i % many.length] as SignedMessage);
     assert.ok(kernel.verifyBatch(items).every(Boolean));

@@ -18,9 +18,13 @@ import {
   ZERO,
 } from './field';
 import { candidateRoot, correctRoot } from './powers';
+import * as roots from './roots';
 
 /** Encodings that are decompressed together. */
 export const GROUP_MAX: u32 = 2;
+
+/** The square roots of the last decompression, before their signs were set. */
+export const LAST_ROOTS: usize = memory.data(80, 16);
 
 const Y: usize = memory.data(80, 16);
 const U: usize = memory.data(80, 16);
@@ -36,26 +40,42 @@ const W: usize = memory.data(80, 16);
  * not, what is written means nothing.
  */
 export function decompressNegated(encodings: usize, targets: usize, count: u32): u32 {
-  setLane(Y, 0, load<u32>(encodings));
-  setLane(Y, 1, load<u32>(encodings + ((count - 1) << 2)));
-  // x^2 = (y^2 - 1) / (d y^2 + 1)
+  setEquation(load<u32>(encodings), load<u32>(encodings + ((count - 1) << 2)));
+  candidateRoot(X, U, V);
+  let valid: u32 = 0;
+  for (let i: u32 = 0; i < count; i++) {
+    if (settle(i, load<u32>(encodings + (i << 2)))) valid |= 1 << i;
+  }
+  prepareCached();
+  for (let i: u32 = 0; i < count; i++) writeCached(load<u32>(targets + (i << 2)), i);
+  return valid;
+}
+
+/** Like `decompressNegated` for one encoding, with a remembered root. Returns false and writes nothing if it is not the root. */
+export function decompressWithRoot(encoding: usize, target: usize, slot: u32): bool {
+  setEquation(encoding, encoding);
+  roots.restore(X, slot);
+  if (!settle(0, encoding)) return false;
+  prepareCached();
+  writeCached(target, 0);
+  return true;
+}
+
+/** x^2 = U / V = (y^2 - 1) / (d y^2 + 1) */
+function setEquation(first: usize, second: usize): void {
+  setLane(Y, 0, first);
+  setLane(Y, 1, second);
   square(S, Y, 1);
   subtract(U, S, ONE);
   multiply(V, S, D);
   add(V, V, ONE);
-  candidateRoot(X, U, V);
-  let valid: u32 = 0;
-  for (let i: u32 = 0; i < count; i++) {
-    const sign = <u32>(load<u8>(load<u32>(encodings + (i << 2)), 31) >> 7);
-    if (settle(i, sign)) valid |= 1 << i;
-  }
-  writeCached(targets, count);
-  return valid;
 }
 
 /** Gives x in one lane the sign opposite to the encoded one; false if the encoding is no point. */
-function settle(lane: usize, sign: u32): bool {
+function settle(lane: usize, encoding: usize): bool {
   if (!correctRoot(X, U, V, lane)) return false;
+  copyLane(LAST_ROOTS, lane, X, lane);
+  const sign = <u32>(load<u8>(encoding, 31) >> 7);
   if (laneParity(X, lane) === sign) {
     subtract(T, ZERO, X);
     copyLane(X, lane, T, lane);
@@ -63,16 +83,16 @@ function settle(lane: usize, sign: u32): bool {
   return true;
 }
 
-function writeCached(targets: usize, count: u32): void {
+function prepareCached(): void {
   multiply(T, X, Y);
   multiply(T, T, TWICE_D);
   subtract(S, Y, X);
   add(W, Y, X);
-  for (let i: u32 = 0; i < count; i++) {
-    const target = <usize>load<u32>(targets + (i << 2));
-    copyLane(target, 0, S, i);
-    copyLane(target, 1, W, i);
-    copyLane(target + PAIR_BYTES, 0, T, i);
-    copyLane(target + PAIR_BYTES, 1, TWO, 1);
-  }
+}
+
+function writeCached(target: usize, lane: usize): void {
+  copyLane(target, 0, S, lane);
+  copyLane(target, 1, W, lane);
+  copyLane(target + PAIR_BYTES, 0, T, lane);
+  copyLane(target + PAIR_BYTES, 1, TWO, 1);
 }

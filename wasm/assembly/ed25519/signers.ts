@@ -4,8 +4,10 @@
  * point is remembered as well.
  */
 
+import { decompressWithRoot } from './decompress';
 import { copyPoint, POINT_BYTES, shift } from './point';
 import { enqueue } from './queue';
+import * as roots from './roots';
 import { HALF_BITS } from './scalar';
 
 /** -A of each key of the batch, cached. */
@@ -74,8 +76,15 @@ export function numberOf(key: usize): u32 {
   const number = newNumber(oldest);
   store<u32>(PLACES + ((<usize>number) << 2), <u32>oldest + 1);
   store<u32>(oldest + ALONE, 0);
-  enqueue(key, point(number), VALID + <usize>number);
+  decompress(key, number);
   return number;
+}
+
+/** At once if the key's root is remembered, and otherwise through the queue. */
+function decompress(key: usize, number: u32): void {
+  const slot = roots.find(hash(key));
+  if (slot !== roots.NO_SLOT && decompressWithRoot(key, point(number), slot)) store<u8>(VALID + <usize>number, 1);
+  else enqueue(key, point(number), VALID + <usize>number, slot === roots.NO_SLOT ? roots.claim(hash(key)) : slot);
 }
 
 /** The number of a key that is in the cache. */
