@@ -12,7 +12,7 @@ const FIRST: Record<BrokenRulesName, number> = {
   'inverted-unlock': 28,
   'unverified-highqc': 4,
   'duplicate-signers': 4,
-  'vote-before-persist': 7,
+  'vote-before-persist': 157,
 };
 /** As many seeds as a mistake may take to be caught. */
 const SEEDS = 500;

@@ -194,6 +194,12 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   assert.deepEqual(await rows(history), ['0,10000', '61,5']);
   assert.deepEqual(await rows(sql`select name from v_params where value = ${DEFAULT_OWNER}`), []);
 
+  // One run crosses the upgrade and the change of the fee.
+  const follower = await RealLedger.start(server.url, { ...options, schema: 'follower' });
+  const stored = await ledger.persistence.ask.blocks({ from: 1n, count: 64, maxBytes: 4_000_000 });
+  assert.equal(await follower.executeRun(stored.blocks.map(({ block }) => block)), 63);
+  await follower.stop();
+
   // A snapshot has the changed fee and the pending upgrade.
   const restored = await RealLedger.start(server.url, { ...options, schema: 'restored' });
   await restored.restoreFrom(ledger, 62n);
