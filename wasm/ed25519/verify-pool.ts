@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
 import { Piscina } from 'piscina';
 import { CodedError } from '../../runtime/errors.ts';
-import type { Algorithm } from '../hash/kernel.ts';
+import type { SliceAlgorithm } from '../hash/hash-slices.ts';
 import { concatBytes, type Slices } from '../slices.ts';
 import { packedOffsets } from './verify-format.ts';
 import type { PoolTask } from './verify-worker.ts';
@@ -70,7 +70,7 @@ export class VerifyPool {
   }
 
   /** Like `hashSlices`. @throws as `verify` */
-  hash(algorithm: Algorithm, { bytes, starts, ends }: Slices): Promise<Uint8Array> {
+  hash(algorithm: SliceAlgorithm, { bytes, starts, ends }: Slices): Promise<Uint8Array> {
     return this.#split(starts.length, bytes.length, TASK_HASHES_MIN, (from, to) => {
       const base = starts[from]!;
       return {

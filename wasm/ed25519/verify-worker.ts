@@ -1,10 +1,9 @@
-import { hashSlices } from '../hash/hash-slices.ts';
-import type { Algorithm } from '../hash/kernel.ts';
+import { hashSlices, type SliceAlgorithm } from '../hash/hash-slices.ts';
 import type { Slices } from '../slices.ts';
 import { verifyPacked } from './ed25519.ts';
 
 /** Packed signatures to verify, or slices to hash. */
-export type PoolTask = { readonly bytes: Uint8Array } | (Slices & { readonly algorithm: Algorithm });
+export type PoolTask = { readonly bytes: Uint8Array } | (Slices & { readonly algorithm: SliceAlgorithm });
 
 /** Returns one byte for each signature (1: valid), or the concatenated digests. */
 export default function runTask(task: PoolTask): Uint8Array {

@@ -383,6 +383,22 @@ test("a validator's forged copy changes neither a client's answer nor a proposal
   await w.host.stop();
 });
 
+test('clients that share a batch each get their own results', async () => {
+  const w = await world();
+  const [good, other] = ['a', 'b'].map((nonce) => send(alice, carol.address, 1n, nonce)) as [Uint8Array, Uint8Array];
+  const requests = [[Uint8Array.of(255), good], [], [other, good, new Uint8Array(1_100_000)]];
+  const results = await w.settle(Promise.all(requests.map((transactions) => w.send(...transactions))));
+  assert.deepEqual(
+    results.map((own) => own.map(({ code }) => code)),
+    [[205, 0], [], [0, 35, 204]],
+  );
+  assert.deepEqual(
+    results.map((own) => own.map(({ hash }) => hash)),
+    requests.map((own) => own.map(hashOf)),
+  );
+  await w.host.stop();
+});
+
 test('many clients share a read and a journal write', async () => {
   const w = await world();
   const asks = Array.from({ length: 40 }, (_, n) => w.send(send(alice, carol.address, 1n, `${n}`)));
