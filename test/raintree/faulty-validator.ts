@@ -115,7 +115,7 @@ export async function sendBadInput(node: TestNode, [name, reason, write]: BadInp
   });
   try {
     await until(() => {
-      for (let count = 0; count < 8 && stream.status === 'open' && !stream.writableNeedsDrain; count++) {
+      for (let count = 0; count < 2 && stream.status === 'open' && !stream.writableNeedsDrain; count++) {
         stream.send(write());
       }
       return stream.status !== 'open';

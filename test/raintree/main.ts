@@ -17,7 +17,7 @@ const SEEDS_BY_NODES = [
   [10_000, 2],
 ] as const;
 const FLOOD_ROUNDS = 8;
-/** A round sends about 10 MB. */
+/** A round sends more than 5 MB. */
 const MAX_GROWTH_MB = 5;
 
 const [part, released = ''] = process.argv.slice(2);
@@ -54,7 +54,7 @@ async function checkSockets(): Promise<void> {
 
 /** The sender shares this process, so its memory counts too. */
 async function checkFloods(): Promise<void> {
-  const mesh = await SocketMesh.start(2, 'always', 4);
+  const mesh = await SocketMesh.startPair();
   const usedMb: number[] = [];
   try {
     for (let round = 1; round <= FLOOD_ROUNDS; round++) {

@@ -57,7 +57,7 @@ describe('seven hosts on real sockets', () => {
 describe('a host whose peer', () => {
   let mesh: SocketMesh;
   before(async () => {
-    mesh = await SocketMesh.start(2, 'always', 4);
+    mesh = await SocketMesh.startPair();
   });
   after(() => mesh.stop());
 

@@ -11,6 +11,7 @@ import {
   testMesh,
   until,
 } from '../../actors/pocket/p2p/testing/network.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 
 /** One broadcast between real hosts. Copies are counted from the bytes on the consensus streams. */
@@ -33,10 +34,15 @@ export class SocketMesh {
     this.hosts = hosts;
   }
 
-  /** @param validators the size of the validator set, if some have no host */
-  static async start(count: number, tree: TreeMode, validators = count): Promise<SocketMesh> {
-    const genesis = parseGenesis(testGenesis(validators));
-    return new SocketMesh(await testMesh(count, { genesis, tree, discover: false }));
+  static async start(count: number, tree: TreeMode): Promise<SocketMesh> {
+    return new SocketMesh(await testMesh(count, { genesis: parseGenesis(testGenesis(count)), tree, discover: false }));
+  }
+
+  /** Two hosts of four validators. Their date stands still, so a flood exceeds a rate limit however slowly it is sent. */
+  static async startPair(): Promise<SocketMesh> {
+    const startMs = systemClock.now();
+    const clock = { ...systemClock, now: () => startMs };
+    return new SocketMesh(await testMesh(2, { tree: 'always', discover: false, clock }));
   }
 
   async stop(): Promise<void> {

@@ -10,6 +10,8 @@ import { createLibp2p } from 'libp2p';
 export function stranger({ listen = [], ...gossip }: Partial<GossipsubOpts> & { listen?: string[] } = {}) {
   return createLibp2p({
     addresses: { listen },
+    // Its pings time out on a busy machine, and would end the connection that a test is watching.
+    connectionMonitor: { enabled: false },
     transports: [tcp()],
     connectionEncrypters: [noise()],
     streamMuxers: [yamux()],
