@@ -34,6 +34,8 @@ export interface LocalNodeOptions<Status extends ManagedNode> {
   readonly script: string;
   /** Arguments that precede `start`, if any. */
   readonly command?: readonly string[];
+  /** Options for Node.js itself, if any. */
+  readonly nodeOptions?: readonly string[];
   readonly status: Status;
   /** Returns the status fields that are known only after the node has started. */
   published?(status: Status): Partial<Status>;
@@ -130,12 +132,12 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
   }
 
   #spawn(): ChildProcess {
-    const { script, command = [] } = this.#options;
+    const { script, command = [], nodeOptions = [] } = this.#options;
     const log = openLog(this.#status.log);
     try {
       // The node runs in its own session, so Ctrl-C reaches only this process, which then shuts the nodes down
       // gracefully. If this process dies, the IPC channel closes and the node exits too.
-      return spawn(process.execPath, [script, ...command, 'start', '--home', this.#status.home], {
+      return spawn(process.execPath, [...nodeOptions, script, ...command, 'start', '--home', this.#status.home], {
         stdio: ['ignore', log, log, 'ipc'],
         detached: true,
         env: { ...MALLOC_SETTINGS, ...process.env },

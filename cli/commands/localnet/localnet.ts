@@ -5,6 +5,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { NodeClient } from '../../client/node-client.ts';
 import type { NodeCommand } from './control.ts';
+import { slowdownOf } from './crowding.ts';
 import { type LocalnetLayout, type LocalnetStatus, type NodeStatus, writeStatus } from './files.ts';
 import { LocalNode } from './local-node.ts';
 import { NodeObserver, type NodeView } from './node-observer.ts';
@@ -31,12 +32,15 @@ export interface Member {
 
 /** Runs a directory's validators as processes and tracks their status. localnet.json reflects every change. */
 export class Localnet {
+  /** Above 1 if the machine has too few cores for this network. */
+  readonly slowdown: number;
   readonly #layout: LocalnetLayout;
   readonly #nodes: readonly LocalNode<NodeStatus>[];
   readonly #observers: readonly NodeObserver[];
   readonly #note: (text: string) => void;
   #status: LocalnetStatus;
   #isStopping = false;
+  #looks = 0;
 
   constructor(
     layout: LocalnetLayout,
@@ -47,7 +51,12 @@ export class Localnet {
     this.#status = status;
     this.#note = options.note;
     const changed = (): void => this.#write();
-    this.#nodes = status.nodes.map((node) => new LocalNode({ ...options, status: node, published, changed }));
+    this.slowdown = slowdownOf(status.validators);
+    // V8's helper threads have no idle core to use, and only take time from the actors.
+    const nodeOptions = this.slowdown > 1 ? ['--v8-pool-size=1'] : [];
+    this.#nodes = status.nodes.map(
+      (node) => new LocalNode({ ...options, nodeOptions, status: node, published, changed }),
+    );
     this.#observers = this.#nodes.map((node) => new NodeObserver(node));
   }
 
@@ -120,9 +129,13 @@ export class Localnet {
     for (const node of this.#nodes) node.killNow();
   }
 
-  /** Polls every node to update `views` and the totals. */
+  /**
+   * Polls every node to update `views` and the totals. Metrics are the costly part, so a crowded machine reads those of one
+   * node each time.
+   */
   async look(): Promise<NodeView[]> {
-    return Promise.all(this.#observers.map((observer) => observer.look()));
+    const turn = this.#looks++ % this.#observers.length;
+    return Promise.all(this.#observers.map((observer, index) => observer.look(this.slowdown === 1 || index === turn)));
   }
 
   /** Updates the restart counts one last time. */
@@ -151,12 +164,12 @@ export class Localnet {
   /** Waits for all nodes to reach the current highest height and returns it. On timeout, returns the lowest height. */
   async #commonHeight(): Promise<number> {
     const goal = Math.max(0, ...(await this.heights()).map((height) => height ?? 0));
-    const until = performance.now() + CATCH_UP_MS;
+    const until = performance.now() + this.slowdown * CATCH_UP_MS;
     for (;;) {
       const lowest = Math.min(...(await this.heights()).map((height) => height ?? -1));
       if (lowest >= goal) return goal;
       if (performance.now() > until) return Math.max(0, lowest);
-      await sleep(CATCH_UP_STEP_MS);
+      await sleep(this.slowdown * CATCH_UP_STEP_MS);
     }
   }
 

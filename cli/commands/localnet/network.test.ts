@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { scaledTimeouts, slowdownOf } from './crowding.ts';
 import { localnetLayout } from './files.ts';
 import { prepareNetwork } from './network.ts';
 
@@ -49,4 +50,12 @@ test('genesis entries are read as editors save them, and an error names their fi
   writeFileSync(genesis, Buffer.from('\ufeff{"vote_weight": "stake"}\r\n', 'utf16le'));
   const { nodes } = await prepareNetwork(layout, options);
   assert.equal(JSON.parse(readFileSync(homeLayout(nodes[0]!.home).genesis, 'utf8')).vote_weight, 'stake');
+});
+
+test('only a network with more than four nodes per core gets longer timeouts', () => {
+  assert.deepEqual(scaledTimeouts(slowdownOf(8, 2)), {});
+  assert.deepEqual(scaledTimeouts(slowdownOf(16, 2)), {
+    consensus: { timeout_ms: 8_000, resend_ms: 2_000 },
+    supervision: { stall_timeout_ms: 20_000 },
+  });
 });

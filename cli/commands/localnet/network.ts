@@ -24,6 +24,7 @@ import { systemRandom } from '../../../runtime/random.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { loadAccounts } from '../../load/accounts.ts';
 import { genesisValidator, MINIMUM_STAKE_UPOKT } from '../init/genesis.ts';
+import { scaledTimeouts, slowdownOf } from './crowding.ts';
 import {
   type LocalnetLayout,
   type LocalnetStatus,
@@ -202,7 +203,7 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   };
   const genesis = await writeGenesis(layout, networkId, { validators: keys, ports, serving, version, owner }, entries);
   for (const [index, key] of keys.entries()) {
-    const config = nodeConfig(status, index + 1, ports, []);
+    const config = { ...nodeConfig(status, index + 1, ports, []), ...scaledTimeouts(slowdownOf(validators)) };
     const validatorKey = await encodeKeyFile(key.seed, { unencrypted: true });
     createHome(layout.home(index + 1), { config, genesis, validatorKey });
   }

@@ -65,7 +65,8 @@ export class NodeObserver {
     return latestHeight(this.#rpc).catch(() => null);
   }
 
-  async look(): Promise<NodeView> {
+  /** @param withMetrics false keeps the last memory figure and restart count */
+  async look(withMetrics: boolean): Promise<NodeView> {
     const { state: running, pid } = this.#node.status;
     if (running !== 'running') this.#view = this.#viewWith({});
     else {
@@ -73,7 +74,7 @@ export class NodeObserver {
         ask(healthSchema, this.#rpc.getJson('/v1/health')),
         ask(stateSchema, this.#rpc.getJson('/v1/consensus/state')),
         ask(pendingSchema, this.#rpc.postJson('/v1/query/unconfirmed_txs', { page: 1, per_page: 1 })),
-        this.#metrics.get('/metrics').catch(() => null),
+        withMetrics ? this.#metrics.get('/metrics').catch(() => null) : null,
       ]);
       const rssMb = metrics === null ? null : this.#account(metrics, pid);
       this.#view = this.#viewWith({
@@ -81,7 +82,7 @@ export class NodeObserver {
         peers: known(health?.peers),
         round: known(state?.round),
         mempool: known(pending?.total_txs),
-        rssMb,
+        rssMb: withMetrics ? rssMb : this.#view.rssMb,
       });
     }
     return this.#view;

@@ -227,7 +227,7 @@ async function untilGoal(network: Localnet, chaos: Chaos | undefined, goal: Goal
         },
       );
     }
-    await sleep(STEP_MS);
+    await sleep(network.slowdown * STEP_MS);
   }
 }
 

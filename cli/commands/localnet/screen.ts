@@ -15,8 +15,6 @@ import { ThroughputMeter } from './throughput.ts';
 /** Each refresh fetches every node's metrics. A shorter interval would add noticeable load. */
 const LIVE_MS = 1_000;
 const LINE_MS = 4_000;
-/** A large network is refreshed less often, so that its display costs no more than that of four nodes. */
-const PER_NODE_MS = 250;
 
 /** The `localnet` display: an introduction, then a live table or periodic summary lines. */
 export class Screen {
@@ -65,7 +63,7 @@ export class Screen {
   /** Displays the network until the returned function is called. That function waits for the last refresh. */
   follow(network: Localnet, load: Load | undefined): () => Promise<void> {
     const meter = new ThroughputMeter(network.status.nodes.map((node) => node.rpc_url));
-    const periodMs = Math.max(this.#table.live ? LIVE_MS : LINE_MS, PER_NODE_MS * network.status.validators);
+    const periodMs = Math.max(this.#table.live ? LIVE_MS : LINE_MS, network.slowdown * LIVE_MS);
     let stopped = false;
     let timer: NodeJS.Timeout | undefined;
     const step = async (): Promise<void> => {

@@ -2,12 +2,15 @@ import type { Clock } from '../../../../runtime/clock.ts';
 
 /** Handshakes share one thread, so starting more at once only makes each of them slower. */
 export const MAX_ACTIVE_DIALS = 4;
-/** A dial that takes longer continues without its slot, so that unresponsive addresses do not hold up the others. */
+/** A dial that has no TCP connection by then continues without its slot, so that unreachable hosts do not hold up others. */
 export const SLOT_MS = 2_000;
+
+/** It must not reject. It calls `onConnected` when its handshake begins, and then keeps its slot to the end. */
+type Dial = (onConnected: () => void) => Promise<void>;
 
 interface Waiting {
   readonly failures: number;
-  readonly dial: () => Promise<void>;
+  readonly dial: Dial;
 }
 
 /** Starts dials a few at a time: those with the fewest failures first, and otherwise in order of arrival. */
@@ -21,8 +24,7 @@ export class DialQueue {
     this.#clock = clock;
   }
 
-  /** @param dial must not reject */
-  push(failures: number, dial: () => Promise<void>): void {
+  push(failures: number, dial: Dial): void {
     const after = this.#waiting.findLastIndex((other) => other.failures <= failures);
     this.#waiting.splice(after + 1, 0, { failures, dial });
     this.#startNext();
@@ -41,6 +43,6 @@ export class DialQueue {
       this.#startNext();
     };
     const cancel = this.#clock.after(SLOT_MS, release);
-    void next.dial().then(release);
+    void next.dial(cancel).then(release);
   }
 }

@@ -152,19 +152,23 @@ export class Dialer {
       return;
     }
     one.dialling = true;
-    this.#queue.push(one.failures, async () => {
+    this.#queue.push(one.failures, async (onConnected) => {
       // The peer may have connected while this dial was queued.
-      const isUsable = !this.#isDue(one) || (await this.#dial(one));
+      const isUsable = !this.#isDue(one) || (await this.#dial(one, onConnected));
       one.dialling = false;
       if (isUsable) this.#wait(one);
     });
   }
 
   /** Returns false if the address must not be dialled again. */
-  async #dial(one: Target): Promise<boolean> {
+  async #dial(one: Target, onConnected: () => void): Promise<boolean> {
     one.failures++;
     try {
-      const connection = await this.#host.dial(one.address);
+      const connection = await this.#host.dial(one.address, {
+        onProgress: ({ type }) => {
+          if (type === 'upgrader:encrypt-outbound-connection') onConnected();
+        },
+      });
       one.peerId = connection.remotePeer.toString();
       this.#metrics.dials.inc({ outcome: 'connected' });
       return true;

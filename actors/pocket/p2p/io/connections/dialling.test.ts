@@ -8,7 +8,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { p2pConfigSchema } from '../../config.ts';
-import { MAX_ACTIVE_DIALS } from '../../core/dial-queue.ts';
+import { MAX_ACTIVE_DIALS, SLOT_MS } from '../../core/dial-queue.ts';
 import { encodeList } from '../../core/list.ts';
 import { freePort, pause, testGenesis, testNode, until } from '../../testing/network.ts';
 import { startHost } from '../libp2p-host.ts';
@@ -58,13 +58,20 @@ describe('dialling', { concurrency: true }, () => {
   it('starts a few handshakes at a time', async (t) => {
     const silent = await Promise.all(Array.from({ length: 15 }, () => listenSilently(t)));
     const accepted = (): number => silent.reduce((sum, one) => sum + one.accepted(), 0);
-    // No slot expires.
-    const clock = { ...systemClock, after: () => () => undefined };
-    const node = await testNode({ peers: silent.map(({ address }) => address), clock });
+    // However busy the machine is, TCP connects before a slot expires.
+    const timers = new Set<() => void>();
+    const after = (delayMs: number, run: () => void): (() => void) => {
+      if (delayMs === SLOT_MS) timers.add(run);
+      return () => timers.delete(run);
+    };
+    const node = await testNode({ peers: silent.map(({ address }) => address), clock: { ...systemClock, after } });
     t.after(() => node.stop());
-    await until(() => accepted() >= MAX_ACTIVE_DIALS, 'the first dials');
+    await until(() => accepted() >= MAX_ACTIVE_DIALS && timers.size === 0, 'handshakes that keep their slots');
     const [count, failed] = [accepted(), await node.metric(DIALS)];
-    assert.ok(count <= MAX_ACTIVE_DIALS + failed, `${count} dials started and ${failed} ended`);
+    assert.ok(
+      count <= MAX_ACTIVE_DIALS + failed && failed < silent.length,
+      `${count} dials started and ${failed} ended`,
+    );
   });
 
   it('skips an address without a peer id when that peer has connected first', async (t) => {
