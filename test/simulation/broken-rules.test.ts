@@ -9,9 +9,9 @@ import { failure } from './scenario.ts';
  * seeds at which they are caught move with every change of the core.
  */
 const FIRST: Record<BrokenRulesName, number> = {
-  'inverted-unlock': 28,
-  'unverified-highqc': 4,
-  'duplicate-signers': 4,
+  'inverted-unlock': 29,
+  'unverified-highqc': 5,
+  'duplicate-signers': 13,
   'vote-before-persist': 157,
 };
 /** As many seeds as a mistake may take to be caught. */
