@@ -107,7 +107,7 @@ export class DatabaseMonitor {
   }
 }
 
-export function getTipId({ tip }: ChainState): BlockId {
+function getTipId({ tip }: ChainState): BlockId {
   return { height: tip.header.height, hash: tip.hash };
 }
 
