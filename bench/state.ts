@@ -60,10 +60,10 @@ async function measure(accounts: number): Promise<Row> {
     // A node that has the chain only compares the hash of the file.
     const restarted = { ...idle, genesisSource: { ...genesisSource, text: null } };
     step('running blocks');
-    const { block } = await runNode({ ...restarted, blocks, warmUpBlocks: WARM_UP_BLOCKS });
+    const { block, splits } = await runNode({ ...restarted, blocks, warmUpBlocks: WARM_UP_BLOCKS });
     step('opening the chain');
     const { open } = await runNode(restarted);
-    return { accounts, block, open };
+    return { accounts, block, splits, open };
   } finally {
     await server.stop();
   }
@@ -72,7 +72,7 @@ async function measure(accounts: number): Promise<Row> {
 function markdown({ date, machine: m, command, rows }: Result): string {
   const line = (name: string, pick: (row: Row) => number, digits = 0): string => {
     const values = rows.map(pick);
-    const ratio = (values.at(-1)! / values[0]!).toFixed(2);
+    const ratio = values[0] === 0 ? '' : (values.at(-1)! / values[0]!).toFixed(2);
     return `| ${name} | ${values.map((value) => value.toFixed(digits)).join(' | ')} | ${ratio} |`;
   };
   return `# State size, ${date}
@@ -89,6 +89,7 @@ ${[
   ),
   line('of that, the state hash (wall time)', ({ block }) => block.hash_ms),
   line('of that, PostgreSQL', ({ block }) => block.database_ms),
+  line('blocks proposed for these transfers (1 unless overloaded)', ({ splits }) => splits, 1),
   line('**CPU time to open the chain, s**', ({ open }) => (open.node_ms + open.database_ms) / 1_000, 1),
   line('wall time to open the chain, s', ({ open }) => open.wall_ms / 1_000, 1),
   line('resident memory after opening, MB', ({ open }) => open.rss_mb),

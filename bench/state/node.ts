@@ -27,6 +27,8 @@ export interface NodeReport {
   readonly open: CpuTime & { readonly wall_ms: number; readonly rss_mb: number };
   /** Means over the measured blocks. Admission and hashing are parts of `node_ms`. */
   readonly block: CpuTime & { readonly admission_ms: number; readonly hash_ms: number };
+  /** The mean number of blocks that the proposer made of each one. It is above 1 on an overloaded machine. */
+  readonly splits: number;
 }
 
 function nodeCpuMs(): number {
@@ -49,18 +51,24 @@ async function hashMs({ persistence }: RealLedger): Promise<number> {
   return 1_000 * values.find((value) => 'metricName' in value && String(value.metricName).endsWith('_sum'))!.value;
 }
 
-/** Admits, proposes and commits each block. Returns the CPU time of admission. */
-async function runBlocks(ledger: RealLedger, blocks: readonly Uint8Array[]): Promise<number> {
-  let admissionMs = 0;
-  for (const list of blocks) {
+/** Admits and commits each list of transfers. A proposer that is slow or has just started makes several blocks of one. */
+async function runBlocks(
+  ledger: RealLedger,
+  lists: readonly Uint8Array[],
+): Promise<{ admissionMs: number; proposed: number }> {
+  let [admissionMs, proposed] = [0, 0];
+  for (const list of lists) {
     const beforeMs = nodeCpuMs();
     const transfers = toArrays(splitByteList(list));
     await ledger.submit(transfers);
     admissionMs += nodeCpuMs() - beforeMs;
-    const { length } = splitBody(splitBlock(await ledger.advance()).body).starts;
-    if (length !== transfers.length) throw new Error(`a block has ${length} of ${transfers.length} transfers`);
+    for (let left = transfers.length; left > 0; proposed++) {
+      const { length } = splitBody(splitBlock(await ledger.advance()).body).starts;
+      if (length === 0) throw new Error(`${left} admitted transfers were not proposed`);
+      left -= length;
+    }
   }
-  return admissionMs;
+  return { admissionMs, proposed };
 }
 
 async function measure({ url, serverPid, genesisSource, blocks, warmUpBlocks }: NodeOrder): Promise<NodeReport> {
@@ -70,7 +78,7 @@ async function measure({ url, serverPid, genesisSource, blocks, warmUpBlocks }: 
   await runBlocks(ledger, blocks.slice(0, warmUpBlocks));
   const measured = blocks.slice(warmUpBlocks);
   const [hashedMs, running] = [await hashMs(ledger), startCpuTimer(serverPid)];
-  const admissionMs = await runBlocks(ledger, measured);
+  const { admissionMs, proposed } = await runBlocks(ledger, measured);
   const { node_ms, database_ms } = running();
   const mean = (total: number): number => total / measured.length;
   const block = {
@@ -80,7 +88,7 @@ async function measure({ url, serverPid, genesisSource, blocks, warmUpBlocks }: 
     hash_ms: mean((await hashMs(ledger)) - hashedMs),
   };
   await ledger.stop();
-  return { open, block };
+  return { open, block, splits: mean(proposed) };
 }
 
 const [order] = await once(process, 'message');
