@@ -4,7 +4,6 @@ import { type Build, bestBuild, instantiateKernel, vectorBuild } from '../kernel
 import { copyBytes } from '../slices.ts';
 import {
   PACKED_MESSAGE_AT,
-  PACKED_SIGNATURE_AT,
   PUBLIC_KEY_BYTES,
   packedOffsets,
   SIGNATURE_BYTES,
@@ -125,7 +124,7 @@ export class Ed25519Kernel {
       for (let item = 0; item < count; item++) {
         const start = offsets[first + item]!;
         const message = start + PACKED_MESSAGE_AT;
-        this.#writeSigner(item, packed, start, packed, start + PACKED_SIGNATURE_AT);
+        this.#writeSigner(item, packed, start, packed, start + PUBLIC_KEY_BYTES);
         this.#writeMessage(item, packed, message, offsets[first + item + 1]!);
       }
       this.#hashWritten(count);

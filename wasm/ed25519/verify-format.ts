@@ -14,8 +14,7 @@ export const SIGNATURE_BYTES = 64;
  * Packed signatures follow each other in one buffer. Each has the key, the signature, the length of the message (u32,
  * big-endian) and the message. These are the offsets within one.
  */
-export const PACKED_SIGNATURE_AT = PUBLIC_KEY_BYTES;
-const PACKED_LENGTH_AT = PACKED_SIGNATURE_AT + SIGNATURE_BYTES;
+const PACKED_LENGTH_AT = PUBLIC_KEY_BYTES + SIGNATURE_BYTES;
 export const PACKED_MESSAGE_AT = PACKED_LENGTH_AT + 4;
 
 /** Packs signatures from parts of other buffers. Call `addSigner` and then `addMessage` for each. */

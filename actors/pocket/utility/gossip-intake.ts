@@ -3,12 +3,14 @@ import { countItems } from '../chain/encoding/byte-list.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
 import { DEFER_MS, type Gossip, type TakenGossip } from './core/mempool/gossip-queue.ts';
-import { isAlwaysInvalid } from './core/result-codes.ts';
+import { isAlwaysInvalid, RESULT_DUPLICATE, RESULT_OK } from './core/result-codes.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
 
 /** A proposer admits gossip in steps of this many. It bounds what one validator's invalid signatures can delay a proposal. */
 const PROPOSAL_STEP = 2_000;
+/** A few refusals are normal, because nodes see balances at different heights. This many cost about 5 ms. */
+const TOLERATED_REFUSALS = 256;
 
 /** Queues the transactions of other nodes, admits them, and forwards or reports them. */
 export class GossipIntake {
@@ -57,8 +59,10 @@ export class GossipIntake {
     for (let left = 2 * transactions; left > 0 && !journal.hasDue; ) {
       const wanted = transactions - mempool.countProposable(transactions);
       const taken = gossip.takeDeferred(Math.min(wanted, PROPOSAL_STEP), this.#context.clock.monotonicMs());
-      if (taken.transactions.length === 0 || !(await this.#admit(taken))) return;
-      left -= countItems(taken.transactions);
+      const codes = await this.#admit(taken);
+      if (codes === null || codes.some(isAlwaysInvalid)) return;
+      for (const peerId of findWasteful(taken, codes)) this.#blame(peerId, true);
+      left -= codes.length;
     }
   }
 
@@ -76,9 +80,9 @@ export class GossipIntake {
     });
   }
 
-  /** Returns false if admission failed, or a peer sent a transaction that no honest node accepts. */
-  async #admit({ transactions, sources }: TakenGossip): Promise<boolean> {
-    if (transactions.length === 0) return true;
+  /** Returns the result codes. Null if there was nothing to admit, or admission failed. */
+  async #admit({ transactions, sources }: TakenGossip): Promise<Uint16Array | null> {
+    if (transactions.length === 0) return null;
     try {
       const admission = await this.#admitter.admit(transactions, 'gossip');
       let first = 0;
@@ -87,7 +91,7 @@ export class GossipIntake {
         if (admission.codes.subarray(first, first + count).some(isAlwaysInvalid)) this.#blame(peerId, isForwarded);
         first += count;
       }
-      return !admission.codes.some(isAlwaysInvalid);
+      return admission.codes;
     } catch (error) {
       const count = countItems(transactions);
       this.#metrics.gossipDropped.inc({ reason: 'in_failed' }, count);
@@ -96,7 +100,7 @@ export class GossipIntake {
         'failed to validate gossiped transactions',
       );
       this.#keeper.announce();
-      return false;
+      return null;
     }
   }
 
@@ -104,4 +108,18 @@ export class GossipIntake {
     if (isValidator) this.#keeper.gossip.suspect(peerId, this.#context.clock.monotonicMs());
     else this.#context.peer(p2pProtocol).tell('worthless', { peerId });
   }
+}
+
+/** The peers whose transactions were mostly refused. Unfunded or committed transfers are free to send, but not to verify. */
+function findWasteful({ sources }: TakenGossip, codes: Uint16Array): string[] {
+  const peers = new Map<string, { sent: number; refused: number }>();
+  let first = 0;
+  for (const { peerId, count } of sources) {
+    const { sent, refused } = peers.get(peerId) ?? { sent: 0, refused: 0 };
+    const own = codes.subarray(first, first + count).filter((code) => code !== RESULT_OK && code !== RESULT_DUPLICATE);
+    peers.set(peerId, { sent: sent + count, refused: refused + own.length });
+    first += count;
+  }
+  const wasteful = [...peers].filter(([, { sent, refused }]) => refused > Math.max(TOLERATED_REFUSALS, sent / 2));
+  return wasteful.map(([peerId]) => peerId);
 }

@@ -383,6 +383,19 @@ test("a validator's forged copy changes neither a client's answer nor a proposal
   await w.host.stop();
 });
 
+test('a validator whose gossip has wasted the time of a proposal is not waited for again', async () => {
+  const w = await world();
+  const good = send(alice, carol.address, 1n, 'a');
+  w.emitGossip([...Array.from({ length: 300 }, (_, n) => send(carol, alice.address, 1n, `${n}`)), good]);
+  await w.host.advance(100);
+  assert.deepEqual(decodeBlock((await w.propose(leader.address)).block).transactions.map(hashOf), [hashOf(good)]);
+  const reads = w.store.reads;
+  w.emitGossip([send(alice, carol.address, 1n, 'b')]);
+  await w.host.advance(100);
+  assert.equal(w.store.reads, reads + 1, 'its gossip is admitted at once, in the background');
+  await w.host.stop();
+});
+
 test('clients that share a batch each get their own results', async () => {
   const w = await world();
   const [good, other] = ['a', 'b'].map((nonce) => send(alice, carol.address, 1n, nonce)) as [Uint8Array, Uint8Array];

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import fc from 'fast-check';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
@@ -225,6 +226,8 @@ async function commitEveryMessage(odd: OddValues): Promise<void> {
     await (await LedgerNode.start(server, 'potoroo', genesisOf(odd))).stop();
   } finally {
     await sql`drop schema potoroo cascade`;
+    // Otherwise the next chain would get this one's transactions.
+    rmSync(`${server.home}/potoroo.journal`);
     await sql.end();
   }
 }
