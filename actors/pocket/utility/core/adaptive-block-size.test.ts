@@ -11,6 +11,6 @@ test('the block size shrinks when blocks are slow, and grows again', () => {
   assert.equal(room.transactions(2_000), 250, 'a few transactions tell nothing');
   room.note(250, 60_000);
   assert.equal(room.transactions(2_000), 100, 'never fewer');
-  for (let block = 0; block < 20; block++) room.note(100, 20);
+  for (let block = 0; block < 5; block++) room.note(100, 20);
   assert.equal(room.transactions(2_000), 2_000);
 });

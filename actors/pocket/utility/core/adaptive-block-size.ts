@@ -2,8 +2,6 @@
 const AIM_MS = 500;
 /** Smaller blocks are too noisy to measure. This is also the lowest limit that is ever returned. */
 const LEAST = 100;
-/** The weight of the newest block in the moving average. */
-const WEIGHT = 0.5;
 
 /**
  * Limits a proposal to the transactions that this machine has recently processed in the target time. Under load, blocks
@@ -16,7 +14,10 @@ export class AdaptiveBlockSize {
   note(transactions: number, tookMs: number): void {
     if (transactions < LEAST) return;
     const eachMs = tookMs / transactions;
-    this.#eachMs = this.#eachMs === 0 ? eachMs : this.#eachMs + WEIGHT * (eachMs - this.#eachMs);
+    if (this.#eachMs === 0) this.#eachMs = eachMs;
+    else if (eachMs > this.#eachMs) this.#eachMs = (this.#eachMs + eachMs) / 2;
+    // The geometric mean forgets a stall, or the cold code of a start, within a few blocks.
+    else this.#eachMs = Math.sqrt(this.#eachMs * eachMs);
   }
 
   /** @param most the configured maximum */
