@@ -9,6 +9,7 @@ import {
   type TestNode,
   testGenesis,
   testMesh,
+  testNode,
   until,
 } from '../../actors/pocket/p2p/testing/network.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -34,8 +35,15 @@ export class SocketMesh {
     this.hosts = hosts;
   }
 
+  /** The hosts join one after the other, which needs one handshake per pair and none that compete for the CPU. */
   static async start(count: number, tree: TreeMode): Promise<SocketMesh> {
-    return new SocketMesh(await testMesh(count, { genesis: parseGenesis(testGenesis(count)), tree, discover: false }));
+    const genesis = parseGenesis(testGenesis(count));
+    const hosts: TestNode[] = [];
+    for (let index = 0; index < count; index++) {
+      hosts.push(await testNode({ index, genesis, tree, discover: false, peers: hosts.map(({ address }) => address) }));
+      await until(() => hosts.every(({ network }) => network.provenValidators === index), `host ${index}`);
+    }
+    return new SocketMesh(hosts);
   }
 
   /** Two hosts of four validators. Their date stands still, so a flood exceeds a rate limit however slowly it is sent. */
