@@ -56,12 +56,9 @@ export class DatabaseMonitor {
     this.#cancelTimer();
   }
 
-  /**
-   * Checks that the database holds `chain`. Pipeline it with the statements whose result depends on that.
-   * @param base the tip that those statements were built for
-   * @throws DATABASE_DIVERGED, CHAIN_MISSING
-   */
-  verify(sql: Sql, chain: ChainState, base: BlockId = getTipId(chain)): Promise<void> {
+  /** Checks that the database holds `chain`. @throws DATABASE_DIVERGED, CHAIN_MISSING */
+  #verify(sql: Sql, chain: ChainState): Promise<void> {
+    const base = { height: chain.tip.header.height, hash: chain.tip.hash };
     // A commit may have finished meanwhile, be in progress, or have lost its reply.
     const isExpected = ({ height, hash }: BlockId): boolean =>
       height <= chain.tip.header.height || chain.staged(hash) !== undefined;
@@ -87,7 +84,7 @@ export class DatabaseMonitor {
     try {
       // A single attempt: the next check is the retry.
       const serverStart = await database.run(clock.monotonicMs(), async (sql) => {
-        const [start] = await Promise.all([readServerStart(sql), this.verify(sql, chain), requireServerSettings(sql)]);
+        const [start] = await Promise.all([readServerStart(sql), this.#verify(sql, chain), requireServerSettings(sql)]);
         return start;
       });
       if (this.#serverStart !== null && serverStart !== this.#serverStart) {
@@ -105,10 +102,6 @@ export class DatabaseMonitor {
       this.#fault = `${code}: ${message}`;
     }
   }
-}
-
-function getTipId({ tip }: ChainState): BlockId {
-  return { height: tip.header.height, hash: tip.hash };
 }
 
 async function readServerStart(sql: Sql): Promise<string> {

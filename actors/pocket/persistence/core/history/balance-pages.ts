@@ -10,7 +10,7 @@ import type { Page } from './transaction-pages.ts';
  * A page holds balances that one block changed: rows of an address (20) and a big-endian amount. All its amounts have the
  * width that the largest needs. The SQL views read the layouts in this file too (migration 15).
  */
-export const PAGE_BALANCES = 1_024;
+const PAGE_BALANCES = 1_024;
 
 /** Concatenated rows of an address (20), its amount (16) and the height of its last change (8), as in a checkpoint. */
 export type DatedBalances = Uint8Array;

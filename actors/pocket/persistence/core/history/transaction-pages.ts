@@ -21,7 +21,7 @@ import { signedPart } from '../../../chain/transactions/transaction.ts';
  * - Detailed content: its bytes; code (4); the lengths of the error (4), signer (1), recipient (1) and message type (1);
  *   then the signer, recipient, message type and error.
  */
-export const PAGE_TRANSACTIONS = 128;
+const PAGE_TRANSACTIONS = 128;
 
 const VALID_UNTIL_AT = HASH_BYTES;
 const START_AT = VALID_UNTIL_AT + HEIGHT_BYTES;

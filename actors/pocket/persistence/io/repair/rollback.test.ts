@@ -157,7 +157,7 @@ describe('a stopped chain', () => {
   it('is not rolled back past genesis, or to a state that its rows do not reproduce', async () => {
     await chainOf(4n);
     await assert.rejects(back(5n), coded('ROLLBACK_BEYOND_GENESIS'));
-    await damageBalance(sql, 2);
+    await damageBalance(sql, 3);
     const then = await rows();
     await assert.rejects(back(1n), coded('STATE_CORRUPT'));
     assert.deepEqual(await rows(), then);
@@ -190,7 +190,7 @@ describe('a stopped chain', () => {
       part: 'state',
       from: 2n,
       // The next transfer to the account rewrites it.
-      to: 3n,
+      to: 2n,
     },
     { what: 'an actor', damage: () => sql`delete from actor where height = 2`, part: 'state', from: 2n, to: 3n },
     {

@@ -470,7 +470,7 @@ describe('snapshots', () => {
     const points: { at: string; waits?: string; restored: boolean }[] = [
       { at: 'begun', restored: false },
       { at: 'chunk 2', restored: false },
-      { at: 'ending', waits: 'account', restored: false },
+      { at: 'ending', waits: 'checkpoint_page', restored: false },
       { at: 'ending', waits: 'journal', restored: false },
       { at: 'ended', restored: true },
     ];
