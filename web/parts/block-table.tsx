@@ -1,8 +1,9 @@
 import type { BlockLine } from '../data/api-types.ts';
 import { formatBytes, formatNumber, UNKNOWN } from '../text/format.ts';
+import type { MaybePruned } from './pruned-note.tsx';
 import { Address, Height, Hex, Time } from './values.tsx';
 
-export interface BlocksResponse {
+export interface BlocksResponse extends MaybePruned {
   readonly blocks: readonly BlockLine[];
   readonly total_pages: number;
 }

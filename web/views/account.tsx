@@ -6,6 +6,7 @@ import { Claims } from '../parts/claims.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Pager } from '../parts/pager.tsx';
 import { Proof } from '../parts/proof.tsx';
+import { type MaybePruned, PrunedNote } from '../parts/pruned-note.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { OpenReports, ReportCards } from '../parts/reports.tsx';
 import { Session } from '../parts/session.tsx';
@@ -19,7 +20,7 @@ const LINES = 25;
 /** The number of balances shown next to the transactions. The full history has its own view. */
 const FIRST = 10;
 
-interface BalancesAnswer {
+interface BalancesAnswer extends MaybePruned {
   readonly balances: readonly Balance[];
   readonly total_pages: number;
 }
@@ -34,7 +35,7 @@ export function Account({ id: address, page }: Route) {
         <Hex value={address} what="address" isWhole />
       </p>
       <QueryResult answer={history} what="account">
-        {({ balances, total_pages }) => (
+        {({ balances, total_pages, pruned_below }) => (
           <>
             <p class="huge">
               <Amount upokt={balances[0]?.amount ?? '0'} />
@@ -49,7 +50,7 @@ export function Account({ id: address, page }: Route) {
                 <h2>Balance history</h2>
                 {total_pages > 1 && <a href={toHref('balances', address)}>Show all</a>}
               </header>
-              <BalanceTable balances={balances} isEnd={total_pages === 1} />
+              <BalanceTable balances={balances} isEnd={total_pages === 1 && !pruned_below} />
             </section>
           </>
         )}
@@ -67,10 +68,11 @@ export function Balances({ id: address, page }: Route) {
         <Address value={address} isWhole />
       </p>
       <QueryResult answer={answer} what="balances">
-        {({ balances, total_pages }) => (
+        {({ balances, total_pages, pruned_below }) => (
           <>
-            <BalanceTable balances={balances} isEnd={page === total_pages} />
+            <BalanceTable balances={balances} isEnd={page === total_pages && !pruned_below} />
             <Pager view="balances" id={address} page={page} pages={total_pages} />
+            <PrunedNote below={pruned_below} />
           </>
         )}
       </QueryResult>
@@ -117,7 +119,7 @@ function Change({ from, to }: { from: string | null; to: string }) {
   return change > 0n ? <span class="received">+{formatPokt(change)}</span> : formatPokt(change);
 }
 
-interface AccountTxsAnswer {
+interface AccountTxsAnswer extends MaybePruned {
   readonly txs: readonly Transaction[];
   readonly total_pages: number;
 }
@@ -132,10 +134,11 @@ function History({ address, page }: { address: string; page: number }) {
     <section>
       <h2>Transactions</h2>
       <QueryResult answer={answer} what="transactions">
-        {({ txs, total_pages }) => (
+        {({ txs, total_pages, pruned_below }) => (
           <>
             <Transactions transactions={txs} of={address} />
             <Pager view="account" id={address} page={page} pages={total_pages} />
+            <PrunedNote below={pruned_below} />
           </>
         )}
       </QueryResult>

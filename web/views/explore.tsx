@@ -4,6 +4,7 @@ import { blocks, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { type BlocksResponse, BlockTable } from '../parts/block-table.tsx';
 import { Pager } from '../parts/pager.tsx';
+import { type MaybePruned, PrunedNote } from '../parts/pruned-note.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Transactions } from '../parts/transactions.tsx';
@@ -13,7 +14,7 @@ const FIRST = 8;
 /** Rows per page. */
 const LINES = 25;
 
-interface TxsAnswer {
+interface TxsAnswer extends MaybePruned {
   readonly txs: readonly Transaction[];
   readonly total_pages: number;
 }
@@ -55,10 +56,11 @@ export function Blocks({ page }: Route) {
     <>
       <Title>Blocks</Title>
       <QueryResult answer={answer} what="blocks">
-        {({ blocks: lines, total_pages }) => (
+        {({ blocks: lines, total_pages, pruned_below }) => (
           <>
             <BlockTable blocks={lines} />
             <Pager view="blocks" page={page} pages={total_pages} />
+            <PrunedNote below={pruned_below} />
           </>
         )}
       </QueryResult>
@@ -72,10 +74,11 @@ export function LatestTransactions({ page }: Route) {
     <>
       <Title>Transactions</Title>
       <QueryResult answer={answer} what="transactions">
-        {({ txs, total_pages }) => (
+        {({ txs, total_pages, pruned_below }) => (
           <>
             <Transactions transactions={txs} />
             <Pager view="transactions" page={page} pages={total_pages} />
+            <PrunedNote below={pruned_below} />
           </>
         )}
       </QueryResult>

@@ -5,7 +5,7 @@ import type { NodeClient } from '../../client/node-client.ts';
 import { sumMetric } from './node-observer.ts';
 import { brokenGuarantees, buildReport, percentile, type ReportParts } from './report.ts';
 import { formatSummary, formatTable } from './table.ts';
-import { verifyChain } from './verify.ts';
+import { verifyChain, verifyNodes } from './verify.ts';
 
 /** A client of a node with this chain that answers three heights at a time. */
 function clientOf(chain: BlockHashes[]): NodeClient {
@@ -41,6 +41,22 @@ describe('the final check', () => {
       repeated: 0,
       intervalsMs: [1_000, 1_000, 1_000],
     });
+  });
+
+  it('compares a pruned node at its last heights, and counts transactions on the others', async () => {
+    const chain = chainOf([...bodies, ...Array.from({ length: 10 }, () => [])]);
+    const forked = chain.map((row) => ({ ...row, block_hash: 'other' }));
+    const verdict = async (...chains: BlockHashes[][]) => {
+      const { equal, committed } = await verifyNodes(
+        chains.map(clientOf),
+        { from: 0, to: 15 },
+        { accepted: ['a', 'lost'], seen: 2 },
+      );
+      return [equal, committed];
+    };
+    assert.deepEqual(await verdict(chain, chain.slice(6)), [true, 1]);
+    assert.deepEqual(await verdict(chain.slice(5), chain.slice(6)), [true, 2]);
+    assert.equal((await verdict(chain, forked.slice(6)))[0], false);
   });
 
   it('detects a different block, a different state and a missing block', async () => {

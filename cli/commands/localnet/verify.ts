@@ -1,6 +1,9 @@
 import { allBlockHashes, type BlockHashes, hasBlock } from '../../client/block-hashes.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 
+/** Every node keeps 16 blocks, and the chain goes on during the comparison. */
+const PRUNED_BLOCKS = 8;
+
 /** The result of comparing the chains of all nodes. */
 export interface ChainVerification {
   /** Block hash and state hash are the same on all nodes at every height up to `height`. */
@@ -18,7 +21,7 @@ export interface ChainVerification {
 }
 
 /**
- * Like `verifyChain`, but a node without the early blocks is compared only at the last height, whose hash covers the whole chain.
+ * Like `verifyChain`, but a node without the early blocks is compared only at the last heights, whose hashes cover the whole chain.
  * @param seen how many of the accepted transactions were seen in blocks during the run. It counts if no node has all blocks.
  */
 export async function verifyNodes(
@@ -29,7 +32,7 @@ export async function verifyNodes(
   const hasAll = await Promise.all(clients.map((client) => range.to < 1 || hasBlock(client, 1)));
   const archives = clients.filter((_, index) => hasAll[index]);
   if (archives.length === clients.length) return verifyChain(clients, range, accepted);
-  const last = await verifyChain(clients, { ...range, first: range.to }, []);
+  const last = await verifyChain(clients, { ...range, first: Math.max(0, range.to - PRUNED_BLOCKS) }, []);
   if (!last.equal || archives.length === 0) return { ...last, committed: Math.min(seen, accepted.length) };
   return verifyChain(archives, range, accepted);
 }
