@@ -1,6 +1,7 @@
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { decodeCertificate, verifyCertificate } from '../../chain/consensus/certificate.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 import type { Violation } from './score.ts';
 
 /** Version of the p2p protocols. Nodes with different versions refuse each other. */
@@ -133,6 +134,7 @@ function judgeDecoded({ networkId, certificate }: Hello, judge: HelloContext): H
 }
 
 function offenceOf(error: unknown): Violation {
+  if (!isInvalidData(error)) return 'hello_unchecked';
   if (hasCode(error, 'HELLO_WRONG_VERSION')) return 'wrong_version';
   if (hasCode(error, 'HELLO_WRONG_NETWORK') || hasCode(error, 'CERTIFICATE_WRONG_NETWORK')) return 'wrong_network';
   if (hasCode(error, 'HELLO_OBSERVERS_FULL')) return 'observers_full';

@@ -20,6 +20,8 @@ const OFFENCES = {
   wrong_network: 0,
   wrong_version: 0,
   observers_full: 0,
+  /** This node failed while it checked a hello. */
+  hello_unchecked: 0,
   hello_malformed: TWICE,
   certificate_invalid: 25,
   certificate_expired: 10,

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { compareBytes } from '../../chain/encoding/hex.ts';
+import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { decodeAccount } from '../../chain/state/account.ts';
@@ -64,7 +65,7 @@ export class SnapshotReader {
         yield this.#rows({ tree, values: values.slice(at, at + SLICE_ROWS) });
       }
     } catch (cause) {
-      if (!(cause instanceof CodedError) || cause.code === 'SNAPSHOT_INVALID') throw cause;
+      if (!isInvalidData(cause) || cause.code === 'SNAPSHOT_INVALID') throw cause;
       throw invalid(`a value of tree ${info.tree} cannot be read (${cause.message})`, cause);
     }
   }
