@@ -90,7 +90,7 @@ writeResult(
 \`npm run bench -- broadcast\` on ${describeMachine(result.machine)}.
 
 The leader sends one block of 500 KB (2,000 transfers). Copies per node are those that an honest validator receives. With the default
-\`p2p.tree\`, this block takes the tree at ${treeSizes.map(count).join(', ')} validators, and is sent directly at the other size.
+\`p2p.tree\`, this block takes the tree at these sizes: ${treeSizes.map(count).join('; ')}. At the other it is sent directly.
 
 ## Simulated, without faults
 

@@ -21,7 +21,7 @@ and by direct sending. A seed gives the same run on every machine. Exits with 1 
 
 One-way latencies are 5 to 146 ms. Downlinks, TCP, stream windows and CPU time are not modelled.
 
-The gossipsub library does not run. The model has a random mesh (D = 6), eager push, and IHAVE and IWANT at three
+The gossipsub library does not run. The model has a random mesh (6 to 12 peers), eager push, and IHAVE and IWANT at three
 heartbeats, with and without IDONTWANT. It has no scores, mesh repair, adaptive gossip or flood publishing.
 
 Examples:
