@@ -20,3 +20,10 @@ it('a removal is forgotten once its address has left the configuration', () => {
   assert.deepEqual(first.removed, [place(0)]);
   assert.deepEqual(withRemoved(first, [place(1)], [place(1)]).removed, [place(1)]);
 });
+
+it('entries that were written by hand are read in their canonical form', () => {
+  const bans = [{ peer: `0x${'AB'.repeat(20)}`, until: '2030-01-01T00:00:00+02:00' }];
+  const rules = peerRulesSchema.parse({ version: 1, added: ['/ip6/0:0:0:0:0:0:0:1/tcp/1'], bans });
+  assert.deepEqual([rules.added, rules.bans[0]!.peer], [['/ip6/::1/tcp/1'], 'ab'.repeat(20)]);
+  assert.ok(!peerRulesSchema.safeParse({ version: 1, added: ['nowhere'] }).success);
+});

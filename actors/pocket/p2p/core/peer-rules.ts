@@ -1,17 +1,24 @@
+import { multiaddr } from '@multiformats/multiaddr';
 import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { normalizeHex } from '../../chain/encoding/hex.ts';
 import { findAddressProblem, isPeerId } from './address.ts';
 
 /** Entries in each list: as many as `p2p.peers` can have. */
 export const MAX_RULES = 1_000;
 
-const addresses = z
-  .array(z.string().refine((text) => findAddressProblem(text, 'dial') === undefined))
-  .max(MAX_RULES)
-  .default([]);
+// The file may have been edited by hand, so entries are converted to the canonical form in which they are compared.
+const addressSchema = z
+  .string()
+  .refine((text) => findAddressProblem(text, 'dial') === undefined)
+  .transform((text) => multiaddr(text).toString());
+const addresses = z.array(addressSchema).max(MAX_RULES).default([]);
 const banSchema = z.object({
-  peer: z.string().refine((text) => isPeerId(text) || isValidatorAddress(text)),
-  until: z.iso.datetime(),
+  peer: z
+    .string()
+    .transform(normalizeHex)
+    .refine((text) => isPeerId(text) || isValidatorAddress(text)),
+  until: z.iso.datetime({ offset: true }),
 });
 
 /** What the operator has changed with `potoroo peer`. This is also the format of the file. */
