@@ -48,8 +48,16 @@ describe('certificates by reference', () => {
     assert.deepEqual([clock.now(), sent], [100, [{ kind: 'want', id: brief.id }]]);
     for (const peer of ['other', 'peer', 'peer']) sender.references.onWant(peer, brief.id);
     assert.equal(sender.sent.length, 1);
-    assert.ok(references.onBody(sender.sent[0] as Body));
+    assert.ok(references.onBody('sender', sender.sent[0] as Body));
     assert.deepEqual(delivered, [MESSAGE]);
+  });
+
+  it("leave one peer's body to the tree, even if another peer has referred to its id", () => {
+    const { brief } = setUpSender();
+    const { references, delivered } = setUp();
+    references.onBrief('faulty', brief);
+    assert.ok(!references.onBody('parent', { kind: 'body', id: brief.id, body: CERTIFICATE }));
+    assert.deepEqual(delivered, []);
   });
 
   it('keep two waiting messages per peer, until it disconnects', () => {

@@ -81,9 +81,16 @@ export class CertificateReferences {
     if (offered?.peers.delete(peer)) this.#host.send(peer, offered.body);
   }
 
-  /** @returns false if no message waits for this body */
-  onBody({ id, body }: Body): boolean {
-    return body.length <= MAX_QC_BYTES && this.#resolve(id, body, 'fetched');
+  /**
+   * Takes a body only from a peer that has referred to it. Otherwise a validator could name the id of a leader's broadcast
+   * in a BRIEF, and every copy of that broadcast would end here.
+   * @returns false if no message of this peer waits for this body
+   */
+  onBody(peer: string, { id, body }: Body): boolean {
+    const isAwaited = this.#waiting.get(peer)?.some(({ brief }) => brief.id === id) ?? false;
+    if (!isAwaited || body.length > MAX_QC_BYTES) return false;
+    this.#resolve(id, body, 'fetched');
+    return true;
   }
 
   onDisconnected(peer: string): void {
@@ -95,19 +102,16 @@ export class CertificateReferences {
     for (const peer of this.#waiting.keys()) this.onDisconnected(peer);
   }
 
-  #resolve(id: string, certificate: Uint8Array, outcome: ReferenceOutcome): boolean {
-    let isAwaited = false;
+  #resolve(id: string, certificate: Uint8Array, outcome: ReferenceOutcome): void {
     for (const [peer, waiting] of this.#waiting) {
       const left = waiting.filter(({ brief }) => brief.id !== id);
       if (left.length > 0) this.#waiting.set(peer, left);
       else this.#waiting.delete(peer);
       for (const { brief, cancelWant } of waiting.filter((one) => !left.includes(one))) {
-        isAwaited = true;
         cancelWant();
         this.#restore(peer, brief, certificate, outcome);
       }
     }
-    return isAwaited;
   }
 
   #restore(peer: string, { offset, rest }: Brief, certificate: Uint8Array, outcome: ReferenceOutcome): void {

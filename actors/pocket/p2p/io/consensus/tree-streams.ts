@@ -150,7 +150,7 @@ export class TreeStreams {
     }
     // WANT and BODY name a certificate or a message, and only its owner knows the id.
     if (frame.kind === 'want') this.#references.onWant(peerId, frame.id);
-    if (frame.kind === 'body' && this.#references.onBody(frame)) return;
+    if (frame.kind === 'body' && this.#references.onBody(peerId, frame)) return;
     this.#tree.receive(address, frame);
   }
 
