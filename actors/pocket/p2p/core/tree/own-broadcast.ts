@@ -24,6 +24,8 @@ export class OwnBroadcast {
   readonly #stepMs: number;
   readonly #deadlineAtMs: number;
   readonly #uploads: Uploads;
+  /** The members that said HAVE since their last announcement. */
+  readonly #holders = new Set<string>();
   /** Requests that wait for the deadline. Undefined once it has passed. */
   #earlyRequests: Set<string> | undefined = new Set();
   #sendToOthers: (() => void) | undefined;
@@ -53,6 +55,8 @@ export class OwnBroadcast {
   announce(member: string): boolean {
     const place = this.#places.get(member);
     if (place === undefined) return false;
+    // A member that was catching up has forgotten its copy by now. Only a repeat, which consensus paces, grants another.
+    if (this.#holders.delete(member)) this.#uploads.allowAgain(member);
     this.#host.send(member, {
       kind: 'announce',
       id: this.record.id,
@@ -67,6 +71,8 @@ export class OwnBroadcast {
   }
 
   onHave(peer: string): void {
+    if (!this.#places.has(peer)) return;
+    this.#holders.add(peer);
     this.#earlyRequests?.delete(peer);
     this.#uploads.skip(peer);
   }

@@ -189,6 +189,21 @@ describe('the author of a tree', () => {
     assert.deepEqual(served().slice(6), [asking, asking]);
   });
 
+  it('serves a member that has forgotten its copy again, once per repeat', () => {
+    const { tree, copies, served, id, children, wait } = setUpAuthor();
+    const child = children[0]!;
+    const forgetAndAsk = (): void => {
+      for (const kind of ['have', 'want'] as const) tree.receive(child, { kind, id });
+    };
+    for (const copy of copies) copy.onProgress(true);
+    wait(60_000);
+    forgetAndAsk();
+    assert.deepEqual(served().slice(6), []);
+    tree.findOwn(message)!.announce(child);
+    for (let count = 0; count < 10; count++) forgetAndAsk();
+    assert.deepEqual(served().slice(6), [child]);
+  });
+
   it('is not held up beyond the guarantee by members that read slowly', () => {
     const { tree, copies, served, id, others, wait } = setUpAuthor();
     for (const peer of members) tree.receive(peer, { kind: 'want', id });
