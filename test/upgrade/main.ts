@@ -159,6 +159,8 @@ async function restart(homes: readonly string[], stop: number): Promise<void> {
     const layout = homeLayout(`${home}-restarted`);
     mkdirSync(layout.home);
     cpSync(homeLayout(home).validatorKey, layout.validatorKey);
+    // The copied peer addresses name the nodes' identities.
+    cpSync(join(homeLayout(home).keys, 'node.key'), join(layout.keys, 'node.key'));
     await json('init', '--home', layout.home, '--genesis', file, '--unencrypted');
     const { p2p, rpc, telemetry } = JSON.parse(readFileSync(homeLayout(home).config, 'utf8'));
     editConfig(layout, (config) => ({ ...config, p2p, rpc, telemetry }));
