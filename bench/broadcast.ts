@@ -2,7 +2,6 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { isTreeUsed } from '../actors/pocket/p2p/core/tree/timing.ts';
 import { DEFAULT_LINKS, type Method, simulate } from '../test/raintree/simulate.ts';
 import { SocketMesh, type SocketOutcome } from '../test/raintree/sockets.ts';
 import { describeMachine, machine, RESULTS, ROOT, today, writeResult } from './measure.ts';
@@ -79,7 +78,6 @@ const faulty = [100, 1_000].flatMap((nodes) =>
 );
 const blocks = await pendingBlocks;
 const result = { date: today(), machine: machine(), healthy, faulty, sockets, blocks };
-const treeSizes = SIZES.filter((nodes) => isTreeUsed('auto', nodes - 1, DEFAULT_LINKS.sizeBytes));
 
 writeResult(
   flags.out,
@@ -90,7 +88,7 @@ writeResult(
 \`npm run bench -- broadcast\` on ${describeMachine(result.machine)}.
 
 The leader sends one block of 500 KB (2,000 transfers). Copies per node are those that an honest validator receives. With the default
-\`p2p.tree\`, this block takes the tree at these sizes: ${treeSizes.map(count).join('; ')}. At the other it is sent directly.
+\`p2p.tree\`, this block takes the tree from 10 validators on, and is sent directly in smaller networks.
 
 ## Simulated, without faults
 
