@@ -71,3 +71,12 @@ test('a flood displaces only its own transactions, and other peers keep their tu
   assert.deepEqual(contentOf(queue.takeDeferred(9, 0)), [c]);
   assert.ok(queue.takeDue(Number.POSITIVE_INFINITY, 0).sources.length <= 16, 'all peers together are bounded too');
 });
+
+test('tiny batches count with the memory that they take, and release the deferred ones before them', () => {
+  const queue = new GossipQueue(NETWORK);
+  for (const bytes of [a, b, JUNK, c, d, JUNK]) queue.add(from('one', bytes), 0);
+  assert.deepEqual(contentOf(queue.takeDue(9, 0)), [a, b, JUNK, c, d, JUNK]);
+  let kept = 0;
+  for (let i = 0; i < 9_000; i++) kept += 1 - queue.add(from('observer', JUNK), 0);
+  assert.ok(kept <= MAX_PEER_BYTES / 1_024, `${kept} batches`);
+});

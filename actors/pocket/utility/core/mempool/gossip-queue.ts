@@ -14,6 +14,8 @@ export const MAX_PEER_BYTES = 8 * 1024 * 1024;
 const MAX_BYTES = 4 * MAX_PEER_BYTES;
 /** A short transaction counts as this long, because refusing it costs as much as admitting a transfer. */
 const MIN_TRANSACTION_BYTES = 200;
+/** The memory of a queued batch, apart from its transactions. Without it, tiny batches would take five times the limits. */
+const BATCH_OVERHEAD_BYTES = 1_024;
 /** For this long after a validator has delivered an invalid transaction, its gossip is kept out of proposals until it is admitted. */
 const SUSPECT_MS = 60_000;
 
@@ -84,9 +86,9 @@ export class GossipQueue {
     const isTrusted = isForwarded && (this.#suspects.get(peerId) ?? 0) <= nowMs;
     const isDeferred = isTrusted && queue.weight < MAX_PEER_BYTES / 2 && this.#arePlain(transactions);
     // A transaction may depend on the transfers before it.
-    if (!isDeferred) for (const earlier of queue.batches) earlier.dueMs = 0;
+    if (!isDeferred) makeDue(queue);
     const hashes = isDeferred ? this.#defer(transactions) : null;
-    const weight = Math.max(list.length, transactions.starts.length * MIN_TRANSACTION_BYTES);
+    const weight = BATCH_OVERHEAD_BYTES + Math.max(list.length, transactions.starts.length * MIN_TRANSACTION_BYTES);
     queue.batches.push({ peerId, isForwarded, transactions, hashes, weight, dueMs: isDeferred ? nowMs + DEFER_MS : 0 });
     queue.weight += weight;
     this.#weight += weight;
@@ -107,7 +109,8 @@ export class GossipQueue {
   suspect(peerId: string, nowMs: number): void {
     for (const [other, untilMs] of this.#suspects) if (untilMs <= nowMs) this.#suspects.delete(other);
     this.#suspects.set(peerId, nowMs + SUSPECT_MS);
-    for (const batch of this.#peers.get(peerId)?.batches ?? []) batch.dueMs = 0;
+    const queue = this.#peers.get(peerId);
+    if (queue !== undefined) makeDue(queue);
   }
 
   hasDue(nowMs: number): boolean {
@@ -197,4 +200,9 @@ export class GossipQueue {
     if (queue.batches.length === 0) this.#peers.delete(batch.peerId);
     return batch;
   }
+}
+
+/** Those that were made due before are at the front, so each batch is visited once. */
+function makeDue({ batches }: PeerQueue): void {
+  for (let at = batches.length - 1; at >= 0 && batches[at]!.dueMs !== 0; at--) batches[at]!.dueMs = 0;
 }
