@@ -1,10 +1,10 @@
-import { isInvalidData } from '../chain/encoding/invalid-data.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { ABSENT } from '../../../wasm/key-table.ts';
 import { concatBytes, type Slices } from '../../../wasm/slices.ts';
 import { splitBlock, splitBody } from '../chain/blocks/body.ts';
 import { hashAt } from '../chain/encoding/hash-list.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import { isInvalidData } from '../chain/encoding/invalid-data.ts';
 import { RecentHashes } from './core/batch/recent-hashes.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { Mempool } from './core/mempool/mempool.ts';
@@ -47,7 +47,7 @@ export class BlockChecker {
     try {
       await this.check(splitBody(concatBytes(blocks.map((block) => splitBlock(block).body))));
     } catch (error) {
-      if (!(error instanceof CodedError)) throw error;
+      if (!isInvalidData(error)) throw error;
     }
   }
 

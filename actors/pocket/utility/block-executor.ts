@@ -85,7 +85,7 @@ export class BlockExecutor {
 
   /** @throws CodedError PROPOSAL_INVALID, PARENT_UNKNOWN */
   propose(terms: ProposalTerms, trace: string): Promise<{ block: Uint8Array; blockHash: Uint8Array }> {
-    return this.#first(this.#propose(terms, trace));
+    return this.prioritize(this.#propose(terms, trace));
   }
 
   /** @throws CodedError BLOCK_INVALID, PARENT_UNKNOWN */
@@ -95,15 +95,16 @@ export class BlockExecutor {
     trace: string,
     isBodyVerified = false,
   ): Promise<{ blockHash: Uint8Array }> {
-    return this.#first(this.#execute(bytes, { isDecided, isBodyVerified }, trace));
+    return this.prioritize(this.#execute(bytes, { isDecided, isBodyVerified }, trace));
   }
 
   /** Verifies the signatures of blocks that are about to be executed in one batch. It pays off for small blocks. */
   preverify(blocks: readonly Uint8Array[]): Promise<void> {
-    return this.#first(this.#checker.preverify(blocks));
+    return this.#checker.preverify(blocks);
   }
 
-  #first<T>(work: Promise<T>): Promise<T> {
+  /** Keeps `idle` waiting until the work is done. */
+  prioritize<T>(work: Promise<T>): Promise<T> {
     const done = work
       .then(
         () => undefined,

@@ -138,6 +138,34 @@ test('another node executes the block to the same hash; a modified block is reje
   await b.host.stop();
 });
 
+test('a run has priority over admission, and ends before a block with an invalid signature', async () => {
+  const [w, source] = [await world(), await world()];
+  const blocks: Uint8Array[] = [];
+  for (const nonce of 'abcde') {
+    await source.submit(send(alice, carol.address, 1n, nonce));
+    const { block, blockHash } = await source.propose(leader.address);
+    await source.commit(blockHash);
+    blocks.push(block);
+  }
+  // The state of the model does not cover signatures, so only their verification can refuse this block.
+  const { header, transactions: good } = decodeBlock(blocks.pop()!);
+  const transactions = good.map((bytes) => bytes.with(-20, bytes.at(-20)! ^ 1));
+  blocks.push(encodeBlock({ header: { ...header, bodyRoot: bodyRoot(transactions) }, transactions }));
+  const read = w.store.read.bind(w.store);
+  let submitted: Promise<unknown> | undefined;
+  let stagedAtAdmission = 0;
+  w.store.read = (request) => {
+    if (request.at === null) stagedAtAdmission = w.store.states.size - 1;
+    submitted ??= w.send(send(bob, carol.address, 1n, 'a'));
+    return read(request);
+  };
+  assert.deepEqual(await w.settle(w.utility.ask('executeRun', { blocks })), { executed: 4 });
+  await submitted;
+  assert.equal(stagedAtAdmission, 4);
+  await source.host.stop();
+  await w.host.stop();
+});
+
 test('a paused or unstaking validator does not propose, and its blocks are not executed', async () => {
   const genesis = genesisText([leader, bob], []);
   const a = await world({}, genesis);

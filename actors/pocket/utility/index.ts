@@ -47,7 +47,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
         submit: ({ transactions }) => intake.submit(transactions),
         propose: (terms, { trace }) => blocks.propose(terms, trace),
         executeRun: async ({ blocks: run }, { trace }) => ({
-          executed: await executeRun(run, context.peer(persistenceProtocol), executorFor, trace),
+          executed: await blocks.prioritize(executeRun(run, context.peer(persistenceProtocol), executorFor, trace)),
         }),
         execute: ({ block, isDecided = false, isBodyVerified = false }, { trace }) =>
           blocks.execute(block, isDecided, trace, isBodyVerified),
