@@ -4,6 +4,7 @@ import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
 import { joinByteList, splitByteList } from '../chain/encoding/byte-list.ts';
 import { hexHashes } from '../chain/encoding/hash-list.ts';
+import { toHex } from '../chain/encoding/hex.ts';
 import { prepareTransaction } from './core/prepared-transaction.ts';
 import { utilityMetrics } from './metrics.ts';
 import { NETWORK, send, testKey } from './testing/fixtures.ts';
@@ -29,7 +30,7 @@ for (const threads of [0, 2]) {
     );
     assert.deepEqual(
       hexHashes(batch.replayKeys),
-      prepared.map(({ replayHex }) => replayHex),
+      prepared.map(({ replayKey }) => toHex(replayKey)),
     );
     assert.deepEqual(await verifier.findForged(batch, [...transfers.keys()]), FORGED);
     const inPlace = (await metrics.verify_seconds.get()).values.find(({ metricName }) =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { addressHex, addressOf, parseAddress } from './address.ts';
+import { addressOf, parseAddress } from './address.ts';
 import { formatAmount, MAX_AMOUNT, parseAmount } from './amounts.ts';
 import { hashAt, hexHashes, joinHashes } from './hash-list.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from './hex.ts';
@@ -66,21 +66,6 @@ test('short and long byte arrays that differ in one position are not equal', () 
     assert.ok(equalBytes(bytes, Buffer.alloc(length)));
     for (const place of [0, length - 1]) assert.ok(!equalBytes(bytes, bytes.with(place, 1)));
   }
-});
-
-test('an address is formatted correctly, regardless of which address was formatted before it', () => {
-  // Few distinct values, so that addresses share prefixes and repeat. One array is reused, like a buffer.
-  const changes = fc.array(fc.tuple(fc.constantFrom(0, 1, 2, 19), fc.constantFrom(0, 1, 0x10)), { size: 'large' });
-  fc.assert(
-    fc.property(changes, (steps) => {
-      const address = new Uint8Array(20);
-      for (const [place, byte] of steps) {
-        address[place] = byte;
-        assert.equal(addressHex(address), toHex(address));
-        assert.equal(addressHex(address.subarray(0, place)), toHex(address.subarray(0, place)));
-      }
-    }),
-  );
 });
 
 test('a hash list returns its hashes at any offset in a frame', () => {

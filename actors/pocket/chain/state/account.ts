@@ -1,6 +1,7 @@
-import { ADDRESS_BYTES, addressHex, parseAddress } from '../encoding/address.ts';
+import { ADDRESS_BYTES, parseAddress } from '../encoding/address.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
+import { toHex } from '../encoding/hex.ts';
 import { AccountSchema } from '../gen/state_pb.ts';
 
 export interface Account {
@@ -22,7 +23,7 @@ const ACCOUNT: Format<typeof AccountSchema> = {
 /** The value of an account or a pool in its trie. @throws STATE_MALFORMED, AMOUNT_INVALID */
 export function encodeAccount(account: Account): Uint8Array {
   ensure(account.address.length === ADDRESS_BYTES, 'STATE', 'address', 'must be 20 bytes');
-  return encodeCanonical(AccountSchema, { address: addressHex(account.address), amount: formatAmount(account.amount) });
+  return encodeCanonical(AccountSchema, { address: toHex(account.address), amount: formatAmount(account.amount) });
 }
 
 /** Reads what encodeAccount wrote. @throws STATE_*, ADDRESS_INVALID, AMOUNT_INVALID */
@@ -34,6 +35,6 @@ export function decodeAccount(bytes: Uint8Array): Account {
 /** Of accounts or pools, by hex address. */
 export function amountsByAddress(accounts: readonly Account[]): Map<string, bigint> {
   const amounts = new Map<string, bigint>();
-  for (const { address, amount } of accounts) amounts.set(addressHex(address), amount);
+  for (const { address, amount } of accounts) amounts.set(toHex(address), amount);
   return amounts;
 }

@@ -113,7 +113,7 @@ test('a transaction that violates its validity conditions makes the block invali
 test('a replay makes the block invalid, from the window or from the block itself', () => {
   const tx = prepareTransaction(send(alice, bob.address, 1n, 'a'));
   const rich = { [alice.hex]: 10n ** 12n };
-  assert.throws(() => applyBlock(view(rich, {}, [tx.replayHex]), block([tx]), rules), refused('TX_COMMITTED'));
+  assert.throws(() => applyBlock(view(rich, {}, [toHex(tx.replayKey)]), block([tx]), rules), refused('TX_COMMITTED'));
   assert.throws(() => applyBlock(view(rich), block([tx, tx]), rules), refused('TX_COMMITTED'));
 });
 

@@ -1,5 +1,4 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { addressHex } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
 import { hasFeature } from '../../chain/governance/protocol-state.ts';
@@ -198,7 +197,7 @@ const HANDLERS: {
 
 /** @throws INSUFFICIENT_FUNDS */
 function send({ accounts }: BlockState, { from, to, amount }: MessageSend): void {
-  const payer = addressHex(from);
+  const payer = toHex(from);
   if (accounts.get(payer) < amount) {
     throw new CodedError(
       'INSUFFICIENT_FUNDS',
@@ -207,7 +206,7 @@ function send({ accounts }: BlockState, { from, to, amount }: MessageSend): void
     );
   }
   accounts.add(payer, -amount);
-  accounts.add(addressHex(to), amount);
+  accounts.add(toHex(to), amount);
 }
 
 /**

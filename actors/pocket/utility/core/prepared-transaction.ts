@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
-import { addressHex, addressOf } from '../../chain/encoding/address.ts';
+import { addressOf } from '../../chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { hasControlCharacter } from '../../chain/encoding/text.ts';
 import { hasRule, type ProtocolRule, RULES_SINCE } from '../../chain/governance/versions.ts';
@@ -31,7 +31,6 @@ export interface PreparedTransaction {
   readonly hash: Uint8Array;
   readonly hashHex: string;
   readonly replayKey: Uint8Array;
-  readonly replayHex: string;
   /** Who signs and pays, 20 bytes; null for evidence. */
   readonly payer: Uint8Array | null;
   /** False if the public key does not belong to the payer. */
@@ -55,7 +54,6 @@ export function prepareTransaction(bytes: Uint8Array, hash = transactionHash(byt
     hash,
     hashHex: toHex(hash),
     replayKey,
-    replayHex: toHex(replayKey),
     payer,
     isPayersKey: payer === null || equalBytes(addressOf(transaction.publicKey), payer),
     sender: senderOf(transaction.message),
@@ -76,7 +74,7 @@ function submissionKeyOf(message: Message): string | null {
 
 function senderOf(message: Message): string {
   if (message.type === 'utility.MessageDoubleSign') return `${toHex(message.address)} at ${message.first.height}`;
-  return addressHex(signerOf(message)!);
+  return toHex(signerOf(message)!);
 }
 
 /**

@@ -1,6 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
-import { addressHex } from '../../chain/encoding/address.ts';
 import { minAmount } from '../../chain/encoding/amounts.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
@@ -183,7 +182,7 @@ export function poolsAt(rules: LedgerRules, height: bigint): string[] {
 }
 
 export function isPool(rules: LedgerRules, height: bigint, address: Uint8Array): boolean {
-  return poolsAt(rules, height).includes(addressHex(address));
+  return poolsAt(rules, height).includes(toHex(address));
 }
 
 /** The staking rules of an actor type at this height. @throws CodedError TX_ACTOR_TYPE */

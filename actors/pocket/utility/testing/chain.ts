@@ -102,7 +102,7 @@ export class TestChain {
     this.view = {
       accounts: new Map([...this.view.accounts, ...amountsByAddress(changes.accounts)]),
       pools: new Map([...this.view.pools, ...amountsByAddress(changes.pools)]),
-      replayed: new Set([...this.view.replayed, ...transactions.map(({ replayHex }) => replayHex)]),
+      replayed: new Set([...this.view.replayed, ...transactions.map(({ replayKey }) => toHex(replayKey))]),
       voters: this.active.sort(),
       relays: null,
       validators,

@@ -85,8 +85,8 @@ export function applyGenerally(state: MapState, block: LedgerBlock, rules: Ledge
   const ledger = new BlockLedger(state, accounts, rules, block);
   const replayed = new Set(state.replayed);
   const receipts = block.transactions.map((prepared) => {
-    ledger.admit(prepared, replayed.has(prepared.replayHex));
-    replayed.add(prepared.replayHex);
+    ledger.admit(prepared, replayed.has(toHex(prepared.replayKey)));
+    replayed.add(toHex(prepared.replayKey));
     return ledger.apply(prepared);
   });
   const changes = ledger.end(block.proposer);
