@@ -42,6 +42,8 @@ export const PERSISTENCE_ERRORS = {
   DATABASE_POOL_MODE: 'The database is behind a connection pooler in transaction or statement mode. Use session mode.',
   DATABASE_DIVERGED:
     'The last block in the database is not the one the node committed, for example after a failover. The node reloads and syncs.',
+  DATABASE_SCHEMA_IN_USE:
+    'A migration must drop a table that your own view, function or foreign key uses. Drop or rewrite that object.',
   DATABASE_SCHEMA_MISPLACED: 'The configured schema is empty, but an earlier version wrote a chain into schema public.',
   DATABASE_SCHEMA_NEWER: 'The schema was written by a newer version of Potoroo.',
   DATABASE_SCHEMA_CHANGED: 'A released migration differs from the one that built this schema.',

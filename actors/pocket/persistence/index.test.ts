@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { hasCode } from '../../../runtime/errors.ts';
+import { until } from '../../../test/support/command.ts';
 import { sha3_256 } from '../../../wasm/hash/hash.ts';
 import { blockHash, decodeBlock, decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
@@ -319,8 +320,11 @@ describe('persistence', () => {
       const staged = await actor.ask.stage(draft(await actor.ask.tip({}), { payments: [pay(2, BigInt(round))] }));
       const commit = actor.ask.commit({ blockHash: staged.blockHash, commitQc: qcOf(staged.blockHash) });
       if (round > 0) await new Promise((resolve) => setTimeout(resolve, round * 2));
-      process.kill(server.embedded.pid, 'SIGKILL');
+      const { pid } = server.embedded;
+      process.kill(pid, 'SIGKILL');
       assert.equal((await commit).height, BigInt(round + 2));
+      // The commit may have finished before the server died.
+      await until('a new server', async () => server.embedded.pid !== pid);
     }
     const tip = await actor.ask.tip({});
     await actor.stop();

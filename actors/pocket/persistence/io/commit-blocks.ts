@@ -74,8 +74,8 @@ async function commitAtOnce(
 async function commitInSteps(tx: Transaction, decided: readonly DecidedBlock[]): Promise<number> {
   const { height, parentHash } = decided[0]!.block.header;
   const last = decided.at(-1)!.block.header.height;
-  // Waits for a commit of an earlier incarnation that is still in progress.
-  await tx()`lock table block in share row exclusive mode`;
+  // Waits for a commit of an earlier incarnation that is still in progress. A lock on `block` would also wait for pruning.
+  await tx()`lock table proposal in share row exclusive mode`;
   await requireStoredChain(tx(), { height: height - 1n, hash: parentHash }, (tip) => tip.height <= last);
   const fresh: DecidedBlock[] = [];
   for (const one of decided) if (fresh.length > 0 || !(await isStored(tx, one.block))) fresh.push(one);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Logger } from 'pino';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import type { Database, Transaction } from './database.ts';
 import { MIGRATIONS } from './migrations/index.ts';
 import type { Migration } from './migrations/migration.ts';
@@ -30,11 +30,12 @@ const SERVER_SETTINGS = [
 ] as const;
 /** Building an index on a table of years takes hours. */
 const MIGRATION_ATTEMPT_MS = 7 * 24 * 3_600_000;
+const DEPENDENT_OBJECTS = '2BP01';
 
 /**
  * Brings the schema to the version of this program, one node at a time. It takes one transaction, and one more after each
  * migration that has stored rows to convert.
- * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_SCHEMA_MISPLACED, DATABASE_SETTING
+ * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_SCHEMA_IN_USE, DATABASE_SCHEMA_MISPLACED, DATABASE_SETTING
  */
 export async function migrate(
   database: Database,
@@ -138,7 +139,15 @@ function check(
 
 async function apply(tx: Transaction, migration: Migration, log: Logger): Promise<void> {
   log.info({ version: migration.version, name: migration.name }, 'migrating the schema');
-  await tx().unsafe(migration.sql);
+  try {
+    await tx().unsafe(migration.sql);
+  } catch (cause) {
+    if (!hasCode(cause, DEPENDENT_OBJECTS)) throw cause;
+    const message =
+      `Migration ${migration.version} cannot run: ${(cause as Error).message}. ` +
+      'Drop the dependent objects, or rewrite them to use the public views, and start again.';
+    throw new CodedError('DATABASE_SCHEMA_IN_USE', message, { version: migration.version }, { cause });
+  }
   await tx()`
     insert into migration (version, name, checksum)
     values (${migration.version}, ${migration.name}, ${checksumOf(migration)})`;

@@ -25,6 +25,10 @@ interface StoredRow {
   commit_qc: Uint8Array | null;
 }
 
+interface FullRow extends StoredRow {
+  transactions: number;
+}
+
 /** Hash of the committed block at a height. */
 export async function readHashAt(sql: Sql, height: bigint): Promise<Uint8Array | null> {
   const [row] = await sql<{ hash: Uint8Array }[]>`select hash from block where height = ${height}`;
@@ -33,8 +37,8 @@ export async function readHashAt(sql: Sql, height: bigint): Promise<Uint8Array |
 
 /** The canonical bytes of a committed block, or null if it is missing or only its header is stored. */
 export async function readBlock(sql: Sql, hash: Uint8Array): Promise<Uint8Array | null> {
-  const [row] = await sql<StoredRow[]>`
-    select height, header, commit_qc from block where hash = ${hash} and transactions is not null`;
+  const [row] = await sql<FullRow[]>`
+    select height, header, commit_qc, transactions from block where hash = ${hash} and transactions is not null`;
   return row === undefined ? null : assemble(row, await readTransactions(sql, row.height, row.height));
 }
 
@@ -47,9 +51,9 @@ export async function readBlocks(
   const count = Math.min(range.count, MAX_BLOCKS);
   const maxBytes = Math.min(range.maxBytes, MAX_ANSWER_BYTES);
   if (count < 1 || first > MAX_FIRST) return [];
-  const rows = await sql<StoredRow[]>`
-    select height, header, commit_qc from (
-      select height, header, commit_qc, sum(size_bytes) over (order by height) as total
+  const rows = await sql<FullRow[]>`
+    select height, header, commit_qc, transactions from (
+      select height, header, commit_qc, transactions, sum(size_bytes) over (order by height) as total
       from block where height >= ${first} and height < ${first + BigInt(count)} and transactions is not null) b
     where total <= ${maxBytes} or height = ${first}
     order by height`;
@@ -57,7 +61,13 @@ export async function readBlocks(
   // Return nothing if the stored chain starts above the requested height.
   if (last === undefined || rows[0]?.height !== first) return [];
   const bodies = await readTransactions(sql, first, last.height);
-  return rows.map((row) => ({ block: assemble(row, bodies), commitQc: row.commit_qc ?? new Uint8Array() }));
+  const blocks: StoredBlock[] = [];
+  for (const row of rows) {
+    const block = assemble(row, bodies);
+    if (block === null) break;
+    blocks.push({ block, commitQc: row.commit_qc ?? new Uint8Array() });
+  }
+  return blocks;
 }
 
 /**
@@ -159,8 +169,10 @@ export async function readExtent(
   };
 }
 
-function assemble(row: StoredRow, bodies: ReadonlyMap<bigint, readonly StoredTransaction[]>): Uint8Array {
-  return joinBlock(row.header, encodeBody((bodies.get(row.height) ?? []).map(({ bytes }) => bytes)));
+/** Null if the body was pruned after the header was read. A peer would ban this node for an incomplete block. */
+function assemble(row: FullRow, bodies: ReadonlyMap<bigint, readonly StoredTransaction[]>): Uint8Array | null {
+  const body = bodies.get(row.height) ?? [];
+  return body.length === row.transactions ? joinBlock(row.header, encodeBody(body.map(({ bytes }) => bytes))) : null;
 }
 
 /** @throws HEIGHT_PRUNED */

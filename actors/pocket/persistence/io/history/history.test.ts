@@ -21,6 +21,7 @@ import {
   testGenesis,
   testServer,
 } from '../../testing/harness.ts';
+import type { Sql } from '../pool.ts';
 import { checkChain } from '../repair/check-chain.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { writeCheckpoint } from './checkpoints.ts';
@@ -40,8 +41,8 @@ after(async () => {
 
 /** The released views and functions that read transactions and balances. `@` stands for the schema. */
 function queriesOf(sample: { addresses: string[]; hashes: string[]; heights: number[] }): string[] {
-  const each = (values: readonly unknown[], type: string) => `unnest('{${values.join()}}'::${type}[])`;
-  const addresses = `${each([...sample.addresses, 'ff'.repeat(20), '00'.repeat(20), 'ab'], 'text')} a`;
+  const each = (values: readonly unknown[], type: string) => `unnest('{"${values.join('","')}"}'::${type}[])`;
+  const addresses = `${each([...sample.addresses, 'ff'.repeat(20), '00'.repeat(20), 'ab', ''], 'text')} a`;
   const heights = `${each(sample.heights, 'bigint')} h`;
   const hashes = [...sample.hashes, sample.hashes[0]!.toUpperCase(), sample.hashes[0]!.slice(0, 20).padEnd(64, '0')];
   return [
@@ -93,6 +94,17 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
     create role reader; grant usage on schema paged to reader; grant select on all tables in schema paged to reader;
     ${['block', 'tx', 'account'].map((table) => `insert into paged.${table} select * from rows.${table};`).join('')}`);
 
+  await sql.unsafe(`
+    create view totals as select (select count(*) from paged.v_transactions) as transactions, sum(amount) from paged.v_accounts;
+    grant select on totals to reader; create view on_table as select hash from paged.tx`);
+  const totals = [...(await sql`select * from totals`)];
+  await assert.rejects(migrateSchema(server.url, 'paged'), {
+    code: 'DATABASE_SCHEMA_IN_USE',
+    message: /used by view public\.on_table\./,
+  });
+  assert.equal((await sql`select from paged.migration`).length, ROW_VERSION, 'the earlier release can still open it');
+  await sql`drop view on_table`;
+
   // The second batch waits for a lock that this connection holds.
   await migrateSchema(server.url, 'paged', ROW_VERSION + 1);
   await sql.unsafe(`
@@ -118,6 +130,7 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
   await assertSameRows(queries, 'paged', 'rows');
   await sql.begin('read only', async (reader) => {
     await reader`set local role reader`;
+    assert.deepEqual([...(await reader`select * from totals`)], totals);
     for (const query of queries) await reader.unsafe(`${query.replaceAll('@', 'paged')} limit 1`);
   });
 
@@ -225,4 +238,31 @@ it('refuses commits while the tail is full, and stores a staged block again if t
       (select count(*)::int from "full".index_segment where state = 'ready') as segments`;
   assert.equal(row?.transactions, 65);
   assert.ok(row.segments <= 2);
+});
+
+it('merges and deletes segments correctly while another session prunes or deletes them', async (t) => {
+  await migrateSchema(server.url, 'raced');
+  const other = connect(server.url, 'raced');
+  t.after(() => other.end());
+  /** Runs `compactIndex`, and commits `first` only once it has to wait. */
+  const race = async (first: (sql: Sql) => Promise<unknown>): Promise<void> => {
+    await other`begin`;
+    await first(other as unknown as Sql);
+    const compacting = withDatabase(server.url, 'raced', compactIndex);
+    await until('a wait', async () => (await sql`select from pg_locks where not granted`).length > 0);
+    await other`commit`;
+    await compacting;
+  };
+
+  await other`
+    insert into index_segment (level, state, first_height, last_height, written_from, transactions)
+    select 1, 'ready', n, n + 9, n, 0 from generate_series(1, 71, 10) n`;
+  await race((pruner) => dropHistoryBelow(pruner, 5n));
+  assert.deepEqual([...(await other`select level, first_height from index_segment`.values())], [[2, '6']]);
+
+  await other.unsafe(`
+    update index_segment set state = 'dropped';
+    insert into index_page select id, int4send(n), '' from index_segment, generate_series(1, 4001) n`);
+  await race((indexer) => indexer`delete from index_page where first <= int4send(4000)`);
+  assert.equal((await other`select from index_page`).length, 0);
 });

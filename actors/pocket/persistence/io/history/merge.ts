@@ -47,6 +47,7 @@ export async function runMergeTask(run: Runner, task: MergeTask, segments: reado
   return 0;
 }
 
+/** The locks wait for pruning, so that the new segment cannot start at a height that is being pruned. */
 async function beginMerge(sql: Sql, level: number, sources: readonly Segment[]): Promise<void> {
   const statement = new Statement();
   const ids = statement.value(`{${sources.map(({ id }) => id).join()}}`, 'bigint[]');
@@ -54,7 +55,8 @@ async function beginMerge(sql: Sql, level: number, sources: readonly Segment[]):
     insert into index_segment (level, state, first_height, last_height, written_from, transactions, sources)
     select ${statement.value(level, 'smallint')}, 'building', min(first_height), max(last_height), min(first_height),
       sum(transactions), ${ids}
-    from gate, index_segment where id = any(${ids}) having count(*) > 0`);
+    from gate, (select * from index_segment where id = any(${ids}) and state = 'ready' order by id for update) source
+    having count(*) > 0`);
   await statement.run(sql, 'lazy');
 }
 
@@ -115,15 +117,18 @@ async function writeStep(sql: Sql, target: Segment, pages: readonly SortedPage[]
   await statement.run(sql, 'lazy');
 }
 
-/** Deletes some pages of dropped segments, and the segments too if those were the last. */
+/**
+ * Deletes some pages of dropped segments, and the segments too if those were the last. It counts the pages that it found,
+ * because another process may delete them first.
+ */
 async function deleteDropped(sql: Sql): Promise<number> {
   const [row] = await sql<{ pages: number }[]>`
-    with pages as (
-      delete from index_page where ctid = any(array(
-        select p.ctid from index_segment s cross join lateral (
-          select ctid from index_page where segment = s.id order by first limit ${DELETED_PAGES}) p
-        where s.state = 'dropped' limit ${DELETED_PAGES})) returning 1),
-    segments as (delete from index_segment where state = 'dropped' and (select count(*) from pages) < ${DELETED_PAGES})
+    with found as (
+      select p.ctid as place from index_segment s cross join lateral (
+        select ctid from index_page where segment = s.id order by first limit ${DELETED_PAGES}) p
+      where s.state = 'dropped' limit ${DELETED_PAGES}),
+    pages as (delete from index_page where ctid = any(array(select place from found)) returning 1),
+    segments as (delete from index_segment where state = 'dropped' and (select count(*) from found) < ${DELETED_PAGES})
     select (select count(*) from pages)::integer as pages, set_config('synchronous_commit', 'off', true)`;
   return row!.pages;
 }

@@ -21,7 +21,7 @@ export async function dropHistoryBelow(sql: Sql, height: bigint): Promise<void> 
   await sql`delete from checkpoint where height < ${height}`;
   await sql`delete from checkpoint_page where height < ${height}`;
   // In the order in which a merge locks them.
-  await sql`select from index_segment order by id for update`;
-  await sql`update index_segment set state = 'dropped' where last_height <= ${height}`;
+  await sql`select from index_segment where state <> 'dropped' order by id for update`;
+  await sql`update index_segment set state = 'dropped' where last_height <= ${height} and state <> 'dropped'`;
   await sql`update index_segment set first_height = ${height + 1n} where first_height <= ${height} and state <> 'dropped'`;
 }

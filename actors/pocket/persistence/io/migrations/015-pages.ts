@@ -8,6 +8,24 @@ export const pages: Migration = {
   version: 15,
   name: 'pages',
   sql: `
+-- Migration 16 drops these relations. Failing now leaves a database that the earlier release can still open.
+do $$ declare objects text; begin
+  select string_agg(distinct regexp_replace(pg_describe_object(classid, objid, 0), '^rule _RETURN on ', ''), ', ') into objects
+  from pg_depend d
+  where refclassid = 'pg_class'::regclass and refobjid in ('tx'::regclass, 'account'::regclass, 'account_latest'::regclass)
+    and deptype = 'n'
+    and not exists (select from pg_depend own
+      where (own.classid, own.objid, own.refobjid) = (d.classid, d.objid, d.refobjid) and own.deptype <> 'n')
+    and (classid, objid) not in (
+      select 'pg_rewrite'::regclass, oid from pg_rewrite where ev_class in ('v_transactions'::regclass, 'account_latest'::regclass)
+      union all
+      select 'pg_proc'::regclass, unnest('{accounts_at(bigint), "account_at(text, bigint)", balances_of(text),
+        "latest_of(text, bigint)", transaction_by_hash(text), transactions_of(text)}'::regprocedure[]));
+  if objects is not null then
+    raise dependent_objects_still_exist using message = 'the tables tx and account are used by ' || objects;
+  end if;
+end $$;
+
 -- The transactions (kind 0) and changed balances (kind 1) of staged and committed blocks.
 create table block_page (
   height bigint not null,

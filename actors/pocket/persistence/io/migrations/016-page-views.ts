@@ -63,13 +63,24 @@ create or replace function transaction_by_hash(transaction_hash text) returns se
   where t.hash = encode(decode(transaction_hash, 'hex'), 'hex') limit 1;
 end;
 
+-- The index leaves out the empty address, which stands for no signer or no recipient. The setting also prevents inlining, so
+-- lookups of other addresses do not plan this scan.
+create function latest_unaddressed(most bigint) returns table (height bigint, index integer)
+  language sql stable rows 1 set jit = off begin atomic
+  select p.height, t.index from committed_page p cross join lateral (${transactionsIn('generate_series(0, 127) i')}) t
+  where p.kind = 0 and '' in (t.signer, t.recipient) order by p.height desc, t.index desc limit most;
+end;
+
 create or replace function latest_of(address text, most bigint) returns table (height bigint, index integer)
   language sql stable begin atomic
-  select l.height, l.slot from index_positions(${addressKey('address')}, 0, ${ANY_HEIGHT}, most) l;
+  select l.height, l.slot from index_positions(${addressKey('address')}, 0, ${ANY_HEIGHT}, most) l
+  union all
+  select * from latest_unaddressed(most) where decode(address, 'hex') = '';
 end;
 
 create or replace function transactions_of(address text) returns setof v_transactions language sql stable begin atomic
-  select t.* from (select * from latest_of(address, null) order by height, index) l
+  select l.height, l.index, t.hash, t.code, t.error, t.signer, t.recipient, t.message_type, t.valid_until_height, t.bytes
+  from (select * from latest_of(address, null) order by height, index) l
   cross join lateral (select * from transaction_at(l.height, l.index) offset 0) t;
 end;
 

@@ -28,6 +28,8 @@ create table remembered_page (
   valid_until_heights bigint[] not null,
   transactions bytea[] not null
 );
+-- It has no key, and a publication of all tables would otherwise forbid deleting its rows.
+alter table remembered_page replica identity full;
 
 create view v_retention as select coalesce((select pruned from beginning), false) as pruned, e.* from v_extent e;
 

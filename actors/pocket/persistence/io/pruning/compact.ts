@@ -46,7 +46,7 @@ export async function compactTable(
   await vacuum(sql, table);
   const isWasteful = ({ fileBytes, liveBytes }: Usage): boolean =>
     fileBytes - liveBytes > Math.max(MIN_WASTE_BYTES, minWaste * fileBytes);
-  if (!isWasteful(before)) return;
+  if (!isWasteful(before) || (await isReferenced(sql, table))) return;
   onProgress(`compacting table ${table}`);
   let usage = await readUsage(sql, table);
   for (let round = 0; round < MAX_ROUNDS && isWasteful(usage); round++) {
@@ -60,16 +60,21 @@ export async function compactTable(
 }
 
 /** Drops the indexes that an interrupted rebuild left behind. Writes would go on maintaining them. */
-export async function dropUnfinishedIndexes(sql: Sql): Promise<void> {
+export async function dropUnfinishedIndexes(sql: Sql, tables: readonly string[]): Promise<void> {
   const indexes = await sql<{ name: string }[]>`
-    select c.relname as name from pg_index i join pg_class c on c.oid = i.indexrelid join pg_namespace n on n.oid = c.relnamespace
-    where n.nspname = current_schema() and not i.indisvalid and c.relname ~ '_cc(new|old)[0-9]*$'`;
+    select c.relname as name from pg_index i join pg_class c on c.oid = i.indexrelid
+    where i.indrelid = any(${`{${tables.join()}}`}::text::regclass[]) and not i.indisvalid and c.relname ~ '_cc(new|old)[0-9]*$'`;
   for (const { name } of indexes) await sql`drop index concurrently if exists ${sql(name)}`;
 }
 
 /** True if a statement gave up waiting for another session. */
 export function isLockTimeout(error: unknown): boolean {
   return hasCode(error, LOCK_NOT_AVAILABLE);
+}
+
+/** True if an operator's foreign key refers to the table. Moving a row would violate it, or delete the referring rows. */
+async function isReferenced(sql: Sql, table: string): Promise<boolean> {
+  return (await sql`select from pg_constraint where confrelid = quote_ident(${table})::regclass`).length > 0;
 }
 
 async function readUsage(sql: Sql, table: string): Promise<Usage> {

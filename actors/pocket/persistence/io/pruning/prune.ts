@@ -6,11 +6,13 @@ import type { DatabaseConfig } from '../../config.ts';
 import { planRetention, type RetentionFacts, type RetentionPlan } from '../../core/retention.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { compactIndex } from '../history/merge.ts';
+import { HISTORY_TABLES } from '../history/trim.ts';
 import type { Sql } from '../pool.ts';
 import { readExtent } from '../read-chain.ts';
 import { createPacer } from '../snapshots/snapshot-scheduler.ts';
 import { SnapshotStore } from '../snapshots/snapshot-store.ts';
 import { writeSnapshot } from '../snapshots/snapshot-write.ts';
+import { STATE_TABLES } from '../state-tables.ts';
 import { compactTable, dropUnfinishedIndexes, isLockTimeout } from './compact.ts';
 import { deleteHistory } from './delete-history.ts';
 import { readTableSizes, readWalBytes, sumSizes } from './disk-usage.ts';
@@ -22,6 +24,16 @@ import { trimWal } from './trim-wal.ts';
 const MIN_WASTE = { once: 0.2, periodic: 0.6 };
 /** Two segments, the server's `min_wal_size`. */
 const SMALL_WAL_BYTES = 32 * 2 ** 20;
+/** The schema may also hold an operator's tables, whose rows must not be moved. */
+const COMPACTED = [
+  'block',
+  ...HISTORY_TABLES,
+  ...STATE_TABLES.map(({ name }) => name),
+  'remembered',
+  'remembered_page',
+  'proposal',
+  'journal',
+];
 
 /** The chain to prune. */
 export interface PruneTarget {
@@ -145,10 +157,8 @@ async function returnSpace(maintenance: Maintenance, target: PruneTarget, option
 
 async function compactTables(maintenance: Maintenance, { mode, onProgress }: PruneOptions): Promise<boolean> {
   try {
-    await dropUnfinishedIndexes(maintenance.sql);
-    for (const { name } of await readTableSizes(maintenance.sql)) {
-      await compactTable(maintenance, name, { minWaste: MIN_WASTE[mode], onProgress });
-    }
+    await dropUnfinishedIndexes(maintenance.sql, COMPACTED);
+    for (const table of COMPACTED) await compactTable(maintenance, table, { minWaste: MIN_WASTE[mode], onProgress });
     return true;
   } catch (error) {
     if (isLockTimeout(error)) return false;

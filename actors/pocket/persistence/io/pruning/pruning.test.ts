@@ -18,6 +18,7 @@ import {
   address,
   advance,
   connect,
+  draft,
   seedOf,
   silent,
   startActor,
@@ -28,6 +29,8 @@ import {
 } from '../../testing/harness.ts';
 import { Database } from '../database.ts';
 import { exportState } from '../export-state.ts';
+import type { Sql } from '../pool.ts';
+import { readBlocks } from '../read-chain.ts';
 import { checkChain } from '../repair/check-chain.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { createSnapshot } from '../snapshots/snapshot-directory.ts';
@@ -42,6 +45,13 @@ const VALIDATOR_50: Actor = {
   ...{ chains: ['0001'], serviceUrl: 'validator:1', stakedAmount: 9n, terms: [], gateways: [] },
   ...{ pausedHeight: NO_HEIGHT, unstakingHeight: NO_HEIGHT, missedBlocks: 0n, punishedHeight: 0n },
 };
+const OPTIONS = {
+  mode: 'once',
+  clock: systemClock,
+  log: silent,
+  signal: new AbortController().signal,
+  onProgress: () => {},
+} as const;
 
 /** The tests continue one chain. Its first 100 blocks have 3,000 transfers; a validator stakes at 10 and leaves at 20. */
 describe('a pruned chain', () => {
@@ -71,20 +81,8 @@ describe('a pruned chain', () => {
   };
   const run = (keep: bigint, options: Partial<PruneOptions> = {}) => {
     const settings = databaseConfigSchema.parse({ url: server.url, proof_heights: 5 });
-    const { signal } = new AbortController();
-    return prune(
-      { settings, genesis, snapshots: join(home, 'snapshots'), isEmbedded: true },
-      {
-        keep,
-        isRunning: true,
-        mode: 'once',
-        clock: systemClock,
-        log: silent,
-        signal,
-        onProgress: () => {},
-        ...options,
-      },
-    );
+    const target = { settings, genesis, snapshots: join(home, 'snapshots'), isEmbedded: true };
+    return prune(target, { ...OPTIONS, keep, isRunning: true, ...options });
   };
   const faults = async () => (await database.transaction(Infinity, (tx) => checkChain(tx, () => undefined))).faults;
   const bytesOf = async (table: string) => Number((await sql`select pg_total_relation_size(${table}) as n`)[0]!.n);
@@ -289,5 +287,60 @@ describe('a pruned chain', () => {
       [true, first, 18, 150],
     );
     assert.ok(stats.sizes.transactions > 150 * 200 && stats.sizes.transactions < stats.database_bytes);
+  });
+
+  it("prunes protocol version 3 as an ordinary role, and leaves the operator's tables alone", async (t) => {
+    await sql`create role plain login`;
+    await sql`create database plain owner plain`;
+    const url = Object.assign(new URL(server.url), { username: 'plain', pathname: '/plain' }).href;
+    const text = JSON.stringify({ ...JSON.parse(GENESIS), protocol_version: 3 });
+    const own = connect(url);
+    const other = new Database({ url, schema: 'potoroo', poolSize: 2, clock: systemClock, log: silent, onRetry() {} });
+    let node = await startActor(url, { genesis: text });
+    t.after(() => Promise.all([node.stop(), own.end(), other.close()]));
+    const keys: Uint8Array[] = [];
+    for (let height = 1n; height <= 24n; height++) {
+      const payments = [0n, height, height + 5n].map((validUntil, i) => ({
+        to: PAYEES[i]!,
+        balance: height,
+        validUntil,
+      }));
+      keys.push(...draft(await node.ask.tip({}), { payments }).receipts.map(({ replayKey }) => replayKey));
+      await advance(node, { payments });
+    }
+    const answers = async (folder: string) => {
+      await createSnapshot(other, join(home, folder), { height: 8n, genesis: parseGenesis(text) });
+      const { replayed } = await node.ask.read({ at: null, accounts: [], pools: [], replayKeys: Buffer.concat(keys) });
+      const notes = [...(await own`select ctid, * from note`)];
+      return { snapshot: readFileSync(join(home, folder, 'manifest')), replayed: replayed.map(toHex), notes };
+    };
+    await own.unsafe(`
+      create table note as select n, repeat('x', 500) from generate_series(1, 1000) n; delete from note where n < 1000`);
+    const expected = await answers('v3-before');
+    const rowsBefore = (await own`select from state_value where tree = 'replay'`).length;
+
+    // Pruning comes between the two queries of a read.
+    const settings = databaseConfigSchema.parse({ url, snapshot_interval_blocks: 0 });
+    const target = { settings, genesis: parseGenesis(text), snapshots: join(home, 'none'), isEmbedded: false };
+    const blocks = await other.run(Infinity, (reader) => {
+      const overtaken = async (...query: Parameters<Sql>) => {
+        const rows = await reader(...query);
+        await prune(target, { ...OPTIONS, keep: 16n, isRunning: false });
+        return rows;
+      };
+      return readBlocks(overtaken as unknown as Sql, { from: 7n, count: 4, maxBytes: 1e7 });
+    });
+    assert.deepEqual(blocks, []);
+
+    assert.ok((await own`select from state_value where tree = 'replay'`).length < rowsBefore);
+    await node.stop();
+    node = await startActor(url, { genesis: text });
+    assert.deepEqual(await answers('v3-after'), expected);
+    assert.deepEqual((await other.transaction(Infinity, (tx) => checkChain(tx, () => undefined))).faults, []);
+
+    // A commit of several statements does not wait for a transaction that deletes blocks.
+    await own.unsafe('begin; lock table block in row exclusive mode');
+    await advance(node, { actors: [VALIDATOR_50] });
+    await advance(node, { removedActors: [{ type: ACTOR_VALIDATOR, address: address(50) }] });
   });
 });

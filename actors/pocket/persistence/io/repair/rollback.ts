@@ -42,6 +42,8 @@ export async function rollBack(
     async (tx) => {
       await tx()`set local statement_timeout = 0`;
       await lockSchema(tx);
+      // Pruning may have held the lock.
+      requireState(height, { latest, stateFrom: (await readExtent(tx())).stateFrom });
       const again = await journalAgain(tx, height);
       if (again.journaled + again.dropped > 0) returned = again;
       for (const table of [...STATE_TABLES.map(({ name }) => name), 'block']) {
