@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { findDataDirectory } from '../../actors/pocket/persistence/io/server/location.ts';
 import type { LocalnetStatus, NodeStatus } from '../../cli/commands/localnet/files.ts';
 import { LocalNode } from '../../cli/commands/localnet/local-node.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
@@ -44,7 +45,7 @@ export const potoroo: System = ({ nodes }) =>
       start: () => node.start(),
       stop: () => node.stop(),
       wipe: () => wipeHome(status.home),
-      diskBytes: () => diskBytes(join(status.home, 'database'), 'pg_wal'),
+      diskBytes: () => diskBytes(findDataDirectory(status.home)!, 'pg_wal'),
       async unindexed() {
         const samples = parseExposition(await (await fetch(`${status.metrics_url}/metrics`)).text());
         return samples.find(({ name }) => name === 'potoroo_persistence_unindexed_transactions')?.value ?? 0;

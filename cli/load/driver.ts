@@ -8,8 +8,10 @@ import { type SignedTransaction, TransactionSource } from './transactions.ts';
 
 /** Transactions per request. A batch is about 150 KB and is admitted in a few ms. */
 const MAX_BATCH = 250;
-/** Requests in flight per node. */
+/** Requests in flight per node under maximum load. */
 const CONCURRENCY = 2;
+/** The same at a fixed rate. Latency counts from sending, so a transaction must not wait for a free connection. */
+const CONCURRENCY_FIXED_RATE = 16;
 /**
  * The number of uncommitted transactions that `max` maintains. More would only increase block size and latency, not
  * throughput.
@@ -77,6 +79,7 @@ export class LoadDriver {
   readonly #ledger: TransactionTracker;
   readonly #source: NonNullable<LoadSupply['source']>;
   readonly #open: number;
+  readonly #concurrency: number;
   readonly #targets: Target[];
   readonly #ahead: number;
   /** Signed but not yet sent. */
@@ -98,9 +101,10 @@ export class LoadDriver {
     this.#ledger = new TransactionTracker({ remember: options.remember });
     this.#source = supply.source ?? new TransactionSource(options);
     this.#open = supply.open ?? MAX_OPEN_CLOSED_LOOP;
+    this.#concurrency = options.rate === 'max' ? CONCURRENCY : CONCURRENCY_FIXED_RATE;
     this.#ahead = Math.min(this.#open, options.rate === 'max' ? Infinity : Math.ceil(options.rate * AHEAD_SECONDS));
     this.#targets = options.urls.map((url, index) => {
-      const client = new NodeClient(url, { connections: CONCURRENCY + 1 });
+      const client = new NodeClient(url, { connections: this.#concurrency + 1 });
       const follower = new BlockFollower(client, (height, hashes) => this.#onBlock(index, height, hashes));
       return { index, client, follower, inFlight: 0, resumeMs: 0, backoffMs: 0 };
     });
@@ -195,7 +199,7 @@ export class LoadDriver {
   }
 
   #usable({ inFlight, resumeMs }: Target): boolean {
-    return inFlight < CONCURRENCY && systemClock.monotonicMs() >= resumeMs;
+    return inFlight < this.#concurrency && systemClock.monotonicMs() >= resumeMs;
   }
 
   /** Takes retries first, then due transactions that are signed. */
