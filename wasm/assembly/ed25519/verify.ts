@@ -98,8 +98,8 @@ function addUp(items: usize, count: u32): u32 {
     const item = load<u32>(items + ((<usize>i) << 2));
     const number = load<u32>(signer(item));
     const sum = KEY_SUMS + <usize>number * SUM_BYTES;
-    if (load<u32>(COMBINATIONS + ((<usize>number) << 2)) !== combination) {
-      store<u32>(COMBINATIONS + ((<usize>number) << 2), combination);
+    if (load<u64>(COMBINATIONS + ((<usize>number) << 3)) !== combination) {
+      store<u64>(COMBINATIONS + ((<usize>number) << 3), combination);
       store<u32>(COMBINED + ((<usize>keys) << 2), number);
       keys++;
       clearSum(sum);
