@@ -84,7 +84,9 @@ function banCommand(): Command {
 }
 
 function unbanCommand(): Command {
-  return subcommand('unban', 'Lift a ban', ['12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5'])
+  return subcommand('unban', 'Lift a ban. Name the peer as `potoroo peer list` shows it among the bans', [
+    '12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5',
+  ])
     .argument('<peer>', PEER)
     .action((peer: string, flags: Flags) =>
       change({ kind: 'unban', peer }, flags, ({ peer, changed }) =>
