@@ -217,6 +217,20 @@ describe('persistence', () => {
     assert.equal((await restarted.ask.tip({})).height, 14n);
   });
 
+  it('stores a large proposal once, however often it is staged, and commits it after a restart', async () => {
+    const actor = await startFresh();
+    const to = address(2);
+    const payments = Array.from({ length: 600 }, (_, index) => ({ to, balance: 5n, validUntil: index % 2 ? 9n : 0n }));
+    const rows = draft(await actor.ask.tip({}), { payments });
+    const block = { ...rows, changes: { ...rows.changes, accounts: [{ address: to, amount: 5n }] } };
+    const [{ blockHash }] = await Promise.all([actor.ask.stage(block), actor.ask.stage(block)]);
+    await actor.stop();
+    const restarted = await start();
+    await restarted.ask.commit({ blockHash, commitQc: qcOf(blockHash) });
+    const stored = await restarted.ask.block({ blockHash });
+    assert.deepEqual(decodeBlock(stored.block!).transactions.map(toHex), rows.transactions.map(toHex));
+  });
+
   it('remembers a replay key exactly as long as its transaction could be committed', async () => {
     const actor = await startFresh();
     const tip = await actor.ask.tip({});

@@ -31,7 +31,8 @@ export async function stageBlock(
   const isStaged = (): boolean => state.staged(block.hash) !== undefined;
   // Only a vote needs the block on disk. A decided block can be fetched again.
   if (!request.isDecided && !isStaged()) await saveProposal(store, block, deadlineMs);
-  if (isStaged()) block.tries.release();
+  // Its height may have been committed while it was being saved.
+  if (isStaged() || header.height <= state.tip.header.height) block.tries.release();
   else await deleteEvicted(store, state.stage(block), deadlineMs);
   metrics.staged.set(chain.state.stagedBlocks);
   done();
@@ -50,7 +51,7 @@ async function isCommitted(
 
 async function saveProposal({ database, saved }: Store, block: StagedBlock, deadlineMs: number): Promise<void> {
   try {
-    await database.run(deadlineMs, (sql) => insertProposal(sql, block));
+    await insertProposal(database, block, deadlineMs);
     saved.add(block);
   } catch (error) {
     block.tries.release();

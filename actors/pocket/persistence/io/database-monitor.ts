@@ -89,8 +89,7 @@ export class DatabaseMonitor {
       });
       if (this.#serverStart !== null && serverStart !== this.#serverStart) {
         // A standby may have all blocks and still lack the latest proposals.
-        for (const block of chain.stagedList)
-          await database.run(clock.monotonicMs(), (sql) => insertProposal(sql, block));
+        for (const block of chain.stagedList) await insertProposal(database, block, clock.monotonicMs());
       }
       this.#serverStart = serverStart;
       this.#fault = '';

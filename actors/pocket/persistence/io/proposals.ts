@@ -10,7 +10,8 @@ import { indexEntry } from '../core/index-entry.ts';
 import type { ExecutedBlock, StagedBlock } from '../core/staging.ts';
 import type { ChangeSet, ReceiptRow } from '../protocol.ts';
 import { byteaArray } from './bytea.ts';
-import { addBlockPages, BALANCE_PAGE, contentOf, TRANSACTION_PAGE } from './history/write-pages.ts';
+import type { Database } from './database.ts';
+import { addBlockPages, BALANCE_PAGE, contentOf, copyBlockPages, TRANSACTION_PAGE } from './history/write-pages.ts';
 import type { Sql } from './pool.ts';
 import { Statement } from './statement.ts';
 
@@ -20,6 +21,8 @@ import { Statement } from './statement.ts';
  * version is dropped, and the block is executed again.
  */
 const OUTCOME_VERSION = 4;
+/** From this size on, COPY saves more than its extra round trips cost. */
+const COPIED_BODY_BYTES = 100_000;
 // Amounts go up to 2^128 - 1. Field names are stored once per row type.
 const packr = new Packr({ useRecords: true, mapsAsObjects: true, useBigIntExtension: true });
 
@@ -37,16 +40,23 @@ export interface ProposalRow {
   readonly outcome: Uint8Array;
 }
 
-/** Stores a staged block and its pages durably, in one statement. Existing rows are left unchanged. */
-export async function insertProposal(sql: Sql, block: StagedBlock): Promise<void> {
+/** Stores a staged block and its pages, atomically and durably. Existing rows are left unchanged. */
+export async function insertProposal(database: Database, block: StagedBlock, deadlineMs: number): Promise<void> {
   const { header, hash, changes } = block;
   const outcome = Buffer.concat([Uint8Array.of(OUTCOME_VERSION), packr.pack(changes)]);
   const statement = new Statement();
   const values = [hash, header.parentHash, encodeHeader(header), outcome].map((one) => statement.value(one, 'bytea'));
   statement.add(`insert into proposal (hash, parent, block, outcome, height)
     values (${values.join(', ')}, ${statement.value(header.height, 'bigint')}) on conflict (hash) do nothing`);
-  addBlockPages(statement, [contentOf(block)]);
-  await statement.run(sql);
+  if (block.body.length < COPIED_BODY_BYTES) {
+    addBlockPages(statement, [contentOf(block)]);
+    await database.run(deadlineMs, (sql) => statement.run(sql));
+  } else {
+    await database.transaction(deadlineMs, async (tx) => {
+      await statement.run(tx());
+      await copyBlockPages(tx, contentOf(block));
+    });
+  }
 }
 
 /** Deletes proposals, and their pages unless they were committed. */

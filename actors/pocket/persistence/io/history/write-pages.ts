@@ -13,6 +13,8 @@ import {
 import { sortRows } from '../../core/history/sort-rows.ts';
 import { encodeTransactionPages, type Page } from '../../core/history/transaction-pages.ts';
 import type { StagedBlock } from '../../core/staging.ts';
+import { type CopyTarget, copyRows } from '../copy.ts';
+import type { Transaction } from '../database.ts';
 import type { Statement } from '../statement.ts';
 
 /** The values of `block_page.kind`. */
@@ -29,21 +31,52 @@ export function contentOf({ header, hash, body, receipts, balances }: StagedBloc
   return { height: header.height, hash, transactions: splitBody(body), receipts, balances };
 }
 
+const BLOCK_PAGE: CopyTarget = {
+  table: 'block_page',
+  columns: {
+    height: 'int8',
+    block: 'bytea',
+    kind: 'int2',
+    page: 'int4',
+    items: 'int2',
+    lasts_until: 'int8',
+    data: 'bytea',
+  },
+};
+
+function pagesOf({ transactions, receipts, balances }: BlockContent): (Page & { kind: number; page: number })[] {
+  return [
+    ...encodeTransactionPages(transactions, receipts).map((one, page) => ({ ...one, kind: TRANSACTION_PAGE, page })),
+    ...encodeBalancePages(balances).map((one, page) => ({ ...one, kind: BALANCE_PAGE, page })),
+  ];
+}
+
+/** Writes the pages of a block by binary COPY, unless they are stored. A statement's values travel as hex, which is slower. */
+export async function copyBlockPages(tx: Transaction, block: BlockContent): Promise<void> {
+  const { height, hash } = block;
+  const stored = await tx()`select from block_page where height = ${height} and block = ${hash} limit 1`;
+  if (stored.length > 0) return;
+  const rows = pagesOf(block).map((one) => [
+    height,
+    hash,
+    one.kind,
+    one.page,
+    one.items,
+    one.lastsUntil ?? null,
+    one.data,
+  ]);
+  await copyRows(tx, BLOCK_PAGE, rows);
+}
+
 /** Adds the pages of blocks. Those that are already stored are left unchanged. */
 export function addBlockPages(statement: Statement, blocks: readonly BlockContent[]): void {
   const rows: object[] = [];
   const pages: Page[] = [];
-  for (const { height, hash, transactions, receipts, balances } of blocks) {
-    const key = { height: String(height), block: `\\x${toHex(hash)}` };
-    const kinds = [
-      { kind: TRANSACTION_PAGE, list: encodeTransactionPages(transactions, receipts) },
-      { kind: BALANCE_PAGE, list: encodeBalancePages(balances) },
-    ];
-    for (const { kind, list } of kinds) {
-      for (const [page, one] of list.entries()) {
-        rows.push({ ...key, kind, page, items: one.items, lasts_until: one.lastsUntil?.toString() });
-        pages.push(one);
-      }
+  for (const block of blocks) {
+    const key = { height: String(block.height), block: `\\x${toHex(block.hash)}` };
+    for (const one of pagesOf(block)) {
+      rows.push({ ...key, kind: one.kind, page: one.page, items: one.items, lasts_until: one.lastsUntil?.toString() });
+      pages.push(one);
     }
   }
   if (pages.length === 0) return;
