@@ -17,8 +17,6 @@ RUN npm install --global --no-audit --no-fund --ignore-scripts --cache /package/
 # The base image's user "node". Kubernetes can verify runAsNonRoot only for a numeric user.
 USER 1000:1000
 ENV POTOROO_HOME=/var/lib/potoroo
-# Makes glibc return freed buffers to the system.
-ENV MALLOC_MMAP_THRESHOLD_=131072
 VOLUME /var/lib/potoroo
 EXPOSE 42069
 HEALTHCHECK --interval=30s --timeout=10s --start-period=60s CMD ["potoroo", "status"]

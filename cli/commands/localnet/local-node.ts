@@ -14,8 +14,6 @@ const QUIET_MS = 60_000;
 /** A log above this size is rotated when its node starts. One old log is kept. */
 const MAX_LOG_BYTES = 64 * 1024 * 1024;
 const LAST_WORDS_BYTES = 8_000;
-/** As in the systemd unit and the image: glibc returns freed buffers to the system instead of keeping them for each thread. */
-const MALLOC_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '131072' };
 
 /** The status fields that this module needs. */
 export interface ManagedNode {
@@ -140,7 +138,6 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
       return spawn(process.execPath, [...nodeOptions, script, ...command, 'start', '--home', this.#status.home], {
         stdio: ['ignore', log, log, 'ipc'],
         detached: true,
-        env: { ...MALLOC_SETTINGS, ...process.env },
       });
     } finally {
       closeSync(log);
