@@ -24,6 +24,8 @@ const YOUNG_HEAP_MB: Readonly<Record<string, number>> = {
   consensus: 3,
   p2p: 6,
   rpc: 6,
+  persistence: 6,
+  utility: 6,
   fisherman: 3,
 };
 
