@@ -36,7 +36,7 @@ const { values: flags } = parseArgs({
     /** The accounts that send and receive the transfers. */
     accounts: { type: 'string', default: '100000' },
     /** The uncommitted transfers that an unthrottled load maintains. */
-    pending: { type: 'string', default: '10000' },
+    pending: { type: 'string', default: '8000' },
     /** Transfers per second to presign for an unthrottled load. It must be more than either system commits. */
     most: { type: 'string', default: '7000' },
     /** A path prefix under which the signed transfers are kept for the next run. */

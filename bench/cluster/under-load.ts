@@ -15,6 +15,8 @@ import type { Workload } from './workload.ts';
 const TICK_MS = 50;
 /** Reading a process's memory usage stalls it for a few milliseconds. */
 const MEMORY_EVERY_MS = 5_000;
+/** The indexer waits for 40,000 transactions, and one more block can arrive while it merges them. */
+const INDEX_BATCH = 50_000;
 const START_MS = 60_000;
 
 export interface Load {
@@ -119,8 +121,8 @@ async function look(validators: readonly Validator[], driver: LoadDriver, second
   if (Object.keys(refused).length > 0) process.stderr.write(`refused: ${JSON.stringify(refused)}\n`);
   const windowSeconds = (after.at_ms - before.at_ms) / 1_000;
   const cpuSeconds = after.cpu_s - before.cpu_s;
-  // Indexing is part of the cost, so transfers by which it fell further behind do not count.
-  const payments = after.payments - before.payments - Math.max(0, after.unindexed - before.unindexed);
+  // Indexing is part of the cost, so transfers by which it fell behind do not count.
+  const payments = after.payments - before.payments - Math.max(0, after.unindexed - Math.max(before.unindexed, INDEX_BATCH));
   return {
     blocks_per_s: (after.height - before.height) / windowSeconds,
     cores: cpuSeconds / windowSeconds,
