@@ -122,7 +122,8 @@ async function look(validators: readonly Validator[], driver: LoadDriver, second
   const windowSeconds = (after.at_ms - before.at_ms) / 1_000;
   const cpuSeconds = after.cpu_s - before.cpu_s;
   // Indexing is part of the cost, so transfers by which it fell behind do not count.
-  const payments = after.payments - before.payments - Math.max(0, after.unindexed - Math.max(before.unindexed, INDEX_BATCH));
+  const payments =
+    after.payments - before.payments - Math.max(0, after.unindexed - Math.max(before.unindexed, INDEX_BATCH));
   return {
     blocks_per_s: (after.height - before.height) / windowSeconds,
     cores: cpuSeconds / windowSeconds,
