@@ -8,10 +8,10 @@ import {
   readSync,
   renameSync,
   rmSync,
-  writeSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { writeAll } from '../../../../runtime/files/write-all.ts';
 
 /** Only the owner of the home directory may read the journal. */
 const FILE_MODE = 0o600;
@@ -102,11 +102,6 @@ export class JournalFile {
   close(): void {
     closeSync(this.#fd);
   }
-}
-
-function writeAll(fd: number, bytes: Uint8Array, position: number): void {
-  let done = 0;
-  while (done < bytes.length) done += writeSync(fd, bytes, done, bytes.length - done, position + done);
 }
 
 function guarded<T>(path: string, action: () => T): T {

@@ -8,10 +8,10 @@ import {
   openSync,
   readSync,
   renameSync,
-  writeSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { writeAll } from '../../../../runtime/files/write-all.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type Binding, checkBinding, detectCopy } from '../core/binding.ts';
 import { COMPLETE, FRESH, type Guard } from '../core/guard.ts';
@@ -268,11 +268,6 @@ function rawSlot(fd: number, index: number): Uint8Array {
 function readAt(fd: number, position: number, length: number): Uint8Array {
   const bytes = new Uint8Array(length);
   return bytes.subarray(0, readSync(fd, bytes, 0, length, position));
-}
-
-function writeAll(fd: number, bytes: Uint8Array, position: number): void {
-  let done = 0;
-  while (done < bytes.length) done += writeSync(fd, bytes, done, bytes.length - done, position + done);
 }
 
 function checkOwner(path: string, found: RecordOwner, wanted: RecordOwner): void {

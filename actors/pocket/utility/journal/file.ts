@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { closeSync, fdatasync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fdatasync, mkdirSync, openSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { writeAll } from '../../../../runtime/files/write-all.ts';
 import {
   decodeJournal,
   encodeHeader,
@@ -167,8 +168,4 @@ function readIfExists(path: string): Buffer | null {
 function createFile(path: string): number {
   rmSync(path, { force: true });
   return openSync(path, 'wx', FILE_MODE);
-}
-
-function writeAll(fd: number, bytes: Uint8Array, position: number): void {
-  for (let done = 0; done < bytes.length; ) done += writeSync(fd, bytes, done, bytes.length - done, position + done);
 }
