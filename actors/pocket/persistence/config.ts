@@ -49,7 +49,7 @@ export const databaseConfigSchema = z.strictObject({
     .default('archive')
     .describe(
       'History to keep: `archive` for all of it, or the number of latest blocks. Older blocks, transactions and states are deleted ' +
-        'for good while the node runs',
+        'permanently while the node runs',
     ),
   snapshot_interval_blocks: z
     .int()

@@ -157,7 +157,7 @@ test('the fast path and the general ledger agree on every block of a forking cha
   const blocks = [{ height: 0n, fast: start, general: start }];
   const earlier: Uint8Array[] = [];
   for (const { forkDepth, plans } of fc.sample(anyBlock, { seed: SEED, numRuns: 900 })) {
-    // A new chain now and then, before the poor accounts are empty for good.
+    // Start a new chain periodically, before the poor accounts run out of funds.
     if (blocks.length > 60) blocks.length = 1;
     const parent = blocks.at(-1 - (forkDepth % blocks.length))!;
     const terms = { height: parent.height + 1n, proposer: PROPOSER.address, parentSigners: null };
