@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { multiaddr } from '@multiformats/multiaddr';
-import { encodeList } from '../../actors/pocket/p2p/core/list.ts';
+import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
 import { gossipTopic } from '../../actors/pocket/p2p/io/gossip/gossip.ts';
 import { stranger } from '../../test/support/faults/stranger.ts';
 
@@ -62,7 +62,7 @@ export class Flood {
 
   async #shout(pubsub: { publish(topic: string, bytes: Uint8Array): Promise<unknown> }): Promise<void> {
     for (let i = 0; i < this.#burst; i++) {
-      await pubsub.publish(this.#topic, encodeList([randomBytes(TRANSACTION_BYTES)]));
+      await pubsub.publish(this.#topic, joinByteList([randomBytes(TRANSACTION_BYTES)]));
       this.sent++;
     }
   }

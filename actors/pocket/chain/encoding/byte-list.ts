@@ -9,15 +9,26 @@ export type ByteList = Uint8Array;
 export const LENGTH_BYTES = 4;
 
 export function joinByteList(items: readonly Uint8Array[]): ByteList {
-  const list = new Uint8Array(items.reduce((sum, item) => sum + LENGTH_BYTES + item.length, 0));
-  const view = viewOf(list);
-  let at = 0;
+  const list = new Uint8Array(listBytes(items));
+  writeList(items, list, 0);
+  return list;
+}
+
+/** Bytes of the encoded list. */
+export function listBytes(items: readonly Uint8Array[]): number {
+  return items.reduce((sum, item) => sum + LENGTH_BYTES + item.length, 0);
+}
+
+/** Writes the list into `target` at `offset` and returns the end offset. */
+export function writeList(items: readonly Uint8Array[], target: Uint8Array, offset: number): number {
+  const view = viewOf(target);
+  let at = offset;
   for (const item of items) {
     view.setUint32(at, item.length);
-    list.set(item, at + LENGTH_BYTES);
+    target.set(item, at + LENGTH_BYTES);
     at += LENGTH_BYTES + item.length;
   }
-  return list;
+  return at;
 }
 
 /** The number of items. A list from another node is validated by p2p first. @throws RangeError if it is truncated */

@@ -1,7 +1,8 @@
 import { fitted } from '../../../../wasm/key-table.ts';
 import { copyBytes } from '../../../../wasm/slices.ts';
 import type { ByteList } from '../../chain/encoding/byte-list.ts';
-import { LENGTH_BYTES, type ListLimits } from './list.ts';
+import { LENGTH_BYTES } from '../../chain/encoding/byte-list.ts';
+import type { ListLimits } from './list.ts';
 
 /** A gossip message costs about the same at any size: unbatched gossip takes four times the CPU time. */
 export const BATCH_BYTES = 64 * 1024;

@@ -3,13 +3,14 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { FRAME_HEADER_BYTES, FrameReader } from '../../../../runtime/libp2p/frame.ts';
+import { joinByteList, LENGTH_BYTES } from '../../chain/encoding/byte-list.ts';
 import { findAddressProblem } from './address.ts';
 import { BATCH_BYTES, BATCH_DELAY_MS, Batcher, batchLimits } from './batcher.ts';
 import { chooseConnection, type KnownConnection } from './duplicates.ts';
 import { MessageReassembler } from './fragmentation.ts';
 import { FRAME_MESSAGES, FRAME_PART } from './frame-kinds.ts';
 import { decodeHello, decodeVerdict, encodeHello, encodeVerdict, P2P_VERSION } from './handshake.ts';
-import { decodeList, encodeList, LENGTH_BYTES } from './list.ts';
+import { decodeList } from './list.ts';
 import { PeerScores } from './score.ts';
 import { FRAME_FILL_BYTES, SendQueue } from './send-queue.ts';
 
@@ -20,7 +21,9 @@ const plain = (list: readonly Uint8Array[]): string[] => list.map((bytes) => Buf
 
 describe('lists', () => {
   it('round-trip', () => {
-    fc.assert(fc.property(items, (list) => assert.deepEqual(plain(decodeList(encodeList(list), LIMITS)), plain(list))));
+    fc.assert(
+      fc.property(items, (list) => assert.deepEqual(plain(decodeList(joinByteList(list), LIMITS)), plain(list))),
+    );
   });
 
   it('have a canonical encoding: any bytes that decode re-encode identically', () => {
@@ -33,14 +36,14 @@ describe('lists', () => {
           assert.ok(hasCode(error, 'LIST_MALFORMED'));
           return;
         }
-        assert.deepEqual(Buffer.from(encodeList(list)), Buffer.from(bytes));
+        assert.deepEqual(Buffer.from(joinByteList(list)), Buffer.from(bytes));
       }),
     );
   });
 
   it('are rejected when empty, truncated, or over a limit', () => {
-    const good = encodeList([Uint8Array.of(1, 2, 3), Uint8Array.of(4)]);
-    const bad = [new Uint8Array(0), good.subarray(0, -1), good.subarray(0, 9), encodeList([new Uint8Array(0)])];
+    const good = joinByteList([Uint8Array.of(1, 2, 3), Uint8Array.of(4)]);
+    const bad = [new Uint8Array(0), good.subarray(0, -1), good.subarray(0, 9), joinByteList([new Uint8Array(0)])];
     for (const bytes of bad) assert.throws(() => decodeList(bytes, LIMITS), { code: 'LIST_MALFORMED' });
     assert.throws(() => decodeList(good, { ...LIMITS, maxItems: 1 }), { code: 'LIST_MALFORMED' });
     assert.throws(() => decodeList(good, { ...LIMITS, maxItemBytes: 2 }), { code: 'LIST_MALFORMED' });
@@ -152,7 +155,7 @@ describe('a fragmented block', () => {
 
 describe('the batcher', () => {
   const add = (batcher: Batcher, bytes: Uint8Array, nowMs: number) =>
-    batcher.add(encodeList([bytes]), 0, LENGTH_BYTES + bytes.length, nowMs);
+    batcher.add(joinByteList([bytes]), 0, LENGTH_BYTES + bytes.length, nowMs);
 
   it('emits every transaction once, in order, in batches that peers accept', () => {
     const limits = batchLimits(16_384);

@@ -1,33 +1,11 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toArrays } from '../../../../wasm/slices.ts';
-import { joinByteList, LENGTH_BYTES, splitByteList } from '../../chain/encoding/byte-list.ts';
+import { LENGTH_BYTES, splitByteList } from '../../chain/encoding/byte-list.ts';
 
-/**
- * A list of byte strings, each prefixed with its 4-byte big-endian length. The encoding is canonical because lengths have a
- * fixed width and empty entries are invalid.
- */
-export { joinByteList as encodeList, LENGTH_BYTES };
-
+/** Limits of a `ByteList` from a peer. Its encoding is canonical because lengths have a fixed width and empty entries are invalid. */
 export interface ListLimits {
   readonly maxItems: number;
   readonly maxItemBytes: number;
-}
-
-/** Bytes of the encoded list. */
-export function listBytes(items: readonly Uint8Array[]): number {
-  return items.reduce((sum, item) => sum + LENGTH_BYTES + item.length, 0);
-}
-
-/** Writes the list into `target` at `offset` and returns the end offset. */
-export function writeList(items: readonly Uint8Array[], target: Uint8Array, offset: number): number {
-  const view = new DataView(target.buffer, target.byteOffset, target.byteLength);
-  let at = offset;
-  for (const item of items) {
-    view.setUint32(at, item.length);
-    target.set(item, at + LENGTH_BYTES);
-    at += LENGTH_BYTES + item.length;
-  }
-  return at;
 }
 
 /**

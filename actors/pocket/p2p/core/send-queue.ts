@@ -1,7 +1,7 @@
 import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/libp2p/frame.ts';
+import { LENGTH_BYTES, listBytes, writeList } from '../../chain/encoding/byte-list.ts';
 import { encodeFragment } from './fragmentation.ts';
 import { FRAME_MESSAGES } from './frame-kinds.ts';
-import { LENGTH_BYTES, listBytes, writeList } from './list.ts';
 
 /**
  * Target payload size of a frame. Encryption and multiplexing cost per write (about 40 µs at 1 KB), so many messages share a

@@ -1,3 +1,4 @@
+import { joinByteList } from '../../chain/encoding/byte-list.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
@@ -14,7 +15,6 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { FRAME_HELLO, FRAME_MESSAGES, FRAME_VERDICT } from '../core/frame-kinds.ts';
 import { decodeVerdict, encodeHello, type Hello, P2P_VERSION, type Verdict } from '../core/handshake.ts';
-import { encodeList } from '../core/list.ts';
 import {
   addressOfValidator,
   freePort,
@@ -167,7 +167,7 @@ describe('incompatible peers', () => {
     const second = await openConsensus(await attacker(), victim);
     second.stream.send(hello());
     assert.equal((await verdictOn(second.stream)).code, 'HELLO_OBSERVERS_FULL');
-    first.stream.send(encodeFrame(FRAME_MESSAGES, encodeList([Uint8Array.of(1)])));
+    first.stream.send(encodeFrame(FRAME_MESSAGES, joinByteList([Uint8Array.of(1)])));
     await until(async () => (await victim.metric(VIOLATIONS, { reason: 'message_unproven' })) === 1, 'the offence');
     assert.equal(victim.received.length, 0);
     // The first peer has lost its consensus stream, but still has its connection and therefore its slot.
@@ -184,11 +184,11 @@ describe('a stream certificate', () => {
     const { stream } = await openConsensus(peer, victim);
     const peerId = peer.peerId.toString();
     stream.send(hello({ certificate: await certificateOf(1, peerId, 400) }));
-    stream.send(encodeFrame(FRAME_MESSAGES, encodeList([Uint8Array.of(1)])));
+    stream.send(encodeFrame(FRAME_MESSAGES, joinByteList([Uint8Array.of(1)])));
     await until(() => victim.received.length === 1, 'the first message');
     stream.send(hello({ certificate: await certificateOf(1, peerId, 900) }));
     await pause(500);
-    stream.send(encodeFrame(FRAME_MESSAGES, encodeList([Uint8Array.of(2)])));
+    stream.send(encodeFrame(FRAME_MESSAGES, joinByteList([Uint8Array.of(2)])));
     await until(() => victim.received.length === 2, 'the second message');
     assert.equal(victim.received[0]!.from, toHex(addressOfValidator(1)));
     await until(() => stream.status !== 'open', 'the end');
@@ -277,7 +277,7 @@ describe('invalid input', () => {
     await until(() => peer.services.pubsub.getSubscribers(gossipTopic('test')).length === 1, 'the subscription');
     await peer.services.pubsub.publish(gossipTopic('test'), seededRandom(4n).bytes(1_000));
     await until(async () => (await victim.metric(VIOLATIONS, { reason: 'gossip_malformed' })) === 1, 'the count');
-    await peer.services.pubsub.publish(gossipTopic('test'), encodeList([new Uint8Array(20_000)]));
+    await peer.services.pubsub.publish(gossipTopic('test'), joinByteList([new Uint8Array(20_000)]));
     await until(async () => (await victim.metric(VIOLATIONS, { reason: 'gossip_malformed' })) === 2, 'the count');
     assert.equal(honest.batches.length + victim.batches.length, 0);
     assert.equal(await honest.metric(VIOLATIONS, { reason: 'gossip_malformed' }), 0);
@@ -302,7 +302,7 @@ describe('gossip', () => {
     const heard: Uint8Array[] = [];
     peer.services.pubsub.addEventListener('message', ({ detail }) => heard.push(detail.data));
     const transactions = Array.from({ length: 12 }, () => randomBytes(16_000));
-    victim.network.gossip(encodeList(transactions));
+    victim.network.gossip(joinByteList(transactions));
     await until(() => heard.length >= 3, 'the batches');
     const messageIDs = heard.map((data) => msgIdFn({ data }));
     // Gossipsub asks by itself only where messages were lost.
@@ -311,7 +311,7 @@ describe('gossip', () => {
     internals.sendRpc(victim.network.peerId, { subscriptions: [], messages: [], control });
     await until(() => victim.network.gossipPeers === 1, 'the peer');
     await pause(100);
-    victim.network.gossip(encodeList([Uint8Array.of(1)]));
+    victim.network.gossip(joinByteList([Uint8Array.of(1)]));
     await until(() => heard.at(-1)?.length === 5, 'the next batch');
   });
 
@@ -322,16 +322,16 @@ describe('gossip', () => {
     const honest = await node({ index: 1, peers: [victim.address] });
     await until(() => honest.network.gossipPeers === 1, 'gossip');
     const peer = await gossiper(victim);
-    const batch = (): Uint8Array => encodeList([randomBytes(16_000), randomBytes(16_000), randomBytes(16_000)]);
+    const batch = (): Uint8Array => joinByteList([randomBytes(16_000), randomBytes(16_000), randomBytes(16_000)]);
     const rate = () => victim.metric(VIOLATIONS, { reason: 'gossip_rate' });
     for (let sent = 0; sent < 1_000 && (await rate()) === 0; sent++) await peer.services.pubsub.publish(topic, batch());
     const transaction = randomBytes(16_000);
     const isHeard = () => victim.batches.some(({ transactions: [first] }) => first && equalBytes(first, transaction));
     const before = await rate();
-    await peer.services.pubsub.publish(topic, encodeList([transaction]));
+    await peer.services.pubsub.publish(topic, joinByteList([transaction]));
     await until(async () => (await rate()) > before, 'the refusal');
     assert.ok(!isHeard());
-    honest.network.gossip(encodeList([transaction]));
+    honest.network.gossip(joinByteList([transaction]));
     await until(isHeard, 'the transaction');
   });
 });

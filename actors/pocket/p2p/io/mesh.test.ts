@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { joinByteList, LENGTH_BYTES } from '../../chain/encoding/byte-list.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { genesisValidators } from '../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import { encodeList, LENGTH_BYTES } from '../core/list.ts';
 import {
   addressOfValidator,
   seedOf,
@@ -76,15 +76,15 @@ describe('four validators that dial each other simultaneously', () => {
     // Gossip runs once the peers have told each other what they subscribe to.
     await until(() => nodes.every(({ network }) => network.gossipPeers === 3), 'the subscriptions');
     const transactions = Array.from({ length: 500 }, (_, n) => bytes(`transaction number ${n}`));
-    nodes[3]!.network.gossip(encodeList(transactions));
+    nodes[3]!.network.gossip(joinByteList(transactions));
     const counts = (): number[] =>
       nodes.slice(0, 3).map(({ batches }) => batches.reduce((sum, batch) => sum + batch.transactions.length, 0));
     await until(() => counts().every((count) => count >= 500), 'the gossip');
     assert.deepEqual(counts(), [500, 500, 500]);
     assert.equal(nodes[0]!.batches.length, 1, 'in one batch');
     // Had others handed on a copy, it would have come before their own words.
-    nodes[1]!.network.gossip(encodeList([bytes('1')]));
-    nodes[2]!.network.gossip(encodeList([bytes('2')]));
+    nodes[1]!.network.gossip(joinByteList([bytes('1')]));
+    nodes[2]!.network.gossip(joinByteList([bytes('2')]));
     await until(() => counts()[0] === 502, 'their own words');
     const first = nodes[0]!.batches[0]!;
     const batch = first.transactions.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0);
@@ -105,7 +105,7 @@ describe('four validators that dial each other simultaneously', () => {
     await until(() => nodes[3]!.received.length === 1, 'the message');
     assert.deepEqual(texts(nodes[3]!), ['welcome']);
     await until(() => nodes[3]!.network.gossipPeers === 3, 'the subscriptions');
-    nodes[3]!.network.gossip(encodeList([bytes('back')]));
+    nodes[3]!.network.gossip(joinByteList([bytes('back')]));
     await until(() => nodes[0]!.batches.at(-1)?.transactions.length === 1, 'the gossip');
   });
 });
@@ -122,7 +122,7 @@ describe('a node with no peers yet', () => {
   it('holds transactions for the first peer that accepts them', async (t) => {
     const first = await testNode({ index: 0 });
     t.after(() => first.stop());
-    first.network.gossip(encodeList([bytes('early')]));
+    first.network.gossip(joinByteList([bytes('early')]));
     const second = await testNode({ index: 1, peers: [first.address] });
     t.after(() => second.stop());
     await until(() => second.batches.length === 1, 'the transaction');
@@ -190,7 +190,7 @@ describe('validators in a line topology, each connected to its neighbours', () =
 
   it('gossip through each other', async () => {
     await until(() => nodes.every(({ network }) => network.gossipPeers > 0), 'the subscriptions');
-    nodes[0]!.network.gossip(encodeList([bytes('from one end to the other')]));
+    nodes[0]!.network.gossip(joinByteList([bytes('from one end to the other')]));
     await until(() => nodes[3]!.batches.length === 1, 'the transaction');
   });
 

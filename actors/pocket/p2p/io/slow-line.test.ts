@@ -3,9 +3,9 @@ import { it } from 'node:test';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { type SlowLine, slowLine } from '../../../../test/support/faults/slow-line.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
+import { joinByteList } from '../../chain/encoding/byte-list.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
-import { encodeList } from '../core/list.ts';
 import { addressOfValidator, testGenesis, testNode, testPersistence, until } from '../testing/network.ts';
 
 /** 2 Mbit/s. */
@@ -34,7 +34,7 @@ it('on a slow link, votes and transactions arrive while a block is in transit, a
   await until(() => line.carried() - before > 50_000, 'the beginning of the block');
   const votes = [Uint8Array.of(2), Uint8Array.of(3)];
   for (const vote of votes) first.network.broadcast(vote);
-  first.network.gossip(encodeList([Uint8Array.of(4)]));
+  first.network.gossip(joinByteList([Uint8Array.of(4)]));
   await until(() => second.received.length >= 2 && second.batches.length === 1, 'votes and transactions');
   assert.deepEqual(
     second.received.map(({ message }) => message),

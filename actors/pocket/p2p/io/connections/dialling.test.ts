@@ -1,3 +1,4 @@
+import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -9,7 +10,6 @@ import { systemClock } from '../../../../../runtime/clock.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { p2pConfigSchema } from '../../config.ts';
 import { MAX_ACTIVE_DIALS, SLOT_MS } from '../../core/dial-queue.ts';
-import { encodeList } from '../../core/list.ts';
 import { freePort, pause, testGenesis, testNode, until } from '../../testing/network.ts';
 import { startHost } from '../libp2p-host.ts';
 
@@ -89,7 +89,7 @@ describe('dialling', { concurrency: true }, () => {
     t.after(() => Promise.all([node.stop(), peer.stop()]));
     await until(() => node.network.peers().peers.length === 1 && node.network.connections === 1, 'the address');
     for (const run of timers.splice(0)) run();
-    peer.network.gossip(encodeList([Uint8Array.of(1)]));
+    peer.network.gossip(joinByteList([Uint8Array.of(1)]));
     await until(() => node.metric('potoroo_p2p_bytes_total', { protocol: 'gossip' }).then(Boolean), 'the gossip');
     assert.equal(await node.metric(DIALS), 1);
   });

@@ -1,3 +1,4 @@
+import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
@@ -7,7 +8,6 @@ import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { FRAME_FORWARD_REQUEST, FRAME_HELLO, FRAME_VERDICT } from '../../core/frame-kinds.ts';
 import { decodeVerdict, MAX_HANDSHAKE_BYTES, type Verdict } from '../../core/handshake.ts';
-import { encodeList } from '../../core/list.ts';
 import type { Violation } from '../../core/score.ts';
 import { SendQueue, type SendQueueLimits } from '../../core/send-queue.ts';
 import { TreeFrameQueue } from '../../core/tree/frame-queue.ts';
@@ -188,7 +188,7 @@ export class OutboundStream {
     if (this.#wants !== undefined && this.#accepted && stream.writable) {
       const list = this.#wants;
       this.#wants = undefined;
-      if (this.#protocol !== FIRST_PROTOCOL) stream.write(encodeFrame(FRAME_FORWARD_REQUEST, encodeList(list)));
+      if (this.#protocol !== FIRST_PROTOCOL) stream.write(encodeFrame(FRAME_FORWARD_REQUEST, joinByteList(list)));
     }
     while (this.#accepted && stream.writable) {
       // The two queues take turns, also across a full stream, so neither waits for the other's large message.

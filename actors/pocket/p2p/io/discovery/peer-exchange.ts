@@ -1,10 +1,11 @@
+import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
 import { FRAME_PEERS } from '../../core/frame-kinds.ts';
-import { decodeList, encodeList } from '../../core/list.ts';
+import { decodeList } from '../../core/list.ts';
 import { MAX_RECORD_BYTES } from './peer-entry.ts';
 
 export const PEERS_PROTOCOL = '/potoroo/peers/1.0.0';
@@ -38,7 +39,7 @@ export async function requestPeers(
 ): Promise<SharedPeer[]> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const stream = await connection.newStream(PEERS_PROTOCOL, { signal });
-  const question = encodeList(wanted.length === 0 ? [ANYBODY] : wanted.slice(0, MAX_WANTED));
+  const question = joinByteList(wanted.length === 0 ? [ANYBODY] : wanted.slice(0, MAX_WANTED));
   try {
     const answer = await exchange(stream, question, clock, signal);
     const parts = answer.length === 0 ? [] : decodeList(answer, ANSWER);
@@ -81,7 +82,7 @@ export function servePeers(
         return;
       }
       const parts = peers.slice(0, MAX_SHARED_PEERS).flatMap(({ record, certificate }) => [record, certificate]);
-      framed.write(encodeFrame(FRAME_PEERS, encodeList(parts)));
+      framed.write(encodeFrame(FRAME_PEERS, joinByteList(parts)));
     },
     writable: () => {
       if (isAnswered) framed.finish(TIMEOUT_MS);
