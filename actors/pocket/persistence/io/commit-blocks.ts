@@ -2,13 +2,13 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { errorCode } from '../../../../runtime/postgres/errors.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { StagedBlock } from '../core/staging.ts';
-import { byteaArray } from './bytea.ts';
 import type { Database, Transaction } from './database.ts';
 import { addBlockPages, addSegment, contentOf } from './history/write-pages.ts';
-import { addRows, insertRows, type TableRows } from './insert.ts';
 import type { Sql } from './pool.ts';
 import { readHashAt } from './read-chain.ts';
-import { Statement } from './statement.ts';
+import { byteaArray } from './sql/bytea.ts';
+import { addRows, insertRows, type TableRows } from './sql/insert.ts';
+import { Statement } from './sql/statement.ts';
 import { requireStoredChain } from './stored-tip.ts';
 import { removeActor, tablesOf } from './write-block.ts';
 

@@ -1,5 +1,5 @@
-import { byteaArray } from './bytea.ts';
 import type { Sql } from './pool.ts';
+import { byteaArray } from './sql/bytea.ts';
 
 // Table `journal` holds transactions until utility has moved them to its journal file. A rollback adds rows in its own
 // transaction, and releases up to 0.3.0 kept their whole journal there.

@@ -9,11 +9,11 @@ import { decodeTransactionPage, type Page, withReplayKey } from '../core/history
 import { indexEntry } from '../core/index-entry.ts';
 import type { ExecutedBlock, StagedBlock } from '../core/staging.ts';
 import type { ChangeSet, ReceiptRow } from '../protocol.ts';
-import { byteaArray } from './bytea.ts';
 import type { Database } from './database.ts';
 import { addBlockPages, BALANCE_PAGE, contentOf, copyBlockPages, TRANSACTION_PAGE } from './history/write-pages.ts';
 import type { Sql } from './pool.ts';
-import { Statement } from './statement.ts';
+import { byteaArray } from './sql/bytea.ts';
+import { Statement } from './sql/statement.ts';
 
 /**
  * The first byte of column `outcome`. In this version the rest is the block's changes other than balances, column `block`

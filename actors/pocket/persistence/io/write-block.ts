@@ -15,10 +15,10 @@ import { recordRow, removalRows, type ValueRow } from '../core/relays/value-rows
 import type { ReplayWindowRow, SnapshotRows } from '../core/snapshot-rows.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
-import type { ColumnValue, CopyTarget } from './copy.ts';
 import type { Transaction } from './database.ts';
 import { writeBaseCheckpoint } from './history/checkpoints.ts';
-import { insertRows, type TableRows } from './insert.ts';
+import type { ColumnValue, CopyTarget } from './sql/copy.ts';
+import { insertRows, type TableRows } from './sql/insert.ts';
 import { encodeTermsJson } from './terms.ts';
 
 const BLOCKS: CopyTarget = {

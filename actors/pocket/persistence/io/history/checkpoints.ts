@@ -10,7 +10,7 @@ import {
 import type { SortedPage } from '../../core/history/index-pages.ts';
 import type { Database, Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
-import { type Runner, Statement } from '../statement.ts';
+import { type Runner, Statement } from '../sql/statement.ts';
 import { findCheckpoint, readCheckpoint, readPages } from './read-pages.ts';
 import { vacuumIfSmall } from './vacuum.ts';
 import { addSortedPages, BALANCE_PAGE } from './write-pages.ts';

@@ -5,7 +5,7 @@ import type { IndexedBlock } from '../../core/history/index-pages.ts';
 import { planMerge, type Segment, tailOf } from '../../core/history/merge-plan.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 import type { Database } from '../database.ts';
-import type { Runner } from '../statement.ts';
+import type { Runner } from '../sql/statement.ts';
 import { checkpointIfDue, PAGE_WEIGHT } from './checkpoints.ts';
 import { readSegments, runMergeTask } from './merge.ts';
 import { vacuumIfSmall } from './vacuum.ts';

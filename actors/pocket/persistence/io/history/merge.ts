@@ -9,7 +9,7 @@ import { type MergeTask, planMerge, type Segment } from '../../core/history/merg
 import { sortRows } from '../../core/history/sort-rows.ts';
 import type { Database } from '../database.ts';
 import type { Sql } from '../pool.ts';
-import { type Runner, Statement } from '../statement.ts';
+import { type Runner, Statement } from '../sql/statement.ts';
 import { addSortedPages } from './write-pages.ts';
 
 /** Pages that one step merges: about 10 ms of work, which may delay a vote. */

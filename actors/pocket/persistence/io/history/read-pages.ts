@@ -9,7 +9,7 @@ import {
 } from '../../core/history/transaction-pages.ts';
 import { isInWindow, type WindowEntry } from '../../core/replay-window.ts';
 import type { Sql } from '../pool.ts';
-import type { Runner } from '../statement.ts';
+import type { Runner } from '../sql/statement.ts';
 import { BALANCE_PAGE, TRANSACTION_PAGE } from './write-pages.ts';
 
 /** Pages per query: usually one or two megabytes. */

@@ -13,9 +13,9 @@ import {
 import { sortRows } from '../../core/history/sort-rows.ts';
 import { encodeTransactionPages, type Page } from '../../core/history/transaction-pages.ts';
 import type { StagedBlock } from '../../core/staging.ts';
-import { type CopyTarget, copyRows } from '../copy.ts';
 import type { Transaction } from '../database.ts';
-import type { Statement } from '../statement.ts';
+import { type CopyTarget, copyRows } from '../sql/copy.ts';
+import type { Statement } from '../sql/statement.ts';
 
 /** The values of `block_page.kind`. */
 export const TRANSACTION_PAGE = 0;

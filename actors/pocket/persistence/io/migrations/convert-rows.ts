@@ -9,7 +9,7 @@ import { checkpointIfDue, writeBaseCheckpoint } from '../history/checkpoints.ts'
 import { compactIndex } from '../history/merge.ts';
 import { addBlockPages, addSegment, type BlockContent } from '../history/write-pages.ts';
 import { lockSchema } from '../schema-lock.ts';
-import { Statement } from '../statement.ts';
+import { Statement } from '../sql/statement.ts';
 
 /** One batch converts at most this many blocks, and ends with the block that reaches this many transactions. */
 const BATCH = { blocks: 20_000, transactions: 20_000 };

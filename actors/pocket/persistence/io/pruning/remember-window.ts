@@ -1,9 +1,9 @@
 import type { WindowEntry } from '../../core/replay-window.ts';
-import { byteaArray } from '../bytea.ts';
 import type { Transaction } from '../database.ts';
 import { windowInPages } from '../history/read-pages.ts';
 import type { Sql } from '../pool.ts';
 import { firstCompactHeight } from '../replay-rows.ts';
+import { byteaArray } from '../sql/bytea.ts';
 
 /** Transactions per row. The server compresses a row as a whole. */
 const PAGE_TRANSACTIONS = 256;

@@ -21,7 +21,7 @@ import { collectBalances } from '../history/checkpoints.ts';
 import { readSegments } from '../history/merge.ts';
 import { readCheckpoint, type StoredPage } from '../history/read-pages.ts';
 import { BALANCE_PAGE, TRANSACTION_PAGE } from '../history/write-pages.ts';
-import type { Runner } from '../statement.ts';
+import type { Runner } from '../sql/statement.ts';
 
 /** A longer chain is compared in ranges of several heights. */
 const MAX_RANGES = 2 ** 20;

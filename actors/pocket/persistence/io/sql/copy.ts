@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
-import type { Transaction } from './database.ts';
-import type { Sql } from './pool.ts';
+import type { Transaction } from '../database.ts';
+import type { Sql } from '../pool.ts';
 
 /** The type of a COPY column. JSON is passed as text, and null in a row is SQL null. */
 type ColumnType = 'bytea' | 'text' | 'json' | 'int2' | 'int4' | 'int8' | 'numeric' | 'bool' | 'text[]';

@@ -1,6 +1,6 @@
-import { toHex } from '../../chain/encoding/hex.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import type { Transaction } from '../database.ts';
 import { type ColumnValue, type CopyTarget, copyRows, formatColumns } from './copy.ts';
-import type { Transaction } from './database.ts';
 import { Statement } from './statement.ts';
 
 /** From this many rows on, the per-row savings of COPY outweigh its three round trips. */

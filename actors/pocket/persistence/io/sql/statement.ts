@@ -1,4 +1,4 @@
-import type { Sql } from './pool.ts';
+import type { Sql } from '../pool.ts';
 
 /** Runs one piece of work on a connection. A reader that takes one can work inside a transaction or on the pool. */
 export type Runner = <T>(work: (sql: Sql) => Promise<T>) => Promise<T>;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import fc from 'fast-check';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { silent, type TestServer, testServer } from '../testing/harness.ts';
+import { systemClock } from '../../../../../runtime/clock.ts';
+import { silent, type TestServer, testServer } from '../../testing/harness.ts';
+import { Database, type Transaction } from '../database.ts';
 import { type ColumnValue, type CopyTarget, copyRows } from './copy.ts';
-import { Database, type Transaction } from './database.ts';
 import { insertRows } from './insert.ts';
 
 const TARGET: CopyTarget = {
