@@ -1,4 +1,4 @@
-# Run `npm run proto`, from the root. It fetches the compiler and its plugin: only who changes a .proto file needs them.
+# Run `npm run proto` from the root after changing a .proto file. It downloads the compiler and its plugin.
 version: v2
 clean: true
 plugins:
@@ -7,3 +7,4 @@ plugins:
     opt:
       - target=ts
       - import_extension=ts
+      - erasable_syntax=true
