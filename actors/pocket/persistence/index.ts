@@ -37,6 +37,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         validators: (body) => getValidators(store, body),
         params: (body) => getParams(store, body),
         relays: (body) => getRelayState(store, body),
+        ibc: (body) => ({ entries: store.chain.state.ibc(body.at, body) }),
         sessions: () => listSessions(store),
         session: (body) => getSession(store, body),
         fishermanSessions: (body) => getFishermanSessions(store, body),

@@ -2,6 +2,7 @@ import { defineProtocol, message, question } from '../../../runtime/messaging/pr
 import type { Body } from '../chain/blocks/body.ts';
 import type { Validator } from '../chain/consensus/validators.ts';
 import type { HashList } from '../chain/encoding/hash-list.ts';
+import type { IbcChange, IbcEntry, IbcKey } from '../chain/ibc/entries.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import type { AmountList, BalanceList } from '../chain/state/balance-list.ts';
 import type { Claim, ClaimId } from '../chain/state/claim.ts';
@@ -36,6 +37,8 @@ export interface ChangeSet {
   removedActors: ActorKey[];
   /** Sessions, records and parameters. */
   values: ValueChange[];
+  /** The tries `ibc` and `token`, each key at most once. Absent if neither changes. */
+  ibc?: IbcChange[] | undefined;
 }
 
 /** A new value in a state trie. */
@@ -92,6 +95,23 @@ export interface RelayStateReply {
   served: string[];
   /** The report cards of the servicers in `actors`. */
   cards: ReportCards[];
+}
+
+/** The values of the tries `ibc` and `token` that a block needs. */
+export interface IbcRequest {
+  /** Any keys except those of acknowledgements, which execution never reads. */
+  keys: IbcKey[];
+  series: IbcSeries[];
+}
+
+/** Selects consensus states of one client. The newest is always selected. */
+export interface IbcSeries {
+  /** Their keys without the height: `clients/{id}/consensusStates/{revision}-`. */
+  prefix: string;
+  /** The number of oldest states to select. */
+  lowest: number;
+  /** Selects the state at each of these heights, and the nearest below and above it. */
+  around: bigint[];
 }
 
 /** The sessions, among those that contain a height, that a fisherman is assigned to. */
@@ -254,6 +274,16 @@ export const persistenceProtocol = defineProtocol('persistence', {
         'served',
         'cards',
       ],
+    ),
+    /**
+     * The requested entries that exist at the tip (`at` is null) or a staged block, each once.
+     * @throws PARENT_UNKNOWN
+     */
+    ibc: question<IbcRequest & { at: Uint8Array | null }, { entries: IbcEntry[] }>(
+      'consensus',
+      10_000,
+      ['at', 'keys', 'series'],
+      ['entries'],
     ),
     /** The unsettled sessions at the tip and the session of the next block, oldest first. @throws RELAYS_NOT_BEGUN */
     sessions: question<object, { height: bigint; sessions: SessionStart[] }>('sync', 5_000, [], ['height', 'sessions']),
@@ -420,7 +450,9 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ['hashes', 'replayKeys', 'validUntil', 'parties', 'details'],
     ['index', 'code', 'error', 'signer', 'recipient', 'messageType'],
     ['pools', 'actors', 'removedActors', 'values'],
+    ['pools', 'actors', 'removedActors', 'values', 'ibc'],
     ['tree', 'key', 'value'],
+    ['tree', 'key'],
     ['type', 'address'],
     ['type', 'height'],
     ['type', 'count'],

@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file snapshot.proto.
  */
 export const file_snapshot: GenFile = /*@__PURE__*/
-  fileDesc("Cg5zbmFwc2hvdC5wcm90bxIEY29yZSKjAQoQU25hcHNob3RNYW5pZmVzdBIPCgd2ZXJzaW9uGAEgASgNEhIKCm5ldHdvcmtfaWQYAiABKAkSDgoGaGVpZ2h0GAMgASgEEg4KBmhlYWRlchgEIAEoDBIRCgljb21taXRfcWMYBSABKAwSDgoGdm90ZXJzGAYgASgMEicKBmNodW5rcxgHIAMoCzIXLmNvcmUuU25hcHNob3RDaHVua0luZm8iTAoRU25hcHNob3RDaHVua0luZm8SDAoEdHJlZRgBIAEoCRIMCgRoYXNoGAIgASgMEg0KBWJ5dGVzGAMgASgNEgwKBHJvd3MYBCABKA0iPgoNU25hcHNob3RDaHVuaxIPCgd2ZXJzaW9uGAEgASgNEgwKBHRyZWUYAiABKAkSDgoGdmFsdWVzGAMgAygMYgZwcm90bzM");
+  fileDesc("Cg5zbmFwc2hvdC5wcm90bxIEY29yZSKjAQoQU25hcHNob3RNYW5pZmVzdBIPCgd2ZXJzaW9uGAEgASgNEhIKCm5ldHdvcmtfaWQYAiABKAkSDgoGaGVpZ2h0GAMgASgEEg4KBmhlYWRlchgEIAEoDBIRCgljb21taXRfcWMYBSABKAwSDgoGdm90ZXJzGAYgASgMEicKBmNodW5rcxgHIAMoCzIXLmNvcmUuU25hcHNob3RDaHVua0luZm8iTAoRU25hcHNob3RDaHVua0luZm8SDAoEdHJlZRgBIAEoCRIMCgRoYXNoGAIgASgMEg0KBWJ5dGVzGAMgASgNEgwKBHJvd3MYBCABKA0iPgoNU25hcHNob3RDaHVuaxIPCgd2ZXJzaW9uGAEgASgNEgwKBHRyZWUYAiABKAkSDgoGdmFsdWVzGAMgAygMIisKDVNuYXBzaG90RW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgMYgZwcm90bzM");
 
 /**
  * A snapshot is the state of one height: what its state tries hold, cut into chunks.
@@ -131,4 +131,28 @@ export type SnapshotChunk = Message<"core.SnapshotChunk"> & {
  */
 export const SnapshotChunkSchema: GenMessage<SnapshotChunk> = /*@__PURE__*/
   messageDesc(file_snapshot, 2);
+
+/**
+ * An item of SnapshotChunk.values for the tries `ibc` and `token`, whose values do not contain their keys.
+ *
+ * @generated from message core.SnapshotEntry
+ */
+export type SnapshotEntry = Message<"core.SnapshotEntry"> & {
+  /**
+   * @generated from field: string key = 1;
+   */
+  key: string;
+
+  /**
+   * @generated from field: bytes value = 2;
+   */
+  value: Uint8Array;
+};
+
+/**
+ * Describes the message core.SnapshotEntry.
+ * Use `create(SnapshotEntrySchema)` to create a new message.
+ */
+export const SnapshotEntrySchema: GenMessage<SnapshotEntry> = /*@__PURE__*/
+  messageDesc(file_snapshot, 3);
 

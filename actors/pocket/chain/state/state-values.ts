@@ -65,6 +65,7 @@ export const OPTIONAL_TREES: ReadonlySet<string> = new Set([
   'report',
   'service',
   'session',
+  'token',
 ]);
 
 /** The actor tries, with their display names and actor types. */

@@ -6,11 +6,13 @@ import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { paramsAfter } from '../../chain/governance/activation.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
+import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { type Actor, decodeActor, encodeActor } from '../../chain/state/actor.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
+import type { IbcRequest } from '../protocol.ts';
 import { BalanceEntries } from './balance-entries.ts';
-import { accountEntries, actorEntries, valueEntries } from './entries.ts';
+import { accountEntries, actorEntries, ibcEntries, valueEntries } from './entries.ts';
 import { completeHeader, requireBeacon } from './header.ts';
 import { type CommittedState, type ProofLimits, RecentStates } from './recent-states.ts';
 import { buildRelayLayer } from './relays/layer.ts';
@@ -120,13 +122,22 @@ export class ChainState {
     return this.#index.lookUp(request, header.height, this.#branchIndex(hash));
   }
 
+  /**
+   * Values of the tries `ibc` and `token` at a block.
+   * @throws PARENT_UNKNOWN
+   */
+  ibc(at: Uint8Array | null, request: IbcRequest): IbcEntry[] {
+    const { hash, tries } = this.view(at);
+    return (this.#branchIndex(hash) ?? this.#index).ibc.read(request, tries);
+  }
+
   /** A branch usually grows by one block between reads, so its index is extended. A read costs the same at any depth. */
   #branchIndex(hash: Uint8Array): StateIndex | null {
     const blocks = this.pathTo(hash);
     if (blocks.length === 0) return null;
     const last = this.#branch;
     const kept = last !== null && last.blocks.at(-1) === blocks[last.blocks.length - 1] ? last : null;
-    const index = kept?.index ?? new StateIndex();
+    const index = kept?.index ?? new StateIndex(this.#index);
     for (const block of blocks.slice(kept?.blocks.length ?? 0)) index.apply(block);
     this.#branch = { blocks, index };
     return index;
@@ -166,6 +177,7 @@ export class ChainState {
       ...replay.tries,
       ...actorEntries(changes),
       ...valueEntries(changes.values),
+      ...(changes.ibc && ibcEntries(changes.ibc)),
     });
     try {
       const relays = buildRelayLayer(changes);

@@ -1,10 +1,11 @@
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import type { TrieEntry } from '../../../../wasm/trie/trie.ts';
+import { type IbcChange, ibcTrieKey } from '../../chain/ibc/entries.ts';
 import { type Actor, encodeActor } from '../../chain/state/actor.ts';
 import { packBalances } from '../../chain/state/balance-list.ts';
 import { encodeParam } from '../../chain/state/params.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
-import type { AccountRow, ChangeSet, ValueChange } from '../protocol.ts';
+import type { AccountRow, ChangeSet } from '../protocol.ts';
 import { BalanceEntries } from './balance-entries.ts';
 import type { TreeName } from './tries.ts';
 
@@ -45,13 +46,18 @@ export function actorTree(type: number): TreeName {
 }
 
 /** The changes to the tries of sessions, records and parameters. */
-export function valueEntries(values: readonly ValueChange[]): TreeEntries {
+export function valueEntries(values: readonly (TrieEntry & { tree: TreeName })[]): TreeEntries {
   const entries: TreeEntries = {};
   for (const { tree, key, value } of values) {
     entries[tree] ??= [];
     entries[tree].push({ key, value });
   }
   return entries;
+}
+
+/** The changes to the tries `ibc` and `token`. */
+export function ibcEntries(changes: readonly IbcChange[]): TreeEntries {
+  return valueEntries(changes.map(({ tree, key, value }) => ({ tree, key: ibcTrieKey(key), value })));
 }
 
 /** SHA3-256 of the name -> Param. */

@@ -2,7 +2,7 @@ import { copyBytes, type Slices, viewOf } from '../../../../wasm/slices.ts';
 import type { EntrySource, TrieEntry } from '../../../../wasm/trie/trie.ts';
 import { type Body, encodeBody, splitBody } from '../../chain/blocks/body.ts';
 import { type HashList, joinHashes } from '../../chain/encoding/hash-list.ts';
-import { HASH_BYTES, MAX_TRANSACTION_BYTES } from '../../chain/encoding/sizes.ts';
+import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { decodeReplayGroup, encodeReplayGroup, MAX_GROUP_KEYS } from '../../chain/state/replay-group.ts';
 import { HEIGHT_BYTES, type PackedReceipts } from '../../chain/transactions/receipts.ts';
 import { replayRow, type ValueRow } from './relays/value-rows.ts';
@@ -94,7 +94,8 @@ function pickKeys(keys: HashList, indexes: readonly number[]): HashList {
 class TransactionEntries implements EntrySource {
   readonly length: number;
   readonly keyBytes = HASH_BYTES;
-  readonly maxValueBytes = MAX_TRANSACTION_BYTES;
+  /** Measured, because room for the largest possible transaction would leave each batch one entry. */
+  readonly maxValueBytes: number;
   readonly #keys: HashList;
   readonly #deletions: number;
   readonly #transactions: Slices;
@@ -104,6 +105,7 @@ class TransactionEntries implements EntrySource {
     this.length = this.#keys.length / HASH_BYTES;
     this.#deletions = this.length - transactions.starts.length;
     this.#transactions = transactions;
+    this.maxValueBytes = longestSlice(transactions);
   }
 
   writeKey(index: number, target: Uint8Array, at: number): void {
@@ -116,4 +118,10 @@ class TransactionEntries implements EntrySource {
     const { bytes, starts, ends } = this.#transactions;
     return copyBytes(bytes, starts[added]!, ends[added]!, target, at);
   }
+}
+
+function longestSlice({ starts, ends }: Slices): number {
+  let longest = 0;
+  for (let index = 0; index < starts.length; index++) longest = Math.max(longest, ends[index]! - starts[index]!);
+  return longest;
 }

@@ -5,6 +5,7 @@ import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { AMOUNT_BYTES, type AmountList, amountAt, packBalances } from '../../chain/state/balance-list.ts';
 import type { AccountRow } from '../protocol.ts';
 import { BalanceTable } from './balance-table.ts';
+import { IbcState } from './ibc/ibc-state.ts';
 import { ReplayWindow } from './replay-window.ts';
 import type { StagedBlock } from './staging.ts';
 
@@ -24,18 +25,25 @@ export interface LookupResult {
 }
 
 /**
- * The values that executing a transfer needs, which the tries hold only as digests. One index has the committed state,
+ * The values that executing a block needs, which the tries hold only as digests. One index has the committed state,
  * and another the changes of a staged branch.
  */
 export class StateIndex {
   readonly accounts = new BalanceTable();
   readonly pools = new BalanceTable();
   readonly window = new ReplayWindow();
+  readonly ibc: IbcState;
+
+  /** @param committed given for the index of a staged branch */
+  constructor(committed?: StateIndex) {
+    this.ibc = new IbcState(committed?.ibc);
+  }
 
   /** Applies the next block. */
   apply({ header, balances, changes, replayGroups }: StagedBlock): void {
     this.accounts.apply(balances);
     this.pools.apply(packBalances(changes.pools));
+    if (changes.ibc !== undefined) this.ibc.apply(changes.ibc);
     this.window.advance(header.height);
     for (const group of replayGroups) this.window.add(group);
   }

@@ -19,6 +19,7 @@ export const TREE_NAMES = [
   'service',
   'servicer',
   'session',
+  'token',
   'transactions',
   'val',
 ] as const;

@@ -1,0 +1,54 @@
+import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
+import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
+import { SnapshotEntrySchema } from '../gen/snapshot_pb.ts';
+
+/** The tries whose keys are text paths: what other chains verify, and the ledger of tokens. */
+export const IBC_TREES = ['ibc', 'token'] as const;
+export type IbcTree = (typeof IBC_TREES)[number];
+
+/** Printable ASCII without spaces and backslashes. The longest key that the ledger writes has under 200 characters. */
+export const IBC_KEY = /^[!-[\]-~]{1,512}$/;
+
+export interface IbcKey {
+  readonly tree: IbcTree;
+  readonly key: string;
+}
+
+export interface IbcEntry extends IbcKey {
+  /** Never empty. */
+  readonly value: Uint8Array;
+}
+
+export interface IbcChange extends IbcKey {
+  /** Null deletes the key. */
+  readonly value: Uint8Array | null;
+}
+
+const SNAPSHOT_ENTRY: Format<typeof SnapshotEntrySchema> = {
+  schema: SnapshotEntrySchema,
+  name: 'snapshot entry',
+  prefix: 'SNAPSHOT',
+  maxBytes: MAX_VALUE_BYTES,
+};
+
+export function isIbcTree(tree: string): tree is IbcTree {
+  return IBC_TREES.some((name) => name === tree);
+}
+
+/** The bytes of a key in its trie. */
+export function ibcTrieKey(key: string): Uint8Array {
+  return new TextEncoder().encode(key);
+}
+
+/** The values of these tries do not contain their keys, so a snapshot holds both. */
+export function encodeSnapshotEntry({ key, value }: Omit<IbcEntry, 'tree'>): Uint8Array {
+  return encodeCanonical(SnapshotEntrySchema, { key, value });
+}
+
+/** @throws SNAPSHOT_MALFORMED, SNAPSHOT_NOT_CANONICAL, SNAPSHOT_TOO_LARGE */
+export function decodeSnapshotEntry(tree: IbcTree, bytes: Uint8Array): IbcEntry {
+  const { key, value } = decodeCanonical(SNAPSHOT_ENTRY, bytes);
+  ensure(IBC_KEY.test(key), 'SNAPSHOT', 'key', 'must be 1 to 512 printable ASCII characters');
+  ensure(value.length > 0, 'SNAPSHOT', 'value', 'is missing');
+  return { tree, key, value };
+}
