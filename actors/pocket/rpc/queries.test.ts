@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { pino } from 'pino';
 import postgres from 'postgres';
+import { potoroo } from '../../../test/support/command.ts';
 import { blockHash, bodyRoot, encodeHeader, type Header } from '../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../chain/consensus/consensus.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
@@ -287,6 +288,40 @@ test('account history lists transactions and balances, newest first', async () =
   assert.deepEqual(body, { balances, total_balances: 2, page: 1, total_pages: 1 });
   const second = await node.post('/v1/query/balances', { address: toHex(ALICE), page: 2, per_page: 1 });
   assert.deepEqual(second.body.balances, balances.slice(1));
+});
+
+test('cursors walk the whole history of an account, across and within blocks', async () => {
+  const node = await start();
+  const address = toHex(ALICE);
+  const walk = async (route: string, per_page: number) => {
+    const pages = [(await node.post(`/v1/query/${route}`, { address, per_page })).body];
+    for (let cursor = pages[0].next_cursor; cursor !== undefined; cursor = pages.at(-1).next_cursor) {
+      pages.push((await node.post(`/v1/query/${route}`, { address, per_page, cursor })).body);
+    }
+    return pages;
+  };
+  for (const perPage of [3, TXS, BLOCKS * TXS]) {
+    const pages = (await walk('account_txs', perPage)).map((page) => answers.accountTxsResponse.parse(page));
+    assert.deepEqual(
+      pages.flatMap(({ txs }) => txs.map(({ tx }) => tx.hash)),
+      hashes.flat().reverse(),
+    );
+    assert.equal(pages.length, Math.ceil((BLOCKS * TXS) / perPage), 'there is no empty last page');
+  }
+  assert.deepEqual(
+    (await walk('balances', 1)).map(({ balances }) => balances),
+    [[{ height: 3, amount: '5' }], [{ height: 0, amount: String(RICH) }]],
+  );
+  for (const wrong of [{ cursor: '' }, { cursor: '1-1 or true' }, { cursor: 7 }, { cursor: '3-0', page: 2 }]) {
+    const { status, body } = await node.post('/v1/query/account_txs', { address, ...wrong });
+    assert.deepEqual([status, body.code], [400, 'INVALID_REQUEST']);
+    assert.match(body.message, /cursor/);
+  }
+
+  const first = await potoroo('query', 'txs', address, '--node', node.url, '--limit', '4');
+  const cursor = /--cursor (\S+),/.exec(first.stderr)![1]!;
+  const rest = await potoroo('query', 'txs', address, '--node', node.url, '--limit', '9', '--cursor', cursor, '--all');
+  assert.deepEqual((first.stdout + rest.stdout).match(/\b[0-9a-f]{64}\b/g), hashes.flat().reverse());
 });
 
 test('validators are listed as of a given height, with pagination', async () => {

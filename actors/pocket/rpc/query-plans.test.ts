@@ -15,6 +15,8 @@ const RELEASED_MIGRATIONS = 10;
 /** Bytes that the SQL below derives from a number, as hex. */
 const hashOf = (n: number): string => createHash('sha256').update(String(n)).digest('hex');
 const addressOf = (n: number): string => hashOf(n).slice(0, 40);
+/** The recipient of all transactions. */
+const BUSY = 1_000;
 const NOBODY = 'f'.repeat(40);
 
 let server: TestServer;
@@ -39,7 +41,7 @@ before(async () => {
     insert into pool select * from sample.pool;
     insert into block select n, ${hash('n')}, header, state_hash, parent_hash, proposer, n, null, 2, 0
       from sample.block, generate_series(0, ${BLOCKS}) n;
-    insert into tx select n / 2, n % 2, ${hash('n')}, '', 1, 0, '', ${address('n % 1000')}, ${address('n % 999')},
+    insert into tx select n / 2, n % 2, ${hash('n')}, '', 1, 0, '', ${address('n % 1000')}, ${address(String(BUSY))},
       'utility.MessageSend', '\\x${toHex(send(key, key.address, 1n, '1'))}' from generate_series(0, 2 * ${BLOCKS} + 1) n;
     insert into account select ${address('n % 1000')}, n / 1000, n from generate_series(1, 20000) n;
     insert into actor select case when n <= 4 then 4 when n <= 1000 then 1 else 2 end, ${address('n')}, n % 100, ${hash('n')},
@@ -101,10 +103,12 @@ const BUDGETS: readonly [string, object | null, number][] = [
   // Counts the latest 10,000 at most.
   ['txs', {}, 1_000],
   ['account_txs', { address: addressOf(7) }, 4 * LOOKUP],
+  ['account_txs', { address: addressOf(7), cursor: '5000-0' }, 4 * LOOKUP],
   ['account_txs', { address: NOBODY }, LOOKUP],
   ['account', { address: addressOf(7) }, LOOKUP],
   ['balance', { address: addressOf(7), height: 3 }, LOOKUP],
   ['balances', { address: addressOf(7) }, 4 * LOOKUP],
+  ['balances', { address: addressOf(7), cursor: '10-0' }, 4 * LOOKUP],
   ['supply', {}, 2 * counting(1_000)],
   ['validator', { address: addressOf(1) }, LOOKUP],
   ['app', { address: addressOf(500) }, LOOKUP],
@@ -155,6 +159,20 @@ test('every query route reads only the rows that it returns, among 20,000 actors
     if (pages > budget) excess.push(`${route} ${JSON.stringify(body).slice(0, 70)}: ${pages} pages, not ${budget}`);
   }
   assert.deepEqual(excess, []);
+});
+
+test('a cursor reaches past the 10,000 items of numbered pages at the same cost', async () => {
+  const address = addressOf(BUSY);
+  const [newest, oldest] = [`${BLOCKS}-0`, '100-0'];
+  const { body } = await node.post('/v1/query/account_txs', { address, cursor: oldest, per_page: 1_000 });
+  assert.deepEqual(
+    [body.total_txs, body.txs.length, body.txs.at(-1).height, body.next_cursor],
+    [10_000, 198, 1, undefined],
+  );
+  for (const cursor of [newest, oldest]) {
+    const pages = await pagesTouched('account_txs', { address, cursor, per_page: 10 });
+    assert.ok(pages <= 4 * LOOKUP, `${cursor}: ${pages} pages`);
+  }
 });
 
 test('the indexed lookups return the same results as the released views', async () => {

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { normalizeHex } from '../../chain/encoding/hex.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
+import { cursorField } from './cursor.ts';
 
 /** Transactions per batch. With the largest allowed body, that leaves about 4 KB for each. */
 export const MAX_BATCH = 1_000;
@@ -176,7 +177,12 @@ const latestFirst = z
   .default('desc')
   .describe('Always newest first.');
 export const latestRequest = z.strictObject({ page, per_page: perPage, sort: latestFirst });
-export const historyRequest = latestRequest.extend({ address: hexField(20, 'Address of the account.') });
+export const historyRequest = latestRequest
+  .extend({ address: hexField(20, 'Address of the account.'), cursor: cursorField.optional() })
+  .refine(({ page, cursor }) => page === 1 || cursor === undefined, {
+    error: 'set either page or cursor, not both',
+    path: ['cursor'],
+  });
 export const hashRequest = z.strictObject({ hash: hexField(32, 'Hash of the transaction.') });
 export const hashesQuery = z
   .strictObject({ from: queryHeight('First height.'), to: queryHeight('Last height.') })

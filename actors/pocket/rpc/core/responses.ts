@@ -22,6 +22,11 @@ export const paged = {
   total_pages: z.int().describe('Number of pages.'),
 };
 
+const nextCursor = z
+  .string()
+  .optional()
+  .describe('In the history of an account: send it as `cursor` to get the next page. Absent on the last page.');
+
 export const errorResponse = z
   .strictObject({
     code: z.string().describe('Stable code, see errors.md.'),
@@ -228,6 +233,7 @@ export const balancesResponse = z
   .strictObject({
     balances: z.array(balanceLine),
     total_balances: z.int().describe('Capped at 10000.'),
+    next_cursor: nextCursor,
     pruned_below: prunedBelow,
     ...paged,
   })
@@ -341,6 +347,7 @@ export const accountTxsResponse = z
   .strictObject({
     txs: z.array(txResponse),
     total_txs: z.int().describe('Capped at 10000.'),
+    next_cursor: nextCursor,
     pruned_below: prunedBelow,
     ...paged,
   })

@@ -1,9 +1,10 @@
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import type { Position } from '../core/cursor.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
 import type { BalanceResponse, BlockLineResponse } from '../core/responses.ts';
 import { summarizeSigners } from '../core/signers.ts';
-import type { Database } from './database.ts';
+import type { Database, Sql } from './database.ts';
 import { type TransactionRow, toIndexedTransaction, transactionColumns } from './transaction-queries.ts';
 
 /**
@@ -11,13 +12,15 @@ import { type TransactionRow, toIndexedTransaction, transactionColumns } from '.
  * queries.ts does, and reads no more than the pages up to the requested one.
  */
 
-/** Pagination stops after this many items. Longer histories are available in SQL. */
+/** Numbered pages stop after this many items. A cursor goes on. */
 const MAX_HISTORY = 10_000;
 const ANY_HEIGHT = 2n ** 63n - 1n;
 
 interface Page {
   readonly offset: number;
   readonly limit: number;
+  /** In the history of an account: only items before this position. */
+  readonly cursor?: Position | undefined;
 }
 
 interface BlockRow extends Omit<BlockLineResponse, 'round' | 'signers' | 'missed'> {
@@ -67,11 +70,11 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
     },
 
     /** A page of the latest transactions: those that an address sent or received, or all. */
-    async transactions(address: string | null, { offset, limit }: Page): Promise<IndexedTransaction[]> {
+    async transactions(address: string | null, page: Page): Promise<IndexedTransaction[]> {
       const rows = await database.query(
         'latest_txs',
         (sql) => sql<TransactionRow[]>`
-        select t.* from (select * from ${address === null ? sql`latest_transactions(${offset + limit})` : sql`latest_of(${address}, ${offset + limit})`} offset ${offset}) l
+        select t.* from (select * from ${latestPositions(sql, address, page)} offset ${page.offset}) l
         cross join lateral (select ${transactionColumns(sql)} from transaction_at(l.height, l.index) offset 0) t
         order by t.height desc, t.index desc`,
       );
@@ -93,11 +96,12 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
     },
 
     /** A page of the balances that an address had, the latest first. */
-    async balances(address: string, { offset, limit }: Page): Promise<BalanceResponse[]> {
+    async balances(address: string, { offset, limit, cursor }: Page): Promise<BalanceResponse[]> {
+      const upTo = cursor === undefined ? ANY_HEIGHT : cursor.height - 1n;
       const rows = await database.query(
         'balances',
         (sql) => sql<BalanceResponse[]>`
-        select height, amount::text as amount from latest_balances_of(${address}, ${ANY_HEIGHT}, ${offset + limit})
+        select height, amount::text as amount from latest_balances_of(${address}, ${upTo}, ${offset + limit})
         order by height desc offset ${offset}`,
       );
       return [...rows];
@@ -124,4 +128,12 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       return fees;
     },
   };
+}
+
+/** The call that lists the positions of the latest transactions, up to the end of a page. */
+function latestPositions(sql: Sql, address: string | null, { offset, limit, cursor }: Page) {
+  const most = offset + limit;
+  if (address === null) return sql`latest_transactions(${most})`;
+  if (cursor === undefined) return sql`latest_of(${address}, ${most})`;
+  return sql`latest_before(${address}, ${cursor.height}, ${cursor.index}, ${most})`;
 }

@@ -128,6 +128,13 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
   const sample = { addresses, hashes: [700, 751, 752, 753, 754, 33_599].map(bytesOf), heights: [-1, 0, 5, 44, 99] };
   const queries = queriesOf(sample);
   await assertSameRows(queries, 'paged', 'rows');
+  // Positions within a block, at its ends, in both segments, and beyond the chain.
+  const wrongPages = await sql`
+    select a, h, i from string_to_table(${addresses.join()}, ',') a, unnest('{0,1,20,43,44,47,999999999999999}'::bigint[]) h,
+      unnest('{0,1,340,99999999}'::int[]) i
+    where array(select l from paged.latest_before(a, h, i, 50) l)::text
+      <> array(select l from rows.latest_of(a, null) l where (l.height, l.index) < (h, i) limit 50)::text`;
+  assert.deepEqual([...wrongPages], []);
   await sql.begin('read only', async (reader) => {
     await reader`set local role reader`;
     assert.deepEqual([...(await reader`select * from totals`)], totals);

@@ -15,6 +15,7 @@ import { governance } from './014-governance.ts';
 import { pages } from './015-pages.ts';
 import { pageViews } from './016-page-views.ts';
 import { pruning } from './017-pruning.ts';
+import { cursors } from './018-cursors.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -36,4 +37,5 @@ export const MIGRATIONS: readonly Migration[] = [
   pages,
   pageViews,
   pruning,
+  cursors,
 ];

@@ -1,5 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
+import { cutPage, type Position } from '../../core/cursor.ts';
 import { paginate } from '../../core/paging.ts';
 import { renderIndexed } from '../../core/render.ts';
 import { blocksRequest, historyRequest, latestRequest } from '../../core/requests.ts';
@@ -23,14 +24,19 @@ export function registerHistoryRoutes(
 ): void {
   const history = createHistoryQueries(database, validatorLimit);
 
-  const transactions = async (address: string | null, { page, per_page }: z.infer<typeof latestRequest>) => {
+  const transactions = async (
+    address: string | null,
+    { page, per_page, cursor }: z.infer<typeof latestRequest> & { cursor?: Position | undefined },
+  ) => {
     const totalTxs = await history.transactionCount(address);
     const { offset, total_pages } = paginate(page, per_page, totalTxs);
-    const rows = await history.transactions(address, { offset, limit: per_page });
+    const found = await history.transactions(address, { offset, limit: per_page + 1, cursor });
+    const { items: rows, ...next } = cutPage(found, per_page);
     const fees = await history.fees(rows.map(({ height }) => height));
     return {
       txs: rows.map((row) => renderIndexed(row, fees.get(row.height)!)),
       total_txs: totalTxs,
+      ...(address !== null && next),
       ...(await queries.prunedBelow()),
       page,
       total_pages,
@@ -70,11 +76,12 @@ export function registerHistoryRoutes(
       historyRequest,
       balancesResponse,
     ),
-    async ({ body: { address, page, per_page } }) => {
+    async ({ body: { address, page, per_page, cursor } }) => {
       const totalBalances = await history.balanceCount(address);
       const { offset, total_pages } = paginate(page, per_page, totalBalances);
-      const balances = await history.balances(address, { offset, limit: per_page });
-      return { balances, total_balances: totalBalances, ...(await queries.prunedBelow()), page, total_pages };
+      const found = await history.balances(address, { offset, limit: per_page + 1, cursor });
+      const { items: balances, ...next } = cutPage(found, per_page);
+      return { balances, total_balances: totalBalances, ...next, ...(await queries.prunedBelow()), page, total_pages };
     },
   );
 }
