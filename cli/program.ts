@@ -15,6 +15,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   rollback: async () => (await import('./commands/rollback/command.ts')).rollbackCommand(),
   snapshot: async () => (await import('./commands/snapshot/command.ts')).snapshotCommand(),
   localnet: async () => (await import('./commands/localnet/command.ts')).localnetCommand(),
+  kubernetes: async () => (await import('./commands/kubernetes/command.ts')).kubernetesCommand(),
   actor: async () => (await import('./commands/actor/command.ts')).actorCommand(),
   peer: async () => (await import('./commands/peer/command.ts')).peerCommand(),
   signer: async () => (await import('./commands/signer/command.ts')).signerCommand(),

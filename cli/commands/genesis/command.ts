@@ -1,9 +1,9 @@
 import { Command } from 'commander';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
+import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
-import { genesisValidator } from '../init/genesis.ts';
 import {
   networkParams,
   ownerParams,
@@ -88,7 +88,7 @@ function write(file: string, { chainId, validator, account, stake, owner, protoc
       if (!/^[0-9a-f]{64}$/.test(normalizeHex(key)) || serviceUrl === undefined) {
         throw usageError(`--validator must be a public key of 64 hex digits, @ and host:port, not "${text}"`);
       }
-      return genesisValidator(normalizeHex(key), serviceUrl, stake);
+      return genesisActor(normalizeHex(key), serviceUrl, stake);
     }),
   };
   // Parsing validates the entries, and serializing writes out every default.

@@ -3,18 +3,13 @@ import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { httpUrl } from '../../../runtime/http/listen.ts';
-import { NodeClient } from '../../client/node-client.ts';
 import { defaultHome, resolveNodeUrl, withHome } from '../../client/resolve-node.ts';
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
 import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
-import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash } from './genesis.ts';
+import { fetchGenesis, genesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from './genesis.ts';
 import { initializeHome } from './home.ts';
 import { fetchPeerAddresses, parsePeerAddress } from './peers.ts';
 import { parseKeyProtection } from './validator-key.ts';
-
-/** A genesis file with a million accounts is about 100 MB. */
-const MAX_GENESIS_BYTES = 256 * 1024 * 1024;
-const GENESIS_TIMEOUT_MS = 300_000;
 
 interface InitFlags {
   home?: string;
@@ -111,7 +106,7 @@ async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Netwo
   }
   if (join === undefined) return { ...loadGenesisFile(file!), peers: [], heights: {} };
   const url = resolveNodeUrl({ node: join, dir });
-  const client = new NodeClient(url, { timeoutMs: GENESIS_TIMEOUT_MS, maxBytes: MAX_GENESIS_BYTES });
+  const client = genesisClient(url);
   try {
     note(`Fetching the genesis file and peer addresses from ${client.url}`);
     const found = await fetchGenesis(client);

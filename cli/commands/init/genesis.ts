@@ -1,12 +1,15 @@
 import { createHash } from 'node:crypto';
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
-import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../client/node-client.ts';
+import { NodeClient } from '../../client/node-client.ts';
 import { usageError } from '../../terminal/terminal.ts';
+
+/** A genesis file with a million accounts is about 100 MB. */
+const MAX_GENESIS_BYTES = 256 * 1024 * 1024;
+const GENESIS_TIMEOUT_MS = 300_000;
 
 /** A validated genesis file. */
 export interface LoadedGenesis {
@@ -20,6 +23,11 @@ export interface LoadedGenesis {
 export function loadGenesisFile(file: string): LoadedGenesis {
   const { text, genesis } = readGenesis(file);
   return { text, genesis, hash: hashGenesisText(text) };
+}
+
+/** A client whose limits allow for the largest genesis file. */
+export function genesisClient(url: string): NodeClient {
+  return new NodeClient(url, { timeoutMs: GENESIS_TIMEOUT_MS, maxBytes: MAX_GENESIS_BYTES });
 }
 
 /** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, and the node's errors */
@@ -43,13 +51,4 @@ export function requireHash(found: string, wanted: string): void {
 /** The hash that `sha256sum` prints for the file. */
 export function hashGenesisText(text: string): string {
   return createHash('sha256').update(text).digest('hex');
-}
-
-/** The default minimum stake of a validator. */
-export const MINIMUM_STAKE_UPOKT = 15_000_000_000n;
-
-/** A genesis entry for a validator that is its own output address. @param publicKey 64 hex digits */
-export function genesisValidator(publicKey: string, serviceUrl: string, stake: string): object {
-  const address = toHex(addressOf(fromHex(publicKey)));
-  return { address, public_key: publicKey, service_url: serviceUrl, staked_amount: stake, output: address };
 }

@@ -1,15 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { genesisJson } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../../actors/pocket/chain/governance/versions.ts';
-import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
 import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
-import { parseGenesisFile } from '../../../config/genesis-file.ts';
+import {
+  type DevnetKey,
+  type DevnetPlan,
+  devnetGenesis,
+  findEntriesProblem,
+  newDevnetKey,
+} from '../../../config/devnet.ts';
 import { createHome, writeConfig } from '../../../config/home.ts';
 import { loadConfig, parseConfig, readConfigText } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
@@ -21,9 +24,7 @@ import { parseJson } from '../../../runtime/files/text.ts';
 import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
 import { withoutPassword } from '../../../runtime/logging/secrets.ts';
 import { systemRandom } from '../../../runtime/random.ts';
-import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { loadAccounts } from '../../load/accounts.ts';
-import { genesisValidator, MINIMUM_STAKE_UPOKT } from '../init/genesis.ts';
 import { scaledTimeouts, slowdownOf } from './crowding.ts';
 import {
   type LocalnetLayout,
@@ -40,34 +41,11 @@ import {
   RELAY_PORTS,
   type RelayKeys,
   relayConfig,
-  relayGenesis,
   relayKeys,
+  stakedRelays,
   writeRelayKeys,
 } from './relays.ts';
 
-/** 100 million POKT, more than any test spends. */
-const BALANCE_UPOKT = 100_000_000_000_000n;
-/**
- * Overrides of the default parameters. Chaos, tests and users stop nodes for minutes, so downtime is tolerated. Waiting
- * periods are short, so that unstaking and relays can be tried without waiting for hours.
- */
-const PARAMS = {
-  validator_maximum_missed_blocks: '1000',
-  validator_unstaking_blocks: '20',
-  app_unstaking_blocks: '30',
-  servicer_unstaking_blocks: '30',
-  blocks_per_session: '10',
-  session_grace: '1',
-  claim_window_open_offset: '1',
-  claim_window_close_offset: '4',
-  proof_window_open_offset: '2',
-  proof_window_close_offset: '4',
-} as const;
-const V2_PARAMS = {
-  target_num_relays: '1000',
-  fisherman_unstaking_blocks: '30',
-  gateway_unstaking_blocks: '30',
-} as const;
 /** Enough for a few thousand pools and parameters. */
 const ENTRIES_BYTES_MAX = 16_000_000;
 /** The number of funded accounts for users. */
@@ -178,7 +156,7 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   mkdirSync(layout.directory, { recursive: true });
   writeFileSync(layout.unfinished, '');
   const ports = await choosePorts(validators, []);
-  const keys = Array.from({ length: validators }, newKey);
+  const keys = Array.from({ length: validators }, newDevnetKey);
   // A random id keeps two local networks on one machine apart: nodes refuse peers of another network.
   const networkId = `localnet-${randomBytes(4).toString('hex')}`;
   const version = Number(entries.values.protocol_version ?? options.protocolVersion ?? LATEST_VERSION);
@@ -215,7 +193,7 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
 
 /** Writes the owner's key file and returns its address. */
 async function createOwner(layout: LocalnetLayout): Promise<string> {
-  const { seed, address } = newKey();
+  const { seed, address } = newDevnetKey();
   writeFileAtomically(layout.ownerKey, await encodeKeyFile(seed, { unencrypted: true }), 0o600);
   return address;
 }
@@ -232,7 +210,7 @@ async function planServing(
   hasFisherman: boolean,
   services = {},
 ): Promise<Serving> {
-  const keys = relayKeys(newKey, hasFisherman);
+  const keys = relayKeys(hasFisherman);
   const ports = await chooseAdditionalPorts(taken, RELAY_PORTS);
   return { keys, relays: planRelays(keys, { validators, ports, services }) };
 }
@@ -248,13 +226,11 @@ const NO_ENTRIES: GenesisEntries = { name: 'genesis', values: {} };
 function readEntries(file: string): GenesisEntries {
   const source = { name: file, code: 'LOCALNET_GENESIS', maxBytes: ENTRIES_BYTES_MAX };
   const entries = parseJson(readText(source), source);
-  const wrong = (reason: string): CodedError =>
-    new CodedError('LOCALNET_GENESIS', `${file} ${reason}. Example of a valid file: {"leader_election": "sortition"}`, {
-      file,
-    });
-  if (typeof entries !== 'object' || entries === null || Array.isArray(entries)) throw wrong('is not a JSON object');
-  const own = ['chain_id', 'validators', 'accounts'].find((key) => Object.hasOwn(entries, key));
-  if (own !== undefined) throw wrong(`sets ${own}, which a local network generates itself`);
+  const problem = findEntriesProblem(entries);
+  if (problem !== null) {
+    const message = `${file} ${problem}. Example of a valid file: {"leader_election": "sortition"}`;
+    throw new CodedError('LOCALNET_GENESIS', message, { file });
+  }
   return { name: file, values: entries as Record<string, unknown> };
 }
 
@@ -267,22 +243,9 @@ function removeUnfinished(layout: LocalnetLayout): void {
   }
 }
 
-interface Key {
-  readonly seed: Uint8Array;
-  /** In hex, like the address. */
-  readonly publicKey: string;
-  readonly address: string;
-}
-
-function newKey(): Key {
-  const seed = Uint8Array.from(randomBytes(32));
-  const publicKey = publicKeyOf(seed);
-  return { seed, publicKey: toHex(publicKey), address: toHex(addressOf(publicKey)) };
-}
-
 /** The participants in the genesis file. */
 interface Founders {
-  readonly validators: readonly Key[];
+  readonly validators: readonly DevnetKey[];
   readonly ports: readonly NodePorts[];
   readonly serving: Serving | undefined;
   readonly version: number;
@@ -296,37 +259,20 @@ async function writeGenesis(
   { validators, ports, serving, version, owner }: Founders,
   entries: GenesisEntries,
 ): Promise<string> {
-  const play = Array.from({ length: PLAY_ACCOUNTS }, newKey);
+  const play = Array.from({ length: PLAY_ACCOUNTS }, newDevnetKey);
   for (const { seed } of play) await createKey(layout.accounts, { seed, unencrypted: true });
   const seed = randomBytes(32);
   writeFileSync(layout.loadSeed, `${seed.toString('hex')}\n`, { mode: 0o600 });
-  const addresses = [
-    ...play.map((key) => key.address),
-    ...(owner === undefined ? [] : [owner]),
-    ...loadAccounts(seed).map((one) => toHex(one.address)),
-  ];
-  const { accounts = [], params, ...staked } = serving ? relayGenesis(serving.keys, serving.relays) : {};
-  const file = {
-    genesis_time: new Date().toISOString(),
-    chain_id: networkId,
-    ...staked,
-    accounts: [...addresses.map((address) => ({ address, amount: BALANCE_UPOKT.toString() })), ...accounts],
-    validators: validators.map(({ publicKey }, index) =>
-      genesisValidator(publicKey, `127.0.0.1:${ports[index]!.p2p}`, MINIMUM_STAKE_UPOKT.toString()),
-    ),
-    relays_from_height: 0,
-    protocol_version: version,
-    ...(owner && { pools: [{ address: toHex(POOL_DAO), amount: BALANCE_UPOKT.toString() }] }),
-    ...entries.values,
-    params: {
-      ...PARAMS,
-      ...(owner && { ...V2_PARAMS, acl_owner: owner }),
-      ...params,
-      ...(entries.values.params as object | undefined),
-    },
+  const plan: DevnetPlan = {
+    chainId: networkId,
+    validators: validators.map(({ publicKey }, index) => ({ publicKey, serviceUrl: `127.0.0.1:${ports[index]!.p2p}` })),
+    owner,
+    funded: [...play.map((key) => key.address), ...loadAccounts(seed).map((one) => toHex(one.address))],
+    relays: serving && stakedRelays(serving.keys, serving.relays),
+    version,
+    entries: entries.values,
   };
-  // Parsing validates the entries, and serializing writes out every default.
-  return genesisJson(parseGenesisFile(JSON.stringify(file), entries.name));
+  return devnetGenesis(plan, entries.name);
 }
 
 /**

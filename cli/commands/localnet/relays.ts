@@ -1,4 +1,5 @@
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
+import { type DevnetKey, type DevnetRelays, newDevnetKey } from '../../../config/devnet.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { readEarnings } from '../../relays/earnings-command.ts';
@@ -11,33 +12,17 @@ const SERVICERS = 3;
 /** Not the last of the four default nodes, which the introduction suggests killing. */
 const GATEWAY_NODE = 3;
 
-/** uPOKT: 1,500,000 and 15,000 POKT. */
-const APPLICATION_STAKE = '1500000000000';
-const SERVICER_STAKE = '15000000000';
-/** For the fees of claims and proofs. */
-const FEE_MONEY = '1000000000';
-
-/** Claim and proof fees are minimal, so that a single relay is worth claiming. */
-const PARAMS = { message_claim_fee: '1', message_proof_fee: '1' } as const;
-
-/** A key that is generated for a new network. */
-interface Key {
-  readonly seed: Uint8Array;
-  readonly publicKey: string;
-  readonly address: string;
-}
-
 export interface RelayKeys {
-  readonly servicers: readonly Key[];
-  readonly application: Key;
-  readonly fisherman: Key | undefined;
+  readonly servicers: readonly DevnetKey[];
+  readonly application: DevnetKey;
+  readonly fisherman: DevnetKey | undefined;
 }
 
-export function relayKeys(newKey: () => Key, hasFisherman: boolean): RelayKeys {
+export function relayKeys(hasFisherman: boolean): RelayKeys {
   return {
-    servicers: Array.from({ length: SERVICERS }, newKey),
-    application: newKey(),
-    fisherman: hasFisherman ? newKey() : undefined,
+    servicers: Array.from({ length: SERVICERS }, newDevnetKey),
+    application: newDevnetKey(),
+    fisherman: hasFisherman ? newDevnetKey() : undefined,
   };
 }
 
@@ -66,21 +51,16 @@ export function planRelays(
   };
 }
 
-/** The genesis entries for relays. */
-export function relayGenesis({ servicers, application, fisherman }: RelayKeys, relays: LocalRelays) {
-  const fishermen = fisherman ? [fisherman] : [];
-  const chains = Object.keys(relays.services);
-  const staked = ({ address, publicKey }: Key) => ({ address, public_key: publicKey, output: address, chains });
+/** The relay actors of the genesis file. */
+export function stakedRelays({ servicers, application, fisherman }: RelayKeys, relays: LocalRelays): DevnetRelays {
   return {
-    applications: [{ ...staked(application), staked_amount: APPLICATION_STAKE }],
-    servicers: servicers.map((key, index) => {
-      const serviceUrl = `127.0.0.1:${relays.servicers[index]!.port}`;
-      return { ...staked(key), service_url: serviceUrl, staked_amount: SERVICER_STAKE };
-    }),
-    // The chain requires a service URL, although nothing connects to a fisherman.
-    fishermen: fishermen.map((key) => ({ ...staked(key), service_url: '127.0.0.1:1', staked_amount: SERVICER_STAKE })),
-    accounts: [...servicers, ...fishermen].map(({ address }) => ({ address, amount: FEE_MONEY })),
-    params: { ...PARAMS, ...(fisherman && { fisherman_allow_list: fisherman.address }) },
+    services: Object.keys(relays.services),
+    application: application.publicKey,
+    servicers: servicers.map(({ publicKey }, index) => ({
+      publicKey,
+      serviceUrl: `127.0.0.1:${relays.servicers[index]!.port}`,
+    })),
+    fisherman: fisherman?.publicKey,
   };
 }
 

@@ -1,0 +1,124 @@
+import { existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
+import { createKey, listKeys, readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { writeConfig } from '../../../config/home.ts';
+import { parseConfig, readConfigText } from '../../../config/load.ts';
+import type { NodeConfigInput } from '../../../config/schema.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
+import { readText } from '../../../runtime/files/file.ts';
+import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { resolveNodeUrl } from '../../client/resolve-node.ts';
+import { fetchGenesis, genesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from '../init/genesis.ts';
+
+/** A key file is about 500 bytes. */
+const MAX_KEY_BYTES = 16 * 1024;
+
+/** The mounted files that a home is made from. */
+export interface HomeSources {
+  readonly config: string;
+  readonly genesis?: string;
+  /** The URL of a node, for a genesis file that is too large for a ConfigMap. */
+  readonly genesisFrom?: string;
+  readonly genesisHash?: string;
+  readonly validatorKey?: string;
+  readonly servicerKey?: string;
+  readonly gatewayKey?: string;
+}
+
+export interface PreparedHome {
+  readonly home: string;
+  readonly network_id?: string;
+  readonly genesis_sha256?: string;
+  /** The addresses of the keys. */
+  readonly validator?: string;
+  readonly servicer?: string;
+  readonly gateway?: string;
+}
+
+interface MountedKey {
+  readonly text: string;
+  readonly address: string;
+}
+
+/**
+ * Creates or updates a home. It runs before every start of a pod, and changes nothing unless all sources are valid.
+ * @throws HOME_MISMATCH, CONFIG_*, GENESIS_*, KEY_FILE_*, and the errors of the node at `genesisFrom`
+ */
+export async function prepareHome(layout: HomeLayout, sources: HomeSources): Promise<PreparedHome> {
+  const configText = readConfigText(sources.config);
+  parseConfig(configText, sources.config);
+  const [validator, servicer, gateway] = [sources.validatorKey, sources.servicerKey, sources.gatewayKey].map(readKey);
+  const genesis = await loadGenesis(layout, sources);
+  const hasValidatorKey = existsSync(layout.validatorKey);
+  if (validator && hasValidatorKey) {
+    requireSame(layout, 'validator key', (await readKeyInfo(layout.validatorKey)).address, validator.address);
+  }
+  const [earlierServicer] = (await listKeys(layout.servicerKeys)).keys;
+  if (servicer && earlierServicer) requireSame(layout, 'servicer key', earlierServicer.address, servicer.address);
+
+  // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
+  mkdirSync(layout.home, { recursive: true });
+  if (genesis) {
+    if (!existsSync(layout.genesis)) writeFileAtomically(layout.genesis, genesis.text);
+    mkdirSync(layout.signer, { recursive: true, mode: 0o700 });
+    // A full node also needs a key, which is never staked.
+    if (!validator && !hasValidatorKey) await createKey(layout.keys, { name: 'validator', unencrypted: true });
+  }
+  if (validator) copyKey(validator, layout.keys, 'validator');
+  if (servicer) copyKey(servicer, layout.servicerKeys, 'servicer');
+  if (gateway) copyKey(gateway, layout.gatewayKeys, 'gateway');
+  writeConfig(layout, withApplication(JSON.parse(configText), gateway));
+  return {
+    home: layout.home,
+    ...(genesis && { network_id: genesis.genesis.networkId, genesis_sha256: genesis.hash }),
+    ...(validator && { validator: validator.address }),
+    ...(servicer && { servicer: servicer.address }),
+    ...(gateway && { gateway: gateway.address }),
+  };
+}
+
+/** Null for a servicer or gateway. A genesis file is downloaded only once, so that a restart does not depend on another node. */
+async function loadGenesis(layout: HomeLayout, sources: HomeSources): Promise<LoadedGenesis | null> {
+  const { genesis: file, genesisFrom: url, genesisHash } = sources;
+  if (file === undefined && url === undefined) return null;
+  const kept = existsSync(layout.genesis) ? loadGenesisFile(layout.genesis) : null;
+  const wanted = file === undefined ? (kept ?? (await downloadGenesis(url!))) : loadGenesisFile(file);
+  if (genesisHash !== undefined) requireHash(wanted.hash, genesisHash);
+  if (kept) requireSame(layout, 'genesis file with the SHA-256', kept.hash, wanted.hash);
+  return wanted;
+}
+
+function downloadGenesis(url: string): Promise<LoadedGenesis> {
+  const client = genesisClient(resolveNodeUrl({ node: url }));
+  return fetchGenesis(client).finally(() => client.close());
+}
+
+/** The mode of the source is not checked: only the init container mounts it. */
+function readKey(name: string | undefined): MountedKey | undefined {
+  if (name === undefined) return undefined;
+  const text = readText({ name, code: 'KEY_FILE_INVALID', maxBytes: MAX_KEY_BYTES });
+  return { text, address: parseKeyFile(text, name).address };
+}
+
+function copyKey({ text }: MountedKey, directory: string, name: string): void {
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  writeFileAtomically(join(directory, `${name}.json`), text, 0o600);
+}
+
+/** A gateway without configured applications pays with its own key, whose address a chart cannot know. */
+function withApplication(config: NodeConfigInput, key: MountedKey | undefined): NodeConfigInput {
+  if (key === undefined || config.gateway?.applications !== undefined) return config;
+  return { ...config, gateway: { ...config.gateway, applications: [{ address: key.address }] } };
+}
+
+/** @throws HOME_MISMATCH */
+function requireSame({ home }: HomeLayout, what: string, found: string, wanted: string): void {
+  if (found === wanted) return;
+  throw new CodedError(
+    'HOME_MISMATCH',
+    `${home} has the ${what} ${found}, not ${wanted}. Mount the original Secret or ConfigMap, or give this pod a new volume`,
+    { home, found, wanted },
+  );
+}
