@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { HttpClient } from './client.ts';
-import type { AddressGuard } from './guarded-connector.ts';
+import type { AddressGuard } from './connector.ts';
 
 const OK = 'HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 2\r\n\r\nok';
 

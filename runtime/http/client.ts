@@ -4,7 +4,7 @@ import { type Dispatcher, Pool } from 'undici';
 import { CodedError, toErrorRecord } from '../errors.ts';
 import { BodyBuffer } from './body-buffer.ts';
 import type { CancelSignal } from './cancellation.ts';
-import { type AddressGuard, createGuardedConnector } from './guarded-connector.ts';
+import { type ConnectOptions, createConnector } from './connector.ts';
 
 export interface HttpCall {
   readonly method: string;
@@ -30,17 +30,12 @@ export interface HttpCallResult {
   readonly stream?: Readable;
 }
 
-export const CONNECT_TIMEOUT_MS = 3_000;
 const EMPTY = new Uint8Array();
 
-export interface HttpClientOptions {
+export interface HttpClientOptions extends ConnectOptions {
   readonly connections: number;
   /** The largest response body. */
   readonly maxBytes: number;
-  /** Checks the resolved address of every connection. Required if someone other than the operator chose the URL. */
-  readonly guard?: AddressGuard;
-  /** PEM certificates that replace the default certificate authorities. Ignored with a guard. */
-  readonly ca?: string | undefined;
 }
 
 /** A pooled HTTP client for one server. Responses are buffered within a size limit and a timeout. */
@@ -56,8 +51,8 @@ export class HttpClient {
     this.#prefix = parsed.pathname.replace(/\/+$/, '');
     this.#maxBytes = maxBytes;
     // undici's timeouts are off, because `call` times the whole exchange.
-    const timeouts = { headersTimeout: 0, bodyTimeout: 0, connectTimeout: CONNECT_TIMEOUT_MS };
-    const connect = guard ? createGuardedConnector(parsed, guard, CONNECT_TIMEOUT_MS) : { ca };
+    const timeouts = { headersTimeout: 0, bodyTimeout: 0 };
+    const connect = createConnector(parsed, { guard, ca });
     this.#pool = new Pool(parsed.origin, { connections, pipelining: 1, ...timeouts, connect });
   }
 

@@ -7,6 +7,8 @@ export const HTTP_ERRORS = {
   HTTP_TOO_LARGE: "A server's response exceeds the size limit.",
   HTTP_BROKEN: 'A server closed the connection or violated HTTP before its response was complete.',
   HTTP_ABORTED: 'A request was aborted, because its caller no longer needs the response.',
+  PROXY_INVALID: 'HTTP_PROXY or HTTPS_PROXY is not an http:// or https:// URL.',
+  PROXY_FAILED: 'The proxy in HTTP_PROXY or HTTPS_PROXY is unreachable, or refused to open a connection.',
   BODY_TOO_LARGE: 'The request body exceeds the size limit.',
   SERVER_FULL: 'Too many requests are in progress. Retry in a second.',
   NODE_ANSWER: 'The node returned an error without a code, or a response in an unexpected format.',

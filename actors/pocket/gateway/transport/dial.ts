@@ -1,9 +1,8 @@
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { CONNECT_TIMEOUT_MS } from '../../../../runtime/http/client.ts';
+import { type AddressGuard, openSocket } from '../../../../runtime/http/connector.ts';
 import { CHANNEL_OPTIONS } from '../../../../runtime/http/frame-channel.ts';
-import { type AddressGuard, createGuardedConnector } from '../../../../runtime/http/guarded-connector.ts';
 import { MAX_ANSWER_HEADER, MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '../../chain/relays/frames.ts';
 import type { TransportParts } from './parts.ts';
 
@@ -43,18 +42,11 @@ export async function dialServicer<T>(
   });
 }
 
-function connect(url: URL, guard: AddressGuard): Promise<Duplex> {
-  const { host, protocol, port } = url;
-  const hostname = url.hostname.replace(/^\[|\]$/g, '');
-  return new Promise((resolve, reject) => {
-    createGuardedConnector(
-      url,
-      guard,
-      CONNECT_TIMEOUT_MS,
-    )({ host, hostname, protocol, port }, (error, socket) => {
-      if (error === null) return resolve(socket);
-      const { code, message } = toErrorRecord(error);
-      reject(new CodedError(code === 'HTTP_ADDRESS_BLOCKED' ? code : 'HTTP_UNREACHABLE', message, { cause: code }));
-    });
-  });
+async function connect(url: URL, guard: AddressGuard): Promise<Duplex> {
+  try {
+    return await openSocket(url, { guard });
+  } catch (error) {
+    const { code, message } = toErrorRecord(error);
+    throw new CodedError(code === 'HTTP_ADDRESS_BLOCKED' ? code : 'HTTP_UNREACHABLE', message, { cause: code });
+  }
 }

@@ -1,14 +1,14 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { connect, isIP } from 'node:net';
 import type { Readable } from 'node:stream';
-import { connect as connectTls } from 'node:tls';
 import { WebSocket } from 'ws';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { CancelSignal } from '../../../../runtime/http/cancellation.ts';
-import { CONNECT_TIMEOUT_MS, type HttpCall, type HttpCallResult, HttpClient } from '../../../../runtime/http/client.ts';
+import { type HttpCall, type HttpCallResult, HttpClient } from '../../../../runtime/http/client.ts';
+import { openSocket } from '../../../../runtime/http/connector.ts';
 import { decodeBody, decodeStream } from '../../../../runtime/http/content-coding.ts';
+import { createAgent } from '../../../../runtime/http/proxy/tunnel.ts';
 import { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
 import { filterRequestHeaders, normalizeHeaderName } from '../../chain/relays/http-policy.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
@@ -105,7 +105,7 @@ export class BackendClient {
         ...Object.fromEntries(forwarded.map(({ name, value }) => [name, value])),
         ...this.#configuredHeaders(url.authorization ?? (isSameHost ? this.url.authorization : null)),
       },
-      ca: this.#ca,
+      agent: createAgent(new URL(url.origin), { ca: this.#ca }),
       handshakeTimeout: this.#config.timeout_ms,
       maxPayload: this.#config.max_answer_bytes,
       perMessageDeflate: false,
@@ -129,22 +129,10 @@ export class BackendClient {
 
   /** Opens and closes a connection, including its TLS handshake. It sends no request, so it costs no provider quota. */
   async probe(): Promise<void> {
-    const { protocol, hostname, port } = new URL(this.url.origin);
-    const host = hostname.replace(/[[\]]/g, '');
-    const isSecure = protocol === 'https:';
-    const socket = isSecure
-      ? connectTls({ host, port: Number(port || 443), ca: this.#ca, ...(!isIP(host) && { servername: host }) })
-      : connect({ host, port: Number(port || 80) });
-    socket.unref().on('error', () => undefined);
-    socket.setTimeout(CONNECT_TIMEOUT_MS, () =>
-      socket.destroy(new CodedError('ETIMEDOUT', `No connection within ${CONNECT_TIMEOUT_MS} ms.`)),
-    );
     try {
-      await once(socket, isSecure ? 'secureConnect' : 'connect');
+      (await openSocket(new URL(this.url.origin), { ca: this.#ca })).destroy();
     } catch (error) {
       throw unreachable(error);
-    } finally {
-      socket.destroy();
     }
   }
 

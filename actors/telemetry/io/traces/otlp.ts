@@ -2,6 +2,7 @@ import { type Link, SpanKind, SpanStatusCode, TraceFlags } from '@opentelemetry/
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { resourceFromAttributes } from '@opentelemetry/resources';
 import type { ReadableSpan } from '@opentelemetry/sdk-trace';
+import { createAgent } from '../../../../runtime/http/proxy/tunnel.ts';
 import type { Span } from '../../../../runtime/tracing/span.ts';
 import type { Exporter } from './traces.ts';
 
@@ -10,7 +11,11 @@ const SCOPE = { name: 'potoroo' };
 
 /** Sends spans to an OpenTelemetry collector. Loaded only if one is configured. @param url without /v1/traces */
 export function createOtlpExporter(url: string, instance: string): Exporter {
-  const exporter = new OTLPTraceExporter({ url: `${url.replace(/\/+$/, '')}/v1/traces`, timeoutMillis: TIMEOUT_MS });
+  const exporter = new OTLPTraceExporter({
+    url: `${url.replace(/\/+$/, '')}/v1/traces`,
+    timeoutMillis: TIMEOUT_MS,
+    httpAgentOptions: () => createAgent(new URL(url), { keepAlive: true }),
+  });
   const resource = resourceFromAttributes({ 'service.name': 'potoroo', 'service.instance.id': instance });
   return (spans) =>
     new Promise((resolve, reject) => {
