@@ -54,6 +54,16 @@ describe('potoroo', () => {
     }
   });
 
+  it('checks and shows a configuration with its environment', () => {
+    const home = mkdtempSync(join(directory, 'home-'));
+    writeFileSync(join(home, 'config.json'), '{"signer":{"password_file":"missing"}}');
+    const env = { POTOROO_HOME: home, POTOROO_RPC__PORT: '81' };
+    const config = (...words: string[]) =>
+      spawnSync(process.execPath, [BIN, 'config', ...words], { encoding: 'utf8', env });
+    assert.match(config('show').stdout, /^rpc\.port +POTOROO_RPC__PORT +81$/m);
+    assert.match(config('check').stderr, /^error CONFIG_INVALID: signer\.password_file .*readable file/);
+  });
+
   it('exits with 0 after help, 2 after a usage error, 1 after a failure', () => {
     assert.equal(potoroo('--help').status, 0);
     assert.equal(potoroo('localnet', 'node', '--help').status, 0);

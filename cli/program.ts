@@ -9,6 +9,7 @@ const VERSION = ['-V', '--version'];
 const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   init: async () => (await import('./commands/init/command.ts')).initCommand(),
   genesis: async () => (await import('./commands/genesis/command.ts')).genesisCommand(),
+  config: async () => (await import('./commands/config/command.ts')).configCommand(),
   start: async () => (await import('./commands/start/command.ts')).startCommand(),
   status: async () => (await import('./commands/status/command.ts')).statusCommand(),
   db: async () => (await import('./commands/db/command.ts')).dbCommand(),

@@ -1,7 +1,9 @@
 /** Coded errors of configuration and node homes. */
 export const CONFIG_ERRORS = {
-  CONFIG_INVALID: 'config.json has an unknown key or an invalid value. The message says how to fix it.',
-  CONFIG_UNREADABLE: 'config.json cannot be read, or is not JSON (or YAML, for a Byron node).',
+  CONFIG_INVALID:
+    'config.json or a POTOROO_ variable has an unknown key or an invalid value. The message says how to fix it.',
+  CONFIG_UNREADABLE:
+    'config.json or the file of a POTOROO_ variable cannot be read, or is not JSON (or YAML, for a Byron node).',
   HOME_MISSING: 'The directory is not a node home: it has no config.json.',
   HOME_EXISTS: 'The directory is already a node home and will not be overwritten.',
   GENESIS_UNREADABLE: 'The configured genesis file cannot be read.',

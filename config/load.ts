@@ -5,20 +5,37 @@ import { readText } from '../runtime/files/file.ts';
 import { homeLayout } from '../runtime/files/home-layout.ts';
 import { lineOf, type ParsedText, parseJson } from '../runtime/files/text.ts';
 import { shownValue } from '../runtime/logging/secrets.ts';
+import { applyEnvironment, type Environment, type Override } from './environment.ts';
 import { type NodeConfig, nodeConfigSchema } from './schema.ts';
 
 /** A configuration with a few hundred peers is about 10 kB. */
 const CONFIG_BYTES_MAX = 1_000_000;
 const UNREADABLE = 'CONFIG_UNREADABLE';
 
+/** A configuration, and where its values come from. */
+export interface TracedConfig {
+  readonly config: NodeConfig;
+  /** The keys that the file or the environment sets, without defaults. */
+  readonly given: unknown;
+  readonly overrides: readonly Override[];
+}
+
 /**
- * Reads and checks the configuration of a home. Paths in the result are absolute.
+ * Reads and checks the configuration of a home, with the settings of the environment. Paths in the result are absolute.
  * @throws HOME_MISSING, CONFIG_UNREADABLE, CONFIG_INVALID
  */
 export function loadConfig(home: string): NodeConfig {
+  return traceConfig(home, process.env).config;
+}
+
+/** Like `loadConfig`, with the origin of the values. */
+export function traceConfig(home: string, environment: Environment): TracedConfig {
   const layout = homeLayout(home);
   try {
-    return absolutePaths(parseConfig(readConfigText(layout.config), layout.config), layout.home);
+    const parsed = parseConfigText(readConfigText(layout.config), layout.config);
+    const overrides = applyEnvironment(parsed.value, environment);
+    const config = checkConfig(nodeConfigSchema, parsed, layout.config, overrides);
+    return { config: absolutePaths(config, layout.home), given: parsed.value, overrides };
   } catch (error) {
     if (!hasCode(error, 'ENOENT')) throw error;
     throw new CodedError(
@@ -43,15 +60,23 @@ export function readConfigText(name: string): string {
 
 /** Checks the text of a config.json; `name` is the file name for messages. @throws CONFIG_UNREADABLE, CONFIG_INVALID */
 export function parseConfig(text: string, name = 'config.json'): NodeConfig {
-  const value = parseJson(text, { name, code: UNREADABLE });
-  return checkConfig(nodeConfigSchema, { value, lineOf: (path) => lineOf(text, path) }, name);
+  return checkConfig(nodeConfigSchema, parseConfigText(text, name), name);
+}
+
+function parseConfigText(text: string, name: string): ParsedText {
+  return { value: parseJson(text, { name, code: UNREADABLE }), lineOf: (path) => lineOf(text, path) };
 }
 
 /** Checks a parsed configuration file against its schema. @throws CONFIG_INVALID */
-export function checkConfig<T>(schema: z.ZodType<T>, parsed: ParsedText, name: string): T {
+export function checkConfig<T>(
+  schema: z.ZodType<T>,
+  parsed: ParsedText,
+  name: string,
+  overrides: readonly Override[] = [],
+): T {
   const result = schema.safeParse(parsed.value);
   if (result.success) return result.data;
-  throw invalid(schema, name, parsed, result.error.issues[0]!);
+  throw invalid(schema, name, parsed, result.error.issues[0]!, overrides);
 }
 
 function absolutePaths(config: NodeConfig, home: string): NodeConfig {
@@ -90,23 +115,40 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
 
 /** A backend's URL may have a key anywhere in it. */
 const SECRET_KEY =
-  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url$|^fisherman\.gateways(?!.*application$)/;
+  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url$|\.api_keys|^fisherman\.gateways(?!.*application$)/;
+
+/** True if the value at this path must never be printed. Other values only lose the password of a URL. */
+export function isSecret(path: readonly PropertyKey[], overrides: readonly Override[]): boolean {
+  return SECRET_KEY.test(path.map(String).join('.')) || overrideAt(path, overrides)?.isFromFile === true;
+}
+
+/** The variable that set the value at this path, or a list or map around it. */
+export function overrideAt(path: readonly PropertyKey[], overrides: readonly Override[]): Override | undefined {
+  return overrides.findLast((override) => override.path.every((step, i) => step === path[i]));
+}
 
 /** Builds an error that names the key and its value, with the schema's description as advice. */
-function invalid(schema: z.ZodType, name: string, parsed: ParsedText, issue: z.core.$ZodIssue): CodedError {
+function invalid(
+  schema: z.ZodType,
+  name: string,
+  parsed: ParsedText,
+  issue: z.core.$ZodIssue,
+  overrides: readonly Override[],
+): CodedError {
   const unknownKey = issue.code === 'unrecognized_keys' ? issue.keys[0]! : null;
   const path = unknownKey === null ? issue.path : [...issue.path, unknownKey];
   const key = path.map(String).join('.') || '(file)';
-  const shown = shownValue(valueAt(parsed.value, path), unknownKey === null && !SECRET_KEY.test(key));
-  const line = parsed.lineOf(path);
+  const shown = shownValue(valueAt(parsed.value, path), unknownKey === null && !isSecret(path, overrides));
   const described = schemaAt(schema, issue.path);
   const fix =
     unknownKey === null
       ? [issue.message, described?.description].filter(Boolean).join('. ')
       : `unknown key. Remove it, or use one of ${Object.keys(described?.properties ?? {}).join(', ')}`;
-  return new CodedError('CONFIG_INVALID', `${name}: line ${line}: ${key} is ${shown}: ${fix}`, {
-    file: name,
-    line,
+  const variable = overrideAt(path, overrides)?.variable;
+  const line = parsed.lineOf(path);
+  const [place, origin] = variable ? [variable, { variable }] : [`${name}: line ${line}`, { file: name, line }];
+  return new CodedError('CONFIG_INVALID', `${place}: ${key} is ${shown}: ${fix}`, {
+    ...origin,
     key,
     value: shown,
     fix,
@@ -124,7 +166,7 @@ function schemaAt(schema: z.ZodType, path: readonly PropertyKey[]): Described | 
   return described;
 }
 
-function valueAt(json: unknown, path: readonly PropertyKey[]): unknown {
+export function valueAt(json: unknown, path: readonly PropertyKey[]): unknown {
   let value = json;
   for (const step of path) {
     if (typeof value !== 'object' || value === null) return undefined;

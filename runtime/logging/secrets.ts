@@ -1,5 +1,5 @@
 /** The placeholder for a secret. */
-const HIDDEN = '***';
+export const HIDDEN = '***';
 /** Database URL parameters that contain passwords. */
 const SECRET_PARAMETERS = ['password', 'sslpassword'];
 

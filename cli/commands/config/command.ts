@@ -1,0 +1,98 @@
+import { accessSync, constants } from 'node:fs';
+import { Command } from 'commander';
+import { environmentWarnings } from '../../../config/environment.ts';
+import { readGenesis } from '../../../config/genesis-file.ts';
+import { type TracedConfig, traceConfig } from '../../../config/load.ts';
+import type { NodeConfig } from '../../../config/schema.ts';
+import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { checkProxySettings } from '../../../runtime/http/proxy/settings.ts';
+import { resolveHome, withHome } from '../../client/resolve-node.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import { note, print, printJson } from '../../terminal/terminal.ts';
+import { listSettings, redactedConfig } from './settings.ts';
+
+interface Flags {
+  home?: string;
+  json: boolean;
+}
+
+export function configCommand(): Command {
+  return new Command('config')
+    .description('Check and show the configuration of a home, including POTOROO_ variables')
+    .addHelpText('after', '\nExamples:\n  $ potoroo config check\n  $ potoroo config show --all\n')
+    .addCommand(checkCommand())
+    .addCommand(showCommand());
+}
+
+function checkCommand(): Command {
+  return withHome(new Command('check'))
+    .description('Validate the configuration and the files that it names, without starting the node')
+    .option('--no-genesis', 'skip the genesis file, for a home that runs only a servicer, gateway or fisherman')
+    .option('--json', 'print JSON', false)
+    .addHelpText(
+      'after',
+      `
+The exit code is 0 if the configuration is valid. The command opens no connection and changes nothing.
+
+Examples:
+  $ potoroo config check --home ./node
+`,
+    )
+    .action(({ home, genesis, json }: Flags & { genesis: boolean }) => {
+      const { config, overrides } = load(home);
+      checkProxySettings();
+      checkFiles(config);
+      if (genesis) readGenesis(config.genesis_file);
+      const variables = overrides.map(({ variable }) => variable);
+      if (json) printJson({ valid: true, variables, warnings: environmentWarnings(process.env) });
+      else print(['The configuration is valid.', ...variables.map((variable) => `applied: ${variable}`)]);
+    });
+}
+
+function showCommand(): Command {
+  return withHome(new Command('show'))
+    .description('Show the effective settings and where each comes from; secrets are hidden')
+    .option('--all', 'include the keys that have their default value', false)
+    .option('--json', 'print the whole configuration as JSON', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo config show --home ./node
+  $ potoroo config show --field rpc.port
+`,
+    )
+    .action(({ home, all, json }: Flags & { all: boolean }) => {
+      const traced = load(home);
+      if (json) return printJson(redactedConfig(traced));
+      const settings = listSettings(traced).filter(({ source }) => all || source !== 'default');
+      const rows = settings.map(({ key, source, value }) => [key, source, JSON.stringify(value)]);
+      if (rows.length === 0) print('Every key has its default value. --all lists them.');
+      else print(formatColumns([['key', 'source', 'value'], ...rows], [0, 1, 2]));
+    });
+}
+
+function load(home: string | undefined): TracedConfig {
+  note(environmentWarnings(process.env).map((warning) => `warning: ${warning}`));
+  return traceConfig(resolveHome({ home }).home, process.env);
+}
+
+/** Checks the files that the operator supplies. The node creates the others. */
+function checkFiles({ signer, servicer, gateway, fisherman }: NodeConfig): void {
+  const files = [
+    ...Object.entries({ signer, servicer, gateway, fisherman }).map(
+      ([name, section]) => [`${name}.password_file`, section.password_file] as const,
+    ),
+    ...Object.entries(servicer.services).map(
+      ([id, { ca_file }]) => [`servicer.services.${id}.ca_file`, ca_file] as const,
+    ),
+  ];
+  for (const [key, file] of files) {
+    try {
+      if (file !== '') accessSync(file, constants.R_OK);
+    } catch (error) {
+      const fix = `it must name a readable file (${toErrorRecord(error).code})`;
+      throw new CodedError('CONFIG_INVALID', `${key} is ${JSON.stringify(file)}: ${fix}`, { key, fix });
+    }
+  }
+}

@@ -1,0 +1,40 @@
+import { isSecret, overrideAt, type TracedConfig, valueAt } from '../../../config/load.ts';
+import { HIDDEN, withoutPassword } from '../../../runtime/logging/secrets.ts';
+
+type Path = readonly (string | number)[];
+
+export interface Setting {
+  readonly key: string;
+  readonly value: unknown;
+  /** `default`, `config.json`, or the name of a variable. */
+  readonly source: string;
+}
+
+/** The effective configuration without its secrets. */
+export function redactedConfig({ config, overrides }: TracedConfig): unknown {
+  const redact = (value: unknown, path: Path): unknown => {
+    if (Array.isArray(value)) return value.map((item, index) => redact(item, [...path, index]));
+    if (isObject(value)) {
+      return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, redact(inner, [...path, key])]));
+    }
+    if (typeof value !== 'string' || value === '') return value;
+    return isSecret(path, overrides) ? HIDDEN : withoutPassword(value);
+  };
+  return redact(config, []);
+}
+
+/** Every key with its redacted value and its source. Each entry of a list has its own row. */
+export function listSettings(traced: TracedConfig): Setting[] {
+  const list = (value: unknown, path: Path): Setting[] => {
+    const entries = Array.isArray(value) ? [...value.entries()] : isObject(value) ? Object.entries(value) : [];
+    if (entries.length > 0) return entries.flatMap(([step, inner]) => list(inner, [...path, step]));
+    const isGiven = valueAt(traced.given, path) !== undefined;
+    const source = isGiven ? (overrideAt(path, traced.overrides)?.variable ?? 'config.json') : 'default';
+    return [{ key: path.join('.'), value, source }];
+  };
+  return list(redactedConfig(traced), []);
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}

@@ -1,0 +1,147 @@
+/** Configuration keys from `POTOROO_…` environment variables. The rules are in docs/operate/configuration.md. */
+import { CodedError, toErrorRecord } from '../runtime/errors.ts';
+import { readText } from '../runtime/files/file.ts';
+import { parseJson } from '../runtime/files/text.ts';
+import { configJsonSchema } from './schema.ts';
+
+const PREFIX = 'POTOROO_';
+/** Keys contain single underscores, so two separate the levels. */
+const SEPARATOR = '__';
+const FROM_FILE = 'FILE';
+/** The same limit as for config.json. */
+const MAX_FILE_BYTES = 1_000_000;
+
+/**
+ * The keys outside sections. Other names without a separator belong to other programs, such as the POTOROO_RPC_PORT that
+ * Kubernetes sets for a Service named potoroo-rpc.
+ */
+const TOP_LEVEL_KEYS = ['GENESIS_FILE', 'RELAYS_FROM_HEIGHT', 'HALT_HEIGHT'];
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+type Path = readonly (string | number)[];
+
+/** A key that a variable has set. */
+export interface Override {
+  readonly variable: string;
+  readonly path: Path;
+  /** The value was read from a file, and is taken to be a secret. */
+  readonly isFromFile: boolean;
+}
+
+interface JsonSchema {
+  type?: string;
+  properties?: Record<string, JsonSchema>;
+  additionalProperties?: JsonSchema | boolean;
+  items?: JsonSchema;
+  anyOf?: JsonSchema[];
+  oneOf?: JsonSchema[];
+}
+
+type Container = Record<string | number, unknown>;
+
+/**
+ * Writes the environment's settings into a parsed config.json. The caller validates the result.
+ * @throws CONFIG_INVALID if a variable names no key, CONFIG_UNREADABLE if its file or JSON cannot be read
+ */
+export function applyEnvironment(config: unknown, environment: Environment): Override[] {
+  // In this order, a list or map is set before its entries, and entry 9 before entry 10.
+  const variables = Object.keys(environment).filter(isSetting);
+  if (variables.length === 0 || !isContainer(config)) return [];
+  variables.sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  const root = configJsonSchema() as JsonSchema;
+  return variables.map((variable) => {
+    if (`${variable}${SEPARATOR}${FROM_FILE}` in environment)
+      throw invalid(variable, 'is also set from a file: unset one');
+    const { parent, path, schema, isFromFile } = locate(config, root, variable);
+    const text = isFromFile ? readSecret(variable, environment[variable]!) : environment[variable]!;
+    parent[path.at(-1)!] = parseValue(text, schema, variable);
+    return { variable, path, isFromFile };
+  });
+}
+
+/** A warning for each variable that would set a key if its levels were separated by two underscores. */
+export function environmentWarnings(environment: Environment): string[] {
+  const candidates = Object.keys(environment).filter((name) => name.startsWith(PREFIX) && !isSetting(name));
+  if (candidates.every((name) => name === 'POTOROO_HOME')) return [];
+  return Object.entries((configJsonSchema() as JsonSchema).properties!)
+    .flatMap(([section, { properties = {} }]) => Object.keys(properties).map((key) => [section, key]))
+    .map((path) => ['_', SEPARATOR].map((separator) => PREFIX + path.join(separator).toUpperCase()))
+    .filter(([written]) => candidates.includes(written!))
+    .map(([written, meant]) => `${written} is ignored. To set that key, use ${meant}`);
+}
+
+function isSetting(name: string): boolean {
+  return name.startsWith(PREFIX) && (name.includes(SEPARATOR) || TOP_LEVEL_KEYS.includes(name.slice(PREFIX.length)));
+}
+
+/** Follows a variable's name through the schema and the configuration, and creates missing sections on the way. */
+function locate(config: Container, root: JsonSchema, variable: string) {
+  const [first, ...rest] = variable.slice(PREFIX.length).split(SEPARATOR);
+  let parent = config;
+  let { key, schema } = childOf(root, parent, first!, variable);
+  const path = [key];
+  for (const [index, word] of rest.entries()) {
+    // `log.file` is a key, not the suffix.
+    const isFromFile = word === FROM_FILE && index === rest.length - 1 && !schema.properties?.file;
+    if (isFromFile) return { parent, path, schema, isFromFile };
+    if (!isContainer(parent[key])) parent[key] = schema.type === 'array' ? [] : {};
+    parent = parent[key] as Container;
+    ({ key, schema } = childOf(schema, parent, word, variable));
+    path.push(key);
+  }
+  return { parent, path, schema, isFromFile: false };
+}
+
+/** The key of a section, the name in a map or the index in a list that one word of a variable stands for. */
+function childOf(schema: JsonSchema, value: Container, word: string, variable: string) {
+  const { properties, items, additionalProperties } = schema;
+  const matches = (name: string) => name.toUpperCase().replaceAll('-', '_') === word.toUpperCase().replaceAll('-', '_');
+  if (properties) {
+    const key = Object.keys(properties).find(matches);
+    if (key !== undefined) return { key: key as string | number, schema: properties[key]! };
+    throw invalid(
+      variable,
+      `has the unknown key ${word}. Use one of ${Object.keys(properties).join(', ').toUpperCase()}`,
+    );
+  }
+  if (items && Array.isArray(value)) {
+    if (/^\d+$/.test(word) && Number(word) <= value.length) return { key: Number(word), schema: items };
+    throw invalid(variable, `has the list index ${word}. Use 0 to ${value.length}`);
+  }
+  if (typeof additionalProperties === 'object' && word !== '') {
+    const key = Object.hasOwn(value, word) ? word : (Object.keys(value).find(matches) ?? word);
+    return { key, schema: additionalProperties };
+  }
+  throw invalid(variable, `has no key ${word} at that level. See docs/reference/config.md`);
+}
+
+function readSecret(variable: string, file: string): string {
+  try {
+    return readText({ name: file, code: 'CONFIG_UNREADABLE', maxBytes: MAX_FILE_BYTES }).replace(/[\r\n]+$/, '');
+  } catch (error) {
+    // The message of a system error quotes the path, which could be a secret that was put in the wrong variable.
+    const { code } = toErrorRecord(error);
+    const cause = code === 'CONFIG_UNREADABLE' ? `it is not text of at most ${MAX_FILE_BYTES} bytes` : code;
+    throw new CodedError('CONFIG_UNREADABLE', `${variable} must name a readable file (${cause})`, { variable });
+  }
+}
+
+/** Text that is not of the key's type is returned as it is, so that validation explains what is expected. */
+function parseValue(text: string, schema: JsonSchema, variable: string): unknown {
+  const alternatives = schema.anyOf ?? schema.oneOf ?? [schema];
+  if (alternatives.every(({ type }) => type === 'string')) return text;
+  const trimmed = text.trim();
+  if (/^[[{]/.test(trimmed)) return parseJson(trimmed, { name: variable, code: 'CONFIG_UNREADABLE' });
+  if (schema.items)
+    return trimmed === '' ? [] : trimmed.split(/\s*[,\n]\s*/).map((item) => parseValue(item, schema.items!, variable));
+  if (/^(?:true|false)$/i.test(trimmed)) return trimmed.toLowerCase() === 'true';
+  return /^-?\d+(?:\.\d+)?$/.test(trimmed) ? Number(trimmed) : text;
+}
+
+function isContainer(value: unknown): value is Container {
+  return typeof value === 'object' && value !== null;
+}
+
+function invalid(variable: string, fix: string): CodedError {
+  return new CodedError('CONFIG_INVALID', `${variable} ${fix}`, { variable, fix });
+}
