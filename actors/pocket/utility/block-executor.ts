@@ -27,6 +27,8 @@ import {
   signersOf,
   TRANSACTION_OVERHEAD_BYTES,
 } from './core/header.ts';
+import type { IbcView } from './core/ibc/overlay.ts';
+import { IbcReader } from './core/ibc/reads.ts';
 import type { BlockTerms } from './core/ledger.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
 import { RelayOverlay, type RelayView } from './core/relays/relay-overlay.ts';
@@ -143,7 +145,7 @@ export class BlockExecutor {
     const { header } = block;
     checkBlock(block, bytes.length, this.#rules);
     if (!isBodyVerified) judged(() => requireBodyRoot(block));
-    const { parentHash, proposerAddress: proposer, height } = header;
+    const { parentHash, proposerAddress: proposer, height, timestamp_ms } = header;
     // First, because a block of an unknown version may hold messages that look invalid.
     const rules = await this.#rulesAfter(parentHash, height, trace);
     const batch = await this.#checker.check(block.transactions);
@@ -156,7 +158,8 @@ export class BlockExecutor {
       await this.#verifier.verifyRecords(batch, batch.others, new RelayOverlay(view.relays, rules.relays!, height));
     }
     const parentSigners = judged(() => signersOf(header.quorumCertificate));
-    const outcome = judged(() => new BatchLedger(batch, view, rules, { height, proposer, parentSigners }).applyAll());
+    const terms = { height, timestamp_ms, proposer, parentSigners };
+    const outcome = judged(() => new BatchLedger(batch, view, rules, terms).applyAll());
     const { blockHash } = await this.#stage(block.headerBytes, batch, outcome, { isDecided, trace }).catch(
       (error: unknown) => {
         const invalid = hasCode(error, 'STATE_HASH_MISMATCH') || hasCode(error, 'HEADER_INVALID');
@@ -233,6 +236,7 @@ export class BlockExecutor {
       claims: Math.max(0, ...sessions.map(({ claimsPerBlock }) => claimsPerBlock)),
       proofs: Math.max(0, ...sessions.map(({ proofsPerBlock }) => proofsPerBlock)),
       reports: Math.max(0, ...sessions.map(({ reportsPerBlock }) => reportsPerBlock)),
+      ibcBytes: rules.ibc?.bytesPerBlock ?? 0,
     };
   }
 
@@ -246,11 +250,15 @@ export class BlockExecutor {
     const persistence = this.#persistence;
     const withRelays = relaysAt(rules, height) !== null;
     const accounts = new BlockBalances(batch, proposer);
-    const keys = { accounts: accounts.unread(), pools: touchedPools(withRelays), replayKeys: batch.replayKeys };
-    const [read, validators, relays] = await Promise.all([
+    const ibcReader = IbcReader.of(batch.decodeOthers(), rules);
+    for (const payee of ibcReader?.accounts() ?? []) accounts.touch(payee);
+    const pools = touchedPools(withRelays, ibcReader !== null);
+    const keys = { accounts: accounts.unread(), pools, replayKeys: batch.replayKeys };
+    const [read, validators, relays, ibc] = await Promise.all([
       persistence.ask('read', { at, ...keys }, { trace }),
       persistence.ask('validators', { at }, { trace }),
       withRelays ? this.#readRelays(at, relayRequest(batch.decodeOthers(), rules, height), rules, trace) : null,
+      ibcReader === null ? undefined : this.#readIbc(at, ibcReader, trace),
     ]);
     accounts.load(read.amounts);
     // The recipients of end-of-block payouts are known only now. Most blocks have none.
@@ -258,7 +266,7 @@ export class BlockExecutor {
     for (const payee of relays === null ? [] : relayPayees(relays, height)) accounts.touch(payee);
     const paidOut = { at, accounts: accounts.unread(), pools: [], replayKeys: new Uint8Array() };
     if (paidOut.accounts.length > 0) accounts.load((await persistence.ask('read', paidOut, { trace })).amounts);
-    const view = { ...stateView(read.pools, validators, relays), accounts, replayed: read.replayed };
+    const view = { ...stateView(read.pools, validators, relays), ibc, accounts, replayed: read.replayed };
     return { parent: { ...read, validators: view.validators }, view };
   }
 
@@ -266,6 +274,14 @@ export class BlockExecutor {
     const answer = await this.#persistence.ask('relays', { at, ...request }, { trace });
     this.#sessions = answer.sessions;
     return relayView(request, answer, rules);
+  }
+
+  async #readIbc(at: Uint8Array, reader: IbcReader, trace: string): Promise<IbcView> {
+    const reads = reader.read();
+    let step = reads.next();
+    while (!step.done)
+      step = reads.next((await this.#persistence.ask('ibc', { at, ...step.value }, { trace })).entries);
+    return step.value;
   }
 
   /** @param batch whose buffer is the block's body */

@@ -43,6 +43,7 @@ const ONE_URGENT: BlockLimits = {
   claims: 0,
   proofs: 0,
   reports: 0,
+  ibcBytes: Number.POSITIVE_INFINITY,
 };
 
 /** Keeps the mempool in step with the chain. */
@@ -196,9 +197,7 @@ export class MempoolSync {
 
   #dropUnpayable(): void {
     const rules = this.#rules;
-    const dropped = this.mempool.dropUnpayable((other) =>
-      other === null ? transferFee(rules) : feeOf(rules, other.transaction.message),
-    );
+    const dropped = this.mempool.dropUnpayable((other) => (other === null ? transferFee(rules) : feeOf(rules, other)));
     this.#left('unpayable', dropped);
   }
 

@@ -1,9 +1,11 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
+import { decodeTokenAmount } from '../chain/ibc/values.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
 import { isGovernanceMessage } from '../chain/transactions/governance-messages.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { TipView } from './core/mempool/admission.ts';
+import { voucherSpending } from './core/mempool/pending-vouchers.ts';
 import { getEvidence, type PreparedTransaction } from './core/prepared-transaction.ts';
 import { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
@@ -27,10 +29,11 @@ export async function readTip(
   const claims = prepared.filter(({ claim }) => claim !== null);
   const governs = prepared.some(({ transaction }) => isGovernanceMessage(transaction.message));
   const keys = { accounts: batch.payers(), pools: governs ? [POOL_DAO] : [], replayKeys: batch.replayKeys };
-  const [read, { actors }, relays] = await Promise.all([
+  const [read, { actors }, relays, vouchers] = await Promise.all([
     persistence.ask('read', { at: null, ...keys }),
     needsValidators ? persistence.ask('validators', { at: null }) : { actors: [] },
     claims.length > 0 || governs ? readRelays(persistence, claims, rules, nextHeight) : null,
+    readVouchers(persistence, prepared),
   ]);
   return {
     height: read.height,
@@ -39,7 +42,20 @@ export async function readTip(
     validators: validatorsByAddress(actors),
     relays,
     daoBalance: read.pools[0]?.amount ?? 0n,
+    vouchers,
   };
+}
+
+async function readVouchers(
+  persistence: Peer<PersistenceProtocol>,
+  prepared: readonly PreparedTransaction[],
+): Promise<TipView['vouchers']> {
+  const keys = prepared
+    .flatMap((one) => voucherSpending(one) ?? [])
+    .map(({ key }) => ({ tree: 'token' as const, key }));
+  if (keys.length === 0) return new Map();
+  const { entries } = await persistence.ask('ibc', { at: null, keys, series: [] });
+  return new Map(entries.map(({ key, value }) => [key, decodeTokenAmount(value)]));
 }
 
 async function readRelays(

@@ -304,7 +304,7 @@ test('a block is invalid only if it would store a NUL character', () => {
         signTransaction({ message, nonce: '1', networkId: NETWORK, validUntilHeight: 5n }, app.seed).bytes,
       ),
     );
-    const block = { height: 1n, proposer: founder.address, parentSigners: null, transactions };
+    const block = { height: 1n, proposer: founder.address, timestamp_ms: 1n, parentSigners: null, transactions };
     return applyBlock(view, block, rules).receipts.map(({ code }) => code);
   };
   assert.throws(() => codesOf(stake('a\0b')), { code: 'TX_SERVICE_URL_INVALID' });

@@ -14,14 +14,9 @@ import {
 } from '../encoding/canonical.ts';
 import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { merkleRoot, merkleRootOfSlices } from '../encoding/merkle.ts';
-import {
-  HASH_BYTES,
-  MAX_BLOCK_BYTES,
-  MAX_HEADER_BYTES,
-  MAX_QC_BYTES,
-  MAX_TRANSACTION_BYTES,
-} from '../encoding/sizes.ts';
+import { HASH_BYTES, MAX_BLOCK_BYTES, MAX_HEADER_BYTES, MAX_QC_BYTES } from '../encoding/sizes.ts';
 import { type BlockHeader, BlockHeaderSchema, BlockSchema } from '../gen/block_pb.ts';
+import { maxTransactionBytes } from '../transactions/size-limit.ts';
 import { splitBlock, splitBody } from './body.ts';
 
 export { HASH_BYTES };
@@ -314,8 +309,8 @@ function checkComplete(header: Header): void {
 
 function checkTransactions(transactions: readonly Uint8Array[]): void {
   for (const bytes of transactions) {
-    const fits = bytes.length > 0 && bytes.length <= MAX_TRANSACTION_BYTES;
-    ensure(fits, 'BLOCK', 'transactions', `must be 1 to ${MAX_TRANSACTION_BYTES} bytes each`);
+    const limit = maxTransactionBytes(bytes);
+    ensure(bytes.length > 0 && bytes.length <= limit, 'BLOCK', 'transactions', `must be 1 to ${limit} bytes each`);
   }
 }
 

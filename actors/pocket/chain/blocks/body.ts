@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { copyBytes, type Slices } from '../../../../wasm/slices.ts';
-import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
+import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
+import { maxTransactionBytes } from '../transactions/size-limit.ts';
 
 /**
  * The transactions of an encoded block: all bytes after its header field. Each transaction is a protobuf field: the tag
@@ -37,8 +38,8 @@ export function splitBody(body: Body): Slices {
   let count = 0;
   for (let at = 0; at < body.length; count++) {
     const length = readLength(body, at, TRANSACTION_TAG);
-    if (length > MAX_TRANSACTION_BYTES) throw malformed();
     at += fieldBytes(length);
+    if (length > maxTransactionBytes(body, at - length, at)) throw malformed();
   }
   const starts = new Uint32Array(count);
   const ends = new Uint32Array(count);
@@ -95,6 +96,6 @@ function readLength(bytes: Uint8Array, at: number, tag: number): number {
 }
 
 function malformed(): CodedError {
-  const message = `a block must be a header and transactions of 1 to ${MAX_TRANSACTION_BYTES} bytes, canonically encoded`;
+  const message = `a block must be a header and transactions of 1 to ${MAX_TRANSACTION_BYTES} bytes (MessageIbc: ${MAX_IBC_TRANSACTION_BYTES}), canonically encoded`;
   return new CodedError('BLOCK_MALFORMED', message);
 }

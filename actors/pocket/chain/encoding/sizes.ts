@@ -5,6 +5,8 @@ export const SIGNATURE_BYTES = 64;
 
 /** A transfer takes about 250 bytes. The limit bounds what one sender can make other nodes parse. */
 export const MAX_TRANSACTION_BYTES = 16_384;
+/** The limit for a MessageIbc only. A client update with 1,000 validators takes 244 KB. */
+export const MAX_IBC_TRANSACTION_BYTES = 262_144;
 
 /** A network's max_block_bytes is at most this. */
 export const MAX_BLOCK_BYTES = 8_000_000;

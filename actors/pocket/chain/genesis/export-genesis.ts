@@ -1,6 +1,7 @@
 import { fromHex, toHex } from '../encoding/hex.ts';
 import {
   featureEntry,
+  hasFeature,
   isProtocolState,
   listFeatures,
   type Params,
@@ -19,11 +20,13 @@ import {
   NO_HEIGHT,
 } from '../state/actor.ts';
 import type { Claim } from '../state/claim.ts';
-import { addedByRelays, isOwnerParam } from '../state/params.ts';
+import { addedByRelays, IBC_PARAMS, isOwnerParam } from '../state/params.ts';
 import {
   POOL_APP_STAKE,
+  POOL_DAO,
   POOL_FISHERMAN_STAKE,
   POOL_GATEWAY_STAKE,
+  POOL_IBC_ESCROW,
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
 } from '../state/pools.ts';
@@ -54,7 +57,8 @@ const STAKE_POOLS: ReadonlyMap<number, Uint8Array> = new Map([
 
 /**
  * The genesis of a new chain with the same supply, at the latest protocol version. Its heights start again, so nothing may stay
- * pending: open claims return to their applications, and unstaking actors are paid out.
+ * pending: open claims return to their applications, and unstaking actors are paid out. IBC channels and vouchers do not
+ * carry over, so the DAO gets the escrowed uPOKT and can compensate their holders.
  * @param previous supplies the settings that are not state, such as the block interval
  * @param owner replaces all owners
  * @throws GENESIS_INVALID, RELAY_PARAMS_INVALID
@@ -65,6 +69,8 @@ export function exportGenesis(
   { networkId, owner }: { readonly networkId: string; readonly owner?: string | undefined },
 ): FullGenesis {
   const [accounts, pools] = [new Map(amountsByAddress(state.accounts)), new Map(amountsByAddress(state.pools))];
+  add(pools, POOL_DAO, pools.get(toHex(POOL_IBC_ESCROW)) ?? 0n);
+  pools.delete(toHex(POOL_IBC_ESCROW));
   const staying: Actor[] = [];
   for (const actor of refundClaims(state)) {
     if (actor.unstakingHeight === NO_HEIGHT) {
@@ -106,7 +112,9 @@ function refundClaims({ actors, claims }: ExportedState): Actor[] {
 }
 
 function exportParams(params: Params, owner: string | undefined): Params {
-  const values = [...params, ...addedByRelays(params)].filter(([name]) => !isProtocolState(name));
+  const isKept = (name: string): boolean =>
+    !isProtocolState(name) && (!IBC_PARAMS.has(name) || hasFeature(params, 'ibc'));
+  const values = [...params, ...addedByRelays(params)].filter(([name]) => isKept(name));
   const enabled = listFeatures(params).filter(({ isEnabled }) => isEnabled);
   return new Map([
     ...values.map(([name, value]): [string, string] => [name, isOwnerParam(name) ? (owner ?? value) : value]),

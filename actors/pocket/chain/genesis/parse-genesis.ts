@@ -3,13 +3,22 @@ import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { compareBytes, equalBytes, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { findOversizedTerms } from '../governance/conditions.ts';
-import { featureEntry, type Params, PROTOCOL_VERSION } from '../governance/protocol-state.ts';
+import { findIbcObstacle } from '../governance/ibc-feature.ts';
+import { featureEntry, hasFeature, type Params, PROTOCOL_VERSION } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
 import { relayRules } from '../relays/relay-rules.ts';
 import type { Account } from '../state/account.ts';
 import { type Actor, isActive } from '../state/actor.ts';
 import { actorOptionsJson } from '../state/actor-options.ts';
-import { ACL_OWNER, DEFAULT_OWNER, DEFAULT_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS } from '../state/params.ts';
+import {
+  ACL_OWNER,
+  DEFAULT_OWNER,
+  DEFAULT_PARAMS,
+  IBC_PARAMS,
+  isOwnerParam,
+  RELAY_PARAMS,
+  V2_PARAMS,
+} from '../state/params.ts';
 import { ALL_POOLS, POOLS, RELAY_POOLS } from '../state/pools.ts';
 import { type FullGenesis, type Genesis, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from './genesis.ts';
 import { type GenesisFile, genesisSchema } from './genesis-schema.ts';
@@ -111,6 +120,8 @@ function checkWhole(genesis: FullGenesis): void {
     );
   }
   if (genesis.hasRelays) checkRelayParams(genesis.params);
+  const obstacle = hasFeature(genesis.params, 'ibc') ? findIbcObstacle(genesis) : null;
+  if (obstacle !== null) throw invalid('features', 'ibc', obstacle);
   checkSupply(genesis);
 }
 
@@ -153,6 +164,8 @@ const NO_RELAYS = 'add "relays_from_height": 0 to the file, or remove it: it exi
 
 const NOT_V2 = 'add "protocol_version": 2 to the file, or remove it: it exists only from protocol version 2';
 
+const NO_IBC = 'add "ibc" to "features", or remove it: it exists only on networks with IBC';
+
 function requireV1State(file: GenesisFile): void {
   const paused = file.validators.findIndex((actor) => !isActive(actor));
   if (paused >= 0) {
@@ -182,8 +195,11 @@ function v1Params({ params, features }: GenesisFile, defaults: Params): Params {
 /** An owner that the file omits is `acl_owner`. */
 function v2Params({ params, features, protocol_version: version }: GenesisFile): Params {
   const owner = params[ACL_OWNER] ?? DEFAULT_OWNER;
+  const defaults = new Map([...V2_PARAMS, ...(features.includes('ibc') ? IBC_PARAMS : [])]);
+  const foreign = Object.keys(params).find((name) => !defaults.has(name));
+  if (foreign !== undefined) throw invalid(`params.${foreign}`, params[foreign], NO_IBC);
   return new Map([
-    ...[...V2_PARAMS].map(([name, value]) => [name, params[name] ?? (isOwnerParam(name) ? owner : value)] as const),
+    ...[...defaults].map(([name, value]) => [name, params[name] ?? (isOwnerParam(name) ? owner : value)] as const),
     [PROTOCOL_VERSION, String(version)],
     ...features.map((name) => featureEntry({ name, isEnabled: true, switchHeight: null })),
   ]);

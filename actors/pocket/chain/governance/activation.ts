@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { relayRulesOf } from '../relays/relay-rules.ts';
-import { addedByRelays, DEFAULT_OWNER, decodeParam, isOwnerParam, V2_PARAMS } from '../state/params.ts';
+import { addedByIbc, addedByRelays, DEFAULT_OWNER, decodeParam, isOwnerParam, V2_PARAMS } from '../state/params.ts';
 import type { Param } from '../state/state-values.ts';
 import { findOversizedTerms } from './conditions.ts';
 import {
@@ -71,7 +71,9 @@ export function activatedAt(parent: Params, height: bigint, { relaysFrom, upgrad
   const upgrade = pendingUpgrade(parent);
   if (upgrade?.height === height) entries.push([PROTOCOL_VERSION, String(upgrade.version)], ...upgradeEntries(null));
   for (const { name, isEnabled, switchHeight } of listFeatures(parent)) {
-    if (switchHeight === height) entries.push(featureEntry({ name, isEnabled: !isEnabled, switchHeight: null }));
+    if (switchHeight !== height) continue;
+    entries.push(featureEntry({ name, isEnabled: !isEnabled, switchHeight: null }));
+    if (name === 'ibc') entries.push(...addedByIbc(parent));
   }
   return new Map(entries);
 }

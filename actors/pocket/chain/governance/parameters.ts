@@ -1,4 +1,5 @@
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
+import { MAX_BLOCK_BYTES, MAX_IBC_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 
 /** A governance parameter. Its owner is the parameter `<name>_owner` (see `ownerOf`). */
 export interface ParamSpec {
@@ -6,8 +7,8 @@ export interface ParamSpec {
   readonly defaultValue: string;
   /** The values that governance may set. */
   readonly type: ParamType;
-  /** The networks that have it: all, those with relays, or those at or above a protocol version. */
-  readonly since: 'genesis' | 'relays' | 2;
+  /** The networks that have it: all, those with relays, those at or above a protocol version, or those that have had IBC. */
+  readonly since: 'genesis' | 'relays' | 2 | 'ibc';
   /** When a change takes effect. A session keeps the `session` parameters that it began with. */
   readonly applies: 'block' | 'session';
 }
@@ -110,6 +111,13 @@ export const PARAM_SPECS: ReadonlyMap<string, ParamSpec> = new Map(
       ['target_num_relays', '100000', integer(1n, LARGEST)],
       ['fisherman_allow_list', '', { kind: 'addresses', max: 64 }],
       ['reports_per_block', '200', integer(1n, 10_000n)],
+    ]),
+    ...group('ibc', 'block', [
+      ...feeRows(['ibc', 'transfer']),
+      ['ibc_fee_per_byte', '1', integer(0n, 10_000n)],
+      // A block must have room for the largest client update.
+      ['ibc_bytes_per_block', '524288', integer(BigInt(MAX_IBC_TRANSACTION_BYTES), BigInt(MAX_BLOCK_BYTES))],
+      ['ibc_recovery_address', '', { kind: 'addresses', max: 1 }],
     ]),
   ].map((spec) => [spec.name, spec]),
 );

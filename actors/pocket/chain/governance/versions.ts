@@ -36,6 +36,7 @@ export function hasRule(version: number, rule: ProtocolRule): boolean {
 /** The features that this software implements. Governance can turn each on and off. All are off at first. */
 export const FEATURES = {
   burn_fees: "The DAO's share of transaction fees is burned.",
+  ibc: 'Tokens move to and from other chains over IBC, and validators sign checkpoints.',
 } as const;
 
 export type FeatureName = keyof typeof FEATURES;

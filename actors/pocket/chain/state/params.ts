@@ -22,6 +22,15 @@ export const RELAY_PARAMS: ReadonlyMap<string, string> = byName([
 /** The parameters of protocol version 2. */
 export const V2_PARAMS: ReadonlyMap<string, string> = byName([...RELAY_PARAMS, ...defaults(2)]);
 
+/** The parameters that a network gains when the feature `ibc` is first turned on. */
+export const IBC_PARAMS: ReadonlyMap<string, string> = byName(defaults('ibc'));
+
+/** The IBC parameters that are missing, with their defaults. `acl_owner` owns them. */
+export function addedByIbc(params: ReadonlyMap<string, string>): [string, string][] {
+  const missing = [...IBC_PARAMS].filter(([name]) => !params.has(name));
+  return missing.map(([name, value]) => [name, isOwnerParam(name) ? params.get(ACL_OWNER)! : value]);
+}
+
 /**
  * The parameters that a network gains when relays are enabled: the missing ones, and the session length if it had none.
  */

@@ -35,6 +35,9 @@ export const POOL_GATEWAY_STAKE = poolAddress('GatewayStakePool');
 /** The proposers' share of relay payments. Each block pays a part of it to its proposer. */
 export const POOL_PROPOSER_REWARD = poolAddress('ProposerReward');
 
+/** The uPOKT that IBC channels have sent to other chains. No genesis file has this pool. */
+export const POOL_IBC_ESCROW = poolAddress('IbcEscrow');
+
 /** The pools of every network. */
 export const POOLS: readonly Pool[] = [
   { name: 'DAO', address: POOL_DAO },
@@ -51,7 +54,7 @@ export const RELAY_POOLS: readonly Pool[] = [...POOLS, { name: 'ProposerReward',
 /** The pools of a network with staked gateways. */
 export const ALL_POOLS: readonly Pool[] = [...RELAY_POOLS, { name: 'GatewayStakePool', address: POOL_GATEWAY_STAKE }];
 
-/** True for the hex address of any pool. */
+/** True for the hex address of any pool that a genesis file can have. */
 export function isPoolAddress(hex: string): boolean {
   return ALL_POOLS.some(({ address }) => toHex(address) === hex);
 }

@@ -20,12 +20,13 @@ export function codec<M extends Message, D extends DescMessage>(
   type: M['type'],
   schema: D,
   rest: {
+    maxBytes?: number;
     wire(message: M): MessageInitShape<D>;
     read(wire: MessageShape<D>): Omit<M, 'type'>;
     check(message: M): void;
   },
 ): Codec<M> {
-  const format = { schema, name: type, prefix: 'TX' as const, maxBytes: MAX_TRANSACTION_BYTES };
+  const format = { schema, name: type, prefix: 'TX' as const, maxBytes: rest.maxBytes ?? MAX_TRANSACTION_BYTES };
   return {
     encode: (message) => encodeCanonical(schema, rest.wire(message)),
     decode(bytes) {

@@ -1,17 +1,21 @@
+import { NATIVE_DENOM } from '../ibc/packet.ts';
 import type { ClaimId } from '../state/claim.ts';
 import type { Evidence } from './evidence.ts';
 import type { GovernanceMessage } from './governance-messages.ts';
+import type { MessageIbc, MessageTransfer } from './ibc-messages.ts';
 import type { MessageReport, MessageReportProof, ServiceMessage } from './service-messages.ts';
 
-/** Moves uPOKT. */
+/** Moves uPOKT or a voucher between accounts. */
 export interface MessageSend {
   type: 'utility.MessageSend';
   /** 20 bytes. */
   from: Uint8Array;
   /** 20 bytes. */
   to: Uint8Array;
-  /** uPOKT, at least 1. */
+  /** At least 1. */
   amount: bigint;
+  /** The name of an IBC voucher. Absent for uPOKT. */
+  denom?: string;
 }
 
 /** Stakes a new actor. Its address, the operator address, is derived from the public key. */
@@ -121,11 +125,13 @@ export type Message =
   | MessageProof
   | ServiceMessage
   | GovernanceMessage
+  | MessageIbc
+  | MessageTransfer
   | MessageDoubleSign;
 
 /** The 20-byte address that signs and pays. Null for evidence. */
 export function signerOf(message: Message): Uint8Array | null {
-  if (message.type === 'utility.MessageSend') return message.from;
+  if (message.type === 'utility.MessageSend' || message.type === 'utility.MessageTransfer') return message.from;
   return message.type === 'utility.MessageDoubleSign' ? null : message.signer;
 }
 
@@ -137,6 +143,25 @@ export function isClaimOrProof(message: Message): message is MessageClaim | Mess
 /** A fisherman's report, or the proof of one. */
 export function isReportOrProof(message: Message): message is MessageReport | MessageReportProof {
   return message.type === 'utility.MessageReport' || message.type === 'utility.MessageReportProof';
+}
+
+/** The messages that need the feature `ibc`. */
+export type IbcTransactionMessage = MessageIbc | MessageTransfer | (MessageSend & { denom: string });
+
+/** True for the message types that pay for their size, and share `ibc_bytes_per_block`. */
+export function isMeteredBySize(message: Message): message is MessageIbc | MessageTransfer {
+  return message.type === 'utility.MessageIbc' || message.type === 'utility.MessageTransfer';
+}
+
+export function needsIbc(message: Message): message is IbcTransactionMessage {
+  return message.type === 'utility.MessageSend' ? message.denom !== undefined : isMeteredBySize(message);
+}
+
+/** The voucher that a message moves. Null if its amount, if any, is in uPOKT. */
+export function voucherOf(message: Message): { denom: string; amount: bigint } | null {
+  if (message.type !== 'utility.MessageSend' && message.type !== 'utility.MessageTransfer') return null;
+  const { denom = NATIVE_DENOM, amount } = message;
+  return denom === NATIVE_DENOM ? null : { denom, amount };
 }
 
 /** The second address that a transaction is indexed by: the recipient, or the offender. */

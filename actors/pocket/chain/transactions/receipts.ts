@@ -13,7 +13,7 @@ export interface ReceiptRow {
   validUntilHeight: bigint;
   /** 0, or the code of the failed handler (the fee was kept). */
   code: number;
-  /** Empty if `code` is 0. */
+  /** If `code` is 0, the IBC IDs that the transaction created, or else empty. Read it with `outcomeOf`. */
   error: string;
   signer: Uint8Array;
   /** Empty where the message has no recipient. */
@@ -43,6 +43,16 @@ export const HEIGHT_BYTES = 8;
 export const PARTIES_BYTES = 2 * ADDRESS_BYTES;
 
 const TRANSFER = 'utility.MessageSend';
+
+/** What a successful receipt has in place of an error. */
+export function formatCreated(ids: readonly string[]): string {
+  return ids.join(' ');
+}
+
+/** A receipt's error and created IDs. They share a field, because a transaction never has both. */
+export function outcomeOf({ code, error }: Pick<ReceiptRow, 'code' | 'error'>): { error: string; created?: string[] } {
+  return code === 0 && error !== '' ? { error: '', created: error.split(' ') } : { error };
+}
 
 export function receiptCount({ hashes }: PackedReceipts): number {
   return hashes.length / HASH_BYTES;

@@ -10,6 +10,7 @@ import { TransactionSchema } from '../gen/transaction_pb.ts';
 import type { Evidence } from './evidence.ts';
 import { checkMessage, decodeMessage, encodeMessage } from './message-codecs.ts';
 import { type Message, signerOf } from './messages.ts';
+import { maxTransactionBytes } from './size-limit.ts';
 
 export { MAX_TRANSACTION_BYTES };
 
@@ -36,11 +37,10 @@ export interface Transaction extends UnsignedTransaction {
   signature: Uint8Array;
 }
 
-const TRANSACTION: Format<typeof TransactionSchema> = {
+const TRANSACTION: Omit<Format<typeof TransactionSchema>, 'maxBytes'> = {
   schema: TransactionSchema,
   name: 'transaction',
   prefix: 'TX',
-  maxBytes: MAX_TRANSACTION_BYTES,
 };
 
 /**
@@ -49,7 +49,8 @@ const TRANSACTION: Format<typeof TransactionSchema> = {
  * @throws TX_*
  */
 export function decodeTransaction(bytes: Uint8Array, inPlace = false): Transaction {
-  const wire = decodeCanonical(TRANSACTION, bytes, inPlace);
+  const maxBytes = maxTransactionBytes(bytes);
+  const wire = decodeCanonical({ ...TRANSACTION, maxBytes }, bytes, inPlace);
   const typeUrl = wire.msg?.typeUrl ?? '';
   const type = typeUrl.startsWith(TYPE_URL_PREFIX) ? typeUrl.slice(TYPE_URL_PREFIX.length) : '';
   const message = decodeMessage(type, wire.msg?.value ?? new Uint8Array());

@@ -7,10 +7,13 @@ import { actorOptionsJson, sharesJson } from '../../chain/state/actor-options.ts
 import type { ClaimId } from '../../chain/state/claim.ts';
 import { measurementsJson, pricesJson, reportIdJson } from '../../chain/state/record-json.ts';
 import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';
+import { transactionFee } from '../../chain/transactions/fees.ts';
 import { isGovernanceMessage } from '../../chain/transactions/governance-messages.ts';
-import { feeParam, type Message, type MessageEditStake, type MessageStake } from '../../chain/transactions/messages.ts';
+import type { Message, MessageEditStake, MessageStake } from '../../chain/transactions/messages.ts';
+import { outcomeOf } from '../../chain/transactions/receipts.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
 import { renderGovernanceMessage } from './governance.ts';
+import { renderIbcMessage } from './ibc/messages.ts';
 import type {
   BlockResponse,
   MessageResponse,
@@ -93,7 +96,15 @@ function renderMessage(message: Message): MessageResponse {
   if (isGovernanceMessage(message)) return renderGovernanceMessage(message);
   switch (message.type) {
     case 'utility.MessageSend':
-      return { from_addr: toHex(message.from), to_addr: toHex(message.to), ...upokt(message.amount) };
+      return {
+        from_addr: toHex(message.from),
+        to_addr: toHex(message.to),
+        amount: String(message.amount),
+        denom: message.denom ?? 'upokt',
+      };
+    case 'utility.MessageIbc':
+    case 'utility.MessageTransfer':
+      return renderIbcMessage(message);
     case 'utility.MessageStake':
       return { public_key: toHex(message.publicKey), output_address: toHex(message.output), ...renderStake(message) };
     case 'utility.MessageEditStake':
@@ -181,7 +192,7 @@ export function renderTransaction(
 ): TransactionResponse {
   const transaction = decodeTransaction(bytes);
   const { message } = transaction;
-  const fee = fees.get(feeParam(message) ?? '') ?? 0n;
+  const fee = transactionFee(message, bytes.length, fees);
   return {
     hash: place.hash,
     height: place.height,
@@ -205,7 +216,7 @@ export function renderIndexed(row: IndexedTransaction, fees: Fees): TxResponse {
     signer_addr: toHex(row.signer),
     recipient_addr: toHex(row.recipient),
     message_type: row.messageType,
-    error: row.error,
+    ...outcomeOf(row),
     tx: renderTransaction(row.bytes, { hash: toHex(row.hash), height: row.height, index: row.index }, fees),
   };
 }

@@ -8,6 +8,7 @@ import {
   serviceSettingsSchema,
 } from '../../chain/state/record-schema.ts';
 import { governanceMessages } from './governance.ts';
+import { ibcMessages } from './ibc/messages.ts';
 
 /** An integer of any size: bigint in the code, a JSON integer on the wire. */
 export const integer = (what: string) =>
@@ -241,7 +242,12 @@ export const balancesResponse = z
 
 const actorType = z.string().describe('application, servicer, fisherman, validator or gateway.');
 const chains = z.array(z.string()).describe('Relay chain IDs.');
-const ofSend = z.strictObject({ from_addr: hex('Sender.'), to_addr: hex('Recipient.'), ...coin.shape });
+const ofSend = z.strictObject({
+  from_addr: hex('Sender.'),
+  to_addr: hex('Recipient.'),
+  amount,
+  denom: z.string().describe('upokt, or the name of an IBC voucher.'),
+});
 const stakeFields = {
   actor_type: actorType,
   chains,
@@ -308,9 +314,10 @@ const message = z
     ofReportProof,
     ofEvidence,
     ...governanceMessages,
+    ...ibcMessages,
   ])
   .describe(
-    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury.',
+    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer.',
   );
 
 const transaction = z.strictObject({
@@ -337,6 +344,12 @@ export const txResponse = z
     recipient_addr: hex('Recipient of a transfer, or the offender named by evidence. Otherwise empty.'),
     message_type: z.string().describe('Full protobuf name.'),
     error: z.string().describe('Error message. Empty on success. Extension of V1.'),
+    created: z
+      .array(z.string())
+      .optional()
+      .describe(
+        'The IDs of the IBC clients, connections and channels that it created, or `channel/sequence` of the packet that it sent. Extension of V1.',
+      ),
     tx: transaction,
   })
   .describe('A committed transaction.');

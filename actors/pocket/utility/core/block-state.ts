@@ -1,6 +1,7 @@
 import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { ActorOverlay } from './actor-overlay.ts';
 import type { Balances, Funds } from './balances.ts';
+import type { IbcOverlay } from './ibc/overlay.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
 
@@ -8,6 +9,7 @@ import type { LedgerRules } from './rules.ts';
 export interface BlockState {
   readonly rules: LedgerRules;
   readonly height: bigint;
+  readonly timestamp_ms: bigint;
   /** The parameters that this block has changed so far. */
   readonly changedParams: Map<string, string>;
   readonly accounts: Funds;
@@ -15,6 +17,8 @@ export interface BlockState {
   readonly validators: ActorOverlay;
   /** Null before relays begin. */
   readonly relays: RelayOverlay | null;
+  /** Null in a block without IBC transactions. */
+  readonly ibc: IbcOverlay | null;
 }
 
 /** The actors of a type. The caller has checked that the type can be staked. */

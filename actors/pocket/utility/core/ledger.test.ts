@@ -32,6 +32,7 @@ function view(balances: Record<string, bigint>, pools: Record<string, bigint> = 
 const block = (transactions: PreparedTransaction[], height = 5n): LedgerBlock => ({
   height,
   proposer: leader.address,
+  timestamp_ms: 1n,
   parentSigners: new Set([leader.hex]),
   transactions,
 });
@@ -208,7 +209,15 @@ test('the ledger matches a naive model, and neither creates nor loses funds', ()
 test("a proposer's selection always forms a valid block in which every sender pays in full", () => {
   fc.assert(
     fc.property(anyState, (plan) => {
-      const limits = { bytes: 1_000_000, overheadBytes: 0, transactions: 1_000, claims: 0, proofs: 0, reports: 0 };
+      const limits = {
+        bytes: 1_000_000,
+        overheadBytes: 0,
+        transactions: 1_000,
+        claims: 0,
+        proofs: 0,
+        reports: 0,
+        ibcBytes: 0,
+      };
       const chosen = selectTransactions(planned(plan), plan.sends.map(prepared), rules, block([]), limits);
       const { receipts } = applyBlock(planned(plan), block(chosen), rules);
       assert.ok(receipts.every(({ code }) => code === 0));

@@ -6,14 +6,18 @@ import type { Actor } from '../../chain/state/actor.ts';
 import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import type { Report } from '../../chain/state/report.ts';
-import { type Message, type MessageSend, recipientOf } from '../../chain/transactions/messages.ts';
+import type { MessageIbc, MessageTransfer } from '../../chain/transactions/ibc-messages.ts';
+import { type Message, type MessageSend, needsIbc, recipientOf, voucherOf } from '../../chain/transactions/messages.ts';
+import { formatCreated } from '../../chain/transactions/receipts.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
 import { ActorOverlay } from './actor-overlay.ts';
 import { Balances, type Funds } from './balances.ts';
 import type { BlockState } from './block-state.ts';
 import { applyGovernanceMessage } from './governance/messages.ts';
 import { paramChanges } from './governance/param-changes.ts';
-import { checkStatelessRules, getEvidence, type PreparedTransaction } from './prepared-transaction.ts';
+import { applyIbcMessage } from './ibc/messages.ts';
+import { IbcOverlay } from './ibc/overlay.ts';
+import { checkStatelessRules, getEvidence, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
 import { setRevenueShares } from './relays/revenue-shares.ts';
@@ -32,6 +36,7 @@ const DAO = toHex(POOL_DAO);
 /** The header fields that the ledger needs. */
 export interface BlockTerms {
   readonly height: bigint;
+  readonly timestamp_ms: bigint;
   readonly proposer: Uint8Array;
   /** Hex addresses in the parent's certificate. Null at height 1, because genesis has no certificate. */
   readonly parentSigners: ReadonlySet<string> | null;
@@ -50,17 +55,22 @@ export class BlockLedger {
   readonly #verified: StateView['validators'];
   /** The claim or report that results from the last admitted transaction. */
   #judged: Claim | Report | null = null;
+  /** The size of the IBC transactions applied so far. */
+  #ibcBytes = 0;
 
-  constructor(view: StateView, accounts: Funds, rules: LedgerRules, { height, parentSigners }: BlockTerms) {
+  constructor(view: StateView, accounts: Funds, rules: LedgerRules, terms: BlockTerms) {
+    const { height, timestamp_ms, parentSigners } = terms;
     const relays = relaysAt(rules, height);
     this.#state = {
       rules,
       height,
+      timestamp_ms,
       changedParams: new Map(rules.activated),
       accounts,
       pools: new Balances(view.pools),
       validators: new ActorOverlay(view.validators),
       relays: relays && new RelayOverlay(view.relays!, relays, height),
+      ibc: view.ibc ? new IbcOverlay(view.ibc) : null,
     };
     this.#verified = view.validators;
     if (this.#state.relays?.startsSession) retargetServices(this.#state.relays);
@@ -75,7 +85,7 @@ export class BlockLedger {
   /**
    * Checks that a transaction is valid at this point of the block. An error makes a block that contains it invalid.
    * @param isReplay its replay key is in the window, or was used earlier in the block
-   * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, INSUFFICIENT_FUNDS (for the fee)
+   * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, INSUFFICIENT_FUNDS (for the fee), BLOCK_TOO_LARGE
    */
   admit(prepared: PreparedTransaction, isReplay: boolean): void {
     const { rules, height, accounts, validators, relays } = this.#state;
@@ -90,7 +100,13 @@ export class BlockLedger {
       requireSlashable(this.#verified.has(offender) ? validators.get(offender) : undefined, evidence);
       return;
     }
-    const fee = feeOf(rules, prepared.transaction.message);
+    if (rules.ibc !== null && this.#ibcBytes + ibcBytesOf(prepared) > rules.ibc.bytesPerBlock) {
+      throw new CodedError(
+        'BLOCK_TOO_LARGE',
+        `Its IBC transactions exceed ibc_bytes_per_block (${rules.ibc.bytesPerBlock}).`,
+      );
+    }
+    const fee = feeOf(rules, prepared);
     const balance = accounts.get(prepared.sender);
     if (balance < fee) {
       throw new CodedError('INSUFFICIENT_FUNDS', 'The account cannot pay the fee.', {
@@ -106,10 +122,11 @@ export class BlockLedger {
   apply(prepared: PreparedTransaction): ReceiptRow {
     const { message, validUntilHeight } = prepared.transaction;
     if (prepared.payer !== null) {
-      const fee = feeOf(this.#state.rules, message);
+      const fee = feeOf(this.#state.rules, prepared);
       this.#state.accounts.add(prepared.sender, -fee);
       this.collectFees(fee);
     }
+    this.#ibcBytes += ibcBytesOf(prepared);
     const { code, message: error } = this.#attempt(prepared);
     return {
       hash: prepared.hash,
@@ -130,6 +147,7 @@ export class BlockLedger {
         applySubmission(this.#state, prepared, this.#judged!);
         return { code: RESULT_OK, message: '' };
       }
+      if (needsIbc(message)) return { code: RESULT_OK, message: formatCreated(applyIbcMessage(this.#state, message)) };
       const handle = HANDLERS[message.type as keyof typeof HANDLERS] as (state: BlockState, message: Message) => void;
       handle(this.#state, message);
       return { code: RESULT_OK, message: '' };
@@ -160,20 +178,22 @@ export class BlockLedger {
     const relayed = relays?.changes() ?? { actors: [], removedActors: [], values: [] };
     const actors = [...decided.actors, ...relayed.actors];
     for (const actor of actors) requireStorable(actor);
+    const ibc = this.#state.ibc?.changes() ?? [];
     return {
       pools: pools.changes(),
       actors,
       removedActors: [...decided.removedActors, ...relayed.removedActors],
       values: [...relayed.values, ...paramChanges(this.#state)],
+      ...(ibc.length > 0 && { ibc }),
     };
   }
 }
 
 /**
- * The message handlers. A handler throws only before it writes, and its error code becomes the transaction's result.
+ * The message handlers, apart from those of claims and IBC. A handler throws only before it writes, and its error code becomes the transaction's result.
  */
 const HANDLERS: {
-  readonly [T in Exclude<Message, ClaimId>['type']]: (
+  readonly [T in Exclude<Message, ClaimId | MessageIbc | MessageTransfer>['type']]: (
     state: BlockState,
     message: Extract<Message, { type: T }>,
   ) => void;
@@ -221,10 +241,15 @@ function requireStorable({ address, serviceUrl }: Actor): void {
 }
 
 /**
- * What a transaction costs its sender, judged by its bytes alone. An EditStake counts only its fee, because the increase
+ * The uPOKT that a transaction costs its sender, judged by its bytes alone. An EditStake counts only its fee, because the increase
  * depends on the state.
  */
-export function costOf({ transaction: { message } }: PreparedTransaction, rules: LedgerRules): bigint {
-  const takes = message.type === 'utility.MessageSend' || message.type === 'utility.MessageStake';
-  return feeOf(rules, message) + (takes ? message.amount : 0n);
+export function costOf(prepared: PreparedTransaction, rules: LedgerRules): bigint {
+  return feeOf(rules, prepared) + spentBy(prepared.transaction.message);
+}
+
+function spentBy(message: Message): bigint {
+  if (message.type === 'utility.MessageStake') return message.amount;
+  if (message.type !== 'utility.MessageSend' && message.type !== 'utility.MessageTransfer') return 0n;
+  return voucherOf(message) === null ? message.amount : 0n;
 }

@@ -10,10 +10,12 @@ import { reportKey } from '../../chain/state/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import {
   isClaimOrProof,
+  isMeteredBySize,
   isReportOrProof,
   type Message,
   type MessageEditStake,
   type MessageStake,
+  needsIbc,
   signerOf,
 } from '../../chain/transactions/messages.ts';
 import {
@@ -67,6 +69,11 @@ export function getEvidence({ transaction: { message } }: PreparedTransaction): 
   return message.type === 'utility.MessageDoubleSign' ? message : null;
 }
 
+/** What a transaction takes of `ibc_bytes_per_block`. @param prepared null for a plain transfer */
+export function ibcBytesOf(prepared: PreparedTransaction | null): number {
+  return prepared !== null && isMeteredBySize(prepared.transaction.message) ? prepared.bytes.length : 0;
+}
+
 function submissionKeyOf(message: Message): string | null {
   if (isClaimOrProof(message)) return toHex(claimKey(message));
   return isReportOrProof(message) ? toHex(reportKey(message)) : null;
@@ -110,7 +117,13 @@ export function requireBoundClaim({ transaction, claim }: PreparedTransaction): 
 function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: LedgerRules, height: bigint): void {
   if ('geoZone' in message) requireRule(rules, 'geoZones', 'A geo zone');
   if ('vrfProof' in message) requireRule(rules, 'relayMining', 'A VRF proof');
+  if (rules.ibc === null && needsIbc(message)) {
+    throw new CodedError('TX_UNKNOWN_MESSAGE', 'The feature ibc is not enabled on this network at this height.');
+  }
   switch (message.type) {
+    case 'utility.MessageIbc':
+    case 'utility.MessageTransfer':
+      return;
     case 'utility.MessageService':
       requireRule(rules, 'services', 'Adding a service');
       return;

@@ -4,6 +4,7 @@ import { minAmount } from '../../chain/encoding/amounts.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
 import { activatedAt, type Schedule, withChanges } from '../../chain/governance/activation.ts';
+import { isIbcEnabled } from '../../chain/governance/ibc-feature.ts';
 import { integerParam } from '../../chain/governance/param-value.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
@@ -20,12 +21,14 @@ import {
   POOL_APP_STAKE,
   POOL_FISHERMAN_STAKE,
   POOL_GATEWAY_STAKE,
+  POOL_IBC_ESCROW,
   POOL_PROPOSER_REWARD,
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
   POOLS,
 } from '../../chain/state/pools.ts';
-import { feeParam, type Message, SEND_FEE_PARAM } from '../../chain/transactions/messages.ts';
+import { IBC_BYTE_FEE_PARAM, transactionFee } from '../../chain/transactions/fees.ts';
+import { type Message, SEND_FEE_PARAM } from '../../chain/transactions/messages.ts';
 
 /**
  * The most transactions in a block on any network. A full block of transfers verifies in a quarter of a second on
@@ -112,6 +115,8 @@ export interface LedgerRules {
   readonly poolAddresses: ReadonlySet<string>;
   /** The rules of a session that begins in this block. Null if relays are never enabled. */
   readonly relays: RelayRules | null;
+  /** Null while the feature `ibc` is off. */
+  readonly ibc: { readonly bytesPerBlock: number } | null;
 }
 
 /**
@@ -130,6 +135,7 @@ export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom:
     schedule,
     activated: new Map(),
     ...governedRules(relays?.params ?? genesis.params, relays),
+    ibc: ibcRules(genesis.params, genesis),
   };
 }
 
@@ -142,7 +148,12 @@ export function rulesAt(rules: LedgerRules, parent: Params, height: bigint): Led
   const activated = activatedAt(parent, height, rules.schedule);
   const params = withChanges(parent, activated);
   if (!hasRule(protocolVersion(params), 'governance')) return { ...rules, activated };
-  return { ...rules, activated, ...governedRules(params, readRelayRules(params, rules.relays!.from)) };
+  const governed = governedRules(params, readRelayRules(params, rules.relays!.from));
+  return { ...rules, activated, ...governed, ibc: ibcRules(params, rules) };
+}
+
+function ibcRules(params: Params, network: Pick<Genesis, 'networkId' | 'maxBlockBytes'>): LedgerRules['ibc'] {
+  return isIbcEnabled(params, network) ? { bytesPerBlock: Number(integerParam(params, 'ibc_bytes_per_block')) } : null;
 }
 
 /** The rules that depend on parameters. */
@@ -178,6 +189,8 @@ export function poolsAt(rules: LedgerRules, height: bigint): string[] {
   const pools = [...rules.poolAddresses];
   if (hasRule(rules.version, 'stakedGateways')) pools.push(toHex(POOL_GATEWAY_STAKE));
   if (relaysAt(rules, height) !== null) pools.push(toHex(POOL_PROPOSER_REWARD));
+  // The IBC parameters stay when the feature is turned off, and so does its pool.
+  if (rules.params.has(IBC_BYTE_FEE_PARAM)) pools.push(toHex(POOL_IBC_ESCROW));
   return pools;
 }
 
@@ -199,10 +212,9 @@ export function stakingRules(rules: LedgerRules, actorType: number): StakingRule
   return rules.staking.get(actorType)!;
 }
 
-/** uPOKT that the message costs. */
-export function feeOf(rules: LedgerRules, message: Message): bigint {
-  const name = feeParam(message);
-  return name === null ? 0n : (rules.fees.get(name) ?? 0n);
+/** uPOKT that a transaction costs. */
+export function feeOf(rules: LedgerRules, prepared: { bytes: Uint8Array; transaction: { message: Message } }): bigint {
+  return transactionFee(prepared.transaction.message, prepared.bytes.length, rules.fees);
 }
 
 /** `feeOf` a Send. */
@@ -211,7 +223,7 @@ export function transferFee(rules: LedgerRules): bigint {
 }
 
 function fees(params: Params): ReadonlyMap<string, bigint> {
-  const names = [...params.keys()].filter((name) => /^message_.*_fee$/.test(name));
+  const names = [...params.keys()].filter((name) => /^message_.*_fee$/.test(name) || name === IBC_BYTE_FEE_PARAM);
   return new Map(names.map((name) => [name, whole(params, name)]));
 }
 

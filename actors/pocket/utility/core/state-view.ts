@@ -7,11 +7,13 @@ import {
   POOL_FEE_COLLECTOR,
   POOL_FISHERMAN_STAKE,
   POOL_GATEWAY_STAKE,
+  POOL_IBC_ESCROW,
   POOL_PROPOSER_REWARD,
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
 } from '../../chain/state/pools.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
+import type { IbcView } from './ibc/overlay.ts';
 import type { RelayView } from './relays/relay-overlay.ts';
 
 const POOLS_OF_RELAYS = [
@@ -31,11 +33,18 @@ export interface StateView {
   readonly voters: readonly string[];
   /** Null before relays begin. */
   readonly relays: RelayView | null;
+  /** Absent for a block without IBC transactions. */
+  readonly ibc?: IbcView | undefined;
 }
 
-/** The pools that a block reads. @param withRelays false until relays are enabled */
-export function touchedPools(withRelays: boolean): Uint8Array[] {
-  return [POOL_FEE_COLLECTOR, POOL_DAO, POOL_VALIDATOR_STAKE, ...(withRelays ? POOLS_OF_RELAYS : [])];
+/**
+ * The pools that a block reads.
+ * @param withRelays false until relays are enabled
+ * @param withIbc true if the block has IBC transactions
+ */
+export function touchedPools(withRelays: boolean, withIbc = false): Uint8Array[] {
+  const pools = [POOL_FEE_COLLECTOR, POOL_DAO, POOL_VALIDATOR_STAKE];
+  return [...pools, ...(withRelays ? POOLS_OF_RELAYS : []), ...(withIbc ? [POOL_IBC_ESCROW] : [])];
 }
 
 /** Builds the view from what persistence read. */

@@ -43,6 +43,8 @@ export class TestChain {
   /** The parameters in the state. */
   params: Params;
   height = 0n;
+  /** The time of the last block. The next one is a second later. */
+  timestamp_ms: bigint;
   view: MapState;
   readonly #relays: RelayStore | null;
   #nonce = 0;
@@ -51,6 +53,7 @@ export class TestChain {
     const { accounts, pools, validators, ...rest } = parseGenesis(genesis);
     this.#genesisRules = ledgerRules({ pools, validators, ...rest }, schedule);
     this.params = rest.params;
+    this.timestamp_ms = rest.genesisTime_ms;
     this.#relays = relays;
     this.view = {
       accounts: amountsByAddress(accounts),
@@ -108,6 +111,7 @@ export class TestChain {
       validators,
     };
     this.height = block.height;
+    this.timestamp_ms = block.timestamp_ms;
     return receipts;
   }
 
@@ -134,6 +138,7 @@ export class TestChain {
     const signers = this.view.voters.filter((address) => !gone.has(address));
     const block = {
       height: this.height + 1n,
+      timestamp_ms: this.timestamp_ms + 1_000n,
       proposer: this.view.validators.get(this.active.sort()[0]!)!.address,
       parentSigners: this.height === 0n ? null : new Set(signers),
       transactions,

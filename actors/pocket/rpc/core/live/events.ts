@@ -37,9 +37,14 @@ const transaction = z
     type: z.string().describe('Full protobuf name.'),
     sender: hex('Signer.'),
     recipient: hex('Recipient of a transfer, or the offender named by evidence. Otherwise empty.'),
-    amount: z.string().nullable().describe('uPOKT of a transfer or stake, base 10.'),
+    amount: z.string().nullable().describe('uPOKT of a transfer or stake, base 10. Null for a voucher.'),
+    voucher: z
+      .strictObject({ denom: z.string(), amount: z.string() })
+      .optional()
+      .describe('The IBC voucher that a transfer moves.'),
     code: z.int().describe('0 on success, otherwise the error code.'),
     error: z.string().describe('Error message. Empty on success.'),
+    created: z.array(z.string()).optional().describe('The IBC IDs that it created, as in /v1/query/tx.'),
   })
   .describe('A transaction was committed.');
 

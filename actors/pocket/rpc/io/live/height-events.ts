@@ -1,5 +1,7 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { voucherOf } from '../../../chain/transactions/messages.ts';
+import { outcomeOf } from '../../../chain/transactions/receipts.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { cached } from '../../core/cached.ts';
 import type { BlockEvent, LiveEvent, TransactionEvent, ValidatorsEvent } from '../../core/live/events.ts';
@@ -89,6 +91,7 @@ function* joined(frames: Iterable<Buffer>): Generator<Buffer> {
 
 function transactionEvent(row: IndexedTransaction): TransactionEvent {
   const { message } = decodeTransaction(row.bytes);
+  const voucher = voucherOf(message);
   return {
     event: 'transaction',
     height: row.height,
@@ -97,8 +100,9 @@ function transactionEvent(row: IndexedTransaction): TransactionEvent {
     type: row.messageType,
     sender: toHex(row.signer),
     recipient: toHex(row.recipient),
-    amount: 'amount' in message ? message.amount.toString() : null,
+    amount: 'amount' in message && voucher === null ? message.amount.toString() : null,
+    ...(voucher && { voucher: { denom: voucher.denom, amount: voucher.amount.toString() } }),
     code: row.code,
-    error: row.error,
+    ...outcomeOf(row),
   };
 }

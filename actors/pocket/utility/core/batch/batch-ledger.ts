@@ -9,7 +9,7 @@ import {
   type PackedReceipts,
   type ReceiptDetail,
 } from '../../../chain/transactions/receipts.ts';
-import { type BlockLimits, BlockSpace, quotaOf } from '../block-space.ts';
+import { type BlockLimits, BlockSpace } from '../block-space.ts';
 import { BlockLedger, type BlockTerms, costOf, type LedgerChanges } from '../ledger.ts';
 import type { LedgerRules } from '../rules.ts';
 import type { StateView } from '../state-view.ts';
@@ -80,12 +80,12 @@ export class BatchLedger {
     const chosen: number[] = [];
     const rejected: number[] = [];
     for (let index = 0; index < batch.count; index++) {
-      const quota = quotaOf(batch.other(index));
-      const fit = space.fit(batch.lengthOf(index), quota);
+      const other = batch.other(index);
+      const fit = space.fit(batch.lengthOf(index), other);
       if (fit === 'full') break;
       if (fit === 'skip') continue;
       if (this.#tryTransfer(index) || this.#tryGeneral(index)) {
-        space.take(batch.lengthOf(index), quota);
+        space.take(batch.lengthOf(index), other);
         chosen.push(index);
       } else {
         rejected.push(index);

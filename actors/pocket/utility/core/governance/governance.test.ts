@@ -84,7 +84,8 @@ const spend = (amount: bigint, to: Uint8Array = new Uint8Array(), by = owner): G
 const transfer: Message = { type: 'utility.MessageSend', from: other.address, to: other.address, amount: 1n };
 
 test('every default lies within the range of its parameter', () => {
-  for (const name of PARAM_SPECS.keys()) assert.equal(checkParamValue(name, V2_PARAMS.get(name)!), null, name);
+  for (const { name, defaultValue } of PARAM_SPECS.values())
+    assert.equal(checkParamValue(name, V2_PARAMS.get(name) ?? defaultValue), null, name);
 });
 
 test('a changed fee applies from the next block', () => {

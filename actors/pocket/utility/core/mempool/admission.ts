@@ -3,6 +3,7 @@ import { ABSENT } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import { findIbcObstacle } from '../../../chain/governance/ibc-feature.ts';
 import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import type { Refusal, SubmitReply } from '../../protocol.ts';
@@ -23,6 +24,7 @@ import { type LedgerRules, transferFee } from '../rules.ts';
 import { hasSlot, requireOpenSlot } from '../slots.ts';
 import type { StateView } from '../state-view.ts';
 import type { Dropped, Mempool } from './mempool.ts';
+import { voucherSpending } from './pending-vouchers.ts';
 
 export type Source = 'submit' | 'gossip' | 'journal';
 
@@ -37,6 +39,8 @@ export interface TipView extends Pick<StateView, 'validators'> {
   readonly relays: RelayOverlay | null;
   /** 0 if the batch has no governance message. */
   readonly daoBalance: bigint;
+  /** The voucher balances that the batch spends from, by key. Those of zero are absent. */
+  readonly vouchers: ReadonlyMap<string, bigint>;
 }
 
 /** These are common under load, and creating an error costs more than admitting a transfer. */
@@ -153,7 +157,19 @@ export class Admission {
     }
     // A journaled claim was in its window when it was accepted, and its last valid height expires it.
     if (prepared.claim !== null && this.#source !== 'journal') validateSubmission(tip.relays!, prepared, height);
+    if (this.#source !== 'journal') this.#requireVouchers(prepared, tip);
     requireOpenSlot(prepared, tip);
+  }
+
+  /** @throws CodedError INSUFFICIENT_FUNDS */
+  #requireVouchers(prepared: PreparedTransaction, { vouchers }: TipView): void {
+    const spending = voucherSpending(prepared);
+    if (spending === null) return;
+    const balance = vouchers.get(spending.key) ?? 0n;
+    const needed = this.#mempool.pendingVouchersOf(spending.key) + spending.amount;
+    if (balance >= needed) return;
+    const message = `The account has ${balance} of this voucher; this transaction and its pending ones need ${needed}.`;
+    throw new CodedError('INSUFFICIENT_FUNDS', message, { balance, needed });
   }
 
   /** @throws CodedError INSUFFICIENT_FUNDS */
@@ -167,12 +183,21 @@ export class Admission {
 
 /**
  * The stateless rules of blocks, and the mempool's own: a block of protocol version 1 may contain what they refuse.
- * @throws CodedError TX_*, EVIDENCE_TERMS
+ * @throws CodedError TX_*, EVIDENCE_TERMS, FEATURE_INVALID
  */
 function checkPolicy(prepared: PreparedTransaction, rules: LedgerRules, height: bigint): void {
   checkStatelessRules(prepared, rules, height);
   requirePrintableUrl(prepared);
   requireBoundClaim(prepared);
+  requireUsableFeature(prepared, rules);
+}
+
+/** @throws CodedError FEATURE_INVALID */
+function requireUsableFeature({ transaction: { message } }: PreparedTransaction, rules: LedgerRules): void {
+  const enablesIbc = message.type === 'utility.MessageFeature' && message.name === 'ibc' && message.enabled;
+  const obstacle = enablesIbc && message.height !== 0n ? findIbcObstacle(rules) : null;
+  if (obstacle !== null)
+    throw new CodedError('FEATURE_INVALID', `${obstacle}. Only a new genesis file can change that.`);
 }
 
 /**

@@ -23,7 +23,7 @@ function tx(from: number, nonce: number, validUntilHeight = 10n): PreparedTransa
   return known;
 }
 function limitsOf(bytes: number, transactions: number, overheadBytes: number, claims = 0): BlockLimits {
-  return { bytes, transactions, overheadBytes, claims, proofs: claims, reports: claims };
+  return { bytes, transactions, overheadBytes, claims, proofs: claims, reports: claims, ibcBytes: 0 };
 }
 const refused = (code: string) => (error: unknown) => hasCode(error, code);
 

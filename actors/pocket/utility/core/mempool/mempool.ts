@@ -7,10 +7,11 @@ import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { AMOUNT_BYTES, amountAt, setAmount } from '../../../chain/state/balance-list.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
-import { type BlockLimits, BlockSpace, quotaOf } from '../block-space.ts';
+import { type BlockLimits, BlockSpace } from '../block-space.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { type FilledSlots, hasSlot } from '../slots.ts';
 import { type Entry, EntryStore } from './entry-store.ts';
+import { PendingVouchers } from './pending-vouchers.ts';
 import { type Sender, Senders } from './senders.ts';
 import { SlotIndex, senderLimit } from './slot-index.ts';
 
@@ -41,6 +42,7 @@ export class Mempool {
   readonly #store: EntryStore;
   readonly #senders = new Senders();
   readonly #slots = new SlotIndex();
+  readonly #vouchers = new PendingVouchers();
   /** ABSENT for evidence. */
   #senderOf = new Int32Array();
   /** Amount plus fee, as an AmountList. */
@@ -111,6 +113,11 @@ export class Mempool {
     return this.#senders.pendingOf(this.#senders.find(batch.parties, index * PARTIES_BYTES));
   }
 
+  /** What the pending transactions spend from a voucher balance, by its key. */
+  pendingVouchersOf(key: string): bigint {
+    return this.#vouchers.of(key);
+  }
+
   /** @throws CodedError MEMPOOL_FULL, SENDER_LIMIT */
   checkRoom(batch: TransactionBatch, index: number): void {
     const other = batch.other(index);
@@ -140,6 +147,7 @@ export class Mempool {
       this.#senders.setBalance(sender, balance);
     }
     if (other !== null && hasSlot(other)) this.#slots.add(other, entry);
+    if (other !== null) this.#vouchers.count(other, 1n);
     const lastHeight = batch.lastHeights[index]!;
     if (lastHeight > 0) this.#firstExpiry = Math.min(this.#firstExpiry, lastHeight);
     this.#senderOf[entry] = sender;
@@ -238,10 +246,10 @@ export class Mempool {
     const left = new Map<Sender, bigint>();
     /** Returns false when the block is full. */
     const offer = (entry: Entry, other: PreparedTransaction | null): boolean => {
-      const fit = space.fit(store.lengthOf(entry), quotaOf(other));
+      const fit = space.fit(store.lengthOf(entry), other);
       if (fit === 'skip' || excluded?.has(entry) || !this.#isFunded(left, entry)) return true;
       if (fit === 'full') return false;
-      space.take(store.lengthOf(entry), quotaOf(other));
+      space.take(store.lengthOf(entry), other);
       chosen.push(entry);
       return true;
     };
@@ -304,6 +312,7 @@ export class Mempool {
     const sender = this.#senderOf[entry]!;
     if (sender !== ABSENT) this.#senders.remove(sender, amountAt(this.#costs, entry * AMOUNT_BYTES), isClaim(other));
     if (other !== null && hasSlot(other)) this.#slots.remove(other);
+    if (other !== null) this.#vouchers.count(other, -1n);
     if (this.isJournaled(entry)) this.#journaledCount--;
     this.#store.remove(entry);
   }

@@ -94,6 +94,8 @@ function actorsOf(message: Message): ActorKey[] {
   if (isGovernanceMessage(message)) return [];
   switch (message.type) {
     case 'utility.MessageSend':
+    case 'utility.MessageIbc':
+    case 'utility.MessageTransfer':
     case 'utility.MessageDoubleSign':
     case 'utility.MessageService':
       return [];

@@ -145,7 +145,7 @@ test('an invalid report makes its block invalid, and reports have their own room
     mempool.add(one, 1n, STAKE, false);
   }
   assert.throws(() => mempool.checkRoom(chain.signed({ ...first!, correct: 0 })), { code: 'SENDER_LIMIT' });
-  const limits = { bytes: 10_000, overheadBytes: 0, transactions: 9, claims: 0, proofs: 0, reports: 2 };
+  const limits = { bytes: 10_000, overheadBytes: 0, transactions: 9, claims: 0, proofs: 0, reports: 2, ibcBytes: 0 };
   assert.deepEqual(
     mempool.candidates(limits).map(({ transaction }) => transaction.message.type),
     [first!.type, first!.type, transfer.type],

@@ -10,6 +10,7 @@ import {
 import type { ClaimId } from '../../../chain/state/claim.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import type { Message, MessageDoubleSign, MessageStake } from '../../../chain/transactions/messages.ts';
+import { isMeteredBySize } from '../../../chain/transactions/messages.ts';
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';
 import type { TestKey } from '../fixtures.ts';
 import { PlainGovernance } from './plain-governance.ts';
@@ -120,6 +121,7 @@ export class PlainLedger {
   #execute(message: Exclude<Message, ClaimId | MessageDoubleSign>, signer: string): boolean {
     const { state } = this;
     if (isGovernanceMessage(message)) return this.#governance.apply(message);
+    if (isMeteredBySize(message)) throw new Error('The model has no IBC.');
     if (message.type === 'utility.MessageSend') return state.move(signer, toHex(message.to), message.amount);
     if (message.type === 'utility.MessageStake') return this.#stake(message, signer);
     if (message.type === 'utility.MessageService') return this.#putService(message, signer);

@@ -1,0 +1,87 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import type { Channel, Packet } from '../gen/ibc/channel_pb.ts';
+import type { Counterparty } from '../gen/ibc/connection_pb.ts';
+import type { IbcMessage } from './messages.ts';
+import { IDENTIFIER, PORT_ID } from './paths.ts';
+
+/** The name of a store, such as `ibc`. The limit bounds the size of a connection in the state. */
+const MAX_PREFIX_BYTES = 64;
+
+/**
+ * The checks of a message that need no state: its IDs are well formed, so they are safe in keys and error messages,
+ * and it has the nested messages that the ledger reads.
+ * @throws TX_IBC_INVALID
+ */
+export function checkIbcMessageForm(message: IbcMessage): void {
+  ensureForm(message.signer === '', 'signer must be empty: the signer of the transaction counts');
+  if ('clientId' in message) checkId('client_id', message.clientId);
+  if ('connectionId' in message) checkId('connection_id', message.connectionId);
+  if ('channelId' in message) checkId('channel_id', message.channelId);
+  if ('portId' in message) checkPort('port_id', message.portId);
+  switch (message.$typeName) {
+    case 'ibc.core.client.v1.MsgRecoverClient':
+      checkId('subject_client_id', message.subjectClientId);
+      checkId('substitute_client_id', message.substituteClientId);
+      return;
+    case 'ibc.core.connection.v1.MsgConnectionOpenInit':
+      checkCounterparty(message.counterparty);
+      ensureForm(message.counterparty.connectionId === '', 'counterparty.connection_id must be empty');
+      return;
+    case 'ibc.core.connection.v1.MsgConnectionOpenTry':
+      checkCounterparty(message.counterparty);
+      checkId('counterparty.connection_id', message.counterparty.connectionId);
+      return;
+    case 'ibc.core.connection.v1.MsgConnectionOpenAck':
+      checkId('counterparty_connection_id', message.counterpartyConnectionId);
+      return;
+    case 'ibc.core.channel.v1.MsgChannelOpenInit':
+      checkChannel(message.channel);
+      ensureForm(message.channel.counterparty!.channelId === '', 'channel.counterparty.channel_id must be empty');
+      return;
+    case 'ibc.core.channel.v1.MsgChannelOpenTry':
+      checkChannel(message.channel);
+      checkId('channel.counterparty.channel_id', message.channel.counterparty!.channelId);
+      return;
+    case 'ibc.core.channel.v1.MsgChannelOpenAck':
+      checkId('counterparty_channel_id', message.counterpartyChannelId);
+      return;
+    case 'ibc.core.channel.v1.MsgRecvPacket':
+    case 'ibc.core.channel.v1.MsgAcknowledgement':
+    case 'ibc.core.channel.v1.MsgTimeout':
+      checkPacket(message.packet);
+  }
+}
+
+function checkCounterparty(counterparty: Counterparty | undefined): asserts counterparty {
+  checkId('counterparty.client_id', counterparty?.clientId ?? '');
+  const bytes = counterparty?.prefix?.keyPrefix.length ?? 0;
+  ensureForm(bytes > 0 && bytes <= MAX_PREFIX_BYTES, `counterparty.prefix must have 1 to ${MAX_PREFIX_BYTES} bytes`);
+}
+
+function checkChannel(channel: Channel | undefined): asserts channel {
+  ensureForm(channel !== undefined && channel.connectionHops.length > 0, 'channel.connection_hops is missing');
+  for (const hop of channel.connectionHops) checkId('channel.connection_hops', hop);
+  checkPort('channel.counterparty.port_id', channel.counterparty?.portId ?? '');
+}
+
+function checkPacket(packet: Packet | undefined): void {
+  ensureForm(packet !== undefined && packet.sequence > 0n, 'packet.sequence must be at least 1');
+  checkPort('packet.source_port', packet.sourcePort);
+  checkId('packet.source_channel', packet.sourceChannel);
+  checkPort('packet.destination_port', packet.destinationPort);
+  checkId('packet.destination_channel', packet.destinationChannel);
+}
+
+/** @throws TX_IBC_INVALID */
+export function checkId(field: string, id: string): void {
+  ensureForm(IDENTIFIER.test(id), `${field} must be 1 to 64 letters, digits or ._+-#[]<>`);
+}
+
+function checkPort(field: string, port: string): void {
+  ensureForm(PORT_ID.test(port), `${field} must be 1 to 128 letters, digits or ._+-#[]<>`);
+}
+
+/** @throws TX_IBC_INVALID */
+export function ensureForm(ok: boolean, rule: string): asserts ok {
+  if (!ok) throw new CodedError('TX_IBC_INVALID', rule);
+}

@@ -1,0 +1,30 @@
+import type { IbcMessage } from '../ibc/messages.ts';
+
+export const MAX_IBC_MESSAGES = 64;
+
+/** Carries ibc-go's client, connection and channel messages. They all succeed, or none does. */
+export interface MessageIbc {
+  type: 'utility.MessageIbc';
+  /** 1 to MAX_IBC_MESSAGES, applied in order. Their own `signer` fields are empty. */
+  messages: IbcMessage[];
+  /** 20 bytes. */
+  signer: Uint8Array;
+}
+
+/** Sends tokens to another chain (ICS-20). */
+export interface MessageTransfer {
+  type: 'utility.MessageTransfer';
+  /** 20 bytes. */
+  from: Uint8Array;
+  /** The ID of the channel on this chain. */
+  channel: string;
+  /** `upokt`, or the name of a voucher. */
+  denom: string;
+  /** At least 1. */
+  amount: bigint;
+  /** An address on the other chain. */
+  receiver: string;
+  /** The tokens are refunded unless the other chain receives them before this time, in nanoseconds since 1970. */
+  timeoutNs: bigint;
+  memo: string;
+}

@@ -1,0 +1,55 @@
+import type { IbcMessage } from '../../../chain/ibc/messages.ts';
+import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
+import type { MessageIbc } from '../../../chain/transactions/ibc-messages.ts';
+import type { IbcTransactionMessage } from '../../../chain/transactions/messages.ts';
+import type { BlockState } from '../block-state.ts';
+import { channelOpenAck, channelOpenConfirm, channelOpenInit, channelOpenTry } from './channels.ts';
+import { createClient, recoverClient, updateClient } from './clients.ts';
+import { connectionOpenAck, connectionOpenConfirm, connectionOpenInit, connectionOpenTry } from './connections.ts';
+import type { IbcContext } from './context.ts';
+import { acknowledgePacket, receivePacket, sendPacket, timeOutPacket } from './packets.ts';
+import { sendVoucher } from './tokens.ts';
+
+type Handler<M> = (context: IbcContext, message: M, signer: Uint8Array) => unknown;
+
+const HANDLERS: { readonly [M in IbcMessage as M['$typeName']]: Handler<M> } = {
+  'ibc.core.client.v1.MsgCreateClient': createClient,
+  'ibc.core.client.v1.MsgUpdateClient': updateClient,
+  'ibc.core.client.v1.MsgRecoverClient': recoverClient,
+  'ibc.core.connection.v1.MsgConnectionOpenInit': connectionOpenInit,
+  'ibc.core.connection.v1.MsgConnectionOpenTry': connectionOpenTry,
+  'ibc.core.connection.v1.MsgConnectionOpenAck': connectionOpenAck,
+  'ibc.core.connection.v1.MsgConnectionOpenConfirm': connectionOpenConfirm,
+  'ibc.core.channel.v1.MsgChannelOpenInit': channelOpenInit,
+  'ibc.core.channel.v1.MsgChannelOpenTry': channelOpenTry,
+  'ibc.core.channel.v1.MsgChannelOpenAck': channelOpenAck,
+  'ibc.core.channel.v1.MsgChannelOpenConfirm': channelOpenConfirm,
+  'ibc.core.channel.v1.MsgRecvPacket': receivePacket,
+  'ibc.core.channel.v1.MsgAcknowledgement': acknowledgePacket,
+  'ibc.core.channel.v1.MsgTimeout': timeOutPacket,
+};
+
+/**
+ * Applies the message of an IBC transaction. If it throws, it has changed nothing.
+ * @returns the IDs of the clients, connections, channels and packets that it created
+ * @throws IBC_*, INSUFFICIENT_FUNDS, NOT_OWNER
+ */
+export function applyIbcMessage(state: BlockState, message: IbcTransactionMessage): string[] {
+  const { rules, height, accounts, pools } = state;
+  const store = state.ibc!;
+  const context = { rules, height, accounts, pools, store, nowNs: state.timestamp_ms * NS_PER_MS, created: [] };
+  store.atomically(() => {
+    if (message.type === 'utility.MessageIbc') applyInner(context, message);
+    else if (message.type === 'utility.MessageTransfer') sendPacket(context, message);
+    else sendVoucher(context, message);
+  });
+  return context.created;
+}
+
+function applyInner(context: IbcContext, { messages, signer }: MessageIbc): void {
+  for (const message of messages) {
+    const handle = HANDLERS[message.$typeName] as Handler<IbcMessage>;
+    // The next messages would fail on the frozen client, and so undo the freeze.
+    if (handle(context, message, signer) === 'frozen') return;
+  }
+}

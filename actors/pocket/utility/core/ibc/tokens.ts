@@ -1,0 +1,154 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
+import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
+import {
+  type AckError,
+  denomOf,
+  destinationOf,
+  isPath,
+  NATIVE_DENOM,
+  parseTransferData,
+  pathPrefix,
+  sourceOf,
+  type TransferData,
+} from '../../../chain/ibc/packet.ts';
+import { balanceKey, type ChannelEnd, denomKey, escrowKey } from '../../../chain/ibc/paths.ts';
+import { decodeDenom, decodeTokenAmount, encodeDenom, encodeTokenAmount } from '../../../chain/ibc/values.ts';
+import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
+import type { MessageTransfer } from '../../../chain/transactions/ibc-messages.ts';
+import type { MessageSend } from '../../../chain/transactions/messages.ts';
+import { isPool } from '../rules.ts';
+import type { IbcContext } from './context.ts';
+
+/** Token transfers (ICS-20). A voucher that goes back the way it came is burned. Any other token is escrowed. */
+
+const ESCROW_POOL = toHex(POOL_IBC_ESCROW);
+const ADDRESS = /^[0-9a-f]{40}$/;
+
+/** The tokens in a packet, as this chain sees them. */
+export interface Movement {
+  /** The hex address of the account on this chain: the sender or the receiver. */
+  readonly account: string;
+  readonly channelId: string;
+  readonly path: string;
+  readonly denom: string;
+  readonly amount: bigint;
+  /** True if they enter or leave the channel's escrow. Otherwise they are minted or burned. */
+  readonly isEscrowed: boolean;
+}
+
+/** The movement of a packet that this chain has sent. Null only for one that it cannot have sent. */
+export function outgoingMovement(packet: Packet): Movement | null {
+  const data = parseTransferData(packet.data);
+  return data !== null && ADDRESS.test(data.sender) ? sentOn(sourceOf(packet), data) : null;
+}
+
+/** The movement that a packet of another chain asks for, or why it is refused. */
+export function incomingMovement(packet: Packet): Movement | AckError {
+  const data = parseTransferData(packet.data);
+  if (data === null) return 'IBC_DATA_INVALID';
+  const [own, theirPrefix] = [destinationOf(packet), pathPrefix(sourceOf(packet))];
+  const isEscrowed = data.denom.startsWith(theirPrefix);
+  const path = isEscrowed ? data.denom.slice(theirPrefix.length) : pathPrefix(own) + data.denom;
+  // The limit also holds for the longer path, so that the voucher can always be sent back.
+  if (!isPath(path)) return 'IBC_DATA_INVALID';
+  if (!ADDRESS.test(data.receiver)) return 'IBC_RECEIVER_INVALID';
+  const { amount, receiver: account } = data;
+  return { account, channelId: own.channelId, path, denom: denomOf(path), amount, isEscrowed };
+}
+
+/** Takes the tokens of a transfer from its sender. @throws INSUFFICIENT_FUNDS */
+export function sendTokens(context: IbcContext, own: ChannelEnd, transfer: MessageTransfer): TransferData {
+  const { denom, amount, memo, receiver } = transfer;
+  const sender = toHex(transfer.from);
+  debit(context, sender, denom, amount);
+  const path = denom === NATIVE_DENOM ? denom : decodeDenom(context.store.token.get(denomKey(denom))!).path;
+  const data = { amount, denom: path, memo, receiver, sender };
+  const movement = sentOn(own, data);
+  if (movement.isEscrowed) addEscrow(context, movement, amount);
+  return data;
+}
+
+/** Credits the receiver of a packet. If it returns an error, nothing has moved. */
+export function receiveTokens(context: IbcContext, packet: Packet): AckError | null {
+  const movement = incomingMovement(packet);
+  if (typeof movement === 'string') return movement;
+  const { account, denom, amount, isEscrowed } = movement;
+  if (isPool(context.rules, context.height, fromHex(account))) return 'IBC_RECEIVER_INVALID';
+  const available = isEscrowed ? escrowOf(context, movement) : MAX_AMOUNT - supplyOf(context, movement);
+  if (amount > available) return 'IBC_AMOUNT_INVALID';
+  if (isEscrowed) addEscrow(context, movement, -amount);
+  else addSupply(context, movement, amount);
+  addBalance(context, account, denom, amount);
+  return null;
+}
+
+/** Completes a send. The supply falls only now, so that a refund can never overflow it. */
+export function confirmTokens(context: IbcContext, packet: Packet): void {
+  const movement = outgoingMovement(packet)!;
+  if (!movement.isEscrowed) addSupply(context, movement, -movement.amount);
+}
+
+/** Undoes a send. @throws INSUFFICIENT_FUNDS if the other chain has sent back tokens that it claims not to have received */
+export function refundTokens(context: IbcContext, packet: Packet): void {
+  const movement = outgoingMovement(packet)!;
+  const { account, channelId, denom, amount, isEscrowed } = movement;
+  if (isEscrowed && escrowOf(context, movement) < amount) {
+    throw new CodedError('INSUFFICIENT_FUNDS', `The escrow of ${channelId} does not cover the refund.`);
+  }
+  if (isEscrowed) addEscrow(context, movement, -amount);
+  addBalance(context, account, denom, amount);
+}
+
+/** A Send with a denom. @throws INSUFFICIENT_FUNDS */
+export function sendVoucher(context: IbcContext, { from, to, amount, denom }: MessageSend & { denom: string }): void {
+  debit(context, toHex(from), denom, amount);
+  addBalance(context, toHex(to), denom, amount);
+}
+
+function sentOn(own: ChannelEnd, { sender: account, denom: path, amount }: TransferData): Movement {
+  const isEscrowed = !path.startsWith(pathPrefix(own));
+  return { account, channelId: own.channelId, path, denom: denomOf(path), amount, isEscrowed };
+}
+
+function debit(context: IbcContext, account: string, denom: string, amount: bigint): void {
+  const isNative = denom === NATIVE_DENOM;
+  const balance = isNative ? context.accounts.get(account) : amountAt(context, balanceKey(account, denom));
+  if (balance < amount) {
+    throw new CodedError('INSUFFICIENT_FUNDS', `The fee was paid, but the account has only ${balance} ${denom}.`);
+  }
+  addBalance(context, account, denom, -amount);
+}
+
+function addBalance(context: IbcContext, account: string, denom: string, amount: bigint): void {
+  if (denom === NATIVE_DENOM) context.store.addFunds(context.accounts, account, amount);
+  else addAt(context, balanceKey(account, denom), amount);
+}
+
+function escrowOf(context: IbcContext, { channelId, denom }: Movement): bigint {
+  return amountAt(context, escrowKey(channelId, denom));
+}
+
+function addEscrow(context: IbcContext, { channelId, denom }: Movement, amount: bigint): void {
+  addAt(context, escrowKey(channelId, denom), amount);
+  if (denom === NATIVE_DENOM) context.store.addFunds(context.pools, ESCROW_POOL, amount);
+}
+
+function supplyOf({ store }: IbcContext, { denom }: Movement): bigint {
+  const bytes = store.token.get(denomKey(denom));
+  return bytes === null ? 0n : decodeDenom(bytes).supply;
+}
+
+function addSupply(context: IbcContext, movement: Movement, amount: bigint): void {
+  const { denom, path } = movement;
+  context.store.token.set(denomKey(denom), encodeDenom({ path, supply: supplyOf(context, movement) + amount }));
+}
+
+function amountAt({ store }: IbcContext, key: string): bigint {
+  return decodeTokenAmount(store.token.get(key));
+}
+
+function addAt(context: IbcContext, key: string, amount: bigint): void {
+  context.store.token.set(key, encodeTokenAmount(amountAt(context, key) + amount));
+}
