@@ -3,14 +3,9 @@ import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
+import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
-import {
-  networkParams,
-  ownerParams,
-  parseOwner,
-  protocolVersionOption,
-  RECOMMENDED_STAKE,
-} from '../init/network-params.ts';
+import { ownerParams, parseOwner, protocolVersionOption } from '../init/network-params.ts';
 import { slashWarning } from '../staking/slash-warning.ts';
 import { exportCommand } from './export-command.ts';
 import { writeGenesisFile } from './write-file.ts';

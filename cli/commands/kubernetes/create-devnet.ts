@@ -1,9 +1,9 @@
 import { encodeKeyFile, parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { devnetGenesis, newDevnetKey } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
+import { RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { hashGenesisText } from '../init/genesis.ts';
-import { RECOMMENDED_STAKE } from '../init/network-params.ts';
 import type { KubernetesApi } from './api.ts';
 
 /** The names of the entries and the ports are shared with the templates in deploy/helm/potoroo. */
