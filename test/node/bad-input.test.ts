@@ -201,7 +201,7 @@ describe('a malformed HTTP request', { timeout: 120_000 }, () => {
     [SUBMIT, { raw_hex_bytes: '' }, 400, 'HEX_INVALID'],
     [SUBMIT, { raw_hex_bytes: 'abc' }, 400, 'HEX_INVALID'],
     [SUBMIT, { raw_hex_bytes: '0xab' }, 400, 'HEX_INVALID'],
-    [SUBMIT, { raw_hex_bytes: 'a'.repeat(70_000) }, 413, 'BODY_TOO_LARGE'],
+    [SUBMIT, { raw_hex_bytes: 'a'.repeat(530_000) }, 413, 'BODY_TOO_LARGE'],
     [SUBMIT_BATCH, { raw_hex_bytes: [] }, 400, 'INVALID_REQUEST'],
     [SUBMIT_BATCH, { raw_hex_bytes: Array(1_001).fill('ab') }, 400, 'INVALID_REQUEST'],
     [SUBMIT_BATCH, { raw_hex_bytes: ['ab', 1] }, 400, 'HEX_INVALID'],

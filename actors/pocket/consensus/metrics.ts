@@ -113,7 +113,7 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
     unsent: counter('messages_unsent', 'Messages dropped because the p2p actor was overloaded. They are resent'),
     rejected: counter(
       'proposals_rejected',
-      'Invalid proposals, by reason. time_ahead means that a clock is wrong',
+      'Invalid proposals, by reason. time_ahead and time_behind mean that a clock is wrong',
       'reason',
     ),
     equivocations: counter(

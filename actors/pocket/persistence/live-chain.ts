@@ -1,5 +1,6 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { beaconOf } from '../chain/blocks/beacon.ts';
+import { hasFeatureAt } from '../chain/governance/protocol-state.ts';
 import type { ChainState } from './core/chain-state.ts';
 import type { Tip } from './protocol.ts';
 
@@ -21,7 +22,7 @@ export class LiveChain {
   }
 
   get tip(): Tip {
-    const { header, hash, commitQc, voters, validators } = this.#state.tip;
+    const { header, hash, commitQc, voters, validators, params } = this.#state.tip;
     return {
       height: header.height,
       blockHash: hash,
@@ -31,6 +32,7 @@ export class LiveChain {
       voters: [...voters.list],
       validators: [...validators.active.list],
       beacon: header.beacon && beaconOf(header),
+      hasIbc: hasFeatureAt(params, 'ibc', header.height + 1n),
     };
   }
 

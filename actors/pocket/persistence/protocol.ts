@@ -166,6 +166,8 @@ export interface Tip {
   validators: Validator[];
   /** The block's beacon. Absent in header version 1, where the block hash takes its place. */
   beacon?: Uint8Array | undefined;
+  /** True if the feature `ibc` is on in the next block. */
+  hasIbc?: boolean | undefined;
 }
 
 /** The key and height to prove. */
@@ -205,7 +207,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'control',
       10_000,
       [],
-      ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators', 'beacon'],
+      ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators', 'beacon', 'hasIbc'],
     ),
     /**
      * The state at the tip (`at` is null) or a staged block: balances, pools, and which replay keys are in the window. `accounts` holds
@@ -324,11 +326,11 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * validators of the next height.
      * @throws BLOCK_NOT_STAGED (execute it again), COMMIT_CONFLICT, DATABASE_DIVERGED, SNAPSHOT_RESTORING
      */
-    commit: question<{ blockHash: Uint8Array; commitQc: Uint8Array }, { height: bigint; validators: Validator[] }>(
+    commit: question<{ blockHash: Uint8Array; commitQc: Uint8Array }, Pick<Tip, 'height' | 'validators' | 'hasIbc'>>(
       'consensus',
       30_000,
       ['blockHash', 'commitQc'],
-      ['height', 'validators'],
+      ['height', 'validators', 'hasIbc'],
     ),
     /** A staged or committed block by hash; null if unknown. */
     block: question<{ blockHash: Uint8Array }, { block: Uint8Array | null }>('sync', 10_000, ['blockHash'], ['block']),
@@ -399,7 +401,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       // A million accounts take a minute. Only the caller waits for it.
       3_600_000,
       [],
-      ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators', 'beacon'],
+      ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators', 'beacon', 'hasIbc'],
     ),
     /**
      * A page of the transactions that a rollback or an earlier release left for utility's journal, oldest first. Pass `last` as

@@ -73,7 +73,9 @@ export const rpcConfigSchema = z.strictObject({
     .min(1_024)
     .max(64 * 1024 * 1024)
     .default(8 * 1024 * 1024)
-    .describe('Maximum body size of a transaction batch. Other bodies are limited to 64 KB.'),
+    .describe(
+      'Maximum body size of a transaction batch. A single transaction is limited to 513 KB, and other bodies to 64 KB.',
+    ),
   max_buffered_bytes: z
     .int()
     .min(1_024)

@@ -104,7 +104,7 @@ test('invalid bodies get a status and a code, and the node keeps running', async
   refused(await node.post(BATCH, { raw_hex_bytes: ['ab', 'x'] }), 400, 'HEX_INVALID');
   refused(await node.post(BATCH, { raw_hex_bytes: ['ab', {}] }), 400, 'HEX_INVALID');
   refused(await node.post(BATCH, { raw_hex_bytes: { length: 2 } }), 400, 'INVALID_REQUEST');
-  refused(await node.post(SINGLE, { raw_hex_bytes: 'ab'.repeat(40_000) }), 413, 'BODY_TOO_LARGE');
+  refused(await node.post(SINGLE, { raw_hex_bytes: 'ab'.repeat(270_000) }), 413, 'BODY_TOO_LARGE');
   // Each time: a connection cut while the client still writes would sometimes lose the answer.
   for (let times = 0; times < 5; times++) {
     refused(await node.post(BATCH, { raw_hex_bytes: ['ab'.repeat(5 << 20)] }), 413, 'BODY_TOO_LARGE');

@@ -88,6 +88,12 @@ export function hasFeature(params: Params, name: FeatureName): boolean {
   return readFeature(params, name).isEnabled;
 }
 
+/** True if a feature is on in the block of this height. @param parent the parameters in the state before the block */
+export function hasFeatureAt(parent: Params, name: FeatureName, height: bigint): boolean {
+  const { isEnabled, switchHeight } = readFeature(parent, name);
+  return isEnabled !== (switchHeight === height);
+}
+
 /** The earliest version or feature, in force or scheduled, that this software lacks; null if there is none. */
 export function findUnsupported(params: Params): Unsupported | null {
   const found: Unsupported[] = [];

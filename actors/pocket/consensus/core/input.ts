@@ -35,7 +35,7 @@ export type Input =
   | { kind: 'executed'; id: number }
   /** How many blocks of a run were executed. */
   | { kind: 'executedRun'; id: number; count: number }
-  | { kind: 'committed'; id: number; validators: Tip['validators'] }
+  | ({ kind: 'committed'; id: number } & Pick<Tip, 'validators' | 'hasIbc'>)
   /** A block from the database or from another validator, or null if it was not found. */
   | { kind: 'block'; id: number; block: Uint8Array | null }
   | { kind: 'blocks'; id: number; blocks: SyncedBlock[] }

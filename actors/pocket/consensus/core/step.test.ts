@@ -105,6 +105,16 @@ for (const [reason, changes] of BAD_BLOCKS) {
   });
 }
 
+test('with IBC, a new block more than a minute behind the local clock is rejected', () => {
+  const votesFor = (ageMs: number, hasIbc: boolean): number => {
+    const node = new Harness(replica!, {}, hasIbc);
+    node.take(prepare(block({ timestamp_ms: BigInt(NOW_MS - ageMs) })));
+    assert.equal(node.reasons().includes('time_behind'), node.state.view.round === 1);
+    return node.votes(STEP_PREPARE).length;
+  };
+  assert.deepEqual([votesFor(60_000, true), votesFor(60_001, true), votesFor(60_001, false)], [1, 0, 1]);
+});
+
 test('a block that does not match its hash, is too large, or fails execution is rejected', () => {
   const other = block({ timestamp_ms: BigInt(NOW_MS - 1) });
   const wrong = new Harness(replica!);

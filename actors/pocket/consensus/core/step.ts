@@ -195,7 +195,7 @@ function onResponse(s: State, input: Answer) {
       if (question.kind === 'executeRun') onRunExecuted(s, question.blocks, input.count);
       return;
     case 'committed':
-      if (question.kind === 'commit') onCommitted(s, question.after, input.validators);
+      if (question.kind === 'commit') onCommitted(s, question.after, input);
       return;
     case 'block':
       if (question.kind === 'load' || question.kind === 'fetchBlock') onSearchResponse(s, question, input.block);

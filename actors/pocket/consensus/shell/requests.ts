@@ -3,10 +3,9 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../chain/blocks/sync.ts';
-import type { Validator } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
-import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import type { PersistenceProtocol, Tip } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
 import type { CoreRequest, PeerRequest, RestoreRequest } from '../core/effect.ts';
@@ -97,7 +96,7 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
       return { kind: 'executedRun', id, count: executed };
     }
     case 'commit':
-      return { kind: 'committed', id, validators: await commit(peers, ask, trace) };
+      return { kind: 'committed', id, ...(await commit(peers, ask, trace)) };
     case 'load': {
       const { block } = await peers.persistence.ask('block', { blockHash: ask.blockHash });
       return { kind: 'block', id, block };
@@ -143,10 +142,10 @@ async function commit(
   peers: Peers,
   ask: Extract<CoreRequest, { kind: 'commit' }>,
   trace: string,
-): Promise<Validator[]> {
+): Promise<Pick<Tip, 'validators' | 'hasIbc'>> {
   const { blockHash, commitQc } = ask;
-  const { validators } = await peers.persistence.ask('commit', { blockHash, commitQc }, { trace });
-  return validators;
+  const { validators, hasIbc } = await peers.persistence.ask('commit', { blockHash, commitQc }, { trace });
+  return { validators, hasIbc };
 }
 
 /** The timeout for fetching the block of a round from one validator. After that, the next validator is asked. */

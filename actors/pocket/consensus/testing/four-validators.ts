@@ -131,7 +131,7 @@ export class Harness {
   /** The validators of the next height. */
   nextValidators: Validator[] = [...set.list];
 
-  constructor(self: Uint8Array, record: Partial<Parameters<typeof begin>[0]['record']> = {}) {
+  constructor(self: Uint8Array, record: Partial<Parameters<typeof begin>[0]['record']> = {}, hasIbc = false) {
     const settings: Settings = {
       networkId: NETWORK,
       self,
@@ -140,6 +140,7 @@ export class Harness {
     };
     const list = [...set.list];
     const tip = {
+      hasIbc,
       height: 0n,
       blockHash: GENESIS,
       stateHash: GENESIS,

@@ -49,8 +49,8 @@ async function commitBranch(
     return { block, commitQc: path[index + 1]?.header.quorumCertificate ?? commitQc, isSaved: store.saved.has(block) };
   });
   if (decided.length > 0) await write(store, decided, envelope);
-  const { header, validators } = chain.state.tip;
-  return { height: header.height, validators: [...validators.active.list] };
+  const { height, validators, hasIbc } = chain.tip;
+  return { height, validators, hasIbc };
 }
 
 async function write(store: Store, decided: readonly DecidedBlock[], { deadlineMs, trace }: Envelope): Promise<void> {

@@ -49,9 +49,9 @@ export function commitDecided(s: State) {
 /**
  * Handles a completed commit and enters the next height.
  * @param after later blocks that were committed together with the block of this height
- * @param validators the validator set of the next height
+ * @param next the terms of the next height
  */
-export function onCommitted(s: State, after: readonly DecidedBlock[], validators: Tip['validators']) {
+export function onCommitted(s: State, after: readonly DecidedBlock[], next: Pick<Tip, 'validators' | 'hasIbc'>) {
   const { decided } = s;
   const found = decided && getKnownBlock(s, decided.qc.blockHash);
   if (!decided || !found) return;
@@ -66,7 +66,8 @@ export function onCommitted(s: State, after: readonly DecidedBlock[], validators
   const { qc, bytes: commitQc } = certified;
   const voters = [...s.validators.list];
   const beacon = header.beacon && { beacon: beaconOf(header) };
-  enterHeight(s, { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, validators, ...beacon });
+  const tip = { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, ...beacon };
+  enterHeight(s, { ...tip, validators: next.validators, ...(next.hasIbc && { hasIbc: true }) });
 }
 
 export function onCommitFailed(s: State, code: string) {

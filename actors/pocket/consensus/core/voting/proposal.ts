@@ -7,6 +7,8 @@ import { type Proposal, type State, wallClockMs } from '../state.ts';
 import { isEarlierPrepareQc, isRoundJustified, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
 
 const NONE = new Uint8Array();
+/** With IBC, a leader could otherwise use an old time after a halt, and so revive an expired client. */
+const MAX_TIME_BEHIND_MS = 60_000;
 
 /** Why a PREPARE proposal is rejected. Either the leader broke a rule or the local clock is wrong. */
 export type RejectionReason =
@@ -18,6 +20,7 @@ export type RejectionReason =
   | 'wrong_proposer'
   | 'time_not_after_parent'
   | 'time_ahead'
+  | 'time_behind'
   | 'parent_qc_differs'
   | 'timeout_invalid'
   | 'justify_invalid'
@@ -57,5 +60,6 @@ function validateNewBlock(
   if (!equalBytes(header.proposerAddress, leader)) return 'wrong_proposer';
   if (header.timestamp_ms <= s.tip.timestamp_ms) return 'time_not_after_parent';
   if (header.timestamp_ms > BigInt(wallClockMs(s) + s.settings.maxClockDriftMs)) return 'time_ahead';
+  if (s.tip.hasIbc && header.timestamp_ms < wallClockMs(s) - MAX_TIME_BEHIND_MS) return 'time_behind';
   return null;
 }
