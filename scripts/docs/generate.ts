@@ -6,11 +6,12 @@ import { configReference, configSchemaReference } from './config.ts';
 import { DASHBOARDS } from './dashboards/dashboards.ts';
 import { grafanaJson } from './dashboards/panels.ts';
 import { errorsReference } from './errors.ts';
+import { chartValuesSchema, chartYaml } from './helm-chart.ts';
 import { metricsReference } from './metrics.ts';
 import { openapiReference } from './openapi.ts';
 
 /**
- * Generates docs/reference and the dashboards from the code (`npm run docs`). With --check it writes nothing and exits
+ * Generates docs/reference, the dashboards and parts of the Helm chart from the code (`npm run docs`). With --check it writes nothing and exits
  * with 1 if any file is out of date.
  */
 
@@ -27,13 +28,20 @@ const GENERATED: Readonly<Record<string, Generator>> = {
   'docs/reference/config.md': configReference,
   'docs/reference/config.schema.json': configSchemaReference,
   'docs/reference/cli.md': cliReference,
+  'deploy/helm/potoroo/Chart.yaml': chartYaml,
+  'deploy/helm/potoroo/values.schema.json': chartValuesSchema,
   ...Object.fromEntries(
-    Object.entries(DASHBOARDS).map(([name, dashboard]) => [
-      `deploy/grafana/${name}.json`,
-      () => grafanaJson(name, dashboard),
+    Object.entries(DASHBOARDS).flatMap(([name, dashboard]) => [
+      [`deploy/grafana/${name}.json`, () => grafanaJson(name, dashboard)],
+      // A chart can read only its own files.
+      [`deploy/helm/potoroo/dashboards/potoroo-${name}.json`, () => minify(grafanaJson(name, dashboard))],
     ]),
   ),
 };
+
+function minify(json: string): string {
+  return `${JSON.stringify(JSON.parse(json))}\n`;
+}
 
 async function main(check: boolean): Promise<number> {
   const stale: string[] = [];

@@ -1,0 +1,190 @@
+{{/* What all pods share, including that of the Job. */}}
+{{- define "potoroo.podSettings" -}}
+# A Service named potoroo-… would add POTOROO_… variables.
+enableServiceLinks: false
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{- define "potoroo.containerSettings" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+{{- end }}
+
+{{/* The schema of the workload .name in an external database. It has at most 40 characters, with a pod's index. */}}
+{{- define "potoroo.databaseSchema" -}}
+{{- gt (len .name) 36 | ternary (printf "%s-%s" (trunc 27 .name) (sha256sum .name | trunc 8)) .name | replace "-" "_" -}}
+{{- end }}
+
+{{/* The pod template of a workload: .root, .role, and an entry of potoroo.workloads. */}}
+{{- define "potoroo.pod" -}}
+{{- $root := .root -}}
+{{- $values := get $root.Values (include "potoroo.valuesKey" .) -}}
+{{- $network := $root.Values.network -}}
+{{- $isNode := has .role (list "validator" "full-node") -}}
+{{- $genesis := $isNode | ternary (include "potoroo.genesisConfigMap" $root) "" -}}
+{{- $config := include "potoroo.config" . -}}
+metadata:
+  labels: {{- include "potoroo.selector" . | nindent 4 }}
+  annotations: {{- merge (dict "checksum/config" (sha256sum $config)) $values.podAnnotations | toYaml | nindent 4 }}
+spec:
+  {{- include "potoroo.podSettings" $root | nindent 2 }}
+  automountServiceAccountToken: false
+  # The pause container becomes the init process, which reaps the database's processes.
+  shareProcessNamespace: true
+  terminationGracePeriodSeconds: {{ div (dig .role "drain_timeout_ms" ($isNode | ternary 0 30000) (fromJson $config) | int) 1000 | add 30 }}
+  {{- with $values.nodeSelector }}
+  nodeSelector: {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- with $values.tolerations }}
+  tolerations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+  affinity:
+    {{- if $values.affinity }}
+    {{- toYaml $values.affinity | nindent 4 }}
+    {{- else }}
+    podAntiAffinity:
+      preferredDuringSchedulingIgnoredDuringExecution:
+        - weight: 100
+          podAffinityTerm:
+            topologyKey: kubernetes.io/hostname
+            labelSelector:
+              matchLabels: {{- include "potoroo.selector" (omit . "name") | nindent 16 }}
+    {{- end }}
+  initContainers:
+    - name: prepare-home
+      {{- include "potoroo.containerSettings" $root | nindent 6 }}
+      args:
+        - kubernetes
+        - prepare-home
+        - --home=/var/lib/potoroo
+        - --config=/etc/potoroo/config/config.json
+        {{- if $genesis }}
+        - --genesis=/etc/potoroo/genesis/genesis.json
+        {{- else if $isNode }}
+        - {{ printf "--genesis-from=%s" $network.genesisFrom | quote }}
+        {{- end }}
+        {{- if and $isNode $network.genesisHash }}
+        - --genesis-hash={{ $network.genesisHash }}
+        {{- end }}
+        {{- if .secret }}
+        - --{{ .role }}-key=/etc/potoroo/key/key.json
+        {{- end }}
+      {{- with $values.env }}
+      env: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      resources: {{- toYaml $values.resources | nindent 8 }}
+      volumeMounts:
+        - { name: home, mountPath: /var/lib/potoroo }
+        - { name: tmp, mountPath: /tmp }
+        - { name: config, mountPath: /etc/potoroo/config, readOnly: true }
+        {{- if $genesis }}
+        - { name: genesis, mountPath: /etc/potoroo/genesis, readOnly: true }
+        {{- end }}
+        {{- if .secret }}
+        - { name: key, mountPath: /etc/potoroo/key, readOnly: true }
+        {{- end }}
+  containers:
+    - name: potoroo
+      {{- include "potoroo.containerSettings" $root | nindent 6 }}
+      args: {{ $isNode | ternary (list "start") (list .role "start") | toJson }}
+      env:
+        - { name: POTOROO_HOME, value: /var/lib/potoroo }
+        {{- with .announce }}
+        - { name: POTOROO_P2P__ANNOUNCE, value: {{ list (include "potoroo.multiaddr" .) | toJson | quote }} }
+        {{- end }}
+        {{- if .encrypted }}
+        - { name: POTOROO_{{ $isNode | ternary "SIGNER" (upper .role) }}__PASSWORD_FILE, value: /etc/potoroo/password/password }
+        {{- end }}
+        {{- if $values.databaseSecret }}
+        - name: POD_INDEX
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+        - { name: POTOROO_DATABASE__SCHEMA, value: "{{ include "potoroo.databaseSchema" . }}_$(POD_INDEX)" }
+        - { name: POTOROO_DATABASE__URL__FILE, value: /etc/potoroo/database/url }
+        {{- end }}
+        {{- with $values.env }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      ports:
+        - { name: http, containerPort: {{ include "potoroo.httpPort" . }} }
+        - { name: metrics, containerPort: 9100 }
+        {{- if $isNode }}
+        - { name: p2p, containerPort: 42069 }
+        {{- end }}
+      # An hour, because a new version may have to convert a large database.
+      startupProbe:
+        httpGet: { path: /v1/health, port: http }
+        periodSeconds: 2
+        timeoutSeconds: 5
+        failureThreshold: 1800
+      # The process restarts its own actors. Kubernetes steps in only after a minute without a response.
+      livenessProbe:
+        httpGet: { path: /v1/health, port: http }
+        periodSeconds: 10
+        timeoutSeconds: 5
+        failureThreshold: 6
+      readinessProbe:
+        httpGet: { path: {{ include "potoroo.readinessPath" . }}, port: http }
+        periodSeconds: 5
+        timeoutSeconds: 5
+        failureThreshold: 3
+      resources: {{- toYaml $values.resources | nindent 8 }}
+      volumeMounts:
+        - { name: home, mountPath: /var/lib/potoroo }
+        - { name: tmp, mountPath: /tmp }
+        {{- if .encrypted }}
+        - { name: password, mountPath: /etc/potoroo/password, readOnly: true }
+        {{- end }}
+        {{- if $values.databaseSecret }}
+        - { name: database, mountPath: /etc/potoroo/database, readOnly: true }
+        {{- end }}
+  volumes:
+    {{- if eq .role "gateway" }}
+    - { name: home, emptyDir: {} }
+    {{- end }}
+    - { name: tmp, emptyDir: {} }
+    - name: config
+      configMap: { name: {{ include "potoroo.fullname" $root }}-{{ .role }}-config }
+    {{- with $genesis }}
+    - name: genesis
+      configMap: { name: {{ quote . }} }
+    {{- end }}
+    {{- with .secret }}
+    {{- include "potoroo.secretVolume" (dict "name" "key" "secret" . "entry" "key.json") | nindent 4 }}
+    {{- end }}
+    {{- if .encrypted }}
+    {{- include "potoroo.secretVolume" (dict "name" "password" "secret" .secret "entry" "password") | nindent 4 }}
+    {{- end }}
+    {{- with $values.databaseSecret }}
+    {{- include "potoroo.secretVolume" (dict "name" "database" "secret" . "entry" "url") | nindent 4 }}
+    {{- end }}
+{{- end }}
+
+{{/* /v1/ready needs every service, so with several of them one dead backend would stop the others. */}}
+{{- define "potoroo.readinessPath" -}}
+{{- if has .role (list "validator" "full-node") -}}
+/v1/health/ready
+{{- else -}}
+{{- with (get .root.Values .role).readinessService }}/v1/ready/{{ . }}{{ else }}/v1/ready{{ end -}}
+{{- end -}}
+{{- end }}
+
+{{/* One entry of a Secret, with mode 0440. */}}
+{{- define "potoroo.secretVolume" -}}
+- name: {{ .name }}
+  secret:
+    secretName: {{ quote .secret }}
+    defaultMode: 288
+    items:
+      - { key: {{ .entry }}, path: {{ .entry }} }
+{{- end }}

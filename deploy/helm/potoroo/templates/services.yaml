@@ -1,0 +1,40 @@
+{{- $workloads := include "potoroo.workloads" . | fromJson }}
+{{- range $role := list "validator" "full-node" }}
+{{- range get $workloads $role }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ quote .name }}
+  labels: {{- include "potoroo.labels" $ | nindent 4 }}
+spec:
+  clusterIP: None
+  # A node needs peers to become ready.
+  publishNotReadyAddresses: true
+  selector: {{- include "potoroo.selector" (dict "root" $ "role" $role "name" .name) | nindent 4 }}
+  ports:
+    - { name: p2p, port: 42069, targetPort: p2p }
+    - { name: http, port: 50832, targetPort: http }
+{{- if .service }}
+---
+{{ include "potoroo.service" (dict "root" $ "role" $role "name" .name "serviceName" (printf "%s-p2p" .name) "service" .service "isP2p" true) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- with include "potoroo.rpcRole" . }}
+---
+{{ include "potoroo.service" (dict "root" $ "role" . "serviceName" (printf "%s-rpc" (include "potoroo.fullname" $)) "service" $.Values.rpc.service) }}
+  # A client that moved between nodes could see the height go back.
+  sessionAffinity: ClientIP
+{{- end }}
+
+{{- range $workloads.servicer }}
+---
+{{ include "potoroo.service" (dict "root" $ "role" "servicer" "name" .name "serviceName" .name "service" .service) }}
+{{- end }}
+
+{{- range $workloads.gateway }}
+---
+{{ include "potoroo.service" (dict "root" $ "role" "gateway" "serviceName" .name "service" $.Values.gateway.service) }}
+{{- end }}

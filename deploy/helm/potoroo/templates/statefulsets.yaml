@@ -1,0 +1,43 @@
+{{- $workloads := include "potoroo.workloads" . | fromJson }}
+{{- range $role := list "validator" "full-node" "servicer" }}
+{{- range get $workloads $role }}
+{{- $workload := set (set . "role" $role) "root" $ }}
+{{- $values := get $.Values (include "potoroo.valuesKey" $workload) }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ quote .name }}
+  labels:
+    {{- include "potoroo.labels" $ | nindent 4 }}
+    app.kubernetes.io/component: {{ $role }}
+spec:
+  {{- if .secret }}
+  # Never scale this: a second pod would sign with the same key.
+  replicas: 1
+  {{- else }}
+  replicas: {{ $values.replicas }}
+  {{- end }}
+  serviceName: {{ quote .name }}
+  # With OrderedReady, a pod that never becomes ready would block the update that repairs it.
+  podManagementPolicy: Parallel
+  {{- if eq $role "validator" }}
+  updateStrategy:
+    type: {{ $values.updateStrategy | default ($.Values.devnet.enabled | ternary "RollingUpdate" "OnDelete") }}
+  {{- end }}
+  selector:
+    matchLabels: {{- include "potoroo.selector" $workload | nindent 6 }}
+  template: {{- include "potoroo.pod" $workload | nindent 4 }}
+  volumeClaimTemplates:
+    - metadata:
+        name: home
+      spec:
+        accessModes: [{{ $.Values.persistence.accessMode }}]
+        {{- with $.Values.persistence.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ $values.storage }}
+{{- end }}
+{{- end }}

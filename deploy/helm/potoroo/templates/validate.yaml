@@ -1,0 +1,101 @@
+{{/*
+Renders nothing. values.schema.json checks names, types and ranges. This file checks formats and combinations, for which
+a schema error could not say what to do.
+*/}}
+
+{{- define "potoroo.requireFormat" -}}
+{{- if and .value (not (regexMatch .pattern .value)) }}{{ fail (printf "%s is %q: use %s" .field .value .fix) }}{{ end -}}
+{{- end }}
+
+{{- $v := .Values }}
+{{- $network := $v.network }}
+{{- $workloads := include "potoroo.workloads" . | fromJson }}
+{{- $hasNode := include "potoroo.rpcRole" . }}
+
+{{- /* Formats */}}
+{{- $name := dict "pattern" "^[a-z]([a-z0-9-]{0,50}[a-z0-9])?$" "fix" "at most 52 lowercase letters, digits and dashes, beginning with a letter" }}
+{{- $address := dict "pattern" "^(/.+|([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:]+\\]):[1-9][0-9]{0,4})$" "fix" "host:port or a multiaddr, such as node.example.org:42069" }}
+{{- $checks := list
+  (dict "field" "the name of the release" "value" (include "potoroo.fullname" .) "pattern" "^[a-z]([a-z0-9-]{0,36}[a-z0-9])?$" "fix" "fullnameOverride to set at most 38 lowercase letters, digits and dashes, beginning with a letter")
+  (dict "field" "image.repository" "value" $v.image.repository "pattern" "^(.+/)?[^/:]+(@sha256)?$" "fix" "a repository without a tag, and put the tag in image.tag")
+  (dict "field" "network.genesisHash" "value" $network.genesisHash "pattern" "^[0-9A-Fa-f]{64}$" "fix" "the 64 hex digits that sha256sum prints")
+  (dict "field" "network.genesisFrom" "value" $network.genesisFrom "pattern" "^https?://.+" "fix" "the URL of a node's API, such as https://rpc.example.org")
+  (dict "field" "monitoring.serviceMonitor.interval" "value" $v.monitoring.serviceMonitor.interval "pattern" "^[0-9]+[smh]$" "fix" "a duration such as 15s")
+}}
+{{- range $role := list "validator" "fullNode" "servicer" }}
+  {{- $checks = append $checks (dict "field" (printf "%s.storage" $role) "value" (get $v $role).storage "pattern" "^[0-9]+(\\.[0-9]+)?[MGT]i?$" "fix" "a size such as 10Gi") }}
+{{- end }}
+{{- range $role := list "servicer" "gateway" }}
+  {{- $checks = append $checks (dict "field" (printf "%s.readinessService" $role) "value" (get $v $role).readinessService "pattern" "^[0-9A-Za-z]{4}$" "fix" "a service ID of four letters or digits, such as \"0021\"") }}
+{{- end }}
+{{- range $i, $account := $v.devnet.accounts }}
+  {{- $checks = append $checks (dict "field" (printf "devnet.accounts[%d]" $i) "value" $account "pattern" "^[0-9A-Fa-f]{40}$" "fix" "an address of 40 hex digits") }}
+{{- end }}
+{{- range $i, $peer := $network.peers }}
+  {{- $checks = append $checks (merge (dict "field" (printf "network.peers[%d]" $i) "value" $peer) $address) }}
+{{- end }}
+{{- $secrets := list }}
+{{- range $role := list "validator" "servicer" }}
+  {{- range $i, $key := (get $v $role).keys }}
+    {{- $field := printf "%s.keys[%d]" $role $i }}
+    {{- $checks = append $checks (merge (dict "field" (printf "%s.secret" $field) "value" .secret) $name) }}
+    {{- $checks = append $checks (merge (dict "field" (printf "%s.announce" $field) "value" .announce) $address) }}
+    {{- if has .secret $secrets }}
+      {{- fail (printf "%s.secret is %q, which is listed twice: give each pod a key of its own, or both would sign with it" $field .secret) }}
+    {{- end }}
+    {{- $secrets = append $secrets .secret }}
+  {{- end }}
+{{- end }}
+{{- range $checks }}{{ include "potoroo.requireFormat" . }}{{ end }}
+
+{{- /* A DevNet or an existing network */}}
+{{- $sources := compact (list $network.genesis $network.genesisConfigMap $network.genesisFrom) }}
+{{- if $v.devnet.enabled }}
+  {{- $own := dict "network.genesis" $network.genesis "network.genesisConfigMap" $network.genesisConfigMap "network.genesisFrom" $network.genesisFrom "validator.keys" $v.validator.keys "servicer.keys" $v.servicer.keys "gateway.key.secret" $v.gateway.key.secret "gateway.key.encrypted" $v.gateway.key.encrypted }}
+  {{- range $field, $value := $own }}
+    {{- if $value }}{{ fail (printf "%s is set, but a DevNet creates its own keys and genesis: set devnet.enabled to false" $field) }}{{ end }}
+  {{- end }}
+  {{- range $entry, $field := dict "chain_id" "chainId" "validators" "validators" "accounts" "accounts" }}
+    {{- if hasKey $v.devnet.genesis $entry }}{{ fail (printf "devnet.genesis.%s is generated: use devnet.%s" $entry $field) }}{{ end }}
+  {{- end }}
+{{- else if $hasNode }}
+  {{- if ne (len $sources) 1 }}
+    {{- fail "devnet.enabled is false: set exactly one of network.genesis, network.genesisConfigMap and network.genesisFrom" }}
+  {{- end }}
+  {{- if and $network.genesisFrom (not $network.genesisHash) }}
+    {{- fail "network.genesisHash is empty, but network.genesisFrom needs it: set the SHA-256 of the genesis file, from a source you trust" }}
+  {{- end }}
+  {{- if not (or $network.peers $workloads.validator) }}
+    {{- fail "network.peers is empty: add the host:port of a node of the network" }}
+  {{- end }}
+{{- end }}
+
+{{- /* Configuration */}}
+{{- $managed := dict
+  "p2p.peers" "use network.peers"
+  "database.url" "put the URL in a Secret, and name it in validator.databaseSecret or fullNode.databaseSecret"
+  "signer.key_file" "use validator.keys"
+  "signer.password_file" "use validator.keys[].encrypted"
+}}
+{{- range list "p2p.listen" "rpc.host" "rpc.port" "telemetry.host" "telemetry.port" "servicer.host" "servicer.port" "servicer.metrics_port" "gateway.host" "gateway.port" "gateway.metrics_port" }}
+  {{- $_ := set $managed . "remove it, because the probes and Services depend on it" }}
+{{- end }}
+{{- range $field, $config := dict "config" $v.config "validator.config" $v.validator.config "fullNode.config" $v.fullNode.config "servicer.config" $v.servicer.config "gateway.config" $v.gateway.config }}
+  {{- range $path, $fix := $managed }}
+    {{- $parts := splitList "." $path }}
+    {{- if hasKey (get $config (first $parts) | default dict) (last $parts) }}
+      {{- fail (printf "%s.%s is set by the chart: %s" $field $path $fix) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- range $role := list "servicer" "gateway" }}
+  {{- if get $workloads $role }}
+    {{- $section := get (include "potoroo.config" (dict "root" $ "role" $role) | fromJson) $role }}
+    {{- if not $section.node_url }}
+      {{- fail (printf "%s.config.%s.node_url is empty, and the release has no node: set it, or raise fullNode.replicas" $role $role) }}
+    {{- end }}
+    {{- if not (or (eq $role "gateway") $section.services $v.servicer.env) }}
+      {{- fail "servicer.config.servicer.services is empty: add a backend, such as {\"0021\": {url: \"http://geth:8545\"}}" }}
+    {{- end }}
+  {{- end }}
+{{- end }}

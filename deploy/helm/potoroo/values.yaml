@@ -1,0 +1,157 @@
+# The defaults create a DevNet: four validators, a full node, a servicer and a gateway.
+# docs/operate/kubernetes.md has examples.
+
+# Prefix of all names, at most 38 characters. Default: the release name, followed by -potoroo unless it contains that.
+fullnameOverride: ""
+
+image:
+  repository: potoroo
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# A new network, whose keys and genesis a Job creates. Disable it to join an existing network.
+devnet:
+  enabled: true
+  # Validators and servicers that are added after the first installation must be staked by hand.
+  validators: 4
+  servicers: 1
+  # The remaining settings apply only to the first installation.
+  # Default: devnet- and 8 random hex digits.
+  chainId: ""
+  # Addresses that get 100 million POKT each.
+  accounts: []
+  # Entries of the genesis file, such as {block_interval_ms: 1000, params: {blocks_per_session: 20}}.
+  genesis: {}
+
+# An existing network. Set exactly one of genesis, genesisConfigMap and genesisFrom.
+network:
+  # The text of the genesis file: --set-file network.genesis=genesis.json
+  genesis: ""
+  # A ConfigMap with the entry genesis.json.
+  genesisConfigMap: ""
+  # The URL of a node's API, for a genesis file above 1 MB. Needs genesisHash.
+  genesisFrom: ""
+  # The SHA-256 of the genesis file.
+  genesisHash: ""
+  # host:port or multiaddrs.
+  peers: []
+
+# Keys of config.json for all pods (docs/reference/config.md). The `config` of a role overrides them.
+config: {}
+
+validator:
+  # Your own validators, on an existing network. Each gets a StatefulSet with the name of its Secret.
+  # - secret: alice                    # has the entry key.json
+  #   encrypted: true                  # the Secret also has the entry password
+  #   announce: node.example.org:42069 # where peers outside the cluster reach it
+  #   service: {type: LoadBalancer}    # creates the Service alice-p2p
+  keys: []
+  # RollingUpdate restarts all validators at once. With OnDelete, a pod is replaced when you delete it.
+  # Default: RollingUpdate on a DevNet, otherwise OnDelete.
+  updateStrategy: ""
+  # A Secret whose entry `url` is the URL of an external PostgreSQL. Default: an embedded server on the volume.
+  databaseSecret: ""
+  storage: 10Gi
+  config: {}
+  # Environment variables, such as POTOROO_… settings that come from a Secret.
+  env: []
+  resources:
+    requests: { cpu: 250m, memory: 512Mi }
+    limits: { memory: 2Gi }
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  # Default: prefer a different machine for each pod of the role.
+  affinity: {}
+
+fullNode:
+  replicas: 1
+  databaseSecret: ""
+  storage: 10Gi
+  config: {}
+  env: []
+  resources:
+    requests: { cpu: 250m, memory: 512Mi }
+    limits: { memory: 2Gi }
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+servicer:
+  # Your own servicers, on an existing network. Each gets a StatefulSet and a Service with the name of its Secret.
+  # - {secret: bob, encrypted: false, service: {type: LoadBalancer}}
+  keys: []
+  storage: 2Gi
+  # The pod is ready while this service can be relayed. Default: all of them.
+  readinessService: ""
+  # Backends go here: {servicer: {services: {"0021": {url: "http://geth:8545"}}}}. A DevNet also serves its own API as 0001.
+  config: {}
+  env: []
+  resources:
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 1Gi }
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+gateway:
+  # On an existing network, a gateway runs only if key.secret is set.
+  replicas: 1
+  key:
+    secret: ""
+    encrypted: false
+  # The pod is ready while this service can be relayed. Default: all of them.
+  readinessService: ""
+  service:
+    type: ClusterIP
+    annotations: {}
+  config: {}
+  env: []
+  resources:
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 1Gi }
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+# The HTTP API of the full nodes, or of the validators if there is no full node. It has no authentication and no TLS.
+rpc:
+  service:
+    type: ClusterIP
+    annotations: {}
+
+persistence:
+  # Default: the cluster's default class.
+  storageClass: ""
+  # Use ReadWriteOnce only if the storage class lacks ReadWriteOncePod.
+  accessMode: ReadWriteOncePod
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+# Lets a drain evict one pod of each role at a time.
+podDisruptionBudget:
+  enabled: true
+
+monitoring:
+  # Needs the Prometheus Operator.
+  serviceMonitor:
+    enabled: false
+    interval: 15s
+    labels: {}
+  # ConfigMaps for the dashboard sidecar of Grafana's chart.
+  dashboards:
+    enabled: false
+    labels:
+      grafana_dashboard: "1"

@@ -1,0 +1,75 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import type { KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
+import { until } from '../../support/command.ts';
+import { startControlPlane } from './control-plane.ts';
+import { Kubelet } from './kubelet.ts';
+
+const PROGRAMS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm'];
+const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
+const DELETE_MS = 180_000;
+
+/** A real control plane, with a stand-in for its nodes. */
+export interface Cluster {
+  /** With an administrator's rights. */
+  readonly api: KubernetesApi;
+  readonly kubelet: Kubelet;
+  readonly kubeconfig: string;
+  /** For scratch files. It also has all logs. */
+  readonly directory: string;
+  /** Resolves with the standard output, or rejects with all output in the message. */
+  kubectl(args: readonly string[], input?: string): Promise<string>;
+  helm(args: readonly string[]): Promise<string>;
+  /** The namespace enforces Pod Security `restricted`. */
+  createNamespace(name: string): Promise<void>;
+  /** Resolves when the processes of its pods have ended. */
+  deleteNamespace(name: string): Promise<void>;
+  stop(): Promise<void>;
+}
+
+export function findMissingPrograms(): string[] {
+  const directories = (process.env.PATH ?? '').split(delimiter);
+  return PROGRAMS.filter((program) => !directories.some((directory) => existsSync(join(directory, program))));
+}
+
+export async function startCluster(directory: string): Promise<Cluster> {
+  const controlPlane = await startControlPlane(directory);
+  const { api, access, kubeconfig } = controlPlane;
+  const kubelet = new Kubelet({ api, access, directory, dnsFile: join(directory, 'dns.json') });
+  // Nothing else is inherited, so that neither tool can reach the user's own cluster.
+  const env = { PATH: process.env.PATH, HOME: directory, KUBECONFIG: kubeconfig };
+  const run = (program: string, args: readonly string[], input = ''): Promise<string> =>
+    new Promise((resolve, reject) => {
+      const child = execFile(program, args, { env, maxBuffer: MAX_OUTPUT_BYTES }, (error, stdout, stderr) =>
+        error ? reject(new Error(`${program} ${args.join(' ')} failed:\n${stdout}${stderr}`)) : resolve(stdout),
+      );
+      // A program that exits without reading its input is reported through its exit code.
+      child.stdin!.on('error', () => undefined).end(input);
+    });
+  return {
+    api,
+    kubelet,
+    kubeconfig,
+    directory,
+    kubectl: (args, input) => run('kubectl', args, input),
+    helm: (args) => run('helm', args),
+    async createNamespace(name) {
+      const labels = Object.fromEntries(
+        ['enforce', 'warn'].map((mode) => [`pod-security.kubernetes.io/${mode}`, 'restricted']),
+      );
+      await api.request('POST', '/api/v1/namespaces', { metadata: { name, labels } });
+      const account = `/api/v1/namespaces/${name}/serviceaccounts/default`;
+      await until(`the service account of ${name}`, async () => (await api.get(account)) !== null);
+    },
+    async deleteNamespace(name) {
+      await api.request('DELETE', `/api/v1/namespaces/${name}`);
+      const isEmpty = () => kubelet.running().every(({ namespace }) => namespace !== name);
+      await until(`the end of the pods in ${name}`, isEmpty, DELETE_MS);
+    },
+    async stop() {
+      await kubelet.stop();
+      await controlPlane.stop();
+    },
+  };
+}

@@ -1,0 +1,111 @@
+import { generateKeyPairSync, randomBytes } from 'node:crypto';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type ApiAccess, KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
+import { chooseAdditionalPorts } from '../../../cli/commands/localnet/ports.ts';
+import { until } from '../../support/command.ts';
+import { Child } from './child.ts';
+import { writeKubeconfig } from './kubeconfig.ts';
+
+/** An overloaded machine needs more than a minute. */
+const START_MS = 240_000;
+const CONTROLLERS = [
+  'statefulset',
+  'deployment',
+  'replicaset',
+  'job',
+  'disruption',
+  'garbagecollector',
+  'serviceaccount',
+  'namespace',
+  'pvc-protection',
+  'root-ca-cert-publisher',
+];
+
+export interface ControlPlane {
+  /** An administrator's access. */
+  readonly access: ApiAccess;
+  readonly api: KubernetesApi;
+  readonly kubeconfig: string;
+  stop(): Promise<void>;
+}
+
+/** Starts etcd, kube-apiserver and kube-controller-manager on 127.0.0.1. Their logs are in `directory`. */
+export async function startControlPlane(directory: string): Promise<ControlPlane> {
+  const at = (name: string): string => join(directory, name);
+  const children = new Map<string, Child>();
+  const start = (program: string, flags: Readonly<Record<string, string | number | boolean>>): void => {
+    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+    const env = { PATH: process.env.PATH };
+    children.set(program, new Child({ program, args, env, cwd: directory }, at(`${program}.log`)));
+  };
+  const waitFor = <T>(what: string, look: () => T | false | Promise<T | false>): Promise<T> =>
+    until(
+      what,
+      () => {
+        const [ended] = [...children].find(([, child]) => !child.isRunning) ?? [];
+        if (ended !== undefined) throw new Error(`${ended} exited: see ${at(`${ended}.log`)}`);
+        return look();
+      },
+      START_MS,
+    );
+
+  const [clientPort, peerPort, apiPort] = await chooseAdditionalPorts([], 3);
+  const etcd = `http://127.0.0.1:${clientPort}`;
+  const etcdPeer = `http://127.0.0.1:${peerPort}`;
+  const token = randomBytes(16).toString('hex');
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  writeFileSync(at('tokens.csv'), `${token},admin,1,system:masters\n`, { mode: 0o600 });
+  writeFileSync(at('signing.key'), privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 });
+  start('etcd', {
+    'data-dir': at('etcd'),
+    'listen-client-urls': etcd,
+    'advertise-client-urls': etcd,
+    'listen-peer-urls': etcdPeer,
+    'initial-advertise-peer-urls': etcdPeer,
+    'initial-cluster': `default=${etcdPeer}`,
+    'unsafe-no-fsync': true,
+  });
+  start('kube-apiserver', {
+    'etcd-servers': etcd,
+    'bind-address': '127.0.0.1',
+    'advertise-address': '127.0.0.1',
+    'endpoint-reconciler-type': 'none',
+    'secure-port': apiPort!,
+    'cert-dir': at('certs'),
+    'token-auth-file': at('tokens.csv'),
+    'authorization-mode': 'RBAC',
+    'service-account-issuer': 'test',
+    'service-account-key-file': at('signing.key'),
+    'service-account-signing-key-file': at('signing.key'),
+    // Nothing connects to these addresses: names resolve straight to pods.
+    'service-cluster-ip-range': '10.96.0.0/24',
+  });
+
+  // The key is written after the certificate.
+  await waitFor("the API server's certificate", () => existsSync(at('certs/apiserver.key')));
+  const certificate = at('certs/apiserver.crt');
+  const access = { url: `https://127.0.0.1:${apiPort}`, ca: readFileSync(certificate, 'utf8'), token };
+  const api = new KubernetesApi(access);
+  const exists = (path: string): Promise<boolean> => api.get(path).then(Boolean, () => false);
+  const kubeconfig = at('kubeconfig');
+  writeKubeconfig(kubeconfig, access);
+  await waitFor('the API server', () => exists('/api/v1/namespaces/default'));
+  start('kube-controller-manager', {
+    kubeconfig,
+    'secure-port': 0,
+    'leader-elect': false,
+    'root-ca-file': certificate,
+    controllers: CONTROLLERS.join(),
+  });
+  await waitFor('the controllers', () => exists('/api/v1/namespaces/default/serviceaccounts/default'));
+  return {
+    access,
+    api,
+    kubeconfig,
+    async stop() {
+      await api.close();
+      await Promise.all([...children.values()].map((child) => child.stop(0)));
+    },
+  };
+}

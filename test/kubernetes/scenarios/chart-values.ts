@@ -1,0 +1,133 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../../support/pages.ts';
+import type { Cluster } from '../harness/cluster.ts';
+
+/** The checks of the chart that start no pod. */
+
+export const CHART = join(ROOT, 'deploy/helm/potoroo');
+
+const ADDRESS = 'ab'.repeat(20);
+const EXPOSED = { type: 'LoadBalancer', annotations: { 'example.org/pool': 'public' } };
+const PLACEMENT = {
+  env: [{ name: 'POTOROO_LOG__LEVEL', valueFrom: { configMapKeyRef: { name: 'settings', key: 'level' } } }],
+  podAnnotations: { 'example.org/team': 'chain' },
+  nodeSelector: { disk: 'ssd' },
+  tolerations: [{ key: 'dedicated', operator: 'Exists' }],
+};
+const JOINED = { devnet: { enabled: false }, network: { genesisConfigMap: 'genesis', peers: ['seed.example.org:1'] } };
+
+const VALID: Readonly<Record<string, object>> = {
+  defaults: {},
+  'every setting of a DevNet': {
+    fullnameOverride: 'n'.repeat(38),
+    devnet: { validators: 10, servicers: 3, chainId: 'a', accounts: [ADDRESS], genesis: { params: { x: 1 } } },
+    validator: PLACEMENT,
+    fullNode: { replicas: 0 },
+    podDisruptionBudget: { enabled: false },
+  },
+  'every setting of an existing network': {
+    image: { repository: 'registry.example.org:5000/potoroo', tag: '1.2.3', pullPolicy: 'Always' },
+    imagePullSecrets: [{ name: 'registry' }],
+    devnet: { enabled: false },
+    network: {
+      genesis: '\uFEFF{\r\n}',
+      genesisHash: 'A'.repeat(64),
+      peers: ['seed.example.org:42069', '203.0.113.7:1', '[2001:db8::1]:2', '/dns4/seed.example.org/tcp/3'],
+    },
+    config: { log: { level: 'warn' } },
+    validator: {
+      ...PLACEMENT,
+      keys: [{ secret: 'v'.repeat(52), encrypted: true, announce: 'v.example.org:42069', service: EXPOSED }],
+      databaseSecret: 'database',
+    },
+    fullNode: { ...PLACEMENT, replicas: 3, databaseSecret: 'database', affinity: { podAffinity: {} } },
+    servicer: {
+      ...PLACEMENT,
+      keys: [{ secret: 'servicer', encrypted: true, service: EXPOSED }],
+      readinessService: '0021',
+      config: { servicer: { services: { '0021': { url: 'http://geth:8545' } }, drain_timeout_ms: 100_000 } },
+    },
+    gateway: { ...PLACEMENT, replicas: 2, key: { secret: 'gateway', encrypted: true }, service: EXPOSED },
+    rpc: { service: { type: 'NodePort' } },
+    persistence: { storageClass: 'fast', accessMode: 'ReadWriteOnce' },
+    monitoring: { serviceMonitor: { enabled: true, labels: { release: 'metrics' } }, dashboards: { enabled: true } },
+  },
+};
+
+/** Bad values, and the field and the fix that the error must name. */
+const INVALID: readonly (readonly [object, RegExp])[] = [
+  [{ devnet: { validators: 0 } }, /devnet.validators.*(want|equal to) 1/],
+  [{ devnet: { validator: 4 } }, /devnet.*validator.* not allowed/],
+  [{ image: { pullPolicy: 'Sometimes' } }, /image.pullPolicy.*IfNotPresent/],
+  [{ image: { repository: 'potoroo:1.0' } }, /image.repository is "potoroo:1.0".*image.tag/],
+  [{ fullNode: { config: { log: { level: 'loud' } } } }, /fullNode.config.log.level.*debug/],
+  [{ config: { rpc: { port: 80 } } }, /config.rpc.port is set by the chart: remove it/],
+  [{ validator: { config: { database: { url: 'postgresql://db' } } } }, /database.url.*validator.databaseSecret/],
+  [{ validator: { storage: '10GB' } }, /validator.storage is "10GB": use a size such as 10Gi/],
+  [{ fullnameOverride: 'n'.repeat(39) }, /fullnameOverride to set at most 38/],
+  [{ devnet: { accounts: ['alice'] } }, /devnet.accounts\[0\] is "alice": use an address/],
+  [{ validator: { keys: [{ secret: 'a' }] } }, /validator.keys is set.*devnet.enabled to false/],
+  [{ devnet: { enabled: false } }, /set exactly one of network.genesis/],
+  [{ ...JOINED, network: { genesisFrom: 'https://rpc.example.org' } }, /network.genesisHash is empty.*SHA-256/],
+  [{ ...JOINED, network: { ...JOINED.network, peers: ['seed'] } }, /network.peers\[0\] is "seed": use host:port/],
+  [
+    { ...JOINED, validator: { keys: [{ secret: 'a' }, { secret: 'a' }] } },
+    /validator.keys\[1\].secret.*key of its own/,
+  ],
+  [{ ...JOINED, servicer: { keys: [{ secret: 'a' }] } }, /servicer.config.servicer.services is empty: add a backend/],
+];
+
+/** Stands in for the Prometheus Operator's definition. It accepts any content. */
+const SERVICE_MONITOR_CRD = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'servicemonitors.monitoring.coreos.com' },
+  spec: {
+    group: 'monitoring.coreos.com',
+    scope: 'Namespaced',
+    names: { kind: 'ServiceMonitor', plural: 'servicemonitors' },
+    versions: [
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+      },
+    ],
+  },
+};
+
+/** Writes the values to a file, and returns the option that passes it to Helm. */
+export function valuesOption({ directory }: Cluster, values: object): string {
+  const file = join(directory, 'values.json');
+  writeFileSync(file, JSON.stringify(values));
+  return `--values=${file}`;
+}
+
+/** Lints the chart and has the API server validate what it renders. Pod Security reports through warnings, so they are errors. */
+export async function checkValidValues(cluster: Cluster, namespace: string): Promise<void> {
+  const apply = ['apply', '-n', namespace, '--dry-run=server', '--validate=strict', '--warnings-as-errors', '-f', '-'];
+  await cluster.kubectl(['apply', '-f', '-'], JSON.stringify(SERVICE_MONITOR_CRD));
+  await cluster.kubectl(['wait', '--for=condition=Established', `crd/${SERVICE_MONITOR_CRD.metadata.name}`]);
+  let rendered = '';
+  for (const values of Object.values(VALID)) {
+    await cluster.helm(['lint', '--strict', CHART, valuesOption(cluster, values)]);
+    rendered = await cluster.helm(['template', 'potoroo', CHART, '-n', namespace, valuesOption(cluster, values)]);
+    await cluster.kubectl(apply, rendered);
+  }
+  for (const peer of ['/dns/seed.example.org/tcp/42069', '/ip4/203.0.113.7/tcp/1', '/ip6/2001:db8::1/tcp/2']) {
+    assert.ok(rendered.includes(`"${peer}"`), peer);
+  }
+  assert.match(rendered, /potoroo-network\.json: /);
+  // The dry run does notice a misspelt field and a privileged pod.
+  await assert.rejects(cluster.kubectl(apply, rendered.replace('livenessProbe', 'livenesProbe')), /livenesProbe/);
+  await assert.rejects(cluster.kubectl(apply, rendered.replace('drop: [ALL]', 'drop: []')), /PodSecurity/);
+}
+
+export async function checkInvalidValues(cluster: Cluster): Promise<void> {
+  for (const [values, message] of INVALID) {
+    await assert.rejects(cluster.helm(['template', 'potoroo', CHART, valuesOption(cluster, values)]), message);
+  }
+}

@@ -1,0 +1,224 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
+import { connect, testServer } from '../../../actors/pocket/persistence/testing/harness.ts';
+import { hashGenesisText } from '../../../cli/commands/init/genesis.ts';
+import { newDevnetKey } from '../../../config/devnet.ts';
+import { order, until } from '../../support/command.ts';
+import type { Cluster } from '../harness/cluster.ts';
+import type { List, Metadata, Pod } from '../harness/objects.ts';
+import { step } from '../harness/step.ts';
+import { CHART, checkInvalidValues, checkValidValues, valuesOption } from './chart-values.ts';
+
+const DEVNET = 'devnet';
+const JOINED = 'joined';
+const WAIT_MS = 240_000;
+const VALIDATORS = [1, 2, 3, 4].map((number) => `potoroo-validator-${number}-0`);
+const FULL_NODE = 'potoroo-full-node-0';
+const RPC_PORT = 50_832;
+
+interface Stored {
+  readonly metadata: Metadata;
+  readonly data: Readonly<Record<string, string>>;
+}
+
+export async function chartScenario(cluster: Cluster): Promise<void> {
+  await cluster.createNamespace(DEVNET);
+  await step('lint, and a strict dry run on the server', () => checkValidValues(cluster, DEVNET));
+  await step('bad values are rejected with the field and the fix', () => checkInvalidValues(cluster));
+  await step('install with the default values', () => install(cluster, DEVNET, {}));
+  await step('the validators make blocks, and the full node follows', () => checkBlocks(cluster));
+  await step('a relay passes through the gateway and the servicer', () => checkRelay(cluster));
+  await step('each pod has only its own key, and no rights', () => checkIsolation(cluster));
+  await step('a drain may evict one validator at a time', () => checkBudget(cluster));
+  await step('a killed validator is restarted, and signs again', () => checkRestart(cluster));
+  await step('an upgrade keeps the keys and the chain', () => checkUpgrade(cluster));
+  await step('a second release joins with its own key and an external database', () => checkJoin(cluster));
+  await cluster.deleteNamespace(DEVNET);
+}
+
+/** Installs or upgrades the release, and waits until its pods are ready. */
+async function install(cluster: Cluster, namespace: string, values: object, ...options: string[]): Promise<void> {
+  const wait = ['--wait', `--timeout=${WAIT_MS / 1_000}s`];
+  const release = ['potoroo', CHART, '-n', namespace, valuesOption(cluster, values)];
+  assert.match(await cluster.helm(['upgrade', '--install', ...release, ...wait, ...options]), /port-forward/);
+}
+
+async function checkBlocks(cluster: Cluster): Promise<void> {
+  const height = (await heightOf(cluster, DEVNET, VALIDATORS[0]!)) + 4;
+  const headers = await Promise.all([...VALIDATORS, FULL_NODE].map((pod) => awaitHeader(cluster, DEVNET, pod, height)));
+  assert.equal(new Set(headers.map(({ block_hash }) => block_hash)).size, 1);
+}
+
+async function checkRelay(cluster: Cluster): Promise<void> {
+  const { kubelet } = cluster;
+  const gateway = kubelet.running().find(({ name }) => name.startsWith('potoroo-gateway-'))!.name;
+  const before = await heightOf(cluster, DEVNET, FULL_NODE);
+  const relayed = await fetchJson<{ height: number }>(`${kubelet.url(DEVNET, gateway, 8_800)}/v1/0001/v1/query/height`);
+  assert.ok(relayed.height >= before);
+  const scrape = async (pod: string) => (await fetch(`${kubelet.url(DEVNET, pod, 9_100)}/metrics`)).text();
+  const isCounted = async () => /^potoroo_servicer_relays_total\S* [1-9]/m.test(await scrape('potoroo-servicer-1-0'));
+  await until("the relay in the servicer's metrics", isCounted);
+  assert.match(await scrape(gateway), /^potoroo_gateway_/m);
+  assert.match(await scrape(FULL_NODE), /^potoroo_consensus_/m);
+}
+
+async function checkIsolation(cluster: Cluster): Promise<void> {
+  for (const { name, pod } of cluster.kubelet.running()) {
+    const volumes = pod.spec.volumes!;
+    const own = name === FULL_NODE ? [] : [pod.metadata.labels!['potoroo-workload']];
+    assert.deepEqual(
+      volumes.flatMap(({ secret }) => secret?.secretName ?? []),
+      own,
+    );
+    assert.ok(!volumes.some(({ projected }) => projected), `${name} has a service account token`);
+  }
+  assert.equal(await cluster.kubectl(['get', 'roles,rolebindings', '-n', DEVNET, '-o', 'name']), '');
+}
+
+async function checkBudget({ api }: Cluster): Promise<void> {
+  const path = `/apis/policy/v1/namespaces/${DEVNET}/poddisruptionbudgets/potoroo-validator`;
+  await until('the budget of four validators', async () => {
+    const { status } = await api.request<{ status: { expectedPods: number; disruptionsAllowed: number } }>('GET', path);
+    return status.expectedPods === 4 && status.disruptionsAllowed === 1;
+  });
+}
+
+async function checkRestart(cluster: Cluster): Promise<void> {
+  const name = VALIDATORS[3]!;
+  cluster.kubelet.kill(DEVNET, name);
+  await until(
+    'the restart',
+    async () => {
+      const { status } = await cluster.api.request<Pod>('GET', `/api/v1/namespaces/${DEVNET}/pods/${name}`);
+      const isReady = status!.conditions!.some(({ type, status }) => type === 'Ready' && status === 'True');
+      return isReady && status!.containerStatuses![0]!.restartCount === 1;
+    },
+    WAIT_MS,
+  );
+  await awaitProposal(cluster, JSON.parse(await readKeyFile(cluster, 'potoroo-validator-4')).address);
+}
+
+async function checkUpgrade(cluster: Cluster): Promise<void> {
+  const podUids = () => cluster.kubelet.running().map(({ uid }) => uid);
+  const before = { objects: await readGenerated(cluster), pods: podUids() };
+  const { block_hash } = await awaitHeader(cluster, DEVNET, FULL_NODE, 3);
+  await install(cluster, DEVNET, { image: { tag: 'next' }, config: { rpc: { page: false } } });
+  await until('the end of the old pods', () => !podUids().some((uid) => before.pods.includes(uid)), WAIT_MS);
+  assert.equal(before.objects.length, 8);
+  assert.deepEqual(await readGenerated(cluster), before.objects);
+  assert.equal((await awaitHeader(cluster, DEVNET, VALIDATORS[0]!, 3)).block_hash, block_hash);
+  assert.equal((await fetch(`${cluster.kubelet.url(DEVNET, FULL_NODE, RPC_PORT)}/v1/node/actors`)).status, 404);
+  await checkBlocks(cluster);
+  await checkRelay(cluster);
+}
+
+/** A validator with an encrypted key joins from a genesis file and is staked. Then a full node downloads the genesis. */
+async function checkJoin(cluster: Cluster): Promise<void> {
+  const { directory, kubelet } = cluster;
+  const database = await testServer();
+  const sql = connect(database.url, 'alice_0');
+  try {
+    await cluster.createNamespace(JOINED);
+    const key = newDevnetKey();
+    const password = 'correct horse';
+    const secrets = {
+      alice: { 'key.json': await encodeKeyFile(key.seed, { password }), password },
+      database: { url: database.url },
+    };
+    for (const [name, stringData] of Object.entries(secrets)) {
+      await cluster.api.request('POST', `/api/v1/namespaces/${JOINED}/secrets`, { metadata: { name }, stringData });
+    }
+    const path = `/api/v1/namespaces/${DEVNET}/configmaps/potoroo-genesis`;
+    const genesis = (await cluster.api.request<Stored>('GET', path)).data['genesis.json']!;
+    const genesisFile = join(directory, 'genesis.json');
+    writeFileSync(genesisFile, genesis);
+    const network = { genesisHash: hashGenesisText(genesis), peers: [`potoroo-validator-1.${DEVNET}.svc:42069`] };
+    const alice = { secret: 'alice', encrypted: true, announce: `alice.${JOINED}.svc:42069` };
+    const values = { devnet: { enabled: false }, validator: { keys: [alice], databaseSecret: 'database' } };
+    await install(
+      cluster,
+      JOINED,
+      { ...values, network, fullNode: { replicas: 0 } },
+      `--set-file=network.genesis=${genesisFile}`,
+    );
+    await stake(cluster, key.publicKey, alice.announce);
+    await awaitProposal(cluster, key.address);
+    assert.ok(Number((await sql`select max(height) as height from blocks`)[0]!.height) > 0);
+
+    const validatorUid = () => kubelet.running().find(({ name }) => name === 'alice-0')?.uid;
+    const before = validatorUid();
+    const genesisFrom = `http://potoroo-rpc.${DEVNET}.svc:${RPC_PORT}`;
+    await install(cluster, JOINED, { ...values, network: { ...network, genesisFrom } });
+    const height = await heightOf(cluster, DEVNET, FULL_NODE);
+    const [ours, theirs] = await Promise.all(
+      [JOINED, DEVNET].map((one) => awaitHeader(cluster, one, FULL_NODE, height)),
+    );
+    assert.equal(ours!.block_hash, theirs!.block_hash);
+    assert.equal(validatorUid(), before, 'an upgrade restarted a validator that nobody had paused');
+    await cluster.deleteNamespace(JOINED);
+  } finally {
+    await sql.end();
+    await database.stop();
+  }
+}
+
+/** Stakes a validator with the funds of the DevNet's owner. */
+async function stake(cluster: Cluster, publicKey: string, serviceUrl: string): Promise<void> {
+  const owner = join(cluster.directory, 'owner.json');
+  writeFileSync(owner, await readKeyFile(cluster, 'potoroo-owner'), { mode: 0o600 });
+  const node = cluster.kubelet.url(DEVNET, FULL_NODE, RPC_PORT);
+  await order(
+    'validator',
+    'stake',
+    owner,
+    '20000000000',
+    serviceUrl,
+    '--operator',
+    publicKey,
+    '--node',
+    node,
+    '--wait',
+  );
+}
+
+async function readKeyFile({ api }: Cluster, secret: string): Promise<string> {
+  const { data } = await api.request<Stored>('GET', `/api/v1/namespaces/${DEVNET}/secrets/${secret}`);
+  return Buffer.from(data['key.json']!, 'base64').toString();
+}
+
+/** The Secrets and the ConfigMap that the Job has created. */
+async function readGenerated({ kubectl }: Cluster): Promise<unknown[]> {
+  const selector = 'app.kubernetes.io/name=potoroo,!app.kubernetes.io/managed-by';
+  const text = await kubectl(['get', 'secrets,configmaps', '-n', DEVNET, '-l', selector, '-o', 'json']);
+  return (JSON.parse(text) as List<Stored>).items.map(({ metadata, data }) => [metadata.uid, data]);
+}
+
+/** Waits for a new block that this validator has proposed. */
+async function awaitProposal(cluster: Cluster, address: string): Promise<void> {
+  let height = await heightOf(cluster, DEVNET, FULL_NODE);
+  const isNext = async () => (await awaitHeader(cluster, DEVNET, FULL_NODE, ++height)).proposer_addr === address;
+  await until(`a block by ${address}`, isNext, WAIT_MS);
+}
+
+async function awaitHeader(cluster: Cluster, namespace: string, pod: string, height: number) {
+  await until(`block ${height} on ${pod}`, async () => (await heightOf(cluster, namespace, pod)) >= height, WAIT_MS);
+  const url = `${cluster.kubelet.url(namespace, pod, RPC_PORT)}/v1/query/block`;
+  const { block } = await fetchJson<{ block: { block_header: { block_hash: string; proposer_addr: string } } }>(url, {
+    height,
+  });
+  return block.block_header;
+}
+
+async function heightOf({ kubelet }: Cluster, namespace: string, pod: string): Promise<number> {
+  return (await fetchJson<{ height: number }>(`${kubelet.url(namespace, pod, RPC_PORT)}/v1/query/height`)).height;
+}
+
+async function fetchJson<T>(url: string, body?: object): Promise<T> {
+  const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+  const response = await fetch(url, { ...(body && post), signal: AbortSignal.timeout(WAIT_MS) });
+  const text = await response.text();
+  assert.equal(response.status, 200, `${url}: ${text}`);
+  return JSON.parse(text);
+}
