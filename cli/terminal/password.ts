@@ -59,7 +59,7 @@ export async function chooseProtection(flags: PasswordFlags, typed?: string): Pr
 }
 
 /** The password for a new key. @throws USAGE, KEY_PASSWORD_UNREADABLE */
-function newPasswordFromFile(path: string): string {
+export function newPasswordFromFile(path: string): string {
   return parseNewPassword(passwordFile(path), path);
 }
 

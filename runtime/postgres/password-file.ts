@@ -20,6 +20,11 @@ export function findPassword(
   return undefined;
 }
 
+/** The line of such a file that gives a user's password for every server. */
+export function passwordLine(user: string, password: string): string {
+  return `*:*:*:${[user, password].map((field) => field.replace(/[:\\]/g, '\\$&')).join(':')}\n`;
+}
+
 function decodeField(field: string): string {
   return field.replace(/\\(.)/g, '$1');
 }

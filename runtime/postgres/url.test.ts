@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { hasCode } from '../errors.ts';
-import { parseDatabaseUrl } from './url.ts';
+import { parseDatabaseUrl, parseReadUrl, urlForRole } from './url.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-url-'));
 after(() => rmSync(directory, { recursive: true }));
@@ -126,4 +126,21 @@ test('a parameter that cannot be honoured is refused by name', () => {
   ];
   for (const query of queries) assertRefused(`postgresql://db/chain?${query}`, new RegExp(query.split('=')[0]!));
   assertRefused('postgresql://db/chain', /variable PGCHANNELBINDING=require/, { PGCHANNELBINDING: 'require' });
+});
+
+test('a URL of standbys accepts each host, and its errors name the key', () => {
+  const { endpoints, needsPrimary } = parseReadUrl('postgresql://me@one,two:5433/chain?target_session_attrs=standby');
+  assert.deepEqual([endpoints.map(({ port }) => port), needsPrimary], [[5432, 5433], false]);
+  assert.throws(() => parseReadUrl('two:5433'), { code: 'DATABASE_URL_INVALID', message: /^database\.read_url / });
+});
+
+test('the URL for another role keeps the servers and drops the credentials', () => {
+  assert.equal(
+    urlForRole(
+      'postgresql://me:secret@one,[::1]:5433/my%20chain?sslmode=require&password=secret&work_mem=1',
+      'you',
+      '/a b/p',
+    ),
+    'postgresql://you@one:5432,[::1]:5433/my%20chain?sslmode=require&passfile=/a%20b/p',
+  );
 });

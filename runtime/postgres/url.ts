@@ -1,4 +1,6 @@
+import { isIPv6 } from 'node:net';
 import { userInfo } from 'node:os';
+import { CodedError, toErrorRecord } from '../errors.ts';
 import { invalidUrl, isKeyword, type Parameters, resolveParameters } from './parameters.ts';
 import { findPassword } from './password-file.ts';
 import { parseTlsPolicy, type TlsPolicy } from './tls.ts';
@@ -44,10 +46,37 @@ const DEFAULT_KEEPALIVE_MS = 60_000;
 const MAX_SECONDS = 86_400;
 const AUTH_METHODS = ['none', 'password', 'md5', 'scram-sha-256', 'gss', 'sspi', 'oauth'];
 const INEFFECTIVE = ['keepalives_interval', 'keepalives_count', 'tcp_user_timeout'];
+/** The parameters that describe the server and not its client. */
+const SERVER_PARAMETERS = ['hostaddr', 'ssl', 'sslmode', 'sslnegotiation', 'sslrootcert'];
 
 /** Parses a URL as libpq does, and reads the files that it names. @throws DATABASE_URL_INVALID */
 export function parseDatabaseUrl(url: string, environment: NodeJS.ProcessEnv = process.env): DatabaseTarget {
-  const parameters = resolveParameters(splitUrl(url), environment);
+  return toTarget(resolveParameters(splitUrl(url), environment));
+}
+
+/** Parses `database.read_url`. Each of its hosts is used, whether it is a standby or not. @throws DATABASE_URL_INVALID */
+export function parseReadUrl(url: string): DatabaseTarget {
+  try {
+    const parameters = new Map([...splitUrl(url), ['target_session_attrs', 'any']]);
+    return { ...toTarget(resolveParameters(parameters, process.env)), needsPrimary: false };
+  } catch (error) {
+    const { code, message } = toErrorRecord(error);
+    throw new CodedError(code, message.replaceAll('database.url', 'database.read_url'));
+  }
+}
+
+/** The URL of the same servers and database for another role, without the credentials and settings of the given URL. */
+export function urlForRole(url: string, role: string, passfile?: string): string {
+  const { endpoints, database } = parseReadUrl(url);
+  const hosts = endpoints.map(({ host, port }) => `${isIPv6(host) ? `[${host}]` : encodeURIComponent(host)}:${port}`);
+  const kept = [...splitUrl(url)].filter(([name]) => SERVER_PARAMETERS.includes(name));
+  const query = [...kept, ...(passfile === undefined ? [] : [['passfile', passfile] as const])]
+    .map(([name, value]) => `${name}=${encodeURIComponent(value).replaceAll('%2F', '/')}`)
+    .join('&');
+  return `postgresql://${encodeURIComponent(role)}@${hosts.join()}/${encodeURIComponent(database)}${query && `?${query}`}`;
+}
+
+function toTarget(parameters: Parameters): DatabaseTarget {
   const user = parameters.get('user') ?? systemUser();
   const database = parameters.get('dbname') ?? user;
   const endpoints = parseEndpoints(parameters, database, user);

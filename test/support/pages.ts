@@ -21,6 +21,18 @@ export function shellBlocks(page: string): string[] {
   return [...text.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block]) => block!);
 }
 
+/** The code blocks of one language, by the heading above them. */
+export function codeBlocks(page: string, language: string): Map<string, string> {
+  const text = readFileSync(join(ROOT, page), 'utf8');
+  const blocks = new Map<string, string>();
+  let heading = '';
+  for (const [, title, kind, code] of text.matchAll(/^#+ (.*?)$|^```(\w*)\n(.*?)^```$/gms)) {
+    heading = title ?? heading;
+    if (kind === language) blocks.set(heading, (blocks.get(heading) ?? '') + code);
+  }
+  return blocks;
+}
+
 /** What the page says of the command: lines of code, continued ones in one, and what stands in the text. */
 export function commandLines(page: string): string[] {
   const text = readFileSync(join(ROOT, page), 'utf8').replaceAll(/\\\n\s*/g, '');

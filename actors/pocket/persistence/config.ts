@@ -8,59 +8,79 @@ import type { Schedule } from '../chain/governance/activation.ts';
 export const MAX_KEEP_BLOCKS = 10_000_000_000;
 
 /** Section `database` of the node's configuration. */
-export const databaseConfigSchema = z.strictObject({
-  url: z
-    .string()
-    .default('')
-    .describe(
-      'URL of an external PostgreSQL 14 or newer: postgresql://user:password@host:5432/database. If empty, the node runs an embedded server',
-    ),
-  programs: z
-    .string()
-    .refine((folder) => folder === '' || isAbsolute(folder), 'an absolute path')
-    .default('')
-    .describe(
-      'Directory with the initdb and postgres programs for the embedded server, such as /usr/lib/postgresql/15/bin. If empty, the bundled programs are used',
-    ),
-  schema: z
-    .string()
-    .regex(/^[a-z_][a-z0-9_]{0,39}$/, 'lower-case letters, digits and _, at most 40')
-    .default('potoroo')
-    .describe('Schema that holds the chain. Each node needs its own'),
-  pool_size: z.int().min(2).max(50).default(4).describe('Connections for writing blocks and reading state'),
-  proof_heights: z
-    .int()
-    .min(0)
-    .max(10_000)
-    .default(100)
-    .describe(
-      'Number of recent heights for which state proofs are served. Each uses memory for what its block changed. 0 disables proofs',
-    ),
-  proof_memory_mb: z
-    .int()
-    .min(1)
-    .max(65_536)
-    .default(32)
-    .describe('Memory limit for the states kept for proofs. At the limit, the oldest heights are pruned'),
-  retention: z
-    .union([z.literal('archive'), z.int().min(1).max(MAX_KEEP_BLOCKS)], {
-      error: `"archive", or a number of blocks from 1 to ${MAX_KEEP_BLOCKS}`,
-    })
-    .default('archive')
-    .describe(
-      'History to keep: `archive` for all of it, or the number of latest blocks. Older blocks, transactions and states are deleted ' +
-        'permanently while the node runs',
-    ),
-  snapshot_interval_blocks: z
-    .int()
-    .min(0)
-    .max(1_000_000)
-    .default(1_000)
-    .describe(
-      'Blocks between state snapshots, which are written to snapshots/ in the home and served to peers that are far behind. The last ' +
-        'two are kept, at about 60 bytes per account each. 0 disables snapshots',
-    ),
-});
+export const databaseConfigSchema = z
+  .strictObject({
+    url: z
+      .string()
+      .default('')
+      .describe(
+        'URL of an external PostgreSQL 14 or newer: postgresql://user:password@host:5432/database. If empty, the node runs an embedded server',
+      ),
+    read_url: z
+      .string()
+      .default('')
+      .describe(
+        'URL of streaming standbys of database.url, from which the API reads: postgresql://user:password@one:5432,two:5432/database. ' +
+          'If empty, the API reads from the primary',
+      ),
+    read_wait_ms: z
+      .int()
+      .min(0)
+      .max(10_000)
+      .default(100)
+      .describe(
+        'Longest wait of an API query for a standby to replay the latest block. After that the primary answers',
+      ),
+    programs: z
+      .string()
+      .refine((folder) => folder === '' || isAbsolute(folder), 'an absolute path')
+      .default('')
+      .describe(
+        'Directory with the initdb and postgres programs for the embedded server, such as /usr/lib/postgresql/15/bin. If empty, the bundled programs are used',
+      ),
+    schema: z
+      .string()
+      .regex(/^[a-z_][a-z0-9_]{0,39}$/, 'lower-case letters, digits and _, at most 40')
+      .default('potoroo')
+      .describe('Schema that holds the chain. Each node needs its own'),
+    pool_size: z.int().min(2).max(50).default(4).describe('Connections for writing blocks and reading state'),
+    proof_heights: z
+      .int()
+      .min(0)
+      .max(10_000)
+      .default(100)
+      .describe(
+        'Number of recent heights for which state proofs are served. Each uses memory for what its block changed. 0 disables proofs',
+      ),
+    proof_memory_mb: z
+      .int()
+      .min(1)
+      .max(65_536)
+      .default(32)
+      .describe('Memory limit for the states kept for proofs. At the limit, the oldest heights are pruned'),
+    retention: z
+      .union([z.literal('archive'), z.int().min(1).max(MAX_KEEP_BLOCKS)], {
+        error: `"archive", or a number of blocks from 1 to ${MAX_KEEP_BLOCKS}`,
+      })
+      .default('archive')
+      .describe(
+        'History to keep: `archive` for all of it, or the number of latest blocks. Older blocks, transactions and states are deleted ' +
+          'permanently while the node runs',
+      ),
+    snapshot_interval_blocks: z
+      .int()
+      .min(0)
+      .max(1_000_000)
+      .default(1_000)
+      .describe(
+        'Blocks between state snapshots, which are written to snapshots/ in the home and served to peers that are far behind. The last ' +
+          'two are kept, at about 60 bytes per account each. 0 disables snapshots',
+      ),
+  })
+  .refine(({ url, read_url }) => url !== '' || read_url === '', {
+    error: 'empty unless database.url is set: the embedded server has no standbys',
+    path: ['read_url'],
+  });
 export type DatabaseConfig = z.infer<typeof databaseConfigSchema>;
 
 /** The start configuration of the actor. */

@@ -47,8 +47,10 @@ export const PERSISTENCE_ERRORS = {
   DATABASE_SCHEMA_MISPLACED: 'The configured schema is empty, but an earlier version wrote a chain into schema public.',
   DATABASE_SCHEMA_NEWER: 'The schema was written by a newer version of Potoroo.',
   DATABASE_SCHEMA_CHANGED: 'A released migration differs from the one that built this schema.',
+  DATABASE_READER_REFUSED:
+    'A read-only role cannot be created, granted access or removed. The message gives the reason.',
   DATABASE_URL_INVALID:
-    'database.url is not a PostgreSQL URL, or it or a PG* environment variable has an unsupported parameter.',
+    'database.url or database.read_url is not a PostgreSQL URL, or it or a PG* environment variable has an unsupported parameter.',
   EMBEDDED_UNAVAILABLE: 'There is no embedded PostgreSQL for this platform, or its package is not installed.',
   EMBEDDED_INCOMPLETE:
     'The embedded PostgreSQL was installed without running scripts, and its library links cannot be created.',

@@ -3,8 +3,10 @@ import { createHash } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
+import { documentedQueries } from '../../../test/support/sql-page.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { migrateSchema } from '../persistence/testing/earlier-rows.ts';
+import { createReaderSchema } from '../persistence/io/reader/reader-schema.ts';
+import { migrateSchema, withDatabase } from '../persistence/testing/earlier-rows.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { genesisText, send, testKey } from '../utility/testing/fixtures.ts';
 import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
@@ -138,9 +140,15 @@ const BUDGETS: readonly [string, object | null, number][] = [
 ];
 
 async function pagesTouched(route: string, body: object | null): Promise<number> {
+  return pagesTouchedBy(async () => {
+    const answer = await (body === null ? node.get(`/v1/query/${route}`) : node.post(`/v1/query/${route}`, body));
+    assert.equal(answer.status, route === 'fisherman' || route === 'gateway' ? 404 : 200, `${route}: ${answer.text}`);
+  });
+}
+
+async function pagesTouchedBy(work: () => Promise<unknown>): Promise<number> {
   await sql`select pg_stat_statements_reset()`;
-  const answer = await (body === null ? node.get(`/v1/query/${route}`) : node.post(`/v1/query/${route}`, body));
-  assert.equal(answer.status, route === 'fisherman' || route === 'gateway' ? 404 : 200, `${route}: ${answer.text}`);
+  await work();
   const [row] = await sql`
     select sum(shared_blks_hit + shared_blks_read)::int as pages from pg_stat_statements where query not like '%pg_stat_statements%'`;
   return row!.pages;
@@ -172,6 +180,22 @@ test('a cursor reaches past the 10,000 items of numbered pages at the same cost'
   for (const cursor of [newest, oldest]) {
     const pages = await pagesTouched('account_txs', { address, cursor, per_page: 10 });
     assert.ok(pages <= 4 * LOOKUP, `${cursor}: ${pages} pages`);
+  }
+});
+
+test('the queries of docs/operate/sql.md use the indexes through the reader schema', async (t) => {
+  await withDatabase(server.url, 'potoroo', (database) =>
+    database.transaction(Number.POSITIVE_INFINITY, (tx) => createReaderSchema(tx, 'potoroo')),
+  );
+  const reader = connect(server.url, 'potoroo_reader');
+  t.after(() => reader.end());
+  const variables = { address: addressOf(7), servicer: addressOf(1_002), hash: hashOf(5_000), height: 5_000 };
+  for (const [question, query] of documentedQueries({ ...variables, time: '1970-01-01 00:00:05Z' })) {
+    // This one returns all 19,000 servicers.
+    if (question.startsWith('Who serves')) continue;
+    await reader.unsafe(query);
+    const pages = await pagesTouchedBy(() => reader.unsafe(query));
+    assert.ok(pages <= 10 * LOOKUP, `${question}: ${pages} pages`);
   }
 });
 

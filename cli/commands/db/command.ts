@@ -3,6 +3,7 @@ import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/c
 import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { displayPath, EXIT_FAILED, note, print, printJson, programName } from '../../terminal/terminal.ts';
 import { pruneCommand } from './prune-command.ts';
+import { readerCommand } from './reader-command.ts';
 import { statsCommand } from './stats-command.ts';
 
 /** Interval between progress lines. */
@@ -16,7 +17,7 @@ interface Flags extends TargetFlags {
 
 export function dbCommand(): Command {
   return new Command('db')
-    .description("Check, measure and prune a node's database")
+    .description("Check, measure and prune a node's database, and create read-only roles")
     .addHelpText(
       'after',
       `
@@ -24,11 +25,13 @@ Examples:
   $ potoroo db check --home ./node
   $ potoroo db stats --home ./node
   $ potoroo db prune --home ./node --keep 100000
+  $ potoroo db reader --home ./node
 `,
     )
     .addCommand(checkCommand())
     .addCommand(statsCommand())
-    .addCommand(pruneCommand());
+    .addCommand(pruneCommand())
+    .addCommand(readerCommand());
 }
 
 function checkCommand(): Command {

@@ -5,6 +5,7 @@ import type { Database, Transaction } from './database.ts';
 import { MIGRATIONS } from './migrations/index.ts';
 import type { Migration } from './migrations/migration.ts';
 import type { Sql } from './pool.ts';
+import { withReaderSchemaRebuilt } from './reader/reader-schema.ts';
 import { lockSchema } from './schema-lock.ts';
 
 /** Required settings that a session cannot change. */
@@ -48,12 +49,15 @@ export async function migrate(
       async (tx) => {
         const applied = await openSchema(tx, schema);
         check(applied, migrations, schema);
-        for (const migration of migrations.slice(applied.length)) {
-          // A new schema has no rows.
-          if (migration.prepare && migration !== prepared && applied.length > 0) return migration;
-          await apply(tx, migration, log);
-        }
-        return null;
+        if (applied.length === migrations.length) return null;
+        return withReaderSchemaRebuilt(tx, schema, async () => {
+          for (const migration of migrations.slice(applied.length)) {
+            // A new schema has no rows.
+            if (migration.prepare && migration !== prepared && applied.length > 0) return migration;
+            await apply(tx, migration, log);
+          }
+          return null;
+        });
       },
       MIGRATION_ATTEMPT_MS,
     );

@@ -60,14 +60,14 @@ export async function testServer(settings: Readonly<Record<string, string>> = {}
   };
 }
 
-/** A connection for looking at what the actor wrote, as psql would. */
-export function connect(url: string, schema = 'potoroo'): postgres.Sql {
+/** A connection for looking at what the actor wrote, as psql would. @param schema null for the role's default */
+export function connect(url: string, schema: string | null = 'potoroo'): postgres.Sql {
   return postgres(url, {
     host: decodeURIComponent(new URL(url).hostname),
     max: 1,
     fetch_types: false,
     onnotice: () => undefined,
-    connection: { search_path: schema },
+    connection: schema === null ? {} : { search_path: schema },
   });
 }
 
@@ -172,6 +172,8 @@ export async function startActor(
     config: {
       database: {
         url,
+        read_url: '',
+        read_wait_ms: 0,
         programs: '',
         schema: options.schema ?? 'potoroo',
         pool_size: 3,

@@ -1,0 +1,238 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import type postgres from 'postgres';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { ACTOR_SERVICER } from '../../../actors/pocket/chain/state/actor.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { signTransaction, transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
+import type { Transaction } from '../../../actors/pocket/persistence/io/database.ts';
+import { migrate } from '../../../actors/pocket/persistence/io/migrate.ts';
+import { MIGRATIONS } from '../../../actors/pocket/persistence/io/migrations/index.ts';
+import { createReader, grantReader, removeReader } from '../../../actors/pocket/persistence/io/reader/reader-role.ts';
+import { withDatabase } from '../../../actors/pocket/persistence/testing/earlier-rows.ts';
+import { connect, silent, type TestServer, testServer } from '../../../actors/pocket/persistence/testing/harness.ts';
+import { queryValue } from '../../../actors/pocket/persistence/testing/replica.ts';
+import { NETWORK, send, type TestKey, testKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { claimOf, serve } from '../../../actors/pocket/utility/testing/relays.ts';
+import {
+  APP,
+  DAO_FUNDS,
+  FISHERMAN,
+  GOVERNOR,
+  OWNER,
+  SERVICERS,
+  STAKE,
+  serviceGenesis,
+} from '../../../actors/pocket/utility/testing/service-network.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { potoroo } from '../../../test/support/command.ts';
+import { ROOT } from '../../../test/support/pages.ts';
+import { RealLedger } from '../../../test/support/real-ledger.ts';
+import { documentedQueries } from '../../../test/support/sql-page.ts';
+import { lockHome } from '../../process/lock.ts';
+
+const [SERVICER, RATED, PAUSED] = SERVICERS;
+const [VALIDATOR, PAYEE] = [testKey(1), testKey(9)];
+const GENESIS = serviceGenesis(
+  {},
+  {
+    report_cards: [{ servicer: RATED.hex, cards: [{ service: '0001', reports: [{ samples: 4, correct: 3 }] }] }],
+  },
+);
+const PAYMENTS = [send(OWNER, PAYEE.address, 700n, '1'), send(OWNER, PAYEE.address, 50n, '2')] as const;
+const [FIRST, SECOND] = PAYMENTS.map((bytes) => toHex(transactionHash(bytes))) as [string, string];
+const BLOCKS = 12;
+
+let server: TestServer;
+let reader: postgres.Sql;
+const blockHashes = [''];
+
+const signed = (message: Message, { seed }: TestKey): Uint8Array =>
+  signTransaction({ message, nonce: '1', networkId: NETWORK, validUntilHeight: 15n }, seed).bytes;
+const onServicer = (type: 'utility.MessagePause' | 'utility.MessageUnpause', key: TestKey): Uint8Array =>
+  signed({ type, actorType: ACTOR_SERVICER, address: key.address, signer: key.address }, key);
+
+/** A chain with a block every 500 ms, in the embedded server of a running node's home. */
+before(async () => {
+  server = await testServer();
+  const ledger = await RealLedger.start(server.url, { genesis: GENESIS });
+  const place = { application: APP.address, service: '0001', sessionHeight: 0n };
+  const { id: sessionId } = await ledger.persistence.ask.session({
+    application: APP.address,
+    service: '0001',
+    height: 0n,
+  });
+  const blocks: Record<number, Uint8Array[]> = {
+    2: [PAYMENTS[0]],
+    4: [PAYMENTS[1], onServicer('utility.MessagePause', PAUSED), onServicer('utility.MessageUnpause', RATED)],
+    5: [
+      signed(
+        { type: 'utility.MessageChangeParameter', name: 'message_send_fee', value: '20000', signer: GOVERNOR.address },
+        GOVERNOR,
+      ),
+    ],
+    11: [
+      signed(
+        claimOf(serve({ ...place, sessionId }, { servicer: SERVICER, gateway: APP }, [100n, 200n]), SERVICER),
+        SERVICER,
+      ),
+    ],
+  };
+  for (let height = 1; height <= BLOCKS; height++) {
+    await ledger.advance(blocks[height]);
+    blockHashes.push(toHex((await ledger.persistence.ask.tip({})).blockHash));
+  }
+  await ledger.stop();
+  const layout = homeLayout(server.home);
+  writeFileSync(layout.config, '{}');
+  writeFileSync(layout.genesis, GENESIS);
+  const release = await lockHome(layout);
+  const { code, stdout, stderr } = await potoroo('db', 'reader', '--home', server.home).finally(release);
+  assert.equal(code, 0, stderr);
+  reader = connect(stdout.trim(), null);
+});
+after(async () => {
+  await reader?.end();
+  await server.stop();
+});
+
+const rowsOf = async (query: string): Promise<string[]> =>
+  (await reader.unsafe(query).values()).map((row) =>
+    row
+      .map((value) => (value instanceof Date ? value.toISOString() : value))
+      .join(' ')
+      .trim(),
+  );
+
+test('every query of docs/operate/sql.md gives the right answer to the reader', async () => {
+  const variables = {
+    address: PAYEE.hex,
+    servicer: SERVICER.hex,
+    hash: SECOND,
+    height: 3,
+    time: '2026-01-01 00:00:03.7Z',
+  };
+  const answers: Record<string, string[]> = {};
+  for (const [question, query] of documentedQueries(variables)) answers[question] = await rowsOf(query);
+  // Five messages pay 10,000 each and the claim pays 1,000. The proposer gets a tenth, and the DAO the rest.
+  const [funds, fees] = [10n * STAKE, 51_000n];
+  const holding = (amount: bigint, ...keys: TestKey[]) => keys.map(({ hex }) => `${hex} ${amount}`).sort();
+  assert.deepEqual(answers, {
+    'How fast is the chain?': [`${BLOCKS} 0.50 0.50`],
+    'Which block was the latest at a given time?': [`7 ${blockHashes[7]}`],
+    'Who proposed the last 1,000 blocks?': [`${VALIDATOR.hex} ${BLOCKS}`],
+    'Did a transaction succeed?': ['4 2026-01-01T00:00:02.000Z utility.MessageSend 0'],
+    'What did an account send and receive before a height?': [`2 0 ${FIRST} ${OWNER.hex} ${PAYEE.hex} 0`],
+    'Which messages were sent in the last 100 blocks, and how many failed?': [
+      'Send 2 0',
+      'ChangeParameter 1 0',
+      'Claim 1 0',
+      'Pause 1 0',
+      'Unpause 1 1',
+    ].map((row) => `utility.Message${row}`),
+    "What is an account's balance now, and what was it at a height?": ['750 700'],
+    'What were the last ten changes of a balance?': ['4 750 50', '2 700 700'],
+    'Which accounts hold the most?': [
+      ...holding(funds, APP, FISHERMAN),
+      ...holding(funds - 1_000n, SERVICER),
+      ...holding(funds - 10_000n, GOVERNOR, RATED, PAUSED),
+      ...holding(funds - 20_750n, OWNER),
+      ...holding(fees / 10n, VALIDATOR),
+      ...holding(750n, PAYEE),
+    ],
+    'What is the total supply, and where is it?': [
+      `AppStakePool ${STAKE}`,
+      `DAO ${DAO_FUNDS + fees - fees / 10n}`,
+      'FeeCollector 0',
+      `FishermanStakePool ${STAKE}`,
+      'GatewayStakePool 0',
+      'ProposerReward 0',
+      `ServicerStakePool ${3n * STAKE}`,
+      `ValidatorStakePool ${STAKE}`,
+      `accounts ${7n * funds - fees + fees / 10n}`,
+      `${7n * funds + 6n * STAKE + DAO_FUNDS}`,
+    ],
+    'Which validators are staked, and are they signing?': [`${VALIDATOR.hex} ${STAKE} 100.0 0 false`],
+    'Who serves service 0001, and how well?': [`${RATED.hex} localhost:1 75.0`, `${SERVICER.hex} localhost:1`],
+    // 300 compute units at 42 uPOKT.
+    'Which claims of a servicer are not settled yet?': ['0001 0 12600 false 21'],
+    'Which parameters has governance changed?': ['5 message_send_fee 10000 20000'],
+  });
+});
+
+test('the reader has the views and functions of the README, can call each, and reaches nothing else', async () => {
+  const manual = readFileSync(join(ROOT, 'actors/pocket/persistence/README.md'), 'utf8');
+  const section = /## The public SQL interface\n(.*?)\n## /s.exec(manual)![1]!;
+  const documented = new Set([...section.matchAll(/`(v_\w+)`|`(\w+)\(/g)].map(([, view, name]) => view ?? name));
+  const offered = await reader`
+    select relname as name, relname::text as call from pg_class where relnamespace = current_schema()::regnamespace
+    union all
+    select proname, format('%s(%s)', proname, array_to_string(array_fill('null'::text, array[pronargs]), ', '))
+    from pg_proc where pronamespace = current_schema()::regnamespace`;
+  assert.deepEqual(new Set(offered.map(({ name }) => name)), documented);
+  for (const { call } of offered) await reader.unsafe(`select * from ${call}`);
+
+  assert.deepEqual(await rowsOf('show statement_timeout'), ['30s']);
+  await assert.rejects(reader`create temporary table scratch ()`, { code: '25006' });
+  // Privileges hold without the session's defaults too.
+  await reader`set default_transaction_read_only = off`;
+  for (const statement of [
+    'select * from potoroo.block',
+    'select * from potoroo.proposal',
+    'delete from v_blocks',
+    'create table own ()',
+    'create role other',
+  ]) {
+    await assert.rejects(reader.unsafe(statement), { code: '42501' }, statement);
+  }
+});
+
+const inTransaction = <T>(work: (tx: Transaction) => Promise<T>, url = server.url): Promise<T> =>
+  withDatabase(url, 'potoroo', (database) => database.transaction(Number.POSITIVE_INFINITY, work));
+
+test('a reader keeps its access when a migration re-creates objects, and gets the new ones', async () => {
+  const sql = `
+    create table note as select 'new' as text;
+    create function notes_at(at bigint) returns setof text language sql stable begin atomic select text from note; end;
+    drop view v_features; create view v_features as select * from notes_at(0)`;
+  const migrations = [...MIGRATIONS, { version: MIGRATIONS.length + 1, name: 'later', sql }];
+  const options = { schema: 'potoroo', deadlineMs: Number.POSITIVE_INFINITY, log: silent, migrations };
+  await withDatabase(server.url, 'potoroo', (database) => migrate(database, options));
+  assert.deepEqual(await rowsOf('select *, (select latest from v_extent) from v_features, notes_at(1) n'), [
+    `new new ${BLOCKS}`,
+  ]);
+});
+
+test('roles of other owners are not changed, and a removed reader has no access', async () => {
+  const settings = { statementTimeoutS: 5, connectionLimit: 2, password: null, replacesPassword: false };
+  const named = (role: string) => ({ schema: 'potoroo', role });
+  const urlOf = (role: string): string => server.url.replace('potoroo@', `${role}@`);
+  const refusal = (message: RegExp) => ({ code: 'DATABASE_READER_REFUSED', message });
+  await queryValue(server.url, 'create role analyst login');
+  await assert.rejects(
+    inTransaction((tx) => createReader(tx, named('analyst'), settings)),
+    refusal(/--grant-only/),
+  );
+  await assert.rejects(
+    inTransaction((tx) => removeReader(tx, named('analyst'))),
+    refusal(/not a reader/),
+  );
+  await assert.rejects(
+    inTransaction((tx) => grantReader(tx, named('potoroo'))),
+    refusal(/node's own/),
+  );
+  await assert.rejects(
+    inTransaction((tx) => createReader(tx, named('other'), settings), urlOf('analyst')),
+    refusal(/CREATEROLE/),
+  );
+
+  const balance = () => queryValue(urlOf('analyst'), `select amount from potoroo_reader.account_at('${PAYEE.hex}', 2)`);
+  await inTransaction((tx) => grantReader(tx, named('analyst')));
+  assert.equal(await balance(), '700');
+  assert.deepEqual(await inTransaction((tx) => removeReader(tx, named('analyst'))), { isDropped: false });
+  await assert.rejects(balance(), { code: '42501' });
+  assert.deepEqual(await inTransaction((tx) => createReader(tx, named('potoroo_reader'), settings)), { isNew: false });
+  assert.deepEqual(await inTransaction((tx) => removeReader(tx, named('potoroo_reader'))), { isDropped: true });
+});
