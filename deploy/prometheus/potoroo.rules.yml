@@ -125,6 +125,14 @@ groups:
           summary: "{{ $labels.instance }} keeps losing its database connection"
           page: docs/operate/troubleshooting.md#the-database-is-unavailable
 
+      - alert: PotorooStandbyLagging
+        expr: potoroo_rpc_standby_lag_seconds > 60
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The database standby {{ $labels.standby }} of {{ $labels.instance }} is behind, unreachable or of another chain"
+          page: docs/operate/troubleshooting.md#a-standby-is-not-used
+
       - alert: PotorooSlowDisk
         expr: histogram_quantile(0.99, sum by (le, instance) (rate(potoroo_persistence_commit_seconds_bucket[5m]))) > 1
         for: 10m

@@ -122,6 +122,19 @@ tests:
           - { labels: '{alertname="PotorooProposalsFromTheFuture"}', value: 1 }
           - { labels: '{alertname="PotorooSubscribersCutOff"}', value: 1 }
 
+  - name: standbys that lag briefly or for long
+    interval: 1m
+    input_series:
+      - series: potoroo_rpc_standby_lag_seconds{instance="a", actor="rpc", standby="busy:5432"}
+        values: 0 3 0 0 2 1
+      - series: potoroo_rpc_standby_lag_seconds{instance="a", actor="rpc", standby="stuck:5432"}
+        values: 0+60x5
+    promql_expr_test:
+      - expr: count by (alertname, standby) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="PotorooStandbyLagging", standby="stuck:5432"}', value: 1 }
+
   - name: disks that fill up or are almost full
     interval: 1m
     input_series:

@@ -4,10 +4,12 @@ import { connectTo } from './connect.ts';
 import type { Client, Connection, TypeMap } from './connection.ts';
 import { errorCode, LostConnection, READ_ONLY, Refusal, standbyRefusal } from './errors.ts';
 import type { SessionOptions } from './session.ts';
-import { type Endpoint, parseDatabaseUrl } from './url.ts';
+import { type DatabaseTarget, type Endpoint, parseDatabaseUrl, parseReadUrl } from './url.ts';
 
 export interface PoolOptions<Types extends TypeMap> {
   readonly url: string;
+  /** For a URL that lists standbys: the index of the one host to use. */
+  readonly standbyIndex?: number | undefined;
   readonly session: SessionOptions;
   /** The maximum number of connections. When all are busy, statements are pipelined on the least busy one. */
   readonly size: number;
@@ -34,7 +36,7 @@ export class Pool<Types extends TypeMap> {
 
   /** @throws DATABASE_URL_INVALID */
   constructor(options: PoolOptions<Types>) {
-    parseDatabaseUrl(options.url);
+    parseTarget(options);
     this.#options = options;
     setMaxListeners(options.size + 1, this.#closing.signal);
   }
@@ -103,7 +105,7 @@ export class Pool<Types extends TypeMap> {
 
   /** Tries the hosts in turn. The URL is parsed again each time, so rotated certificates and password files take effect. */
   async #connect(): Promise<Connection<Types>> {
-    const server = parseDatabaseUrl(this.#options.url);
+    const server = parseTarget(this.#options);
     const { signal } = this.#closing;
     const checksPoolMode = ![...this.#slots].some(({ connection }) => connection?.isUsable);
     const errors: unknown[] = [];
@@ -121,6 +123,12 @@ export class Pool<Types extends TypeMap> {
     const refusals = errors.filter((error) => error instanceof Refusal);
     throw refusals.find(({ isTemporary }) => !isTemporary) ?? refusals[0] ?? errors[0];
   }
+}
+
+function parseTarget({ url, standbyIndex }: Pick<PoolOptions<TypeMap>, 'url' | 'standbyIndex'>): DatabaseTarget {
+  if (standbyIndex === undefined) return parseDatabaseUrl(url);
+  const target = parseReadUrl(url);
+  return { ...target, endpoints: [target.endpoints[standbyIndex]!] };
 }
 
 /** An open connection is preferred to one that is still being opened. */

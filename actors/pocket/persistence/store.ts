@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import type { Behaviour, Context } from '../../../runtime/actor/actor.ts';
-import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
+import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/postgres/url.ts';
 import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
 import type { PersistenceStart } from './config.ts';
@@ -61,6 +61,8 @@ export async function openStore(context: Store['context']): Promise<Store> {
     new Database({ url, schema, poolSize, clock, log, onRetry: () => metrics.retries.inc() });
   const { ineffective } = parseDatabaseUrl(url);
   if (ineffective.length > 0) log.warn({ parameters: ineffective }, 'these database.url parameters have no effect');
+  // Only rpc uses it, but a mistake must stop the node and not just its API.
+  if (settings.read_url !== '') parseReadUrl(settings.read_url);
   const database = connect(settings.pool_size);
   try {
     await migrate(database, { schema, deadlineMs: clock.monotonicMs() + CONNECT_TIMEOUT_MS, log });

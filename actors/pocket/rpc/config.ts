@@ -97,7 +97,12 @@ export const rpcConfigSchema = z.strictObject({
   keep_alive_timeout_ms: timeoutMs(5_000, 'Idle timeout of a keep-alive connection between requests.'),
   idle_timeout_ms: timeoutMs(60_000, 'Timeout for a connection with no traffic.'),
   drain_timeout_ms: timeoutMs(1_500, 'Time that in-flight requests get to finish during shutdown.'),
-  database_connections: z.int().min(1).max(32).default(4).describe('Size of the read-only database connection pool.'),
+  database_connections: z
+    .int()
+    .min(1)
+    .max(32)
+    .default(4)
+    .describe('Size of the read-only connection pool for the database, and for each standby.'),
   max_concurrent_queries: z
     .int()
     .min(1)
@@ -112,8 +117,13 @@ export type RpcConfig = z.infer<typeof rpcConfigSchema>;
 /** The start parameters of the actor. */
 export interface RpcStart {
   readonly rpc: RpcConfig;
-  /** The database that persistence writes. */
-  readonly database: { readonly url: string; readonly schema: string };
+  /** The database that persistence writes, and its standbys. */
+  readonly database: {
+    readonly url: string;
+    readonly schema: string;
+    readonly read_url: string;
+    readonly read_wait_ms: number;
+  };
   /** The memory of persistence's SharedTip. Without it, every query uses SQL. */
   readonly sharedTip?: SharedArrayBuffer | undefined;
   /** The software version, served at /v1/version. */

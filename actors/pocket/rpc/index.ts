@@ -11,7 +11,7 @@ import { Database } from './io/database.ts';
 import { createValidatorReader, exportValidatorMetrics } from './io/own-validator.ts';
 import { createQueries } from './io/queries.ts';
 import { close, listen as serve } from './io/server.ts';
-import { rpcMetrics } from './metrics.ts';
+import { exportStandbyMetrics, rpcMetrics } from './metrics.ts';
 import { type RpcProtocol, rpcProtocol } from './protocol.ts';
 
 /** The server starts listening only after the other actors are connected, so it can serve its first request. */
@@ -19,15 +19,19 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
   const { clock, log } = context;
   const { rpc: config, version, genesis, validatorLimit, crashes, home } = context.config;
   const metrics = rpcMetrics(context.metrics);
+  const tip = new SharedTip(context.config.sharedTip);
+  const { url, schema, read_url, read_wait_ms } = context.config.database;
   const database = new Database({
-    ...context.config.database,
+    url,
+    schema,
+    standbys: read_url === '' ? undefined : { url: read_url, waitMs: read_wait_ms, tip, log },
     connections: config.database_connections,
     statementTimeoutMs: config.statement_timeout_ms,
     maxQueries: config.max_concurrent_queries,
     clock,
     metrics,
   });
-  const tip = new SharedTip(context.config.sharedTip);
+  exportStandbyMetrics(context.metrics, () => database.standbys);
   const parts = {
     tip,
     config,

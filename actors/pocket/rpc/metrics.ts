@@ -1,4 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import type { StandbyStatus } from './core/responses.ts';
 
 /** Metrics of the HTTP API. */
 export function rpcMetrics(registry: Registry) {
@@ -68,9 +69,48 @@ export function rpcMetrics(registry: Registry) {
       labelNames: ['code'] as const,
       registers,
     }),
+    standbyQueries: new Counter({
+      name: 'potoroo_rpc_standby_queries_total',
+      help: 'SQL queries that a standby answered.',
+      labelNames: ['standby'] as const,
+      registers,
+    }),
+    standbyFallbacks: new Counter({
+      name: 'potoroo_rpc_standby_fallbacks_total',
+      help: 'SQL queries that went to the primary instead of a standby, by reason: no_standby, lagging, ahead, diverged, conflict, error.',
+      labelNames: ['reason'] as const,
+      registers,
+    }),
   };
 }
 export type RpcMetrics = ReturnType<typeof rpcMetrics>;
+
+/** Registers the gauges of the standbys in `database.read_url`, which are read when they are scraped. */
+export function exportStandbyMetrics(registry: Registry, read: () => readonly StandbyStatus[]): void {
+  const gauge = (name: string, help: string, value: (status: StandbyStatus) => number | bigint | null) =>
+    new Gauge({
+      ...{ name, help, labelNames: ['standby'] as const, registers: [registry] },
+      collect() {
+        for (const status of read()) {
+          const current = value(status);
+          if (current !== null) this.set({ standby: status.address }, Number(current));
+        }
+      },
+    });
+  gauge('potoroo_rpc_standby_serving', '1 if the standby is up to date and serves queries, else 0.', ({ state }) =>
+    state === 'serving' ? 1 : 0,
+  );
+  gauge(
+    'potoroo_rpc_standby_lag_blocks',
+    'Committed blocks that the standby lacked at the last check.',
+    (status) => status.lag_blocks,
+  );
+  gauge(
+    'potoroo_rpc_standby_lag_seconds',
+    'Time since the standby was last up to date; 0 while it is.',
+    (status) => status.lag_seconds,
+  );
+}
 
 /** Metrics of the node's own validator. `collect` sets them before each scrape. */
 export function validatorMetrics(registry: Registry, collect: () => Promise<void>) {

@@ -18,6 +18,14 @@ const nodeFileSchema = z.object({
   rpc_url: z.string().nullable(),
   metrics_url: z.string().nullable(),
 });
+const standbySchema = z.object({
+  address: z.string(),
+  state: z.string(),
+  height: z.number().nullable(),
+  lag_blocks: z.number().nullable(),
+  lag_seconds: z.number(),
+  error: z.string(),
+});
 export const healthSchema = z.object({
   ready: z.boolean(),
   degraded: z.boolean(),
@@ -26,6 +34,7 @@ export const healthSchema = z.object({
   block_time: z.string(),
   peers: z.number(),
   sync_state: z.string(),
+  standbys: z.array(standbySchema).optional(),
 });
 export const syncSchema = z.object({
   sync: z.object({ target: z.number(), rate_blocks_per_s: z.number(), eta_s: z.number().nullable() }),
@@ -33,6 +42,7 @@ export const syncSchema = z.object({
 const retentionSchema = z.object({ pruned: z.boolean(), blocks_from: z.number() });
 
 export type Health = z.infer<typeof healthSchema>;
+export type StandbySummary = z.infer<typeof standbySchema>;
 type Sync = z.infer<typeof syncSchema>['sync'];
 
 /** The fields of an actor that `status` shows. */

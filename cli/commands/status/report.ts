@@ -1,7 +1,7 @@
 import type { RelayStatus } from '../../../actors/pocket/relay-status/core/schema.ts';
 import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/advice.ts';
 import { formatDuration, formatMegabytes } from '../actor/format-status.ts';
-import type { ActorSummary, NodeProbe } from './probe.ts';
+import type { ActorSummary, NodeProbe, StandbySummary } from './probe.ts';
 import { formatRelayRoles } from './relay-lines.ts';
 
 /** Exit codes of `status`, for scripts. */
@@ -37,6 +37,8 @@ export interface StatusReport extends RelayStatus {
   readonly sync_target: number | null;
   readonly sync_eta_s: number | null;
   readonly peers: number | null;
+  /** The hosts of `database.read_url`. */
+  readonly standbys: readonly StandbySummary[];
   readonly pid: number | null;
   /** The host name of the process, if it runs in another container or on another machine. */
   readonly host: string | null;
@@ -72,6 +74,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     sync_target: state === 'syncing' ? (sync?.target ?? null) : null,
     sync_eta_s: state === 'syncing' ? (sync?.eta_s ?? null) : null,
     peers: known(health?.peers),
+    standbys: health?.standbys ?? [],
     pid: view.pid,
     host: view.host,
     uptime_s: view.startedMs === null ? null : Math.round((nowMs - view.startedMs) / 1_000),
@@ -136,10 +139,16 @@ export function formatStatusReport(verdict: StatusReport): string[] {
     const cause = verdict.pruned ? 'earlier ones are pruned' : 'the node started from a snapshot';
     lines.push(`history  blocks from ${verdict.blocks_from} on; ${cause}`);
   }
-  lines.push(...formatRelayRoles(verdict));
+  lines.push(...verdict.standbys.map(standbyLine), ...formatRelayRoles(verdict));
   if (problems.length === 0) lines.push('problem  none');
   for (const { reason, todo, page } of problems) lines.push(`problem  ${reason}`, `to do    ${todo} (${page})`);
   return lines;
+}
+
+function standbyLine({ address, state, lag_blocks, lag_seconds, error }: StandbySummary): string {
+  const since = lag_seconds === 0 ? '' : ` for ${formatDuration(lag_seconds * 1_000)}`;
+  const behind = lag_blocks ? `, ${lag_blocks} ${lag_blocks === 1 ? 'block' : 'blocks'} behind` : '';
+  return `standby  ${address}: ${state}${since}${error && ` (${error})`}${behind}`;
 }
 
 /** A node this close to the target catches up before a rate can be measured. */

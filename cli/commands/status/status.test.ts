@@ -49,6 +49,14 @@ test('a pruned node says which blocks it has', () => {
   assert.equal(lines({ retention })[3], 'history  blocks from 700 on; earlier ones are pruned');
 });
 
+test('a standby is shown with its lag', () => {
+  const standby = { address: 'two:5432', state: 'lagging', height: 800, lag_blocks: 12, lag_seconds: 6, error: '' };
+  assert.equal(
+    lines({ health: { ...HEALTH, standbys: [standby] } })[3],
+    'standby  two:5432: lagging for 6.0 s, 12 blocks behind',
+  );
+});
+
 test('a node in another container is identified as such', () => {
   assert.match(
     lines({ host: 'box-7' })[2]!,

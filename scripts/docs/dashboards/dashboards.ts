@@ -236,6 +236,14 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           rate('potoroo_rpc_query_errors_total', 'code'),
           '{{instance}} {{code}}',
         ]),
+        panel('Standby lag', 'short', 'Blocks that each host of database.read_url lacks.', [
+          gauge('potoroo_rpc_standby_lag_blocks'),
+          '{{instance}} {{standby}}',
+        ]),
+        panel('Queries that standbys did not answer', 'short', 'Per second, by reason. The primary answers them.', [
+          rate('potoroo_rpc_standby_fallbacks_total', 'reason'),
+          '{{instance}} {{reason}}',
+        ]),
         panel('Failed snapshots', 'short', 'Affects peers that are far behind, not this node.', [
           rate('potoroo_persistence_snapshot_failures_total'),
           '{{instance}}',

@@ -10,18 +10,21 @@ import { connect, silent, type TestServer, testServer } from './harness.ts';
 export interface ReplicaPair {
   /** Lists the standby first. */
   readonly url: string;
+  readonly primaryUrl: string;
   readonly standbyUrl: string;
   /** Waits until the standby has everything, then stops its replication. */
   detachStandby(): Promise<void>;
   /** Stops the primary and promotes the standby. */
   failOver(): Promise<void>;
+  stopStandby(): Promise<void>;
   stop(): Promise<void>;
 }
 
-export async function startReplicaPair(): Promise<ReplicaPair> {
+/** @param common settings of both servers */
+export async function startReplicaPair(common: Readonly<Record<string, string>> = {}): Promise<ReplicaPair> {
   const [primaryPort, standbyPort] = [await findFreePort(), await findFreePort()];
   const settings = (port: number): Record<string, string> => {
-    return { listen_addresses: '127.0.0.1', port: String(port), wal_level: 'replica', max_wal_senders: '2' };
+    return { ...common, listen_addresses: '127.0.0.1', port: String(port), wal_level: 'replica', max_wal_senders: '2' };
   };
   const [first, second] = [await testServer(settings(primaryPort)), await testServer()];
   await Promise.all([first.embedded.stop(), second.embedded.stop()]);
@@ -41,7 +44,9 @@ export async function startReplicaPair(): Promise<ReplicaPair> {
   const onStandby = (statement: string): Promise<unknown> => queryValue(urlOf(standbyPort), statement);
   return {
     url: urlOf(standbyPort, primaryPort),
+    primaryUrl: urlOf(primaryPort),
     standbyUrl: urlOf(standbyPort),
+    stopStandby: () => standby.stop(),
     async detachStandby() {
       const position = await queryValue(urlOf(primaryPort), 'select pg_current_wal_flush_lsn()');
       while (!(await onStandby(`select pg_last_wal_replay_lsn() >= '${position}'`))) await sleep(20);

@@ -11,6 +11,7 @@ const PAGE = 'docs/operate/troubleshooting.md';
 const ADVICE: readonly (readonly [RegExp, string, string])[] = [
   [/^persistence: 53100/, 'free space on the database disk; the node resumes automatically', 'the-disk-is-full'],
   [/^(database|persistence): /, 'check that PostgreSQL is running and accepts writes', 'the-database-is-unavailable'],
+  [/^standby: /, 'check the replication and database.read_url; the primary answers meanwhile', 'a-standby-is-not-used'],
   [/^p2p: NO_PEERS_FOR/, 'check p2p.peers, the firewall, and the clock of this machine', 'no-peers'],
   [/^validators: NO_QUORUM/, 'wait for the other validators, or check the connections to them', 'no-new-blocks'],
   [/^validator: PAUSED/, 'run `potoroo validator unpause` before the validator is unstaked', 'the-validator-is-paused'],
@@ -59,7 +60,7 @@ export function findRootCauses(reasons: readonly string[]): string[] {
 /** Without peers there is no quorum, and without a quorum there are no blocks. */
 function isConsequence(reason: string, reasons: readonly string[]): boolean {
   if (reason.startsWith('consensus: NO_BLOCK_FOR'))
-    return reasons.some((one) => one !== reason && !/^(validator|protocol): /.test(one));
+    return reasons.some((one) => one !== reason && !/^(validator|protocol|standby): /.test(one));
   return reason === 'validators: NO_QUORUM' && reasons.some((one) => one.startsWith('p2p: '));
 }
 

@@ -22,6 +22,7 @@ const WELL: ProbeResults = {
   supervisor: actors(),
   validator: null,
   params: null,
+  standbys: [],
 };
 
 function verdict(change: Partial<ProbeResults>) {
@@ -33,6 +34,13 @@ test('a healthy node is ready and not degraded', () => {
   const health = { live: true, ready: true, degraded: false, reasons: [], height: 7n, peers: 1, syncing: false };
   const blockTime = '2023-11-14T22:13:20.123Z';
   assert.deepEqual(computeHealth(WELL), { ...health, block_time: blockTime, sync_state: 'pacemaker' });
+});
+
+test('a standby that stays unusable degrades the node, which remains ready', () => {
+  const standby = { address: 'two:5432', state: 'lagging', height: 5n, lag_blocks: 2n, error: '' } as const;
+  assert.deepEqual(verdict({ standbys: [{ ...standby, lag_seconds: 9 }] }).reasons, []);
+  const expected = { ready: true, degraded: true, reasons: ['standby: LAGGING two:5432'] };
+  assert.deepEqual(verdict({ standbys: [{ ...standby, lag_seconds: 10 }] }), expected);
 });
 
 test('a syncing node is not ready, but is not degraded', () => {
@@ -153,6 +161,7 @@ test('every unresponsive actor is listed as a reason; without the supervisor the
   const away = computeHealth({
     validator: null,
     params: null,
+    standbys: [],
     database: { code: 'DATABASE_UNAVAILABLE' },
     consensus: { code: 'ACTOR_RESTARTED' },
     p2p: { code: 'MAILBOX_FULL' },

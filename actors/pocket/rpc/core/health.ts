@@ -4,7 +4,7 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { describeUnsupported } from '../../chain/governance/halt.ts';
 import { findUnsupported, type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import type { SyncStatus } from '../../consensus/protocol.ts';
-import type { HealthResponse } from './responses.ts';
+import type { HealthResponse, StandbyStatus } from './responses.ts';
 import { type OwnValidator, validatorProblem } from './validator-status.ts';
 
 /** Actors that the node needs to follow the chain and to serve queries. */
@@ -12,6 +12,9 @@ const NEEDED: ReadonlySet<string> = new Set(['database', 'signer', 'persistence'
 
 /** This actor. It is evidently running, whatever the supervisor last reported. */
 const ASKER = 'rpc';
+
+/** A standby that is unusable for less than this is no reason for concern: the primary answers meanwhile. */
+const STANDBY_GRACE_S = 10;
 
 /** The response of a probe, or its error code. */
 export type ProbeResult<T> = { readonly answer: T } | { readonly code: string };
@@ -38,6 +41,7 @@ export interface ProbeResults {
   readonly validator: OwnValidator | null;
   /** The parameters at the tip; null if persistence did not respond. */
   readonly params: Params | null;
+  readonly standbys: readonly StandbyStatus[];
 }
 
 /** Assumed while consensus does not respond. The node may be behind, so it does not claim to be in sync. */
@@ -51,7 +55,7 @@ const SILENT = {
 } as const;
 
 /** Computes node health from the probes and the supervisor's status. */
-export function computeHealth({ validator, params, ...findings }: ProbeResults): HealthResponse {
+export function computeHealth({ validator, params, standbys, ...findings }: ProbeResults): HealthResponse {
   const causes = new Map<string, string>();
   // Keep the first reason for each part: it is the most actionable.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));
@@ -79,6 +83,9 @@ export function computeHealth({ validator, params, ...findings }: ProbeResults):
   if (problem !== null) add('validator', problem);
   const unsupported = params && findUnsupported(params);
   if (unsupported !== null) add('protocol', `UPGRADE_NEEDED: ${describeUnsupported(unsupported)}`);
+  const unusable = standbys.filter(({ state, lag_seconds }) => state === 'diverged' || lag_seconds >= STANDBY_GRACE_S);
+  if (unusable.length > 0)
+    add('standby', unusable.map(({ state, address }) => `${state.toUpperCase()} ${address}`).join(', '));
   const reasons = [...causes].map(([part, cause]) => `${part}: ${cause}`);
   const latest = answered(findings.database);
   return {
@@ -92,6 +99,7 @@ export function computeHealth({ validator, params, ...findings }: ProbeResults):
     syncing,
     sync_state: consensus.sync.state,
     ...(params && { protocol_version: protocolVersion(params), params_hash: hashParams(params) }),
+    ...(standbys.length > 0 && { standbys: [...standbys] }),
   };
 }
 

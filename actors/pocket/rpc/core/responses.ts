@@ -41,6 +41,20 @@ const syncState = z
     'unsynced: the target height is unknown, or no peer serves the missing blocks. sync_mode: downloading blocks. pacemaker: a synced validator that takes part in consensus. synced: any other synced node. unknown: consensus is not responding.',
   );
 
+const standbyStatus = z.strictObject({
+  address: z.string().describe('Host and port.'),
+  state: z
+    .enum(['serving', 'lagging', 'unreachable', 'diverged', 'unknown'])
+    .describe(
+      'serving: it is up to date and answers queries. diverged: it holds another chain. unknown: not checked yet.',
+    ),
+  height: integer('Its latest block when it last responded, up to the latest of this node.').nullable(),
+  lag_blocks: integer('Committed blocks above that height, at the last check.').nullable(),
+  lag_seconds: z.number().describe('Time since it was last up to date; 0 while it is.'),
+  error: z.string().describe('The error code if it is unreachable; else empty.'),
+});
+export type StandbyStatus = z.infer<typeof standbyStatus>;
+
 export const healthResponse = z
   .strictObject({
     live: z.boolean().describe('Always true.'),
@@ -52,7 +66,7 @@ export const healthResponse = z
     degraded: z
       .boolean()
       .describe(
-        'True if an actor is down or unresponsive, too few validators are connected, the validator cannot sign, no blocks are committed, or an upgrade is needed.',
+        'True if an actor is down or unresponsive, too few validators are connected, the validator cannot sign, no blocks are committed, a database standby is unusable, or an upgrade is needed.',
       ),
     reasons: z
       .array(z.string())
@@ -73,6 +87,7 @@ export const healthResponse = z
       .optional()
       .describe('Protocol version of the latest block; absent while persistence is busy.'),
     params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
+    standbys: z.array(standbyStatus).optional().describe('The hosts of database.read_url; absent if it is not set.'),
   })
   .describe('Node health.');
 

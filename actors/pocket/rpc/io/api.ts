@@ -58,7 +58,15 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   const app = await createServer(parts, gate);
   const sql = createQueries(parts.database);
   const read = { ...sql, tip: async () => parts.tip.height ?? sql.tip() };
-  const state = createNodeState({ clock, consensus, p2p, persistence, supervisor, queries: read });
+  const state = createNodeState({
+    clock,
+    consensus,
+    p2p,
+    persistence,
+    supervisor,
+    queries: read,
+    database: parts.database,
+  });
   const figures = new NodeStats({ clock, version, state, queries: read, utility, supervisor });
   const { max_subscriber_bytes: maxWaitingBytes, drain_timeout_ms: drainMs } = config;
   const hub = new Hub({ clock, log, metrics, queries: read, state, figures, consensus, maxWaitingBytes, drainMs });

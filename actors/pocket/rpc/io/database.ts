@@ -1,16 +1,25 @@
+import type { Logger } from 'pino';
 import postgres from 'postgres';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { Refusal } from '../../../../runtime/postgres/errors.ts';
 import { Pool } from '../../../../runtime/postgres/pool.ts';
+import type { SharedTip } from '../../chain/blocks/shared-tip.ts';
 import { Limiter } from '../core/limiter.ts';
+import type { StandbyStatus } from '../core/responses.ts';
 import type { RpcMetrics } from '../metrics.ts';
+import { PrimaryChain } from './standbys/primary-chain.ts';
+import { Standbys } from './standbys/standbys.ts';
 
 export type Sql = postgres.Sql<{ bigint: bigint }>;
+export type ReadPool = Pool<typeof TYPES>;
 
 interface DatabaseOptions {
   readonly url: string;
   readonly schema: string;
+  readonly standbys?:
+    | { readonly url: string; readonly waitMs: number; readonly tip: SharedTip; readonly log: Logger }
+    | undefined;
   readonly connections: number;
   readonly statementTimeoutMs: number;
   readonly maxQueries: number;
@@ -22,37 +31,85 @@ interface DatabaseOptions {
 const GRACE_MS = 1_000;
 const IDLE_TIMEOUT_S = 60;
 const TYPES = { bigint: postgres.BigInt };
+/** Timeout for reading the latest block. It is one index lookup, and health probes wait only a few seconds. */
+const TIP_PATIENCE_MS = 2_000;
 /** Time for closing the connections gracefully, in seconds. */
 const CLOSE_TIMEOUT_S = 0.3;
 
 /**
- * The read-only pool. Each query counts against a concurrency limit and has a timeout on the server and one here. If
+ * The read-only pools of the primary and its standbys. Each query counts against a concurrency limit and has a timeout on the server and one here. If
  * the server exceeds both, its connections are dropped. After an outage, the next query reconnects.
  */
 export class Database {
-  readonly #pool: Pool<typeof TYPES>;
+  readonly #pool: ReadPool;
+  readonly #standbys: Standbys | undefined;
   readonly #options: DatabaseOptions;
   readonly #gate: Limiter;
 
   constructor(options: DatabaseOptions) {
     this.#options = options;
     this.#gate = new Limiter(options.maxQueries, 'rpc.max_concurrent_queries');
-    const { url, schema, connections: size, statementTimeoutMs, clock } = options;
+    const { url, schema, standbys, connections, statementTimeoutMs, clock, metrics } = options;
     const session = { schema, application: 'potoroo-rpc', isReadOnly: true, statementTimeoutMs };
-    this.#pool = new Pool({ url, session, size, idleTimeoutS: IDLE_TIMEOUT_S, types: TYPES, clock });
+    const common = { session, idleTimeoutS: IDLE_TIMEOUT_S, types: TYPES, clock };
+    this.#pool = new Pool({ ...common, url, size: connections });
+    this.#standbys =
+      standbys &&
+      new Standbys({
+        ...{ url: standbys.url, waitMs: standbys.waitMs, log: standbys.log, connections, clock, metrics },
+        queryTimeoutMs: statementTimeoutMs + GRACE_MS,
+        // Outside the concurrency limit: these are part of a query that is already counted.
+        primary: new PrimaryChain(standbys.tip, (run) => this.#onPrimary(run)),
+        createPool: (standbyIndex, size) => new Pool({ ...common, url: standbys.url, standbyIndex, size }),
+      });
+  }
+
+  /** Empty without `database.read_url`. */
+  get standbys(): StandbyStatus[] {
+    return this.#standbys?.statuses ?? [];
   }
 
   /**
-   * Runs one query.
-   * @param patienceMs after this time the caller gets DATABASE_UNAVAILABLE, even if the query is still running
+   * Runs one query, on a standby if one is up to date. It sees every block that was committed before this call.
+   * @param run may be called twice
    * @throws RPC_BUSY, QUERY_TIMEOUT, DATABASE_UNAVAILABLE
    */
-  async query<T>(name: string, run: (sql: Sql) => Promise<T>, patienceMs?: number): Promise<T> {
-    const { metrics, statementTimeoutMs } = this.#options;
+  query<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
+    return this.#measure(name, () =>
+      this.#gate.run(async () => {
+        const answer = await this.#standbys?.query(run);
+        return answer ? answer.result : this.#onPrimary(run);
+      }),
+    );
+  }
+
+  /**
+   * Reads the latest blocks from the primary. The caller waits only briefly, even if the query is still running.
+   * @throws RPC_BUSY, QUERY_TIMEOUT, DATABASE_UNAVAILABLE
+   */
+  queryTip<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
+    return this.#measure(name, () =>
+      this.#atMost(
+        TIP_PATIENCE_MS,
+        this.#gate.run(() => this.#onPrimary(run)),
+      ),
+    );
+  }
+
+  /** Called after the last request, so running queries can be aborted. */
+  async stop(): Promise<void> {
+    await Promise.all([this.#standbys?.stop(CLOSE_TIMEOUT_S), this.#pool.close(CLOSE_TIMEOUT_S)]);
+  }
+
+  #onPrimary<T>(run: (sql: Sql) => Promise<T>): Promise<T> {
+    return this.#pool.use(this.#options.statementTimeoutMs + GRACE_MS, run);
+  }
+
+  async #measure<T>(name: string, query: () => Promise<T>): Promise<T> {
+    const { metrics } = this.#options;
     const done = metrics.query.startTimer({ query: name });
     try {
-      const answer = this.#gate.run(() => this.#pool.use(statementTimeoutMs + GRACE_MS, run));
-      return await (patienceMs === undefined ? answer : this.#atMost(patienceMs, answer));
+      return await query();
     } catch (error) {
       const coded = databaseError(error);
       metrics.queryErrors.inc({ code: toErrorRecord(coded).code });
@@ -60,11 +117,6 @@ export class Database {
     } finally {
       done();
     }
-  }
-
-  /** Called after the last request, so running queries can be aborted. */
-  async stop(): Promise<void> {
-    await this.#pool.close(CLOSE_TIMEOUT_S);
   }
 
   #atMost<T>(limitMs: number, answer: Promise<T>): Promise<T> {

@@ -3,9 +3,6 @@ import type { LatestBlock } from '../core/health.ts';
 import type { PaceBlock } from '../core/live/pace.ts';
 import type { Database } from './database.ts';
 
-/** Timeout for reading the latest block. It is one index lookup, and health probes wait only a few seconds. */
-const TIP_PATIENCE_MS = 2_000;
-
 /** The lowest heights for which the database has the state and the full block, and the latest height. */
 interface Extent {
   /** False also after a snapshot restore. */
@@ -21,11 +18,10 @@ interface Extent {
  */
 export function heightQueries(database: Database) {
   const tip = async (): Promise<bigint> => {
-    const [row] = await database.query(
+    const [row] = await database.queryTip(
       'tip',
       (sql) => sql<{ tip: bigint | null }[]>`
       select max(height) as tip from v_blocks`,
-      TIP_PATIENCE_MS,
     );
     return present(row?.tip);
   };
@@ -64,23 +60,21 @@ export function heightQueries(database: Database) {
 
     /** The latest block: its height, and its time in ms since the epoch. */
     async latest(): Promise<LatestBlock> {
-      const [row] = await database.query(
+      const [row] = await database.queryTip(
         'latest',
         (sql) => sql<LatestBlock[]>`
         select height, timestamp_ms from v_blocks order by height desc limit 1`,
-        TIP_PATIENCE_MS,
       );
       return row ?? { height: present(null), timestamp_ms: 0n };
     },
 
     /** The latest blocks, newest first, for computing the block rate. */
     async pace(blocks: number): Promise<PaceBlock[]> {
-      const rows = await database.query(
+      const rows = await database.queryTip(
         'pace',
         (sql) => sql<PaceBlock[]>`
         select height, timestamp_ms, coalesce(transactions, 0) as transactions from v_blocks
         order by height desc limit ${blocks}`,
-        TIP_PATIENCE_MS,
       );
       return [...rows];
     },

@@ -9,6 +9,7 @@ import { cached } from '../core/cached.ts';
 import { computeHealth, type ProbeResult } from '../core/health.ts';
 import type { HealthResponse } from '../core/responses.ts';
 import type { OwnValidator } from '../core/validator-status.ts';
+import type { Database } from './database.ts';
 import { createValidatorReader } from './own-validator.ts';
 import type { Queries } from './queries.ts';
 
@@ -26,6 +27,7 @@ export interface StateParts {
   readonly persistence: Peer<PersistenceProtocol>;
   readonly supervisor: Peer<MainProtocol>;
   readonly queries: Queries;
+  readonly database: Pick<Database, 'standbys'>;
 }
 
 /** The state that other actors report, cached for all callers. */
@@ -86,6 +88,7 @@ async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise
     p2p: network,
     persistence: await asked.persistence,
     params: await asked.params,
+    standbys: parts.database.standbys,
     supervisor: await asked.supervisor,
   });
 }

@@ -9,6 +9,7 @@ import { systemRandom } from '../../../../runtime/random.ts';
 import { keptText } from '../../../../runtime/testing/kept-text.ts';
 import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
+import { databaseConfigSchema } from '../../persistence/config.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
 import { submitReply, submitted } from '../../utility/testing/submit.ts';
@@ -104,7 +105,7 @@ export function healthyPeers(): Peers {
 export async function startNode(
   peers: Peers,
   config: Partial<RpcConfig> = {},
-  database: string = NO_DATABASE,
+  database: string | Partial<RpcStart['database']> = NO_DATABASE,
   crashes = '',
 ): Promise<TestNode> {
   let url = '';
@@ -122,7 +123,7 @@ export async function startNode(
     incarnation: 1,
     config: {
       rpc: { ...rpcConfigSchema.parse({ port: 0 }), ...config },
-      database: { url: database, schema: 'potoroo' },
+      database: databaseConfigSchema.parse(typeof database === 'string' ? { url: database } : database),
       sharedTip: peers.sharedTip,
       version: '1.2.3',
       genesis: keptText(GENESIS),
