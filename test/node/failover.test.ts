@@ -1,30 +1,153 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { queryValue, startReplicaPair } from '../../actors/pocket/persistence/testing/replica.ts';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import * as z from 'zod';
+import { latestHeight } from '../../cli/client/block-hashes.ts';
+import type { NodeClient } from '../../cli/client/node-client.ts';
+import { healthSchema } from '../../cli/commands/status/probe.ts';
+import { toErrorRecord } from '../../runtime/errors.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { potoroo } from '../support/command.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
+import { POSTGRES_PROGRAMS, ReplicationRecipe } from '../support/replication-recipe.ts';
+import { documentedQueries } from '../support/sql-page.ts';
 
-test('after a failover to a lagging standby, a validator reloads, syncs the missing blocks and votes again', async (t) => {
-  const pair = await startReplicaPair();
-  let stopNetwork = (): Promise<void> => Promise.resolve();
-  t.after(() => stopNetwork().finally(() => pair.stop()));
-  let nodes = 0;
-  // With two validators no block is decided without the first one, which uses the pair.
-  const network = await InProcessNetwork.start(
-    0,
-    (config) => (nodes++ === 0 ? { ...config, database: { ...config.database, url: pair.url } } : config),
-    { validators: 2, genesis: { empty_block_interval_ms: 500 } },
-  );
-  stopNetwork = () => network.stop();
-  await pair.detachStandby();
-  await network.goesOn(4);
-  await pair.failOver();
-  await network.goesOn(3);
-  await network.agrees([]);
-  const persistence = network.victim.status().find(({ name }) => name === 'persistence');
-  assert.equal(persistence?.lastDeath?.code, 'DATABASE_DIVERGED');
-  assert.equal(await queryValue(pair.standbyUrl, 'select count(*) = max(height) + 1 from block'), true);
-  assert.equal(
-    await queryValue(pair.standbyUrl, "select count(*)::int from v_transactions where message_type like '%Double%'"),
-    0,
-  );
+const TRANSACTIONS_PER_S = 40;
+const skip = POSTGRES_PROGRAMS === undefined && 'PostgreSQL is not installed: it is in the Debian package postgresql';
+
+/** A client that polls the height and at once reads that block, as wallets do. */
+function followChain(client: NodeClient) {
+  const schema = z.object({ block: z.object({ block_header: z.object({ block_hash: z.string() }) }) });
+  const [hashes, faults] = [new Map<number, string>(), [] as string[]];
+  let [isStopped, top] = [false, 0];
+  const step = async (): Promise<void> => {
+    const height = await latestHeight(client);
+    if (height < top) faults.push(`height ${height} after ${top}`);
+    if (hashes.has(height)) return;
+    top = height;
+    hashes.set(height, (await client.requestJson('/v1/query/block', { height }, schema)).block.block_header.block_hash);
+  };
+  const running = (async () => {
+    for (; !isStopped; await sleep(20)) {
+      await step().catch((error: unknown) => {
+        const { code, data } = toErrorRecord(error);
+        if (data.status !== 503 && data.status !== 504 && code !== 'NODE_TIMEOUT') faults.push(code);
+      });
+    }
+  })();
+  const stop = (): Promise<void> => {
+    isStopped = true;
+    return running;
+  };
+  return { hashes, faults, stop };
+}
+
+/** With two validators no block is decided without the first one, which uses the servers of the manual's recipe. */
+describe('a node with a primary and a standby', { skip }, () => {
+  let servers: ReplicationRecipe;
+  let network: InProcessNetwork;
+  let home: string;
+
+  const lastDeath = () => network.victim.status().find(({ name }) => name === 'persistence')?.lastDeath?.code;
+  const db = async (...parameters: string[]) => {
+    const { code, stdout, stderr } = await potoroo('db', ...parameters, '--home', home, '--json');
+    assert.equal(code, 0, stdout + stderr);
+    return JSON.parse(stdout);
+  };
+
+  before(async () => {
+    servers = await ReplicationRecipe.create();
+    await servers.run('Create the primary');
+    await servers.addStandby();
+    // The node's sessions must override this.
+    await servers.query('primary', 'alter role potoroo set synchronous_commit = off');
+    const database = servers.config;
+    let nodes = 0;
+    network = await InProcessNetwork.start(
+      TRANSACTIONS_PER_S,
+      (config) => (nodes++ === 0 ? { ...config, database: { ...config.database, ...database } } : config),
+      { validators: 2, loaded: 1, genesis: { empty_block_interval_ms: 500 } },
+    );
+    home = network.entries[0]!.home;
+    const file = homeLayout(home).config;
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), database }));
+  });
+  after(async () => {
+    await network?.stop();
+    await servers?.stop();
+  });
+
+  it('loses nothing when the primary is killed under load and its synchronous standby is promoted', async (t) => {
+    const client = network.clients[0]!;
+    const follower = followChain(client);
+    t.after(follower.stop);
+    await network.until('the standby serves', async () => {
+      return (await client.requestJson('/v1/health', null, healthSchema)).standbys?.[0]?.state === 'serving';
+    });
+    await network.goesOn(3);
+    servers.killPrimary();
+    const reported = [...follower.hashes];
+    const acceptedBefore = network.driver.acceptedHashes().length;
+    await servers.run('Fail over');
+    await network.goesOn(3);
+    await network.settle();
+    await follower.stop();
+
+    assert.deepEqual(follower.faults, []);
+    assert.ok(reported.length > 0 && acceptedBefore > 0 && network.driver.acceptedHashes().length > acceptedBefore);
+    const stored = (await servers.query('standby', 'select height, hash from potoroo.v_blocks')).split('\n');
+    for (const block of reported) assert.ok(stored.includes(block.join('|')), `block ${block[0]}`);
+    assert.equal(lastDeath(), undefined, 'no block had to be fetched from the other validator');
+    const { sound, transactions } = await db('check');
+    assert.deepEqual([sound, transactions], [true, network.driver.acceptedHashes().length]);
+  });
+
+  it('gives a reader a password, with which the documented queries run on a new standby', async () => {
+    await servers.discardPrimary();
+    await servers.addStandby();
+    const { url, password_file } = await db('reader');
+    const password = readFileSync(password_file, 'utf8').trim().split(':').at(-1)!;
+    assert.deepEqual([statSync(password_file).mode & 0o777, url.includes(password)], [0o600, false]);
+    // The configuration still reads from the promoted server.
+    const standbyUrl = url.replace(/@.*?\//, /@.*?\//.exec(servers.config.read_url)![0]);
+    const hash = network.driver.acceptedHashes()[0]!;
+    const queries = documentedQueries({ address: '00', servicer: '00', hash, height: 1, time: 'now' });
+    const psql = (input: string): string =>
+      execFileSync(join(POSTGRES_PROGRAMS!, 'psql'), ['-XAtw', '-v', 'ON_ERROR_STOP=1', standbyUrl], {
+        input,
+        encoding: 'utf8',
+        stdio: 'pipe',
+      });
+    await network.until('the role is replicated', () => psql('select pg_is_in_recovery()') === 't\n');
+    assert.match(psql([...queries.values()].join('\n')), /\|utility\.MessageSend\|0\|$/m);
+
+    const [chosen, before] = [join(home, 'chosen'), readFileSync(password_file)];
+    writeFileSync(chosen, "a long: pass\\word'\r\n");
+    await db('reader', '--password-file', chosen, '--statement-timeout', '7');
+    await network.until('the new password works', () => psql('show statement_timeout') === '7s\n');
+    writeFileSync(password_file, before);
+    assert.throws(() => psql('select'), /password authentication failed/);
+  });
+
+  it('reloads after a failover to a lagging standby, syncs the missing blocks and votes again', async () => {
+    await servers.query('primary', 'alter system reset synchronous_standby_names', 'select pg_reload_conf()');
+    await servers.query('standby', "alter system set primary_conninfo = ''", 'select pg_reload_conf()');
+    await network.until(
+      'replication stops',
+      async () => (await servers.query('primary', 'select pid from pg_stat_replication')) === '',
+    );
+    await network.goesOn(3);
+    servers.killPrimary();
+    await servers.run('Fail over');
+    await servers.discardPrimary();
+    await network.goesOn(3);
+    await network.agrees(network.driver.acceptedHashes());
+    assert.equal(lastDeath(), 'DATABASE_DIVERGED');
+    const facts = `select count(*) = max(height) + 1,
+      (select count(*) from potoroo.v_transactions where message_type like '%Double%') from potoroo.block`;
+    assert.equal(await servers.query('primary', facts), 't|0');
+  });
 });

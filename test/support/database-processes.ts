@@ -5,6 +5,11 @@ import { join } from 'node:path';
 export function databaseProcesses(home: string): number[] {
   const record = join(home, 'database', 'place.json');
   const { data } = JSON.parse(readFileSync(record, 'utf8')) as { data: string };
+  return serverProcesses(data);
+}
+
+/** The same for the server of a data directory. */
+export function serverProcesses(data: string): number[] {
   const server = Number(readFileSync(join(data, 'postmaster.pid'), 'utf8').split('\n')[0]);
   const backends = readdirSync('/proc').filter((pid) => /^\d+$/.test(pid) && workingDirectory(pid) === data);
   return [server, ...backends.map(Number).filter((pid) => pid !== server)];
