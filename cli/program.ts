@@ -31,6 +31,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   governance: async () => (await import('./commands/governance/command.ts')).governanceCommand(),
   session: async () => (await import('./commands/session/command.ts')).sessionCommand(),
   relay: async () => (await import('./commands/relay/command.ts')).relayCommand(),
+  ibc: async () => (await import('./commands/ibc/command.ts')).ibcCommand(),
   query: async () => (await import('./commands/query/command.ts')).queryCommand(),
   verify: async () => (await import('./commands/verify/command.ts')).verifyCommand(),
   trace: async () => (await import('./commands/trace/command.ts')).traceCommand(),

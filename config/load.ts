@@ -63,7 +63,7 @@ export function parseConfig(text: string, name = 'config.json'): NodeConfig {
   return checkConfig(nodeConfigSchema, parseConfigText(text, name), name);
 }
 
-function parseConfigText(text: string, name: string): ParsedText {
+export function parseConfigText(text: string, name: string): ParsedText {
   return { value: parseJson(text, { name, code: UNREADABLE }), lineOf: (path) => lineOf(text, path) };
 }
 
@@ -115,7 +115,7 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
 
 /** A backend's URL may have a key anywhere in it. */
 const SECRET_KEY =
-  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url$|\.api_keys|^fisherman\.gateways(?!.*application$)/;
+  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url$|\.api_keys|^chains(?:\.[^.]+|\..+\.url)?$|^fisherman\.gateways(?!.*application$)/;
 
 /** True if the value at this path must never be printed. Other values only lose the password of a URL. */
 export function isSecret(path: readonly PropertyKey[], overrides: readonly Override[]): boolean {

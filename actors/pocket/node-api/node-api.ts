@@ -33,13 +33,14 @@ export class NodeApi {
   }
 
   /** @param body null sends a GET. @throws the node's own codes, NODE_ANSWER, HTTP_* */
-  async ask<T>(path: string, body: unknown, shape: z.ZodType<T>): Promise<T> {
+  async ask<T>(path: string, body: unknown, shape: z.ZodType<T>, maxBytes = MAX_ANSWER_BYTES): Promise<T> {
     const answer = await this.#connected().call({
       method: body === null ? 'GET' : 'POST',
       path,
       headers: body === null ? [] : ['content-type', 'application/json'],
       body: body === null ? null : Buffer.from(JSON.stringify(body)),
       timeoutMs: TIMEOUT_MS,
+      maxBytes,
     });
     const json = parsed(answer.body);
     if (answer.status !== 200) {

@@ -1,6 +1,8 @@
 import { Command } from 'commander';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import { withDenom } from '../../client/denom.ts';
 import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 
@@ -12,11 +14,13 @@ export function accountCommand(): Command {
 }
 
 function sendCommand(): Command {
-  return withSubmit(new Command('send'))
-    .description('Transfer uPOKT. Prints the transaction hash once the node has stored the transaction')
+  return withDenom(withSubmit(new Command('send')))
+    .description(
+      'Transfer uPOKT or an IBC voucher. Prints the transaction hash once the node has stored the transaction',
+    )
     .argument('<from>', 'key name, address, or path of a key file')
     .argument('<to>', 'recipient address, 40 hex digits')
-    .argument('<amount>', 'amount in uPOKT, a whole number')
+    .argument('<amount>', "amount in uPOKT, or in the voucher's smallest unit; a whole number")
     .addHelpText(
       'after',
       `
@@ -28,11 +32,12 @@ Examples:
     .action(send);
 }
 
-async function send(from: string, to: string, amount: string, flags: SubmitFlags): Promise<void> {
+async function send(from: string, to: string, amount: string, flags: SubmitFlags & { denom?: string }): Promise<void> {
   const recipient = parseAddressArgument(to);
-  const uPOKT = parseAmount(amount);
+  const isVoucher = flags.denom !== undefined && flags.denom !== NATIVE_DENOM;
+  const tokens = { amount: parseAmount(amount), ...(isVoucher && { denom: flags.denom }) };
   await submitMessage(from, flags, (key) => ({
-    message: { type: 'utility.MessageSend', from: Buffer.from(key.address, 'hex'), to: recipient, amount: uPOKT },
-    shown: { from: key.address, to: toHex(recipient), amount: uPOKT },
+    message: { type: 'utility.MessageSend', from: Buffer.from(key.address, 'hex'), to: recipient, ...tokens },
+    shown: { from: key.address, to: toHex(recipient), ...tokens },
   }));
 }

@@ -3,7 +3,7 @@ import { LONGEST_BAN_MS } from '../../../actors/pocket/p2p/core/peer-control.ts'
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** Parses the length of a ban, such as `24h` or `1h30m`, into milliseconds. */
+/** Parses a duration such as `24h` or `1h30m` into milliseconds. The longest ban also bounds other durations. */
 export function parseDuration(argument: string): number {
   const text = argument.trim().toLowerCase();
   const parts = /^(?:\d{1,9}[smhd])+$/.test(text) ? [...text.matchAll(/(\d+)(\w)/g)] : [];

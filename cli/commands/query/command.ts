@@ -14,6 +14,7 @@ import {
 } from '../../client/resolve-node.ts';
 import { print, printJsonText } from '../../terminal/terminal.ts';
 import { formatGovernance, governanceSchema } from '../governance/state.ts';
+import { balancesCommand } from './balances-command.ts';
 import { historyCommands } from './history-commands.ts';
 
 interface Flags extends TargetFlags {
@@ -140,6 +141,7 @@ export function queryCommand(): Command {
     .description('Query the chain')
     .addHelpText('after', '\nExample:\n  $ potoroo query height --node http://127.0.0.1:50832\n');
   for (const query of QUERIES) command.addCommand(commandOf(query));
+  command.addCommand(balancesCommand());
   for (const history of historyCommands()) command.addCommand(history);
   return command;
 }

@@ -1,0 +1,25 @@
+import type { IbcConfig } from '../../config/ibc.ts';
+import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
+import { shareKernels } from '../../wasm/kernel.ts';
+import { backoffGroup, childSpec } from './child-specs.ts';
+import { createSupervisor, type ProcessContext } from './supervisor.ts';
+
+/**
+ * Starts the IBC relayer and its telemetry. Crash reports go to the directory `context.home`.
+ * @throws the coded error of the actor that failed to start
+ */
+export async function startIbcRelayer(
+  config: IbcConfig,
+  context: ProcessContext,
+): Promise<Pick<Supervisor, 'failed' | 'renewLog' | 'stop'>> {
+  const { supervision, telemetry, chains, links, poll_interval_ms } = config;
+  shareKernels();
+  const relayer = childSpec(supervision, 'pocket/ibc-relayer', { chains, links, poll_interval_ms });
+  const groups = [
+    backoffGroup(config, 'ibc-relayer', [relayer]),
+    backoffGroup(config, 'observation', [childSpec(supervision, 'telemetry', telemetry)]),
+  ];
+  const supervisor = createSupervisor(groups, config, context);
+  await supervisor.start();
+  return supervisor;
+}

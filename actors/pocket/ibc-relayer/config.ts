@@ -1,0 +1,76 @@
+import * as z from 'zod';
+
+/** An amount per unit of gas, and its denomination as the Cosmos SDK defines it. */
+export const GAS_PRICE = /^(\d{1,30})(?:\.(\d{1,18}))?([a-zA-Z][a-zA-Z0-9/:._-]{2,127})$/;
+export const ADDRESS_PREFIX = /^[a-z][a-z0-9]{0,39}$/;
+/** Names appear in metric labels and on the command line. */
+export const CHAIN_NAME = /^[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}$/;
+
+/** Both kinds of chain number their IDs like this. IDs become part of keys and of search queries. */
+export const ID_FORMATS = {
+  client: /^07-tendermint-\d{1,20}$/,
+  connection: /^connection-\d{1,20}$/,
+  channel: /^channel-\d{1,20}$/,
+} as const;
+
+const endpoint = {
+  url: z
+    .url({ protocol: /^https?$/ })
+    .refine((url) => !/^[^/]*\/\/[^/]*@|[?#]/.test(url), 'must have no user name, password or query')
+    .describe("A Potoroo node's HTTP API, or a Cosmos node's CometBFT RPC"),
+  key_file: z.string().min(1).describe('Key of the account that pays the fees. Relative to ibc.json'),
+  password_file: z.string().default('').describe('File with the password of the key. Empty if the key is unencrypted'),
+};
+
+const potorooChainSchema = z.strictObject({ type: z.literal('potoroo'), ...endpoint });
+
+const cosmosChainSchema = z.strictObject({
+  type: z.literal('cosmos'),
+  ...endpoint,
+  address_prefix: z
+    .string()
+    .regex(ADDRESS_PREFIX, 'must be lower-case letters and digits, such as cosmos')
+    .default('cosmos')
+    .describe('Bech32 prefix of account addresses'),
+  gas_price: z
+    .string()
+    .regex(GAS_PRICE, 'must be an amount and a denomination, such as 0.025uatom')
+    .describe('Fee per unit of gas'),
+  gas_multiplier: z.number().min(1).max(10).default(1.5).describe('Gas limit as a multiple of the simulated gas'),
+  max_gas: z.int().min(100_000).default(10_000_000).describe('Most gas that one transaction may pay for'),
+  max_tx_bytes: z.int().min(16_384).max(4_194_304).default(262_144).describe('Largest transaction to send'),
+});
+
+const linkEndSchema = z.strictObject({
+  chain: z.string(),
+  client: z.string().regex(ID_FORMATS.client, 'must be an ID like 07-tendermint-0').optional(),
+  connection: z.string().regex(ID_FORMATS.connection, 'must be an ID like connection-0').optional(),
+  channel: z.string().regex(ID_FORMATS.channel, 'must be an ID like channel-0').optional(),
+});
+
+/** Each link has four loops that poll its chains. */
+const MAX_LINKS = 100;
+
+export const ibcRelayerConfigSchema = z.strictObject({
+  chains: z
+    .record(z.string().regex(CHAIN_NAME), z.discriminatedUnion('type', [potorooChainSchema, cosmosChainSchema]))
+    .describe('The chains, by a name of up to 64 letters, digits, dots, hyphens and underscores'),
+  links: z
+    .array(z.strictObject({ a: linkEndSchema, b: linkEndSchema }))
+    .max(MAX_LINKS)
+    .default([])
+    .describe('The channels to relay. `potoroo ibc link` writes them'),
+  poll_interval_ms: z.int().min(50).max(600_000).default(1_000).describe('Pause after a round that found no work'),
+});
+
+export type IbcRelayerConfig = z.infer<typeof ibcRelayerConfigSchema>;
+export type ChainConfig = IbcRelayerConfig['chains'][string];
+export type CosmosChainConfig = z.infer<typeof cosmosChainSchema>;
+/** A link lacks IDs until its handshake is complete. */
+export type Link = IbcRelayerConfig['links'][number];
+export type LinkEnd = Link['a'];
+export type CompleteLink = Record<keyof Link, { [Key in keyof LinkEnd]-?: string }>;
+
+export function hasAllIds(link: Link): link is CompleteLink {
+  return [link.a, link.b].every(({ client, connection, channel }) => client && connection && channel);
+}

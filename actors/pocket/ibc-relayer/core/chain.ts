@@ -1,0 +1,105 @@
+import type { Packet } from '../../chain/gen/ibc/channel_pb.ts';
+import type { Header, SignedHeader, ValidatorSet } from '../../chain/gen/ibc/cometbft_pb.ts';
+import type { Header as ClientUpdate, ConsensusState } from '../../chain/gen/ibc/tendermint_pb.ts';
+import type { ProofSpecs } from '../../chain/ibc/ics23/specs.ts';
+import type { IbcMessage } from '../../chain/ibc/messages.ts';
+import type { IdKind } from '../../chain/ibc/paths.ts';
+import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
+
+/** The latest block of a chain. */
+export interface Head {
+  readonly chainId: string;
+  readonly height: bigint;
+  readonly timeNs: bigint;
+}
+
+/** A header with its commit. */
+export type CommittedHeader = SignedHeader & { readonly header: Header };
+
+export interface ProvenValue {
+  /** Null if the key is absent. */
+  readonly value: Uint8Array | null;
+  /** An encoded MerkleProof. */
+  readonly proof: Uint8Array;
+}
+
+export interface Proofs {
+  readonly signedHeader: CommittedHeader;
+  /** In the order of the keys. */
+  readonly values: readonly ProvenValue[];
+}
+
+export interface Page<T> {
+  readonly items: readonly T[];
+  /** The cursor of the next page; null after the last one. */
+  readonly next: string | null;
+}
+
+export interface Commitment {
+  readonly sequence: bigint;
+  readonly hash: Uint8Array;
+}
+
+export interface StoredState {
+  readonly height: bigint;
+  readonly state: ConsensusState;
+}
+
+export type CreatedIds = { readonly [Kind in IdKind]?: string };
+
+export interface TransactionLimits {
+  readonly maxMessages: number;
+  /** For the messages alone. */
+  readonly maxBytes: number;
+}
+
+/**
+ * A chain as the relayer sees it. Its endpoint may lie, so the relayer verifies headers and proofs before it pays for them.
+ * All channels are on the port `transfer`.
+ */
+export interface Chain {
+  /** Its name in ibc.json. */
+  readonly name: string;
+  readonly proofSpecs: ProofSpecs;
+  readonly limits: TransactionLimits;
+
+  head(): Promise<Head>;
+  /** How long a validator's stake stays at risk after it leaves. */
+  unbondingPeriodNs(): Promise<bigint>;
+  /** The newest header at which `prove` works. */
+  latestHeader(): Promise<CommittedHeader>;
+  /** Null if the node does not have it. */
+  header(height: bigint): Promise<CommittedHeader | null>;
+  /** A header between two heights, near the middle if the node has one there. */
+  headerBetween(low: bigint, high: bigint): Promise<CommittedHeader | null>;
+  /** The validators that sign this height. */
+  validators(height: bigint): Promise<ValidatorSet>;
+
+  /** The latest value of an ICS-24 key, or null. */
+  read(key: string): Promise<Uint8Array | null>;
+  /** Proves up to 64 keys at the latest header. */
+  prove(keys: readonly string[]): Promise<Proofs>;
+  /** The client that does the work of this one. They differ after a recovery on Potoroo. */
+  clientInUse(clientId: string): Promise<string>;
+  consensusStates(clientId: string, cursor: string | null, limit: number): Promise<Page<StoredState>>;
+  /** The packets that were sent on the channel, and neither acknowledged nor timed out. */
+  commitments(channel: string, cursor: string | null, limit: number): Promise<Page<Commitment>>;
+  /** The sent packets that can be found. */
+  packets(channel: string, sequences: readonly bigint[]): Promise<Packet[]>;
+  /** The sequences, among these, for which the channel has a receipt. */
+  received(channel: string, sequences: readonly bigint[]): Promise<Set<bigint>>;
+  /** Texts among which a received packet's acknowledgement can be found by its hash. */
+  acknowledgements(channel: string, sequence: bigint): Promise<readonly Uint8Array[]>;
+  /** The client's updates that may hold a false header: those for this height, or without a height, those that froze it. */
+  suspectUpdates(clientId: string, height?: IbcHeight): Promise<ClientUpdate[]>;
+
+  /**
+   * Sends one transaction and waits until it is committed. It fills in the messages' `signer`.
+   * @throws IBC_TX_FAILED if the messages are at fault; IBC_TX_REJECTED, IBC_TX_UNCONFIRMED
+   */
+  submit(messages: readonly IbcMessage[]): Promise<CreatedIds>;
+  /** Reports a false header of this chain, and returns how many of its signers will be slashed. Only Potoroo takes it. */
+  submitEvidence?(update: ClientUpdate): Promise<number>;
+  /** Aborts requests and waits in progress. */
+  close(): Promise<void>;
+}

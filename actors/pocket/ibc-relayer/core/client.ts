@@ -1,0 +1,97 @@
+/** Decisions about 07-tendermint clients. */
+import { create } from '@bufbuild/protobuf';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { equalBytes } from '../../chain/encoding/hex.ts';
+import { MsgCreateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
+import type { Header } from '../../chain/gen/ibc/cometbft_pb.ts';
+import {
+  type ClientState,
+  ClientStateSchema,
+  type ConsensusState,
+  ConsensusStateSchema,
+} from '../../chain/gen/ibc/tendermint_pb.ts';
+import type { ProofSpecs } from '../../chain/ibc/ics23/specs.ts';
+import { type IbcMessage, pack } from '../../chain/ibc/messages.ts';
+import { isExpired } from '../../chain/ibc/tendermint/client-state.ts';
+import { heightOf, isZeroHeight } from '../../chain/ibc/tendermint/height.ts';
+import { fromNs, NS_PER_SECOND, toNs } from '../../chain/ibc/tendermint/time.ts';
+import { consensusStateOf } from '../../chain/ibc/tendermint/verify-header.ts';
+import type { StoredState } from './chain.ts';
+
+const TRUST_LEVEL = { numerator: 1n, denominator: 3n };
+const MAX_CLOCK_DRIFT_NS = 60n * NS_PER_SECOND;
+/** With less, an outage of a few hours would lock the channel's tokens. */
+const SHORTEST_DEFAULT_TRUST_NS = 86_400n * NS_PER_SECOND;
+
+/** A client as its host chain stores it. */
+export interface ClientView {
+  /** The substitute's ID, if the client was recovered on Potoroo. */
+  readonly id: string;
+  readonly state: ClientState;
+  readonly latest: StoredState;
+  /** The time of the host's latest block. */
+  readonly hostTimeNs: bigint;
+}
+
+export function clientStatus({ state, latest, hostTimeNs }: ClientView): 'active' | 'expired' | 'frozen' {
+  if (!isZeroHeight(state.frozenHeight)) return 'frozen';
+  return isExpired(state, latest.state, hostTimeNs) ? 'expired' : 'active';
+}
+
+export function expiryNs({ state, latest }: ClientView): bigint {
+  return toNs(latest.state.timestamp) + toNs(state.trustingPeriod);
+}
+
+/** An idle client is updated after a third of its trusting period, which leaves two thirds to repair an outage. */
+export function needsRefresh({ state, latest, hostTimeNs }: ClientView): boolean {
+  return 3n * (hostTimeNs - toNs(latest.state.timestamp)) >= toNs(state.trustingPeriod);
+}
+
+/** True if a stored state cannot be of the chain that has this header: it differs, or its time is out of order. */
+export function contradicts({ height, state }: StoredState, header: Header): boolean {
+  if (height > header.height) return toNs(state.timestamp) <= toNs(header.time);
+  if (height < header.height) return toNs(state.timestamp) >= toNs(header.time);
+  return !isSameState(state, consensusStateOf(header));
+}
+
+function isSameState(a: ConsensusState, b: ConsensusState): boolean {
+  const isSameRoot = a.root !== undefined && b.root !== undefined && equalBytes(a.root.hash, b.root.hash);
+  return (
+    isSameRoot && toNs(a.timestamp) === toNs(b.timestamp) && equalBytes(a.nextValidatorsHash, b.nextValidatorsHash)
+  );
+}
+
+export interface TrustPeriods {
+  readonly trustingNs: bigint;
+  readonly unbondingNs: bigint;
+}
+
+/** @param wantedNs the user's choice. The default is half of the unstaking time. @throws IBC_TRUSTING_PERIOD */
+export function choosePeriods(chain: string, unbondingNs: bigint, wantedNs: bigint | undefined): TrustPeriods {
+  const trustingNs = wantedNs ?? unbondingNs / 2n;
+  const refuse = (advice: string): CodedError =>
+    new CodedError(
+      'IBC_TRUSTING_PERIOD',
+      `Validators of ${chain} unstake in ${unbondingNs / NS_PER_SECOND} s. ${advice}`,
+    );
+  if (trustingNs >= unbondingNs) throw refuse('Choose a shorter --trusting-period.');
+  if (wantedNs === undefined && trustingNs < SHORTEST_DEFAULT_TRUST_NS) {
+    throw refuse('A client would expire after less than a day. Raise the unstaking time, or pass --trusting-period.');
+  }
+  return { trustingNs, unbondingNs };
+}
+
+export function createClientMessage(header: Header, specs: ProofSpecs, periods: TrustPeriods): IbcMessage {
+  const clientState = pack(ClientStateSchema, {
+    chainId: header.chainId,
+    trustLevel: TRUST_LEVEL,
+    trustingPeriod: fromNs(periods.trustingNs),
+    unbondingPeriod: fromNs(periods.unbondingNs),
+    maxClockDrift: fromNs(MAX_CLOCK_DRIFT_NS),
+    frozenHeight: {},
+    latestHeight: heightOf(header.chainId, header.height),
+    proofSpecs: [...specs],
+  });
+  const consensusState = pack(ConsensusStateSchema, consensusStateOf(header));
+  return create(MsgCreateClientSchema, { clientState, consensusState });
+}

@@ -1,0 +1,9 @@
+import { secp256k1 } from '@noble/curves/secp256k1.js';
+import { ripemd160 } from '@noble/hashes/legacy.js';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bech32 } from '@scure/base';
+
+/** The account address of a secp256k1 key on a Cosmos chain. */
+export function cosmosAddress(secretKey: Uint8Array, prefix: string): string {
+  return bech32.encodeFromBytes(prefix, ripemd160(sha256(secp256k1.getPublicKey(secretKey))));
+}

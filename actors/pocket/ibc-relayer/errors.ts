@@ -1,0 +1,21 @@
+export const IBC_RELAYER_ERRORS = {
+  IBC_CHAIN_UNKNOWN: 'ibc.json has no chain of that name. Add it with `potoroo ibc add-chain`.',
+  IBC_CHAIN_EXISTS: 'ibc.json already has a chain of that name. Choose another name, or edit the file.',
+  IBC_LINK_MISSING: 'ibc.json has no complete link. Run `potoroo ibc link`.',
+  IBC_LINK_INVALID:
+    'A client, connection or channel in ibc.json does not exist, or leads to another chain. Check the URLs and the IDs.',
+  IBC_TRUSTING_PERIOD: "The trusting period is not shorter than the chain's unstaking time, or is dangerously short.",
+  IBC_ENDPOINT_ERROR: "A chain's RPC endpoint returned an error. The message quotes it.",
+  IBC_ENDPOINT_INVALID: "A chain's RPC endpoint returned a malformed or inconsistent response. Use another endpoint.",
+  IBC_HEADER_UNAVAILABLE: 'A header or proof that the relayer needs is pruned or not there yet. Use a synced node.',
+  IBC_PACKET_UNAVAILABLE:
+    "A packet or acknowledgement is not in a Cosmos node's transaction index. Use a node that indexed the block.",
+  IBC_ACCOUNT_UNFUNDED: "The relayer's account does not exist on a Cosmos chain. Send funds to it.",
+  IBC_TX_REJECTED: "A node did not admit the relayer's transaction. Check the account's balance and the gas price.",
+  IBC_TX_FAILED: "A message of the relayer's transaction failed, or the transaction exceeds the chain's limits.",
+  IBC_TX_UNCONFIRMED: "The relayer's transaction was not committed in time. It is safe to send again.",
+  IBC_CLIENT_CONFLICT:
+    "A client holds a header that contradicts the chain that it follows. Stop transfers on the client's channels.",
+  IBC_RECOVERY_DISABLED: 'The parameter ibc_recovery_address is empty, so nobody may recover a client.',
+  IBC_RELAY_STUCK: '`potoroo ibc relay --once` could not finish all open packets. The log names the causes.',
+} as const;

@@ -1,0 +1,140 @@
+import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import type { IbcMessage } from '../chain/ibc/messages.ts';
+import { heightOf } from '../chain/ibc/tendermint/height.ts';
+import type { Link, LinkEnd } from './config.ts';
+import type { Chain, CreatedIds } from './core/chain.ts';
+import { choosePeriods, createClientMessage, type TrustPeriods } from './core/client.ts';
+import { endKey, initMessage, type Layer, nextStep, replyMessage, type Step, stateOfEnd } from './core/handshake.ts';
+import { splitIntoTransactions } from './core/transactions.ts';
+import { invalidResponse } from './core/untrusted.ts';
+import { poll } from './io/poll.ts';
+import { LightClient } from './light-client.ts';
+import type { ChainSource } from './relayer.ts';
+
+/** The time for a header that covers the previous step. */
+const PROOF_TIMEOUT_MS = 120_000;
+/** A handshake has four steps. More means that an endpoint does not show what it has committed. */
+const MAX_STEPS = 8;
+/** A node that has just started, or just activated IBC, answers with these until its next checkpoint. */
+const NOT_YET = ['CHECKPOINT_NOT_FOUND', 'PROOF_PRUNED'];
+
+export interface LinkOptions {
+  /** The default is half of each chain's unstaking time. */
+  readonly trustingPeriodNs?: bigint | undefined;
+  /** Called after each new ID, so that an interrupted handshake can be resumed. */
+  save(link: Link): void;
+  report(progress: string): void;
+}
+
+/** Opens whatever the link still lacks: clients, connection, channel. Each step follows from the state of both chains. */
+export async function completeLink(start: Link, chains: ChainSource, options: LinkOptions): Promise<Link> {
+  const link = structuredClone(start);
+  const hosts = { a: chains.get(link.a.chain), b: chains.get(link.b.chain) };
+  const record = (side: Step['side'], kind: keyof CreatedIds, id: string): void => {
+    link[side][kind] = id;
+    options.save(link);
+    options.report(`created ${id} on ${hosts[side].name}`);
+  };
+
+  // Both periods are checked before the first fee is paid.
+  const lacking = (['a', 'b'] as const).filter((side) => link[side].client === undefined);
+  const periods = await Promise.all(lacking.map((side) => periodsFor(hosts[opposite(side)], options.trustingPeriodNs)));
+  for (const [i, side] of lacking.entries()) {
+    record(side, 'client', await createClient(hosts[side], hosts[opposite(side)], periods[i]!));
+  }
+
+  for (const layer of ['connection', 'channel'] as const) {
+    for (let steps = 0; ; steps++) {
+      const states = await Promise.all([readState(hosts.a, layer, link.a), readState(hosts.b, layer, link.b)]);
+      const step = nextStep(...states);
+      if (step === 'done') break;
+      if (step === 'stuck' || steps === MAX_STEPS) {
+        const problem = `The ${layer} cannot be opened from the states ${states.join(' and ')}`;
+        throw new CodedError('IBC_LINK_INVALID', `${problem}. Remove the link from ibc.json, and link again.`);
+      }
+      const { side, name } = step;
+      options.report(`${layer} handshake: ${name} on ${hosts[side].name}`);
+      const client = new LightClient(hosts[side], hosts[opposite(side)], link[side].client!);
+      const created = await takeStep(client, layer, name, link[side], link[opposite(side)]);
+      if (name === 'init' || name === 'try') record(side, layer, requireId(created, layer));
+    }
+  }
+  return link;
+}
+
+/** @throws IBC_TRUSTING_PERIOD */
+export async function periodsFor(source: Chain, trustingPeriodNs: bigint | undefined): Promise<TrustPeriods> {
+  return choosePeriods(source.name, await source.unbondingPeriodNs(), trustingPeriodNs);
+}
+
+/** Creates a client of `source` on `host`, and returns its ID. It trusts the header that the source's endpoint serves. */
+export async function createClient(host: Chain, source: Chain, periods: TrustPeriods): Promise<string> {
+  const { header } = await waitFor(source, async () => {
+    const latest = await source.latestHeader();
+    // The first header of a Cosmos chain may have no app hash.
+    return latest.header.height > 1n ? latest : undefined;
+  });
+  return requireId(await host.submit([createClientMessage(header, source.proofSpecs, periods)]), 'client');
+}
+
+function opposite(side: Step['side']): Step['side'] {
+  return side === 'a' ? 'b' : 'a';
+}
+
+function requireId(created: CreatedIds, kind: keyof CreatedIds): string {
+  const id = created[kind];
+  if (id === undefined) throw invalidResponse(`it does not name the new ${kind}`);
+  return id;
+}
+
+async function readState(chain: Chain, layer: Layer, end: LinkEnd): Promise<number> {
+  const id = end[layer];
+  if (id === undefined) return 0;
+  const value = await chain.read(endKey(layer, id));
+  if (value !== null) return stateOfEnd(layer, value);
+  throw new CodedError(
+    'IBC_LINK_INVALID',
+    `${chain.name} has no ${id}. Check its URL, or remove the link from ibc.json.`,
+  );
+}
+
+async function takeStep(
+  client: LightClient,
+  layer: Layer,
+  step: Step['name'],
+  own: LinkEnd,
+  other: LinkEnd,
+): Promise<CreatedIds> {
+  if (step === 'init') return client.host.submit([initMessage(layer, own, other)]);
+  const wanted = await readState(client.source, layer, other);
+  const messages = await waitFor(client.source, async (): Promise<IbcMessage[] | undefined> => {
+    const view = await client.loadActive();
+    const { signedHeader, values } = await client.prove([endKey(layer, other[layer]!)]);
+    const { value, proof } = values[0]!;
+    if (value === null || stateOfEnd(layer, value) !== wanted) return undefined;
+    const proofHeight = heightOf(signedHeader.header.chainId, signedHeader.header.height);
+    const reply = replyMessage(layer, step, own, other, { value, proof, proofHeight });
+    return [...(await client.updatesTo(view, signedHeader)), reply];
+  });
+  let created: CreatedIds = {};
+  for (const transaction of splitIntoTransactions(
+    messages.map((message) => ({ message })),
+    client.host.limits,
+  )) {
+    created = await client.host.submit(transaction.map(({ message }) => message));
+  }
+  return created;
+}
+
+async function waitFor<T>(source: Chain, look: () => Promise<T | undefined>): Promise<T> {
+  const lookAgain = (error: unknown): undefined => {
+    if (!NOT_YET.some((code) => hasCode(error, code))) throw error;
+  };
+  const found = await poll(() => look().catch(lookAgain), PROOF_TIMEOUT_MS);
+  if (found !== undefined) return found;
+  const problem = `${source.name} produced no new signed header in ${PROOF_TIMEOUT_MS / 1_000} s`;
+  throw new CodedError(
+    'IBC_HEADER_UNAVAILABLE',
+    `${problem}. Check that it runs and has IBC, then repeat the command.`,
+  );
+}

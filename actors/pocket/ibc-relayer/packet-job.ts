@@ -1,0 +1,220 @@
+import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
+import { equalBytes } from '../chain/encoding/hex.ts';
+import type { Packet } from '../chain/gen/ibc/channel_pb.ts';
+import type { Header } from '../chain/gen/ibc/cometbft_pb.ts';
+import type { IbcMessage } from '../chain/ibc/messages.ts';
+import { encodeAck, packetCommitment } from '../chain/ibc/packet.ts';
+import { TRANSFER_PORT } from '../chain/ibc/paths.ts';
+import type { Commitment, ProvenValue } from './core/chain.ts';
+import { Failures } from './core/failures.ts';
+import { isProven, keyToProve, packetMessage } from './core/packet-messages.ts';
+import { planRound, type Task, taskKey } from './core/plan.ts';
+import { splitIntoTransactions } from './core/transactions.ts';
+import { type Job, type JobParts, type Outcome, reportFailure } from './job.ts';
+import type { LightClient } from './light-client.ts';
+
+/** The open packets that one round looks at. The next round takes the next page, so none is starved. */
+const PAGE = 500;
+/** On a Cosmos chain each lookup is a request. Two full batches. */
+const LOOKUPS_PER_ROUND = 126;
+/** Every ICS-20 chain writes this for a success, which saves a search. */
+const SUCCESS = encodeAck(null);
+
+/** A channel's end, with the client there that follows the other end's chain. */
+export interface ChannelSide {
+  readonly channel: string;
+  readonly client: LightClient;
+}
+
+interface Item {
+  readonly message: IbcMessage;
+  /** Absent for a client update. */
+  readonly task?: Task;
+}
+
+/** Relays the packets of one direction of a channel, and their acknowledgements and timeouts. */
+export class PacketJob implements Job {
+  readonly subject: Job['subject'];
+  readonly #from: ChannelSide;
+  readonly #to: ChannelSide;
+  readonly #parts: JobParts;
+  readonly #isBacklogOnly: boolean;
+  readonly #failures = new Failures();
+  /** The packets of the latest page. */
+  #packets = new Map<bigint, Packet>();
+  #cursor: string | null = null;
+  /** What the pages of the current pass have shown so far. */
+  #pass = { open: 0, stuck: 0, newest: 0n };
+  #lastSequence: bigint | undefined;
+
+  /** @param isBacklogOnly ignores the packets that are sent after the first pass */
+  constructor(from: ChannelSide, to: ChannelSide, parts: JobParts, isBacklogOnly: boolean) {
+    this.subject = { chain: from.client.host.name, id: from.channel };
+    this.#from = from;
+    this.#to = to;
+    this.#parts = parts;
+    this.#isBacklogOnly = isBacklogOnly;
+  }
+
+  async runRound(): Promise<Outcome> {
+    if (this.#cursor === null) this.#pass = { open: 0, stuck: 0, newest: 0n };
+    const commitments = await this.#nextPage();
+    const hasWorked = commitments.length > 0 && (await this.#relay(commitments));
+    if (hasWorked) return 'worked';
+    const { open, stuck } = this.#pass;
+    if (this.#cursor !== null || stuck < open) return 'waiting';
+    return open === 0 ? 'idle' : 'stuck';
+  }
+
+  async #nextPage(): Promise<Commitment[]> {
+    const cursor = this.#cursor;
+    // After an error the pass starts again, because the cursor may be its cause.
+    this.#cursor = null;
+    const { items, next } = await this.#from.client.host.commitments(this.#from.channel, cursor, PAGE);
+    this.#cursor = next;
+    const commitments = items.filter(({ sequence }) => sequence <= (this.#lastSequence ?? sequence));
+    this.#pass.open += commitments.length;
+    for (const { sequence } of commitments) if (sequence > this.#pass.newest) this.#pass.newest = sequence;
+    if (next === null) {
+      this.#parts.metrics.openPackets.set({ chain: this.subject.chain, channel: this.subject.id }, this.#pass.open);
+      if (this.#isBacklogOnly) this.#lastSequence ??= this.#pass.newest;
+    }
+    return commitments;
+  }
+
+  /** Returns true if a packet moved on. */
+  async #relay(commitments: readonly Commitment[]): Promise<boolean> {
+    const open = await this.#findPackets(commitments);
+    if (open.length === 0) return false;
+    const destination = this.#to.client.host;
+    const [received, head] = await Promise.all([
+      destination.received(
+        this.#to.channel,
+        open.map(({ sequence }) => sequence),
+      ),
+      destination.head(),
+    ]);
+    const nowMs = this.#parts.clock.monotonicMs();
+    const plan = planRound({ open, received, destination: head, failures: this.#failures, nowMs });
+    this.#pass.stuck += plan.stuck;
+    // Refunds go on while the destination's client is expired, and the other way round.
+    const results = await Promise.allSettled([
+      this.#deliverAll(this.#to.client, plan.toDestination),
+      this.#deliverAll(this.#from.client, plan.toSource),
+    ]);
+    const hasWorked = results.some((result) => result.status === 'fulfilled' && result.value);
+    const failure = results.find((result) => result.status === 'rejected');
+    if (failure !== undefined && !hasWorked) throw failure.reason;
+    return hasWorked;
+  }
+
+  /** The packets behind the commitments. One that cannot be found, or does not match, is looked up again later. */
+  async #findPackets(commitments: readonly Commitment[]): Promise<Packet[]> {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const hashes = new Map(commitments.map(({ sequence, hash }) => [sequence, hash]));
+    const unknown = [...hashes.keys()].filter((sequence) => !this.#packets.has(sequence));
+    const due = unknown.filter((sequence) => this.#failures.isDue(`find/${sequence}`, nowMs));
+    this.#pass.stuck += unknown.filter((sequence) => this.#failures.isStuck(`find/${sequence}`)).length;
+    const wanted = due.sort((a, b) => Number(a - b)).slice(0, LOOKUPS_PER_ROUND);
+    const found = wanted.length === 0 ? [] : await this.#from.client.host.packets(this.#from.channel, wanted);
+
+    const kept = [...this.#packets.values(), ...found].filter((packet) => {
+      const hash = hashes.get(packet.sequence);
+      return hash !== undefined && this.#hasOwnEnds(packet) && equalBytes(hash, packetCommitment(packet));
+    });
+    this.#packets = new Map(kept.map((packet) => [packet.sequence, packet]));
+    this.#postponeLookups(
+      wanted.filter((sequence) => !this.#packets.has(sequence)),
+      nowMs,
+    );
+    return [...this.#packets.values()];
+  }
+
+  #postponeLookups(sequences: readonly bigint[], nowMs: number): void {
+    for (const sequence of sequences) this.#failures.record([`find/${sequence}`], nowMs);
+    // A first miss is normal: a node indexes a block after it commits it, and another relayer may have finished the packet.
+    const missing = sequences.filter((sequence) => this.#failures.isStuck(`find/${sequence}`));
+    if (missing.length === 0) return;
+    const error = new CodedError('IBC_PACKET_UNAVAILABLE', `The node of ${this.subject.chain} lacks these packets.`);
+    reportFailure(this.#parts, this, error, toLogFields(missing.map(String)));
+  }
+
+  /** A commitment does not cover the channel ends. */
+  #hasOwnEnds(packet: Packet): boolean {
+    const hasPorts = packet.sourcePort === TRANSFER_PORT && packet.destinationPort === TRANSFER_PORT;
+    return hasPorts && packet.sourceChannel === this.#from.channel && packet.destinationChannel === this.#to.channel;
+  }
+
+  async #deliverAll(client: LightClient, batches: readonly Task[][]): Promise<boolean> {
+    let hasWorked = false;
+    for (const batch of batches) hasWorked = (await this.#deliver(client, batch)) || hasWorked;
+    return hasWorked;
+  }
+
+  /** Proves a batch at the latest header, and sends it to the client's host behind the update to that header. */
+  async #deliver(client: LightClient, batch: readonly Task[]): Promise<boolean> {
+    const view = await client.loadActive();
+    const { signedHeader, values } = await client.prove(batch.map(keyToProve));
+    const items: Item[] = [];
+    for (const [i, task] of batch.entries()) {
+      const message = await this.#toMessage(task, values[i]!, signedHeader.header);
+      if (message !== null) items.push({ message, task });
+    }
+    if (items.length === 0) return false;
+    const updates = (await client.updatesTo(view, signedHeader)).map((message): Item => ({ message }));
+
+    let hasWorked = false;
+    for (const transaction of splitIntoTransactions([...updates, ...items], client.host.limits)) {
+      const tasks = transaction.flatMap(({ task }) => task ?? []);
+      try {
+        await client.host.submit(transaction.map(({ message }) => message));
+      } catch (error) {
+        if (!hasCode(error, 'IBC_TX_FAILED') || tasks.length === 0) throw error;
+        this.#fail(tasks, error);
+        // The remaining transactions may depend on an update in this one.
+        return hasWorked;
+      }
+      this.#count(tasks);
+      hasWorked ||= tasks.length > 0;
+    }
+    return hasWorked;
+  }
+
+  /** Null if the task cannot be done at this header. */
+  async #toMessage(task: Task, proven: ProvenValue, header: Header): Promise<IbcMessage | null> {
+    if (!isProven(task, proven, header)) return null;
+    if (task.action !== 'acknowledge') return packetMessage(task, proven.proof, header);
+    try {
+      return packetMessage(task, proven.proof, header, await this.#findAcknowledgement(task.packet, proven.value!));
+    } catch (error) {
+      this.#fail([task], error);
+      return null;
+    }
+  }
+
+  async #findAcknowledgement({ sequence }: Packet, hash: Uint8Array): Promise<Uint8Array> {
+    const matches = (text: Uint8Array): boolean => equalBytes(sha256(text), hash);
+    if (matches(SUCCESS)) return SUCCESS;
+    const destination = this.#to.client.host;
+    const found = (await destination.acknowledgements(this.#to.channel, sequence)).find(matches);
+    if (found !== undefined) return found;
+    throw new CodedError('IBC_PACKET_UNAVAILABLE', `The node of ${destination.name} lacks the acknowledgement.`);
+  }
+
+  #fail(tasks: readonly Task[], error: unknown): void {
+    this.#failures.record(tasks.map(taskKey), this.#parts.clock.monotonicMs());
+    reportFailure(this.#parts, this, error, toLogFields(tasks.map(taskKey)));
+  }
+
+  #count(tasks: readonly Task[]): void {
+    if (tasks.length === 0) return;
+    const labels = { chain: this.subject.chain, channel: this.subject.id };
+    for (const { action } of tasks) this.#parts.metrics.packets.inc({ ...labels, action });
+    this.#parts.log.info({ ...labels, ...toLogFields(tasks.map(taskKey)) }, 'relayed');
+  }
+}
+
+function toLogFields(packets: readonly string[]): object {
+  return { packets: packets.length, first: packets[0], last: packets.at(-1) };
+}

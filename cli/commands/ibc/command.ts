@@ -1,0 +1,29 @@
+import { Command } from 'commander';
+import { addChainCommand } from './add-chain-command.ts';
+import { keyCommand } from './key-command.ts';
+import { createClientCommand, linkCommand } from './link-commands.ts';
+import { relayCommand } from './relay-command.ts';
+import { statusCommand } from './status-command.ts';
+import { recoverCommand, transferCommand } from './transaction-commands.ts';
+
+export function ibcCommand(): Command {
+  return new Command('ibc')
+    .description('Transfer tokens to other chains, open channels and run a relayer')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo ibc transfer alice channel-0 cosmos1… 1000 --wait
+  $ potoroo ibc link pocket hub        open a channel between two chains of ibc.json
+  $ potoroo ibc relay                  deliver its packets
+`,
+    )
+    .addCommand(transferCommand())
+    .addCommand(statusCommand())
+    .addCommand(keyCommand())
+    .addCommand(addChainCommand())
+    .addCommand(linkCommand())
+    .addCommand(relayCommand())
+    .addCommand(createClientCommand())
+    .addCommand(recoverCommand());
+}

@@ -1,0 +1,66 @@
+import { randomBytes } from 'node:crypto';
+import { Command } from 'commander';
+import { cosmosAddress } from '../../../actors/pocket/ibc-relayer/core/cosmos/address.ts';
+import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
+import { type LoadedKey, loadKey, readKeyInfo, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
+import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
+import { print, printJson, usageError } from '../../terminal/terminal.ts';
+import { parsePrefix } from './options.ts';
+
+interface Flags extends PasswordFlags {
+  prefix: string;
+  json: boolean;
+}
+
+export function keyCommand(): Command {
+  return new Command('key')
+    .description("Create the relayer's key for a Cosmos chain, and show its address")
+    .addHelpText('after', '\nExample:\n  $ potoroo ibc key create hub.json --password-file ./secret\n')
+    .addCommand(createCommand())
+    .addCommand(showCommand());
+}
+
+function withKeyOptions(command: Command): Command {
+  return command
+    .option('--prefix <prefix>', 'Bech32 prefix of the address to show', parsePrefix, 'cosmos')
+    .option('--password-file <file>', 'file with the key password on its first line')
+    .option('--json', 'print JSON', false);
+}
+
+function createCommand(): Command {
+  return withKeyOptions(new Command('create'))
+    .description('Create a key file. Prompts for a password to encrypt it')
+    .argument('<file>', 'key file to write')
+    .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo ibc key create hub.json --password-file ./secret
+`,
+    )
+    .action(async (path: string, flags: Flags) => {
+      if (flags.unencrypted && flags.passwordFile !== undefined) {
+        throw usageError('--unencrypted and --password-file cannot be used together');
+      }
+      const seed = Uint8Array.from(randomBytes(32));
+      await writeSecretFile(path, await encodeKeyFile(seed, await chooseProtection(flags)));
+      show({ ...(await readKeyInfo(path)), seed }, flags);
+    });
+}
+
+function showCommand(): Command {
+  return withKeyOptions(new Command('show'))
+    .description("Show a key's address on Potoroo and on a Cosmos chain")
+    .argument('<file>', 'key file')
+    .addHelpText('after', '\nExample:\n  $ potoroo ibc key show hub.json --prefix osmo --password-file ./secret\n')
+    .action(async (path: string, flags: Flags) => {
+      show((await unlockWithPassword(flags, path, (...passwords) => loadKey(path, ...passwords))).value, flags);
+    });
+}
+
+function show({ path, address, seed }: LoadedKey, { prefix, json }: Flags): void {
+  const cosmos = cosmosAddress(seed, prefix);
+  if (json) printJson({ path, address, cosmos_address: cosmos });
+  else print([`file             ${path}`, `Cosmos address   ${cosmos}`, `Potoroo address  ${address}`]);
+}

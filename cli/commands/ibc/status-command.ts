@@ -1,0 +1,130 @@
+import { Command, Option } from 'commander';
+import * as z from 'zod';
+import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
+import { clientStatus, expiryNs } from '../../../actors/pocket/ibc-relayer/core/client.ts';
+import type { ChannelSide } from '../../../actors/pocket/ibc-relayer/packet-job.ts';
+import { completeLinks, sidesOf } from '../../../actors/pocket/ibc-relayer/relayer.ts';
+import { type QueryFlags, queryNode } from '../../client/query-node.ts';
+import { withNode } from '../../client/resolve-node.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import { note, print, printJson } from '../../terminal/terminal.ts';
+import { formatDuration } from '../actor/format-status.ts';
+import { withChains } from './link.ts';
+
+/** The most items of a list that a node returns. */
+const LIMIT = 1_000;
+
+const text = z.string();
+const summarySchema = z.looseObject({
+  time_ms: z.int(),
+  truncated: z.boolean(),
+  clients: z.array(
+    z.looseObject({ client_id: text, chain_id: text, status: text, latest_height: text, expires_at_ms: z.int() }),
+  ),
+  channels: z.array(
+    z.looseObject({
+      channel_id: text,
+      state: text,
+      client_id: text,
+      chain_id: text,
+      counterparty_channel_id: text,
+      open_packets: z.int(),
+    }),
+  ),
+  escrows: z.array(z.looseObject({ channel_id: text, path: text, amount: text })),
+  denoms: z.array(z.looseObject({ denom: text, path: text, supply: text })),
+});
+
+export function statusCommand(): Command {
+  const config = new Option(
+    '--config <file>',
+    "instead of one node, show both ends of each link in a relayer's ibc.json",
+  );
+  return withNode(new Command('status'))
+    .description('Show channels, open packets, escrows, vouchers, and the time until each client expires')
+    .addOption(config.conflicts(['node', 'home', 'dir']))
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExamples:\n  $ potoroo ibc status\n  $ potoroo ibc status --config ibc.json\n')
+    .action((flags: QueryFlags & { config?: string }) =>
+      flags.config === undefined ? showNode(flags) : showLinks(flags.config, flags.json),
+    );
+}
+
+async function showNode(flags: QueryFlags): Promise<void> {
+  const summary = await queryNode(flags, (client) =>
+    client.requestJson('/v1/ibc/summary', { limit: LIMIT }, summarySchema),
+  );
+  if (flags.json) return printJson(summary);
+  const { time_ms, clients, channels, escrows, denoms } = summary;
+  if (clients.length === 0) return print('This chain has no IBC clients. `potoroo ibc link` opens a channel.');
+  const tables = [
+    table(
+      ['channel', 'state', 'to chain', 'to channel', 'client', 'open packets'],
+      channels.map((one) => [
+        one.channel_id,
+        one.state,
+        one.chain_id,
+        one.counterparty_channel_id,
+        one.client_id,
+        one.open_packets,
+      ]),
+    ),
+    table(
+      ['client', 'of chain', 'status', 'height', 'expires in'],
+      clients.map((one) => [
+        one.client_id,
+        one.chain_id,
+        one.status,
+        one.latest_height,
+        timeLeft(one.status, one.expires_at_ms - time_ms),
+      ]),
+    ),
+    table(
+      ['escrow of', 'token', 'amount'],
+      escrows.map((one) => [one.channel_id, one.path, one.amount]),
+    ),
+    table(
+      ['voucher', 'path', 'supply'],
+      denoms.map((one) => [one.denom, one.path, one.supply]),
+    ),
+  ];
+  print(tables.flatMap((lines) => (lines.length > 1 ? ['', ...lines] : [])).slice(1));
+  if (summary.truncated) note(`Only the first ${LIMIT} items of each list are shown.`);
+}
+
+async function showLinks(file: string, json: boolean): Promise<void> {
+  const ends = await withChains(file, (chains, config) =>
+    Promise.all(completeLinks(config).flatMap((link) => sidesOf(link, chains).map(describeEnd))),
+  );
+  if (json) return printJson(ends);
+  const rows = ends.map((end) => [
+    ...[end.chain, end.channel, end.to_chain, end.client, end.status],
+    timeLeft(end.status, end.expires_at_ms - end.time_ms),
+    `${end.open_packets}${end.truncated ? '+' : ''}`,
+  ]);
+  print(table(['chain', 'channel', 'to chain', 'client', 'status', 'expires in', 'open packets'], rows));
+}
+
+async function describeEnd({ channel, client }: ChannelSide) {
+  const [view, open] = await Promise.all([client.load(), client.host.commitments(channel, null, LIMIT)]);
+  return {
+    chain: client.host.name,
+    channel,
+    to_chain: client.source.name,
+    client: view.id,
+    status: clientStatus(view),
+    time_ms: Number(view.hostTimeNs / NS_PER_MS),
+    expires_at_ms: Number(expiryNs(view) / NS_PER_MS),
+    open_packets: open.items.length,
+    truncated: open.next !== null,
+  };
+}
+
+function timeLeft(status: string, remainingMs: number): string {
+  return formatDuration(status === 'active' ? remainingMs : null);
+}
+
+/** The last column holds a number. */
+function table(head: readonly string[], rows: readonly (readonly (string | number)[])[]): string[] {
+  return formatColumns([head, ...rows.map((row) => row.map(String))], [...head.keys()].slice(0, -1));
+}

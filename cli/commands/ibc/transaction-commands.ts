@@ -1,0 +1,97 @@
+import { create } from '@bufbuild/protobuf';
+import { Command } from 'commander';
+import * as z from 'zod';
+import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
+import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { MsgRecoverClientSchema } from '../../../actors/pocket/chain/gen/ibc/client_pb.ts';
+import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { withDenom } from '../../client/denom.ts';
+import { queryNode } from '../../client/query-node.ts';
+import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { parseDuration } from '../peer/duration.ts';
+import { parseChannelId, parseClientId } from './options.ts';
+
+/** Long enough for a relayer's restart, and short enough to wait for a refund. */
+const DEFAULT_TIMEOUT_MS = 600_000;
+
+interface TransferFlags extends SubmitFlags {
+  denom?: string;
+  timeout?: number;
+  memo?: string;
+}
+
+export function transferCommand(): Command {
+  return withDenom(withSubmit(new Command('transfer')))
+    .description('Send tokens to an account on another chain')
+    .argument('<from>', 'key name, address, or path of a key file')
+    .argument('<channel>', 'channel on this chain; `potoroo ibc status` lists them', parseChannelId)
+    .argument('<receiver>', 'address on the other chain')
+    .argument('<amount>', "whole number, in the token's smallest unit")
+    .option(
+      '--timeout <duration>',
+      'refund the tokens unless they arrive within this time (default: 10m)',
+      parseDuration,
+    )
+    .option('--memo <text>', 'text for the other chain')
+    .addHelpText(
+      'after',
+      `
+--wait ends when this chain has committed the transfer. A relayer then delivers it. If the other chain refuses it, or it
+times out, a relayer brings the tokens back.
+
+Examples:
+  $ potoroo ibc transfer alice channel-0 cosmos1… 1000 --wait
+  $ potoroo ibc transfer alice channel-0 cosmos1… 5 --denom ibc/27394FB0… --timeout 1h
+`,
+    )
+    .action(async (from: string, channel: string, receiver: string, amountText: string, flags: TransferFlags) => {
+      const { denom = NATIVE_DENOM, timeout = DEFAULT_TIMEOUT_MS, memo = '' } = flags;
+      const fields = { channel, receiver, denom, amount: parseAmount(amountText) };
+      await submitMessage(from, flags, ({ address }) => {
+        const timeoutNs = BigInt(Date.now() + timeout) * NS_PER_MS;
+        return {
+          message: { type: 'utility.MessageTransfer', from: fromHex(address), ...fields, timeoutNs, memo },
+          shown: { from: address, ...fields, timeout_ns: String(timeoutNs) },
+        };
+      });
+    });
+}
+
+export function recoverCommand(): Command {
+  return withSubmit(new Command('recover'))
+    .description('Replace an expired or frozen client with an active one. Only ibc_recovery_address may sign')
+    .argument('<client>', 'the expired or frozen client', parseClientId)
+    .argument('<substitute>', 'an active client of the same chain, from `potoroo ibc create-client`', parseClientId)
+    .option('--from <key>', 'key name, address, or path of a key file (default: the key of ibc_recovery_address)')
+    .addHelpText(
+      'after',
+      `
+The substitute decides what the client's channels accept from now on. Use one that you created yourself.
+
+Example:
+  $ potoroo ibc recover 07-tendermint-0 07-tendermint-1 --wait
+`,
+    )
+    .action(async (client: string, substitute: string, flags: SubmitFlags & { from?: string }) => {
+      const recover = create(MsgRecoverClientSchema, { subjectClientId: client, substituteClientId: substitute });
+      await submitMessage(flags.from ?? (await recoveryAddress(flags)), flags, ({ address }) => ({
+        message: { type: 'utility.MessageIbc', messages: [recover], signer: fromHex(address) },
+        shown: { from: address, client, substitute },
+      }));
+    });
+}
+
+const addressParam = z.object({ parameter_value: z.string().regex(/^(?:[0-9a-f]{40})?$/) });
+
+async function recoveryAddress(flags: SubmitFlags): Promise<string> {
+  const request = { param_name: 'ibc_recovery_address' };
+  const param = await queryNode(flags, (client) => client.requestJson('/v1/query/param', request, addressParam));
+  if (param.parameter_value !== '') return param.parameter_value;
+  const fix = 'Its owner can set it with `potoroo governance`';
+  throw new CodedError(
+    'IBC_RECOVERY_DISABLED',
+    `ibc_recovery_address is empty, so nobody may recover a client. ${fix}.`,
+  );
+}
