@@ -30,6 +30,8 @@ export interface ChildSpec {
   readonly bundle?: string;
   readonly config: unknown;
   readonly restart: RestartPolicy;
+  /** If true, it has no thread and is not listed until `Supervisor.setActive` starts it. */
+  readonly isOnDemand?: boolean;
   /** Actors that hold state derived from this one and restart with it. */
   readonly dependents: readonly string[];
   /** The timeout of `start`, and separately of `ready`. */

@@ -20,6 +20,8 @@ export interface Child {
   declared: DeclaredActor;
   watchdog: Watchdog;
   phase: ActorPhase;
+  /** False for an on-demand actor that is not needed. Its phase is then `ended`. */
+  isActive: boolean;
   /** Cancels the pending restart of an actor that is `waiting` or `resting`. */
   cancelWait: () => void;
   /** When the current incarnation started. */
@@ -48,7 +50,8 @@ export function createChild(spec: ChildSpec, group: GroupSpec, random: Random): 
     ended: Promise.resolve(),
     declared: NOTHING_DECLARED,
     watchdog: new Watchdog(spec.name, spec.limits),
-    phase: 'down',
+    phase: spec.isOnDemand ? 'ended' : 'down',
+    isActive: !spec.isOnDemand,
     cancelWait: () => undefined,
     bornMs: 0,
     lostMs: null,

@@ -115,7 +115,7 @@ export class Supervisor {
     await this.#main.host.start();
     await this.#main.host.ready();
     try {
-      await this.#serial(() => this.#bringUp(this.#children, (lives) => this.#allReady(lives)));
+      await this.#serial(() => this.#bringUp(this.#active(), (lives) => this.#allReady(lives)));
       this.#watch();
     } catch (error) {
       await this.stop();
@@ -180,6 +180,23 @@ export class Supervisor {
     });
   }
 
+  /**
+   * Starts or gracefully stops an on-demand actor, without waiting for it. A failed start counts as a crash.
+   * @throws ACTOR_UNKNOWN
+   */
+  setActive(name: string, isActive: boolean): void {
+    const child = this.#child(name, [...this.#children]);
+    this.#change(async () => {
+      if (this.#stopping || child.isActive === isActive) return;
+      child.isActive = isActive;
+      if (isActive) return this.#revive([child]);
+      await this.#takeDown([child]);
+      child.phase = 'ended';
+      child.lostMs = null;
+      this.#main.emitChanges([child]);
+    });
+  }
+
   /** Sets the log level of all threads and makes them reopen the log file. */
   async renewLog(level: LogLevel): Promise<void> {
     // An actor that restarts in the meantime gets the new level too.
@@ -189,19 +206,18 @@ export class Supervisor {
 
   status(): ActorStatus[] {
     const nowMs = this.#options.clock.monotonicMs();
-    return this.#children.map((child) => statusOf(child, nowMs));
+    return this.#active().map((child) => statusOf(child, nowMs));
   }
 
-  #child(name: string): Child {
-    const child = this.#children.find(({ spec }) => spec.name === name);
+  #active(): Child[] {
+    return this.#children.filter(({ isActive }) => isActive);
+  }
+
+  #child(name: string, among = this.#active()): Child {
+    const child = among.find(({ spec }) => spec.name === name);
     if (child) return child;
-    throw new CodedError(
-      'ACTOR_UNKNOWN',
-      `there is no actor ${name}: the node has ${this.#names.slice(1).join(', ')}`,
-      {
-        name,
-      },
-    );
+    const names = among.map(({ spec }) => spec.name).join(', ');
+    throw new CodedError('ACTOR_UNKNOWN', `there is no actor ${name}: the node has ${names}`, { name });
   }
 
   /** Stops starting and restarting actors. */
@@ -322,8 +338,11 @@ export class Supervisor {
     markRunning(child, this.#options.clock.monotonicMs());
     const { recoveryMs, incarnation, spec } = child;
     if (recoveryMs !== null) this.#metrics.recovery.observe({ actor: spec.name }, recoveryMs / 1_000);
-    this.#options.log.info({ child: spec.name, incarnation, recovery_ms: recoveryMs }, 'actor is running again');
-    this.#main.emitChanges(this.#children);
+    this.#options.log.info(
+      { child: spec.name, incarnation, recovery_ms: recoveryMs },
+      incarnation > 1 ? 'actor is running again' : 'actor is running',
+    );
+    this.#main.emitChanges(this.#active());
   }
 
   /** Terminates an incarnation that failed to start or connect, unless its death was already handled. */
@@ -442,7 +461,7 @@ export class Supervisor {
     if (death.selfInflicted) log.error(facts, 'actor died');
     else log.warn(facts, 'actor was terminated');
     this.#carryOut(child, decision, code);
-    this.#main.emitChanges(this.#children);
+    this.#main.emitChanges(this.#active());
   }
 
   #carryOut(child: Child, decision: Decision, code: string): void {
@@ -483,7 +502,7 @@ export class Supervisor {
       child.budget.reset();
       child.phase = 'resting';
     }
-    this.#main.emitChanges(this.#children);
+    this.#main.emitChanges(this.#active());
     this.#metrics.resting.set({ group: group.name }, 1);
     this.#wakes.get(group)?.();
     this.#wakes.set(
@@ -506,11 +525,11 @@ export class Supervisor {
 
   /** Restarts an actor, its dependents and any other actor that is down, group by group. */
   async #replace(child: Child, code: string): Promise<void> {
-    if (this.#stopping || (code !== 'ORDERED' && child.phase !== 'down')) return;
+    if (this.#stopping || !child.isActive || (code !== 'ORDERED' && child.phase !== 'down')) return;
     if (this.#wakes.has(child.group)) this.#awake(child.group);
     const affected = restartSet(this.#children, child);
     await this.#takeDown(affected);
-    this.#main.emitChanges(this.#children);
+    this.#main.emitChanges(this.#active());
     for (const { spec } of affected) this.#metrics.restarts.inc({ actor: spec.name, reason: code });
     for (const group of this.#options.groups) {
       const members = affected.filter((one) => one.group === group);

@@ -53,6 +53,30 @@ test('an actor that crashes once ready, before the others are, fails the start o
   }
 });
 
+test('an on-demand actor has no thread until it is activated, is supervised while active, and can be stopped again', async () => {
+  const onDemand = virtualGroup([virtualChild('b', { isOnDemand: true })], { name: 'second' });
+  const node = await started(new VirtualNode([virtualGroup([virtualChild('a')]), onDemand]));
+  const listed = async () => {
+    await node.advance(10_000);
+    return node.supervisor.status().map(({ name, phase, incarnation }) => `${name} ${phase} ${incarnation}`);
+  };
+  await node.settled(node.supervisor.restart('a'));
+  assert.deepEqual(await listed(), ['a running 2']);
+  await assert.rejects(node.supervisor.restart('b'), { code: 'ACTOR_UNKNOWN' });
+  node.supervisor.setActive('b', true);
+  node.supervisor.setActive('b', true);
+  assert.deepEqual(await listed(), ['a running 2', 'b running 1']);
+  node.thread('b')!.fall('TEST');
+  assert.deepEqual(await listed(), ['a running 2', 'b running 2']);
+  // It is deactivated while its restart is pending.
+  node.thread('b')!.fall('TEST');
+  node.supervisor.setActive('b', false);
+  assert.deepEqual(await listed(), ['a running 2']);
+  assert.equal(node.thread('b'), undefined);
+  node.supervisor.setActive('b', true);
+  assert.match((await listed())[1]!, /^b running/);
+});
+
 const policies: [RestartPolicy, string, boolean][] = [
   ['permanent', 'crash', true],
   ['permanent', 'orderly', true],
