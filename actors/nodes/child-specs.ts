@@ -27,6 +27,7 @@ const YOUNG_HEAP_MB: Readonly<Record<string, number>> = {
   persistence: 6,
   utility: 6,
   fisherman: 3,
+  checkpointer: 3,
 };
 
 /** @param folder the actor's directory under `actors/` @param dependents the actors whose state derives from this one */

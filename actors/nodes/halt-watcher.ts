@@ -24,12 +24,15 @@ export class HaltWatcher implements MainPart {
   /** Resolves with UPGRADE_NEEDED or HALT_HEIGHT_REACHED when the node should shut down. */
   readonly halted: Promise<CodedError>;
   readonly #haltHeight: number | undefined;
+  readonly #onParams: (params: Params) => void;
   #halt!: (reason: CodedError) => void;
   #cancel: () => void = () => undefined;
   #isStopped = false;
   #warning = { text: '', atMs: 0 };
 
-  constructor(haltHeight: number | undefined) {
+  /** @param onParams called with the parameters at the tip, after each poll */
+  constructor(haltHeight: number | undefined, onParams: (params: Params) => void) {
+    this.#onParams = onParams;
     this.#haltHeight = haltHeight;
     this.halted = new Promise((resolve) => {
       this.#halt = resolve;
@@ -54,7 +57,10 @@ export class HaltWatcher implements MainPart {
       .catch(() => null);
     if (this.#isStopped) return;
     const params = new Map(tip?.params);
-    if (tip !== null) this.#report(context, metrics, params, tip.height);
+    if (tip !== null) {
+      this.#report(context, metrics, params, tip.height);
+      this.#onParams(params);
+    }
     const reason = tip && findHaltReason(params, tip.height + 1n, this.#haltHeight);
     if (reason !== null) context.log.warn({ code: reason.code, ...reason.data }, reason.message);
     this.#cancel =

@@ -11,6 +11,8 @@ import { shareKernels } from '../../wasm/kernel.ts';
 import { SharedTip } from '../pocket/chain/blocks/shared-tip.ts';
 import { type Genesis, genesisValidators, maxValidators } from '../pocket/chain/genesis/genesis.ts';
 import { scheduleOf } from '../pocket/chain/governance/activation.ts';
+import { isIbcEnabled } from '../pocket/chain/governance/ibc-feature.ts';
+import type { CheckpointerStart } from '../pocket/checkpointer/config.ts';
 import type { ConsensusStart } from '../pocket/consensus/config.ts';
 import { readKeyInfo } from '../pocket/keys/keystore.ts';
 import type { P2pStart } from '../pocket/p2p/config.ts';
@@ -75,9 +77,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (url === '') clearLibpqEnvironment();
   const embedded = url === '' ? await startEmbedded({ home, log, programs }) : undefined;
   const databaseUrl = embedded?.url ?? url;
-  const watcher = new HaltWatcher(config.halt_height);
+  const watcher = new HaltWatcher(config.halt_height, (params) =>
+    supervisor.setActive('checkpointer', isIbcEnabled(params, genesisFile.genesis)),
+  );
   const peers = new PeerRequests();
-  const supervisor = createSupervisor(
+  const supervisor: Supervisor = createSupervisor(
     supervisionGroups(options, { genesisFile, databaseUrl }),
     config,
     options,
@@ -193,6 +197,7 @@ export function supervisionGroups(
     child<ConsensusStart>('pocket/consensus', { consensus, genesis, ...schedule, version }),
   ];
   const { crashes } = homeLayout(home);
+  const { networkId, txWindowBlocks } = genesis;
   const validatorLimit = maxValidators(genesis);
   const api = [
     child<RpcStart>('pocket/rpc', {
@@ -201,14 +206,18 @@ export function supervisionGroups(
       sharedTip,
       version,
       genesis: source,
+      networkId,
+      txWindowBlocks,
       validatorLimit,
       crashes,
       home,
     }),
   ];
+  const ibc = [{ ...child<CheckpointerStart>('pocket/checkpointer', { networkId, txWindowBlocks }), isOnDemand: true }];
   const observation = [child<TelemetryConfig>('telemetry', telemetry)];
   return [
     { name: 'chain', children: chain, intensity: restartIntensity(supervision), exceeded: { action: 'escalate' } },
+    backoffGroup(config, 'ibc', ibc),
     backoffGroup(config, 'api', api),
     ...relayGroups(config, home),
     backoffGroup(config, 'observation', observation),

@@ -26,6 +26,8 @@ export async function openapiReference(built: string): Promise<string> {
     config,
     version,
     genesis: keptText(''),
+    networkId: '',
+    txWindowBlocks: 0,
     validatorLimit: 0,
     crashes: '',
     home: '',
@@ -45,6 +47,7 @@ export async function openapiReference(built: string): Promise<string> {
     consensus: nobody,
     p2p: nobody,
     persistence: nobody,
+    checkpointer: nobody,
     supervisor: nobody,
   });
   await app.ready();

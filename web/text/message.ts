@@ -15,6 +15,7 @@ const NAMES: Readonly<Record<string, string>> = {
   Report: 'Fisherman report',
   ReportProof: 'Report proof',
   DoubleSign: 'Double-sign evidence',
+  FalseCheckpoint: 'False-checkpoint evidence',
   ChangeParameter: 'Parameter change',
   Upgrade: 'Protocol upgrade',
   Feature: 'Feature switch',

@@ -28,7 +28,7 @@ export const CHAIN_ERRORS = {
   SERVICE_TERMS: 'The ID, name or prices of the service are invalid. The message names the rule.',
   REPORT_INVALID: "The counts, latencies or root of the fisherman's report contradict each other.",
   TX_EVIDENCE_INVALID:
-    'The evidence is not two canonically encoded statements for different blocks at the same height, round and step.',
+    'The evidence is neither two canonically encoded statements for different blocks at the same height, round and step, nor a well-formed checkpoint vote.',
   TX_BINDING_INVALID: 'The network ID or the last valid height is malformed, or only one of the two is set.',
 
   BLOCK_MALFORMED: 'The block cannot be decoded or has an invalid field.',

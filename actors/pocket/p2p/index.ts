@@ -1,5 +1,6 @@
 import { defineActor, listen } from '../../../runtime/actor/actor.ts';
 import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
+import { checkpointerProtocol } from '../checkpointer/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { signerProtocol } from '../signer/protocol.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
@@ -11,7 +12,7 @@ import { p2pProtocol } from './protocol.ts';
 export default defineActor<typeof p2pProtocol, P2pStart>({
   protocol: p2pProtocol,
   // p2p sends no requests to utility. It only checks whether utility is ready.
-  uses: [signerProtocol, persistenceProtocol, utilityProtocol],
+  uses: [signerProtocol, persistenceProtocol, utilityProtocol, checkpointerProtocol],
   listens: [persistenceProtocol],
   async start(context) {
     const { clock, random, log, metrics } = context;
@@ -24,6 +25,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         key: await loadNodeKey(config.key_file, random, 'p2p.key_file'),
         signer: context.peer(signerProtocol),
         persistence: context.peer(persistenceProtocol),
+        checkpointer: context.peer(checkpointerProtocol),
         clock,
         random,
         log,
@@ -33,6 +35,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         consensusMessage: (from, message) => context.emit('consensusMessage', { from, message }),
         transactions: (transactions, peerId, isForwarded) =>
           context.emit('transactions', { transactions, peerId, isForwarded }),
+        checkpointVote: (id, peerId, vote) => context.emit('checkpointVote', { id, peerId, vote }),
         transactionsWanted: () => utility.ready,
         connected: (validators, addresses) => context.emit('connected', { validators, addresses }),
         wanted: (addresses) => context.emit('wanted', { addresses }),
@@ -48,9 +51,14 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         relay: ({ author, from, message }) => network.relay(author, from, message),
         gossip: ({ transactions }) => network.gossip(transactions),
         worthless: ({ peerId }) => network.worthless(peerId),
+        followCheckpoints: ({ isOn }) => network.checkpoints.follow(isOn),
+        gossipCheckpointVote: ({ vote }) => network.checkpoints.publish(vote),
+        checkpointVerdict: ({ id, verdict }) => network.checkpoints.settle(id, verdict),
+        invalidCheckpointVote: ({ peerId }) => network.invalidCheckpointVote(peerId),
         accuse: ({ address, reason }) => network.accuse(address, reason),
       },
       ask: {
+        checkpointVotes: ({ height }) => network.requestCheckpointVotes(height),
         peers: () => network.peers(),
         broadcasts: () => network.tree.report(),
         plannedTree: ({ id }) => ({ tree: network.plannedTree(id) }),

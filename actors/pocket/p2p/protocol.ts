@@ -54,6 +54,9 @@ export interface PlannedTree {
   nodes: { address: string; parent: string | null }[];
 }
 
+/** Whether a gossiped message is forwarded, dropped, or dropped as invalid. */
+export type Verdict = 'accept' | 'ignore' | 'reject';
+
 /** A shorter certificate is always sent in full: a reference would save less than a packet. */
 export const MIN_REFERENCED_BYTES = 1_024;
 
@@ -93,6 +96,14 @@ export const p2pProtocol = defineProtocol('p2p', {
     gossip: message<{ transactions: ByteList }>('bulk', ['transactions']),
     /** Penalizes a peer that gossiped transactions which fail the stateless checks. An honest node never forwards those. */
     worthless: message<{ peerId: string }>('bulk', ['peerId']),
+    /** Joins or leaves the topic of checkpoint votes. A new incarnation of this actor has not joined it. */
+    followCheckpoints: message<{ isOn: boolean }>('control', ['isOn']),
+    /** Gossips this validator's checkpoint vote (canonical bytes). A repeat within a minute has no effect. */
+    gossipCheckpointVote: message<{ vote: Uint8Array }>('sync', ['vote']),
+    /** Answers the event `checkpointVote`. */
+    checkpointVerdict: message<{ id: number; verdict: Verdict }>('bulk', ['id', 'verdict']),
+    /** Penalizes a peer that sent a checkpoint vote which no honest node would send. */
+    invalidCheckpointVote: message<{ peerId: string }>('bulk', ['peerId']),
     /** Penalizes the peer with this address for serving provably false data. Repeating it leads to a ban. */
     accuse: message<{ address: Uint8Array; reason: string }>('sync', ['address', 'reason']),
   },
@@ -107,6 +118,16 @@ export const p2pProtocol = defineProtocol('p2p', {
       65_000,
       ['to', 'request', 'patienceMs'],
       ['response'],
+    ),
+    /**
+     * Requests the votes for a checkpoint from a random peer that follows their topic.
+     * @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED
+     */
+    checkpointVotes: question<{ height: bigint }, { peerId: string; votes: Uint8Array[] }>(
+      'sync',
+      65_000,
+      ['height'],
+      ['peerId', 'votes'],
     ),
     peers: question<object, { self: PeerInfo; peers: PeerInfo[] }>('bulk', 5_000, [], ['self', 'peers']),
     /** The last 64 tree broadcasts that this node took part in, oldest first. `self` is its hex address. */
@@ -140,6 +161,8 @@ export const p2pProtocol = defineProtocol('p2p', {
       'peerId',
       'isForwarded',
     ]),
+    /** An undecoded checkpoint vote. It is forwarded if `checkpointVerdict` accepts it within ten seconds. */
+    checkpointVote: message<{ id: number; peerId: string; vote: Uint8Array }>('bulk', ['id', 'peerId', 'vote']),
     /**
      * Peers with consensus streams in both directions: the number of validators, and up to 1,000 authenticated addresses,
      * including those of non-validators.

@@ -1,5 +1,6 @@
 import { defineActor } from '../../../runtime/actor/actor.ts';
 import type { PersistenceStart } from './config.ts';
+import { checkpointHandlers } from './handlers/checkpoints.ts';
 import { Committer } from './handlers/commit.ts';
 import { getBlock, getBlocks, getHeaders, getValidatorSetChanges } from './handlers/history.ts';
 import { prove } from './handlers/prove.ts';
@@ -32,6 +33,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
       parallel: PARALLEL,
       tell: {},
       ask: {
+        ...checkpointHandlers(() => store),
         health: () => ({ fault: store.monitor.fault || store.database.fault }),
         tip: () => store.chain.tip,
         validators: (body) => getValidators(store, body),

@@ -13,6 +13,7 @@ import type { Service, ServiceSettings } from '../chain/state/service.ts';
 import type { SessionParam, SessionStart } from '../chain/state/session-start.ts';
 import type { StateProof } from '../chain/state/state-proof.ts';
 import type { PackedReceipts, ReceiptRow } from '../chain/transactions/receipts.ts';
+import { CHECKPOINT_REQUESTS } from './checkpoint-protocol.ts';
 
 /** The most transactions in the mempool journal, and the most that a rollback returns to it. */
 export const MAX_JOURNAL = 200_000;
@@ -415,8 +416,11 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ),
     /** Deletes those transactions, by SHA3-256 of their bytes, once utility has stored them. */
     forget: question<{ hashes: Uint8Array[] }, object>('bulk', 10_000, ['hashes'], []),
+    ...CHECKPOINT_REQUESTS,
   },
   emit: {
+    /** The new tip and its QC, in canonical bytes. It is sent only while the feature `ibc` is on, and may skip heights. */
+    decided: message<{ header: Uint8Array; commitQc: Uint8Array }>('sync', ['header', 'commitQc']),
     /**
      * A block is durable. Heights may be skipped, after a snapshot restore or lost events. `hashes` and `replayKeys` list the block's
      * transactions, and `balances` its balance changes. `validators` is the set of the next height, or null if it is unchanged.

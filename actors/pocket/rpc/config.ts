@@ -132,6 +132,9 @@ export interface RpcStart {
   readonly genesis: PinnedText;
   /** Maximum size of the validator set on this network. */
   readonly validatorLimit: number;
+  readonly networkId: string;
+  /** How far ahead the last valid height of a transaction may be. */
+  readonly txWindowBlocks: number;
   /** The directory of crash reports, served at /v1/node/crashes. */
   readonly crashes: string;
   /** The node's home. Its servicer and gateway are reported at /v1/node/relays. */

@@ -27,6 +27,8 @@ export const RPC_ERRORS = {
   REPORT_MISSING: 'No crash report has this name (404). /v1/node/crashes lists the stored reports.',
   REPORT_UNREADABLE:
     'The crash report is corrupt or has an unsupported version (500). Inspect the file in the home directory.',
+  CHECKPOINT_NOT_FOUND:
+    'The node has no complete IBC checkpoint of this height (404). It now asks its peers for it, so retry in a few seconds.',
   SUBSCRIBER_TOO_SLOW:
     'The subscriber read too slowly and was disconnected. Resubscribe to fewer events, starting at the height in `from`.',
   SERVER_STOPPING: 'The node or its HTTP API is shutting down. Resubscribe shortly, starting at the height in `from`.',
@@ -60,6 +62,7 @@ const STATUS: Readonly<Record<RpcErrorCode, number>> = {
   BLOCK_NOT_FOUND: 404,
   HEIGHT_PRUNED: 410,
   PROOF_PRUNED: 410,
+  CHECKPOINT_NOT_FOUND: 404,
   TX_NOT_FOUND: 404,
   ACTOR_NOT_FOUND: 404,
   RELAYS_NOT_BEGUN: 404,

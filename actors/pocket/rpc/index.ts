@@ -1,6 +1,7 @@
 import { type Behaviour, type Context, defineActor, listen } from '../../../runtime/actor/actor.ts';
 import { mainProtocol } from '../../../runtime/actor/main-protocol.ts';
 import { SharedTip } from '../chain/blocks/shared-tip.ts';
+import { checkpointerProtocol } from '../checkpointer/protocol.ts';
 import { consensusProtocol } from '../consensus/protocol.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
@@ -17,7 +18,7 @@ import { type RpcProtocol, rpcProtocol } from './protocol.ts';
 /** The server starts listening only after the other actors are connected, so it can serve its first request. */
 async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour<RpcProtocol>> {
   const { clock, log } = context;
-  const { rpc: config, version, genesis, validatorLimit, crashes, home } = context.config;
+  const { rpc: config, version, genesis, networkId, txWindowBlocks, validatorLimit, crashes, home } = context.config;
   const metrics = rpcMetrics(context.metrics);
   const tip = new SharedTip(context.config.sharedTip);
   const { url, schema, read_url, read_wait_ms } = context.config.database;
@@ -37,6 +38,8 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     config,
     version,
     genesis,
+    networkId,
+    txWindowBlocks,
     validatorLimit,
     crashes,
     home,
@@ -49,6 +52,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     consensus: context.peer(consensusProtocol),
     p2p: context.peer(p2pProtocol),
     persistence: context.peer(persistenceProtocol),
+    checkpointer: context.peer(checkpointerProtocol),
     supervisor: context.peer(mainProtocol),
   };
   const { app, hub, recent } = await createApi(parts);
@@ -85,7 +89,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
 
 export default defineActor<RpcProtocol, RpcStart>({
   protocol: rpcProtocol,
-  uses: [utilityProtocol, consensusProtocol, p2pProtocol, persistenceProtocol, mainProtocol],
+  uses: [utilityProtocol, consensusProtocol, p2pProtocol, persistenceProtocol, checkpointerProtocol, mainProtocol],
   listens: [persistenceProtocol, consensusProtocol, mainProtocol],
   start,
 });

@@ -3,6 +3,7 @@ import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 /** The metrics of a signer. */
 export interface SignerMetrics {
   readonly signatures: Counter<'type' | 'step'>;
+  readonly checkpoints: Counter;
   readonly refusals: Counter<'code'>;
   readonly record_seconds: Histogram;
 }
@@ -13,6 +14,11 @@ export function signerMetrics(registry: Registry): SignerMetrics {
       name: 'potoroo_signer_signatures_total',
       help: 'New signatures, by message type (propose, vote) and step. Repeats of a stored signature are not counted',
       labelNames: ['type', 'step'],
+      registers: [registry],
+    }),
+    checkpoints: new Counter({
+      name: 'potoroo_signer_checkpoints_total',
+      help: 'IBC checkpoints signed',
       registers: [registry],
     }),
     refusals: new Counter({

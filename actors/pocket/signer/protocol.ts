@@ -35,7 +35,7 @@ export interface Voter {
   power: bigint;
 }
 
-/** A committed header that changes the validator set, with its commit QC. */
+/** A committed header with its commit QC. */
 export interface ShownHeader {
   /** Canonical bytes of the header. */
   header: Uint8Array;
@@ -121,6 +121,17 @@ export const signerProtocol = defineProtocol('signer', {
      * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_INVALID, SIGNER_VOTERS_FOREIGN if the header cannot be verified
      */
     trust: question<ShownHeader, { from: bigint }>('sync', 5_000, ['header', 'commitQc', 'validators'], ['from']),
+    /**
+     * Signs the IBC checkpoint of a decided header. `validators` is the next height's set if the header changes it, and otherwise
+     * empty. A height has one decided block, so nothing is recorded.
+     * @throws LIGHT_*, QC_*, HEADER_*, SIGNER_VOTERS_* if the header cannot be verified; SIGNER_OUTDATED
+     */
+    checkpoint: question<ShownHeader, { signature: Uint8Array }>(
+      'bulk',
+      5_000,
+      ['header', 'commitQc', 'validators'],
+      ['signature'],
+    ),
     /** Returns the height from which validator set changes must be sent with `trust`. */
     voters: question<object, { from: bigint }>('control', 5_000, [], ['from']),
     /**

@@ -31,6 +31,7 @@ export async function startRemote(context: Context<SignerProtocol, SignerStart>)
       witness: (body) => client.ask('witness', body),
       recognize: (body) => client.ask('recognize', body),
       trust: (body) => client.ask('trust', body),
+      checkpoint: (body) => client.ask('checkpoint', body),
       voters: () => client.ask('voters', {}),
       certify: (body) => client.certify(body),
     },

@@ -22,6 +22,7 @@ import { equalBytes, toHex } from '../chain/encoding/hex.ts';
 import { loadKey, readPasswords } from '../keys/keystore.ts';
 import type { SignerStart } from './config.ts';
 import { checkCertificateRequest } from './core/certify.ts';
+import { decidedCheckpoint } from './core/checkpoint.ts';
 import {
   checkGuard,
   type Guard,
@@ -128,6 +129,7 @@ export class Signer {
       witness: ({ qc }) => ({ ok: counted(() => this.#witness(decodeQc(qc))) }),
       recognize: (message) => ({ ok: counted(() => this.#recognize(message)) }),
       trust: (shown) => ({ from: counted(() => this.#trust(shown)) }),
+      checkpoint: (shown) => ({ signature: counted(() => this.#signCheckpoint(shown)) }),
       voters: () => ({ from: knownFrom(this.#voters) }),
       certify: ({ peerId, expires_ms }) => ({
         certificate: counted(() => this.#certify(peerId, expires_ms)),
@@ -249,6 +251,12 @@ export class Signer {
       this.#log.info({ from, validators: set.list.length }, 'validator set changes at this height');
     }
     return knownFrom(voters);
+  }
+
+  #signCheckpoint(shown: ShownHeader): Uint8Array {
+    const signature = sign(this.#seed, decidedCheckpoint(this.#voters, this.#networkId, shown).signBytes);
+    this.#metrics.checkpoints.inc();
+    return signature;
   }
 
   /** The signer builds the VRF input itself, so the key never proves an input that the caller chose freely. */

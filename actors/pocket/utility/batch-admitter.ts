@@ -7,7 +7,7 @@ import { transactionTrace } from '../chain/transactions/trace.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { Admission, type Source } from './core/mempool/admission.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
-import { getEvidence } from './core/prepared-transaction.ts';
+import { getFalseVote, getOffence } from './core/prepared-transaction.ts';
 import { RESULT_DUPLICATE, RESULT_OK } from './core/result-codes.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
@@ -122,10 +122,11 @@ export class BatchAdmitter {
   #warnOfEvidence(admission: Admission): void {
     for (const index of admission.remainingOthers()) {
       const prepared = admission.batch.decode(index);
-      const evidence = getEvidence(prepared);
-      if (evidence === null) continue;
-      const about = { validator: toHex(evidence.address), height: evidence.first.height, hash: prepared.hashHex };
-      this.#context.log.warn(about, 'double-sign evidence admitted to the mempool');
+      const offence = getOffence(prepared);
+      if (offence === null) continue;
+      const about = { validator: toHex(offence.address), height: offence.height, hash: prepared.hashHex };
+      const kind = getFalseVote(prepared) === null ? 'double-sign' : 'false-checkpoint';
+      this.#context.log.warn(about, `${kind} evidence admitted to the mempool`);
     }
   }
 }

@@ -29,8 +29,11 @@ export const UTILITY_ERRORS = {
   ACTORS_FULL: 'The maximum number of actors of this type is staked. Retry after one has unstaked.',
   EVIDENCE_TERMS:
     'The evidence is for a future height, or its last valid height is not the offence height plus the maximum evidence age.',
-  EVIDENCE_OFFENDER_UNKNOWN: 'The double-signer is not a staked validator.',
+  EVIDENCE_OFFENDER_UNKNOWN: 'The offender is not a staked validator.',
   EVIDENCE_PUNISHED: 'The validator was already slashed for an offence at this height or a later one.',
+  EVIDENCE_NOT_FALSE: 'The reported vote is for the true checkpoint of its height.',
+  EVIDENCE_EXPIRED:
+    'The reported checkpoint vote is older than the unstaking period, or for a height at which the feature `ibc` was off.',
   EVIDENCE_SIGNATURE_INVALID: 'A signature in the evidence was not made by the accused validator.',
   GATEWAYS_TOO_MANY: 'The application has delegated to the maximum number of gateways. Undelegate one first.',
   NOT_DELEGATED: 'The application has not delegated to this gateway.',

@@ -104,6 +104,8 @@ export class MempoolSync {
       this.mempool.setBalance(balances, at, amounts, at + ADDRESS_BYTES);
     this.#dropUnpayable();
     this.#left('unfunded', this.mempool.dropUnfunded());
+    // A vote that was in the future when it was admitted may have turned out to be true.
+    this.recheck(this.mempool.falseVotesUpTo(event.height));
     this.announce();
     return missed || (filled === undefined && this.mempool.hasSlotted);
   }

@@ -4,13 +4,15 @@ import { POOL_DAO } from '../chain/state/pools.ts';
 import { isGovernanceMessage } from '../chain/transactions/governance-messages.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
+import { CheckpointRecord } from './core/checkpoints/record.ts';
 import type { TipView } from './core/mempool/admission.ts';
 import { voucherSpending } from './core/mempool/pending-vouchers.ts';
-import { getEvidence, type PreparedTransaction } from './core/prepared-transaction.ts';
+import { getFalseVote, getOffence, type PreparedTransaction } from './core/prepared-transaction.ts';
 import { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from './core/relays/relay-view.ts';
 import type { LedgerRules } from './core/rules.ts';
 import { validatorsByAddress } from './core/state-view.ts';
+import { readCheckpoints } from './read-checkpoints.ts';
 
 /**
  * Reads the committed state that a batch is checked against. Persistence answers from memory.
@@ -25,15 +27,16 @@ export async function readTip(
   nextHeight: bigint,
 ): Promise<TipView> {
   const prepared = others.map((index) => batch.decode(index));
-  const needsValidators = prepared.some((one) => getEvidence(one) !== null);
+  const needsValidators = prepared.some((one) => getOffence(one) !== null);
   const claims = prepared.filter(({ claim }) => claim !== null);
   const governs = prepared.some(({ transaction }) => isGovernanceMessage(transaction.message));
   const keys = { accounts: batch.payers(), pools: governs ? [POOL_DAO] : [], replayKeys: batch.replayKeys };
-  const [read, { actors }, relays, vouchers] = await Promise.all([
+  const [read, { actors }, relays, vouchers, checkpoints] = await Promise.all([
     persistence.ask('read', { at: null, ...keys }),
     needsValidators ? persistence.ask('validators', { at: null }) : { actors: [] },
     claims.length > 0 || governs ? readRelays(persistence, claims, rules, nextHeight) : null,
     readVouchers(persistence, prepared),
+    prepared.some((one) => getFalseVote(one) !== null) ? readCheckpoints(persistence, null, prepared) : undefined,
   ]);
   return {
     height: read.height,
@@ -43,6 +46,7 @@ export async function readTip(
     relays,
     daoBalance: read.pools[0]?.amount ?? 0n,
     vouchers,
+    checkpoints: checkpoints && new CheckpointRecord(checkpoints, rules),
   };
 }
 

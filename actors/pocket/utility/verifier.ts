@@ -6,10 +6,11 @@ import { VerifyPool } from '../../../wasm/ed25519/verify-pool.ts';
 import { hashSlices } from '../../../wasm/hash/hash-slices.ts';
 import type { Slices } from '../../../wasm/slices.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import { verifyCheckpointVote } from '../chain/ibc/checkpoint-vote.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import { verifyEvidence } from '../chain/transactions/evidence.ts';
+import { isEvidence, offenceOf } from '../chain/transactions/messages.ts';
 import { TransactionBatch } from './core/batch/transaction-batch.ts';
-import { getEvidence } from './core/prepared-transaction.ts';
 import type { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { preverifyRecord } from './core/relays/submissions.ts';
 import type { UtilityMetrics } from './metrics.ts';
@@ -102,12 +103,15 @@ export class Verifier {
   ): Promise<void> {
     return this.#forEachSliced(indexes, (index) => {
       const prepared = batch.decode(index);
-      const evidence = getEvidence(prepared);
-      const offender = evidence === null ? undefined : validators.get(toHex(evidence.address));
+      const { message: evidence, networkId } = prepared.transaction;
+      if (!isEvidence(evidence)) return 0;
+      const offender = validators.get(toHex(offenceOf(evidence).address));
       // An address has only one key, so the result can be cached.
       if (offender === undefined || prepared.isProven) return 0;
       prepared.isProven = this.#timed(() =>
-        verifyEvidence(evidence!, offender.publicKey, prepared.transaction.networkId),
+        'vote' in evidence
+          ? verifyCheckpointVote(evidence.vote, offender.publicKey, networkId)
+          : verifyEvidence(evidence, offender.publicKey, networkId),
       );
       this.#count(1, prepared.isProven ? 0 : 1);
       const message = `A signature in evidence ${prepared.hashHex} was not made by the accused validator.`;

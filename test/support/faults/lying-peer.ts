@@ -6,7 +6,7 @@ import { decodeQc, encodeQc } from '../../../actors/pocket/chain/consensus/conse
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { p2pConfigSchema } from '../../../actors/pocket/p2p/config.ts';
 import { Network } from '../../../actors/pocket/p2p/io/network.ts';
-import { testSigner, testTip } from '../../../actors/pocket/p2p/testing/network.ts';
+import { testCheckpointer, testSigner, testTip } from '../../../actors/pocket/p2p/testing/network.ts';
 import type { PersistenceProtocol, StoredBlock } from '../../../actors/pocket/persistence/protocol.ts';
 import type { Peer } from '../../../runtime/actor/actor.ts';
 import { systemClock } from '../../../runtime/clock.ts';
@@ -55,6 +55,7 @@ export class LyingPeer {
         key: await generateKeyPair('Ed25519'),
         signer: testSigner(seed, genesis.networkId),
         persistence: { ready: true, tell: () => true, ask: asks } as unknown as Peer<PersistenceProtocol>,
+        checkpointer: testCheckpointer(),
         clock: systemClock,
         random: systemRandom,
         log: pino({ level: 'silent' }),
@@ -63,6 +64,7 @@ export class LyingPeer {
       {
         consensusMessage: () => undefined,
         transactions: () => undefined,
+        checkpointVote: () => undefined,
         transactionsWanted: () => true,
         connected: () => undefined,
         wanted: () => undefined,

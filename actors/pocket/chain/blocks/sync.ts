@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { MAX_VALIDATORS } from '../consensus/validators.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32, isUint64 } from '../encoding/canonical.ts';
 import {
   HASH_BYTES,
@@ -13,6 +14,7 @@ import {
   type SyncRequest as WireRequest,
   type SyncResponse as WireResponse,
 } from '../gen/consensus_pb.ts';
+import { MAX_CHECKPOINT_VOTE_BYTES } from '../ibc/checkpoint-vote.ts';
 import { MAX_SNAPSHOT_CHUNK_BYTES, MAX_SNAPSHOT_MANIFEST_BYTES } from '../state/snapshot.ts';
 
 const SYNC_VERSION = 1;
@@ -55,7 +57,9 @@ export type SyncRequest =
   | { kind: 'metadata' }
   | { kind: 'headers' /** First height, from 1. */; from: bigint /** 1 to MAX_SYNC_BLOCKS. */; count: number }
   | { kind: 'manifest' /** The snapshot's height, from 1. */; height: bigint }
-  | { kind: 'chunk' /** The snapshot's height, from 1. */; height: bigint /** From 0. */; index: number };
+  | { kind: 'chunk' /** The snapshot's height, from 1. */; height: bigint /** From 0. */; index: number }
+  // Nodes without the feature `ibc` penalize this request.
+  | { kind: 'checkpoint' /** From 1. */; height: bigint };
 
 /** Canonical bytes inside; they are not decoded here. */
 export type SyncResponse =
@@ -64,7 +68,8 @@ export type SyncResponse =
   | { kind: 'metadata'; metadata: SyncMetadata }
   | { kind: 'headers'; headers: SyncedHeader[] }
   | { kind: 'manifest' /** Null: there is none. */; manifest: Uint8Array | null }
-  | { kind: 'chunk' /** Null: there is none. */; chunk: Uint8Array | null };
+  | { kind: 'chunk' /** Null: there is none. */; chunk: Uint8Array | null }
+  | { kind: 'checkpoint'; votes: Uint8Array[] };
 
 const REQUEST: Format<typeof SyncRequestSchema> = {
   schema: SyncRequestSchema,
@@ -107,7 +112,8 @@ function requestOf(request: WireRequest['request']): SyncRequest {
     case 'metadata':
       return { kind: 'metadata' };
     case 'manifest':
-      return { kind: 'manifest', height: request.value.height };
+    case 'checkpoint':
+      return { kind: request.case, height: request.value.height };
     case 'chunk':
       return { kind: 'chunk', height: request.value.height, index: request.value.index };
     default:
@@ -135,6 +141,8 @@ function wireOf(response: SyncResponse) {
       return { case: 'manifest', value: response.manifest ? { manifest: response.manifest } : {} } as const;
     case 'chunk':
       return { case: 'chunk', value: response.chunk ? { chunk: response.chunk } : {} } as const;
+    case 'checkpoint':
+      return { case: 'checkpoint', value: { votes: response.votes } } as const;
   }
 }
 
@@ -171,6 +179,8 @@ function responseOf(response: WireResponse['response']): SyncResponse {
       return { kind: 'manifest', manifest: presence(response.value.manifest) };
     case 'chunk':
       return { kind: 'chunk', chunk: presence(response.value.chunk) };
+    case 'checkpoint':
+      return { kind: 'checkpoint', votes: response.value.votes };
     default:
       throw missing('response');
   }
@@ -205,6 +215,7 @@ function checkResponse(response: SyncResponse): void {
   else if (response.kind === 'chunk') checkBytes('chunk', response.chunk, MAX_SNAPSHOT_CHUNK_BYTES);
   else if (response.kind === 'metadata') checkMetadata(response.metadata);
   else if (response.kind === 'blocks') checkBlocks(response.blocks);
+  else if (response.kind === 'checkpoint') checkVotes(response.votes);
   else checkHeaders(response.headers);
 }
 
@@ -223,6 +234,11 @@ function checkHeaders(headers: readonly SyncedHeader[]): void {
     checkPresent('commit_qc', commitQc, MAX_QC_BYTES);
     checkBytes('validators', validators, MAX_VALIDATOR_SET_BYTES);
   }
+}
+
+function checkVotes(votes: readonly Uint8Array[]): void {
+  ensure(votes.length <= MAX_VALIDATORS, 'SYNC', 'votes', `has at most ${MAX_VALIDATORS} entries`);
+  for (const vote of votes) checkPresent('vote', vote, MAX_CHECKPOINT_VOTE_BYTES);
 }
 
 function checkMetadata({ minHeight, maxHeight, tipHash, snapshots }: SyncMetadata): void {

@@ -24,6 +24,7 @@ export type CodePrefix =
   | 'CONSENSUS'
   | 'QC'
   | 'CERTIFICATE'
+  | 'CHECKPOINT'
   | 'TIMEOUT'
   | 'SYNC'
   | 'STATE'

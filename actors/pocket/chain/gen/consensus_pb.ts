@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file consensus.proto.
  */
 export const file_consensus: GenFile = /*@__PURE__*/
-  fileDesc("Cg9jb25zZW5zdXMucHJvdG8SCWNvbnNlbnN1cyKeAgoPSG90c3R1ZmZNZXNzYWdlEgwKBHR5cGUYASABKA0SDgoGaGVpZ2h0GAIgASgEEgwKBHN0ZXAYAyABKA0SDQoFcm91bmQYBCABKA0SDQoFYmxvY2sYBSABKAwSGgoScXVvcnVtX2NlcnRpZmljYXRlGAYgASgMEjYKEXBhcnRpYWxfc2lnbmF0dXJlGAggASgLMhsuY29uc2Vuc3VzLlBhcnRpYWxTaWduYXR1cmUSEgoKYmxvY2tfaGFzaBgJIAEoDBIPCgd2ZXJzaW9uGAogASgNEhIKCm5ldHdvcmtfaWQYCyABKAkSEQoJdnJmX3Byb29mGAwgASgMEhsKE3RpbWVvdXRfY2VydGlmaWNhdGUYDSABKAxKBAgHEAgiNgoQUGFydGlhbFNpZ25hdHVyZRIRCglzaWduYXR1cmUYASABKAwSDwoHYWRkcmVzcxgCIAEoCSJFChJUaHJlc2hvbGRTaWduYXR1cmUSLwoKc2lnbmF0dXJlcxgBIAMoCzIbLmNvbnNlbnN1cy5QYXJ0aWFsU2lnbmF0dXJlIqcBChFRdW9ydW1DZXJ0aWZpY2F0ZRIOCgZoZWlnaHQYASABKAQSDQoFcm91bmQYAiABKA0SDAoEc3RlcBgDIAEoDRI6ChN0aHJlc2hvbGRfc2lnbmF0dXJlGAUgASgLMh0uY29uc2Vuc3VzLlRocmVzaG9sZFNpZ25hdHVyZRISCgpibG9ja19oYXNoGAYgASgMEg8KB3ZlcnNpb24YByABKA1KBAgEEAUibAoSVGltZW91dENlcnRpZmljYXRlEg8KB3ZlcnNpb24YASABKA0SDgoGaGVpZ2h0GAIgASgEEg0KBXJvdW5kGAMgASgNEiYKB2VudHJpZXMYBCADKAsyFS5jb25zZW5zdXMuUm91bmRFbnRyeSJGCgpSb3VuZEVudHJ5Eg8KB2FkZHJlc3MYASABKAwSFAoManVzdGlmeV9oYXNoGAIgASgMEhEKCXNpZ25hdHVyZRgDIAEoDCKuAQoSQ29uc2Vuc3VzU2lnbkJ5dGVzEg4KBmRvbWFpbhgBIAEoCRISCgpuZXR3b3JrX2lkGAIgASgJEg8KB3ZlcnNpb24YAyABKA0SDAoEdHlwZRgEIAEoDRIOCgZoZWlnaHQYBSABKAQSDQoFcm91bmQYBiABKA0SDAoEc3RlcBgHIAEoDRISCgpibG9ja19oYXNoGAggASgMEhQKDGp1c3RpZnlfaGFzaBgJIAEoDCKEAQoRU3RyZWFtQ2VydGlmaWNhdGUSDwoHdmVyc2lvbhgBIAEoDRISCgpuZXR3b3JrX2lkGAIgASgJEg8KB3BlZXJfaWQYAyABKAkSEgoKZXhwaXJlc19tcxgEIAEoBBISCgpwdWJsaWNfa2V5GAUgASgMEhEKCXNpZ25hdHVyZRgGIAEoDCKKAQoaU3RyZWFtQ2VydGlmaWNhdGVTaWduQnl0ZXMSDgoGZG9tYWluGAEgASgJEg8KB3ZlcnNpb24YAiABKA0SEgoKbmV0d29ya19pZBgDIAEoCRIPCgdwZWVyX2lkGAQgASgJEhIKCmV4cGlyZXNfbXMYBSABKAQSEgoKcHVibGljX2tleRgGIAEoDCK3AgoLU3luY1JlcXVlc3QSDwoHdmVyc2lvbhgBIAEoDRIqCgZibG9ja3MYAiABKAsyGC5jb25zZW5zdXMuQmxvY2tzUmVxdWVzdEgAEigKBWJsb2NrGAMgASgLMhcuY29uc2Vuc3VzLkJsb2NrUmVxdWVzdEgAEi4KCG1ldGFkYXRhGAQgASgLMhouY29uc2Vuc3VzLk1ldGFkYXRhUmVxdWVzdEgAEiwKB2hlYWRlcnMYBSABKAsyGS5jb25zZW5zdXMuSGVhZGVyc1JlcXVlc3RIABIuCghtYW5pZmVzdBgGIAEoCzIaLmNvbnNlbnN1cy5NYW5pZmVzdFJlcXVlc3RIABIoCgVjaHVuaxgHIAEoCzIXLmNvbnNlbnN1cy5DaHVua1JlcXVlc3RIAEIJCgdyZXF1ZXN0IiwKDUJsb2Nrc1JlcXVlc3QSDAoEZnJvbRgBIAEoBBINCgVjb3VudBgCIAEoDSIiCgxCbG9ja1JlcXVlc3QSEgoKYmxvY2tfaGFzaBgBIAEoDCIRCg9NZXRhZGF0YVJlcXVlc3QiLQoOSGVhZGVyc1JlcXVlc3QSDAoEZnJvbRgBIAEoBBINCgVjb3VudBgCIAEoDSIhCg9NYW5pZmVzdFJlcXVlc3QSDgoGaGVpZ2h0GAEgASgEIi0KDENodW5rUmVxdWVzdBIOCgZoZWlnaHQYASABKAQSDQoFaW5kZXgYAiABKA0ivwIKDFN5bmNSZXNwb25zZRIPCgd2ZXJzaW9uGAEgASgNEisKBmJsb2NrcxgCIAEoCzIZLmNvbnNlbnN1cy5CbG9ja3NSZXNwb25zZUgAEikKBWJsb2NrGAMgASgLMhguY29uc2Vuc3VzLkJsb2NrUmVzcG9uc2VIABIvCghtZXRhZGF0YRgEIAEoCzIbLmNvbnNlbnN1cy5NZXRhZGF0YVJlc3BvbnNlSAASLQoHaGVhZGVycxgFIAEoCzIaLmNvbnNlbnN1cy5IZWFkZXJzUmVzcG9uc2VIABIvCghtYW5pZmVzdBgGIAEoCzIbLmNvbnNlbnN1cy5NYW5pZmVzdFJlc3BvbnNlSAASKQoFY2h1bmsYByABKAsyGC5jb25zZW5zdXMuQ2h1bmtSZXNwb25zZUgAQgoKCHJlc3BvbnNlIjgKDkJsb2Nrc1Jlc3BvbnNlEiYKBmJsb2NrcxgBIAMoCzIWLmNvbnNlbnN1cy5TeW5jZWRCbG9jayIvCgtTeW5jZWRCbG9jaxINCgVibG9jaxgBIAEoDBIRCgljb21taXRfcWMYAiABKAwiHgoNQmxvY2tSZXNwb25zZRINCgVibG9jaxgBIAEoDCJfChBNZXRhZGF0YVJlc3BvbnNlEhIKCm1pbl9oZWlnaHQYASABKAQSEgoKbWF4X2hlaWdodBgCIAEoBBIQCgh0aXBfaGFzaBgDIAEoDBIRCglzbmFwc2hvdHMYBCADKAQiOwoPSGVhZGVyc1Jlc3BvbnNlEigKB2hlYWRlcnMYASADKAsyFy5jb25zZW5zdXMuU3luY2VkSGVhZGVyIkUKDFN5bmNlZEhlYWRlchIOCgZoZWFkZXIYASABKAwSEQoJY29tbWl0X3FjGAIgASgMEhIKCnZhbGlkYXRvcnMYAyABKAwiJAoQTWFuaWZlc3RSZXNwb25zZRIQCghtYW5pZmVzdBgBIAEoDCIeCg1DaHVua1Jlc3BvbnNlEg0KBWNodW5rGAEgASgMYgZwcm90bzM");
+  fileDesc("Cg9jb25zZW5zdXMucHJvdG8SCWNvbnNlbnN1cyKeAgoPSG90c3R1ZmZNZXNzYWdlEgwKBHR5cGUYASABKA0SDgoGaGVpZ2h0GAIgASgEEgwKBHN0ZXAYAyABKA0SDQoFcm91bmQYBCABKA0SDQoFYmxvY2sYBSABKAwSGgoScXVvcnVtX2NlcnRpZmljYXRlGAYgASgMEjYKEXBhcnRpYWxfc2lnbmF0dXJlGAggASgLMhsuY29uc2Vuc3VzLlBhcnRpYWxTaWduYXR1cmUSEgoKYmxvY2tfaGFzaBgJIAEoDBIPCgd2ZXJzaW9uGAogASgNEhIKCm5ldHdvcmtfaWQYCyABKAkSEQoJdnJmX3Byb29mGAwgASgMEhsKE3RpbWVvdXRfY2VydGlmaWNhdGUYDSABKAxKBAgHEAgiNgoQUGFydGlhbFNpZ25hdHVyZRIRCglzaWduYXR1cmUYASABKAwSDwoHYWRkcmVzcxgCIAEoCSJFChJUaHJlc2hvbGRTaWduYXR1cmUSLwoKc2lnbmF0dXJlcxgBIAMoCzIbLmNvbnNlbnN1cy5QYXJ0aWFsU2lnbmF0dXJlIqcBChFRdW9ydW1DZXJ0aWZpY2F0ZRIOCgZoZWlnaHQYASABKAQSDQoFcm91bmQYAiABKA0SDAoEc3RlcBgDIAEoDRI6ChN0aHJlc2hvbGRfc2lnbmF0dXJlGAUgASgLMh0uY29uc2Vuc3VzLlRocmVzaG9sZFNpZ25hdHVyZRISCgpibG9ja19oYXNoGAYgASgMEg8KB3ZlcnNpb24YByABKA1KBAgEEAUibAoSVGltZW91dENlcnRpZmljYXRlEg8KB3ZlcnNpb24YASABKA0SDgoGaGVpZ2h0GAIgASgEEg0KBXJvdW5kGAMgASgNEiYKB2VudHJpZXMYBCADKAsyFS5jb25zZW5zdXMuUm91bmRFbnRyeSJGCgpSb3VuZEVudHJ5Eg8KB2FkZHJlc3MYASABKAwSFAoManVzdGlmeV9oYXNoGAIgASgMEhEKCXNpZ25hdHVyZRgDIAEoDCKuAQoSQ29uc2Vuc3VzU2lnbkJ5dGVzEg4KBmRvbWFpbhgBIAEoCRISCgpuZXR3b3JrX2lkGAIgASgJEg8KB3ZlcnNpb24YAyABKA0SDAoEdHlwZRgEIAEoDRIOCgZoZWlnaHQYBSABKAQSDQoFcm91bmQYBiABKA0SDAoEc3RlcBgHIAEoDRISCgpibG9ja19oYXNoGAggASgMEhQKDGp1c3RpZnlfaGFzaBgJIAEoDCKEAQoRU3RyZWFtQ2VydGlmaWNhdGUSDwoHdmVyc2lvbhgBIAEoDRISCgpuZXR3b3JrX2lkGAIgASgJEg8KB3BlZXJfaWQYAyABKAkSEgoKZXhwaXJlc19tcxgEIAEoBBISCgpwdWJsaWNfa2V5GAUgASgMEhEKCXNpZ25hdHVyZRgGIAEoDCKKAQoaU3RyZWFtQ2VydGlmaWNhdGVTaWduQnl0ZXMSDgoGZG9tYWluGAEgASgJEg8KB3ZlcnNpb24YAiABKA0SEgoKbmV0d29ya19pZBgDIAEoCRIPCgdwZWVyX2lkGAQgASgJEhIKCmV4cGlyZXNfbXMYBSABKAQSEgoKcHVibGljX2tleRgGIAEoDCLrAgoLU3luY1JlcXVlc3QSDwoHdmVyc2lvbhgBIAEoDRIqCgZibG9ja3MYAiABKAsyGC5jb25zZW5zdXMuQmxvY2tzUmVxdWVzdEgAEigKBWJsb2NrGAMgASgLMhcuY29uc2Vuc3VzLkJsb2NrUmVxdWVzdEgAEi4KCG1ldGFkYXRhGAQgASgLMhouY29uc2Vuc3VzLk1ldGFkYXRhUmVxdWVzdEgAEiwKB2hlYWRlcnMYBSABKAsyGS5jb25zZW5zdXMuSGVhZGVyc1JlcXVlc3RIABIuCghtYW5pZmVzdBgGIAEoCzIaLmNvbnNlbnN1cy5NYW5pZmVzdFJlcXVlc3RIABIoCgVjaHVuaxgHIAEoCzIXLmNvbnNlbnN1cy5DaHVua1JlcXVlc3RIABIyCgpjaGVja3BvaW50GAggASgLMhwuY29uc2Vuc3VzLkNoZWNrcG9pbnRSZXF1ZXN0SABCCQoHcmVxdWVzdCIsCg1CbG9ja3NSZXF1ZXN0EgwKBGZyb20YASABKAQSDQoFY291bnQYAiABKA0iIgoMQmxvY2tSZXF1ZXN0EhIKCmJsb2NrX2hhc2gYASABKAwiEQoPTWV0YWRhdGFSZXF1ZXN0Ii0KDkhlYWRlcnNSZXF1ZXN0EgwKBGZyb20YASABKAQSDQoFY291bnQYAiABKA0iIQoPTWFuaWZlc3RSZXF1ZXN0Eg4KBmhlaWdodBgBIAEoBCItCgxDaHVua1JlcXVlc3QSDgoGaGVpZ2h0GAEgASgEEg0KBWluZGV4GAIgASgNIiMKEUNoZWNrcG9pbnRSZXF1ZXN0Eg4KBmhlaWdodBgBIAEoBCL0AgoMU3luY1Jlc3BvbnNlEg8KB3ZlcnNpb24YASABKA0SKwoGYmxvY2tzGAIgASgLMhkuY29uc2Vuc3VzLkJsb2Nrc1Jlc3BvbnNlSAASKQoFYmxvY2sYAyABKAsyGC5jb25zZW5zdXMuQmxvY2tSZXNwb25zZUgAEi8KCG1ldGFkYXRhGAQgASgLMhsuY29uc2Vuc3VzLk1ldGFkYXRhUmVzcG9uc2VIABItCgdoZWFkZXJzGAUgASgLMhouY29uc2Vuc3VzLkhlYWRlcnNSZXNwb25zZUgAEi8KCG1hbmlmZXN0GAYgASgLMhsuY29uc2Vuc3VzLk1hbmlmZXN0UmVzcG9uc2VIABIpCgVjaHVuaxgHIAEoCzIYLmNvbnNlbnN1cy5DaHVua1Jlc3BvbnNlSAASMwoKY2hlY2twb2ludBgIIAEoCzIdLmNvbnNlbnN1cy5DaGVja3BvaW50UmVzcG9uc2VIAEIKCghyZXNwb25zZSI4Cg5CbG9ja3NSZXNwb25zZRImCgZibG9ja3MYASADKAsyFi5jb25zZW5zdXMuU3luY2VkQmxvY2siLwoLU3luY2VkQmxvY2sSDQoFYmxvY2sYASABKAwSEQoJY29tbWl0X3FjGAIgASgMIh4KDUJsb2NrUmVzcG9uc2USDQoFYmxvY2sYASABKAwiXwoQTWV0YWRhdGFSZXNwb25zZRISCgptaW5faGVpZ2h0GAEgASgEEhIKCm1heF9oZWlnaHQYAiABKAQSEAoIdGlwX2hhc2gYAyABKAwSEQoJc25hcHNob3RzGAQgAygEIjsKD0hlYWRlcnNSZXNwb25zZRIoCgdoZWFkZXJzGAEgAygLMhcuY29uc2Vuc3VzLlN5bmNlZEhlYWRlciJFCgxTeW5jZWRIZWFkZXISDgoGaGVhZGVyGAEgASgMEhEKCWNvbW1pdF9xYxgCIAEoDBISCgp2YWxpZGF0b3JzGAMgASgMIiQKEE1hbmlmZXN0UmVzcG9uc2USEAoIbWFuaWZlc3QYASABKAwiHgoNQ2h1bmtSZXNwb25zZRINCgVjaHVuaxgBIAEoDCIjChJDaGVja3BvaW50UmVzcG9uc2USDQoFdm90ZXMYASADKAwisAEKDkNoZWNrcG9pbnRWb3RlEg4KBmhlaWdodBgBIAEoAxIPCgdhZGRyZXNzGAIgASgMEhEKCXNpZ25hdHVyZRgDIAEoDBINCgVyb3VuZBgEIAEoBRITCgtoZWFkZXJfaGFzaBgFIAEoDBISCgpwYXJ0X2NvdW50GAYgASgNEhIKCnBhcnRzX2hhc2gYByABKAwSDwoHc2Vjb25kcxgIIAEoAxINCgVuYW5vcxgJIAEoBWIGcHJvdG8z");
 
 /**
  * Steps and types are numbers here (constants in consensus.ts): on the wire the same as the published enums.
@@ -439,6 +439,12 @@ export type SyncRequest = Message<"consensus.SyncRequest"> & {
      */
     value: ChunkRequest;
     case: "chunk";
+  } | {
+    /**
+     * @generated from field: consensus.CheckpointRequest checkpoint = 8;
+     */
+    value: CheckpointRequest;
+    case: "checkpoint";
   } | { case: undefined; value?: undefined };
 };
 
@@ -563,6 +569,23 @@ export const ChunkRequestSchema: GenMessage<ChunkRequest> = /*@__PURE__*/
   messageDesc(file_consensus, 15);
 
 /**
+ * @generated from message consensus.CheckpointRequest
+ */
+export type CheckpointRequest = Message<"consensus.CheckpointRequest"> & {
+  /**
+   * @generated from field: uint64 height = 1;
+   */
+  height: bigint;
+};
+
+/**
+ * Describes the message consensus.CheckpointRequest.
+ * Use `create(CheckpointRequestSchema)` to create a new message.
+ */
+export const CheckpointRequestSchema: GenMessage<CheckpointRequest> = /*@__PURE__*/
+  messageDesc(file_consensus, 16);
+
+/**
  * @generated from message consensus.SyncResponse
  */
 export type SyncResponse = Message<"consensus.SyncResponse"> & {
@@ -610,6 +633,12 @@ export type SyncResponse = Message<"consensus.SyncResponse"> & {
      */
     value: ChunkResponse;
     case: "chunk";
+  } | {
+    /**
+     * @generated from field: consensus.CheckpointResponse checkpoint = 8;
+     */
+    value: CheckpointResponse;
+    case: "checkpoint";
   } | { case: undefined; value?: undefined };
 };
 
@@ -618,7 +647,7 @@ export type SyncResponse = Message<"consensus.SyncResponse"> & {
  * Use `create(SyncResponseSchema)` to create a new message.
  */
 export const SyncResponseSchema: GenMessage<SyncResponse> = /*@__PURE__*/
-  messageDesc(file_consensus, 16);
+  messageDesc(file_consensus, 17);
 
 /**
  * @generated from message consensus.BlocksResponse
@@ -635,7 +664,7 @@ export type BlocksResponse = Message<"consensus.BlocksResponse"> & {
  * Use `create(BlocksResponseSchema)` to create a new message.
  */
 export const BlocksResponseSchema: GenMessage<BlocksResponse> = /*@__PURE__*/
-  messageDesc(file_consensus, 17);
+  messageDesc(file_consensus, 18);
 
 /**
  * @generated from message consensus.SyncedBlock
@@ -657,7 +686,7 @@ export type SyncedBlock = Message<"consensus.SyncedBlock"> & {
  * Use `create(SyncedBlockSchema)` to create a new message.
  */
 export const SyncedBlockSchema: GenMessage<SyncedBlock> = /*@__PURE__*/
-  messageDesc(file_consensus, 18);
+  messageDesc(file_consensus, 19);
 
 /**
  * @generated from message consensus.BlockResponse
@@ -676,7 +705,7 @@ export type BlockResponse = Message<"consensus.BlockResponse"> & {
  * Use `create(BlockResponseSchema)` to create a new message.
  */
 export const BlockResponseSchema: GenMessage<BlockResponse> = /*@__PURE__*/
-  messageDesc(file_consensus, 19);
+  messageDesc(file_consensus, 20);
 
 /**
  * What the peer has: blocks of these heights, the hash of its tip, snapshots of these heights.
@@ -710,7 +739,7 @@ export type MetadataResponse = Message<"consensus.MetadataResponse"> & {
  * Use `create(MetadataResponseSchema)` to create a new message.
  */
 export const MetadataResponseSchema: GenMessage<MetadataResponse> = /*@__PURE__*/
-  messageDesc(file_consensus, 20);
+  messageDesc(file_consensus, 21);
 
 /**
  * @generated from message consensus.HeadersResponse
@@ -727,7 +756,7 @@ export type HeadersResponse = Message<"consensus.HeadersResponse"> & {
  * Use `create(HeadersResponseSchema)` to create a new message.
  */
 export const HeadersResponseSchema: GenMessage<HeadersResponse> = /*@__PURE__*/
-  messageDesc(file_consensus, 21);
+  messageDesc(file_consensus, 22);
 
 /**
  * @generated from message consensus.SyncedHeader
@@ -756,7 +785,7 @@ export type SyncedHeader = Message<"consensus.SyncedHeader"> & {
  * Use `create(SyncedHeaderSchema)` to create a new message.
  */
 export const SyncedHeaderSchema: GenMessage<SyncedHeader> = /*@__PURE__*/
-  messageDesc(file_consensus, 22);
+  messageDesc(file_consensus, 23);
 
 /**
  * @generated from message consensus.ManifestResponse
@@ -775,7 +804,7 @@ export type ManifestResponse = Message<"consensus.ManifestResponse"> & {
  * Use `create(ManifestResponseSchema)` to create a new message.
  */
 export const ManifestResponseSchema: GenMessage<ManifestResponse> = /*@__PURE__*/
-  messageDesc(file_consensus, 23);
+  messageDesc(file_consensus, 24);
 
 /**
  * @generated from message consensus.ChunkResponse
@@ -794,5 +823,83 @@ export type ChunkResponse = Message<"consensus.ChunkResponse"> & {
  * Use `create(ChunkResponseSchema)` to create a new message.
  */
 export const ChunkResponseSchema: GenMessage<ChunkResponse> = /*@__PURE__*/
-  messageDesc(file_consensus, 24);
+  messageDesc(file_consensus, 25);
+
+/**
+ * @generated from message consensus.CheckpointResponse
+ */
+export type CheckpointResponse = Message<"consensus.CheckpointResponse"> & {
+  /**
+   * Canonical bytes of each CheckpointVote that the peer has, even if they are no quorum yet.
+   *
+   * @generated from field: repeated bytes votes = 1;
+   */
+  votes: Uint8Array[];
+};
+
+/**
+ * Describes the message consensus.CheckpointResponse.
+ * Use `create(CheckpointResponseSchema)` to create a new message.
+ */
+export const CheckpointResponseSchema: GenMessage<CheckpointResponse> = /*@__PURE__*/
+  messageDesc(file_consensus, 26);
+
+/**
+ * A CometBFT precommit for a checkpoint. Its chain ID is the network's.
+ *
+ * @generated from message consensus.CheckpointVote
+ */
+export type CheckpointVote = Message<"consensus.CheckpointVote"> & {
+  /**
+   * @generated from field: int64 height = 1;
+   */
+  height: bigint;
+
+  /**
+   * @generated from field: bytes address = 2;
+   */
+  address: Uint8Array;
+
+  /**
+   * @generated from field: bytes signature = 3;
+   */
+  signature: Uint8Array;
+
+  /**
+   * @generated from field: int32 round = 4;
+   */
+  round: number;
+
+  /**
+   * @generated from field: bytes header_hash = 5;
+   */
+  headerHash: Uint8Array;
+
+  /**
+   * @generated from field: uint32 part_count = 6;
+   */
+  partCount: number;
+
+  /**
+   * @generated from field: bytes parts_hash = 7;
+   */
+  partsHash: Uint8Array;
+
+  /**
+   * @generated from field: int64 seconds = 8;
+   */
+  seconds: bigint;
+
+  /**
+   * @generated from field: int32 nanos = 9;
+   */
+  nanos: number;
+};
+
+/**
+ * Describes the message consensus.CheckpointVote.
+ * Use `create(CheckpointVoteSchema)` to create a new message.
+ */
+export const CheckpointVoteSchema: GenMessage<CheckpointVote> = /*@__PURE__*/
+  messageDesc(file_consensus, 27);
 

@@ -4,6 +4,8 @@
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { CheckpointVote } from "./consensus_pb.ts";
+import { file_consensus } from "./consensus_pb.ts";
 import type { TrieProof } from "./proof_pb.ts";
 import { file_proof } from "./proof_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
@@ -12,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file message.proto.
  */
 export const file_message: GenFile = /*@__PURE__*/
-  fileDesc("Cg1tZXNzYWdlLnByb3RvEgd1dGlsaXR5IlYKC01lc3NhZ2VTZW5kEhQKDGZyb21fYWRkcmVzcxgBIAEoDBISCgp0b19hZGRyZXNzGAIgASgMEg4KBmFtb3VudBgDIAEoCRINCgVkZW5vbRgEIAEoCSKlAQoMTWVzc2FnZVN0YWtlEhIKCmFjdG9yX3R5cGUYASABKA0SEgoKcHVibGljX2tleRgCIAEoDBIOCgZjaGFpbnMYAyADKAkSDgoGYW1vdW50GAQgASgJEhMKC3NlcnZpY2VfdXJsGAUgASgJEhYKDm91dHB1dF9hZGRyZXNzGAYgASgMEg4KBnNpZ25lchgHIAEoDBIQCghnZW9fem9uZRgIIAEoCSKOAQoQTWVzc2FnZUVkaXRTdGFrZRISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAwSDgoGY2hhaW5zGAMgAygJEg4KBmFtb3VudBgEIAEoCRITCgtzZXJ2aWNlX3VybBgFIAEoCRIOCgZzaWduZXIYBiABKAwSEAoIZ2VvX3pvbmUYByABKAkiRQoOTWVzc2FnZVVuc3Rha2USEgoKYWN0b3JfdHlwZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgMEg4KBnNpZ25lchgDIAEoDCJDCgxNZXNzYWdlUGF1c2USEgoKYWN0b3JfdHlwZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgMEg4KBnNpZ25lchgDIAEoDCJFCg5NZXNzYWdlVW5wYXVzZRISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAwSDgoGc2lnbmVyGAMgASgMImsKEU1lc3NhZ2VEb3VibGVTaWduEiEKBWZpcnN0GAEgASgLMhIudXRpbGl0eS5TdGF0ZW1lbnQSIgoGc2Vjb25kGAIgASgLMhIudXRpbGl0eS5TdGF0ZW1lbnQSDwoHYWRkcmVzcxgDIAEoDCKDAQoJU3RhdGVtZW50EgwKBHR5cGUYASABKA0SDgoGaGVpZ2h0GAIgASgEEg0KBXJvdW5kGAMgASgNEgwKBHN0ZXAYBCABKA0SEgoKYmxvY2tfaGFzaBgFIAEoDBIUCgxqdXN0aWZ5X2hhc2gYBiABKAwSEQoJc2lnbmF0dXJlGAcgASgMIkcKD01lc3NhZ2VEZWxlZ2F0ZRITCgthcHBsaWNhdGlvbhgBIAEoDBIPCgdnYXRld2F5GAIgASgMEg4KBnNpZ25lchgDIAEoDCJJChFNZXNzYWdlVW5kZWxlZ2F0ZRITCgthcHBsaWNhdGlvbhgBIAEoDBIPCgdnYXRld2F5GAIgASgMEg4KBnNpZ25lchgDIAEoDCJ8CgxNZXNzYWdlQ2xhaW0SEAoIc2VydmljZXIYASABKAwSEwoLYXBwbGljYXRpb24YAiABKAwSDwoHc2VydmljZRgDIAEoCRIWCg5zZXNzaW9uX2hlaWdodBgEIAEoBBIMCgRyb290GAUgASgMEg4KBnNpZ25lchgGIAEoDCKwAQoMTWVzc2FnZVByb29mEhAKCHNlcnZpY2VyGAEgASgMEhMKC2FwcGxpY2F0aW9uGAIgASgMEg8KB3NlcnZpY2UYAyABKAkSFgoOc2Vzc2lvbl9oZWlnaHQYBCABKAQSEQoJdnJmX3Byb29mGAUgASgMEg4KBnJlY29yZBgGIAEoDBIdCgRwYXRoGAcgASgLMg8uY29yZS5UcmllUHJvb2YSDgoGc2lnbmVyGAggASgMYgZwcm90bzM", [file_proof]);
+  fileDesc("Cg1tZXNzYWdlLnByb3RvEgd1dGlsaXR5IlYKC01lc3NhZ2VTZW5kEhQKDGZyb21fYWRkcmVzcxgBIAEoDBISCgp0b19hZGRyZXNzGAIgASgMEg4KBmFtb3VudBgDIAEoCRINCgVkZW5vbRgEIAEoCSKlAQoMTWVzc2FnZVN0YWtlEhIKCmFjdG9yX3R5cGUYASABKA0SEgoKcHVibGljX2tleRgCIAEoDBIOCgZjaGFpbnMYAyADKAkSDgoGYW1vdW50GAQgASgJEhMKC3NlcnZpY2VfdXJsGAUgASgJEhYKDm91dHB1dF9hZGRyZXNzGAYgASgMEg4KBnNpZ25lchgHIAEoDBIQCghnZW9fem9uZRgIIAEoCSKOAQoQTWVzc2FnZUVkaXRTdGFrZRISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAwSDgoGY2hhaW5zGAMgAygJEg4KBmFtb3VudBgEIAEoCRITCgtzZXJ2aWNlX3VybBgFIAEoCRIOCgZzaWduZXIYBiABKAwSEAoIZ2VvX3pvbmUYByABKAkiRQoOTWVzc2FnZVVuc3Rha2USEgoKYWN0b3JfdHlwZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgMEg4KBnNpZ25lchgDIAEoDCJDCgxNZXNzYWdlUGF1c2USEgoKYWN0b3JfdHlwZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgMEg4KBnNpZ25lchgDIAEoDCJFCg5NZXNzYWdlVW5wYXVzZRISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAwSDgoGc2lnbmVyGAMgASgMImsKEU1lc3NhZ2VEb3VibGVTaWduEiEKBWZpcnN0GAEgASgLMhIudXRpbGl0eS5TdGF0ZW1lbnQSIgoGc2Vjb25kGAIgASgLMhIudXRpbGl0eS5TdGF0ZW1lbnQSDwoHYWRkcmVzcxgDIAEoDCJBChZNZXNzYWdlRmFsc2VDaGVja3BvaW50EicKBHZvdGUYASABKAsyGS5jb25zZW5zdXMuQ2hlY2twb2ludFZvdGUigwEKCVN0YXRlbWVudBIMCgR0eXBlGAEgASgNEg4KBmhlaWdodBgCIAEoBBINCgVyb3VuZBgDIAEoDRIMCgRzdGVwGAQgASgNEhIKCmJsb2NrX2hhc2gYBSABKAwSFAoManVzdGlmeV9oYXNoGAYgASgMEhEKCXNpZ25hdHVyZRgHIAEoDCJHCg9NZXNzYWdlRGVsZWdhdGUSEwoLYXBwbGljYXRpb24YASABKAwSDwoHZ2F0ZXdheRgCIAEoDBIOCgZzaWduZXIYAyABKAwiSQoRTWVzc2FnZVVuZGVsZWdhdGUSEwoLYXBwbGljYXRpb24YASABKAwSDwoHZ2F0ZXdheRgCIAEoDBIOCgZzaWduZXIYAyABKAwifAoMTWVzc2FnZUNsYWltEhAKCHNlcnZpY2VyGAEgASgMEhMKC2FwcGxpY2F0aW9uGAIgASgMEg8KB3NlcnZpY2UYAyABKAkSFgoOc2Vzc2lvbl9oZWlnaHQYBCABKAQSDAoEcm9vdBgFIAEoDBIOCgZzaWduZXIYBiABKAwisAEKDE1lc3NhZ2VQcm9vZhIQCghzZXJ2aWNlchgBIAEoDBITCgthcHBsaWNhdGlvbhgCIAEoDBIPCgdzZXJ2aWNlGAMgASgJEhYKDnNlc3Npb25faGVpZ2h0GAQgASgEEhEKCXZyZl9wcm9vZhgFIAEoDBIOCgZyZWNvcmQYBiABKAwSHQoEcGF0aBgHIAEoCzIPLmNvcmUuVHJpZVByb29mEg4KBnNpZ25lchgIIAEoDGIGcHJvdG8z", [file_consensus, file_proof]);
 
 /**
  * The Any type URL of a message is type.googleapis.com/ with its full name, e.g. utility.MessageSend.
@@ -272,6 +274,25 @@ export const MessageDoubleSignSchema: GenMessage<MessageDoubleSign> = /*@__PURE_
   messageDesc(file_message, 6);
 
 /**
+ * A validator's vote for a checkpoint that is not the true one of its height. Nobody signs or pays for the transaction.
+ *
+ * @generated from message utility.MessageFalseCheckpoint
+ */
+export type MessageFalseCheckpoint = Message<"utility.MessageFalseCheckpoint"> & {
+  /**
+   * @generated from field: consensus.CheckpointVote vote = 1;
+   */
+  vote?: CheckpointVote | undefined;
+};
+
+/**
+ * Describes the message utility.MessageFalseCheckpoint.
+ * Use `create(MessageFalseCheckpointSchema)` to create a new message.
+ */
+export const MessageFalseCheckpointSchema: GenMessage<MessageFalseCheckpoint> = /*@__PURE__*/
+  messageDesc(file_message, 7);
+
+/**
  * What a validator has signed, without the domain and the network, which are those of the transaction.
  *
  * @generated from message utility.Statement
@@ -320,7 +341,7 @@ export type Statement = Message<"utility.Statement"> & {
  * Use `create(StatementSchema)` to create a new message.
  */
 export const StatementSchema: GenMessage<Statement> = /*@__PURE__*/
-  messageDesc(file_message, 7);
+  messageDesc(file_message, 8);
 
 /**
  * Lets a gateway sign relays for an application.
@@ -349,7 +370,7 @@ export type MessageDelegate = Message<"utility.MessageDelegate"> & {
  * Use `create(MessageDelegateSchema)` to create a new message.
  */
 export const MessageDelegateSchema: GenMessage<MessageDelegate> = /*@__PURE__*/
-  messageDesc(file_message, 8);
+  messageDesc(file_message, 9);
 
 /**
  * @generated from message utility.MessageUndelegate
@@ -376,7 +397,7 @@ export type MessageUndelegate = Message<"utility.MessageUndelegate"> & {
  * Use `create(MessageUndelegateSchema)` to create a new message.
  */
 export const MessageUndelegateSchema: GenMessage<MessageUndelegate> = /*@__PURE__*/
-  messageDesc(file_message, 9);
+  messageDesc(file_message, 10);
 
 /**
  * What a servicer has served in a session; the fields of core.Claim.
@@ -420,7 +441,7 @@ export type MessageClaim = Message<"utility.MessageClaim"> & {
  * Use `create(MessageClaimSchema)` to create a new message.
  */
 export const MessageClaimSchema: GenMessage<MessageClaim> = /*@__PURE__*/
-  messageDesc(file_message, 10);
+  messageDesc(file_message, 11);
 
 /**
  * The relay of a claim that was drawn.
@@ -480,5 +501,5 @@ export type MessageProof = Message<"utility.MessageProof"> & {
  * Use `create(MessageProofSchema)` to create a new message.
  */
 export const MessageProofSchema: GenMessage<MessageProof> = /*@__PURE__*/
-  messageDesc(file_message, 11);
+  messageDesc(file_message, 12);
 

@@ -5,6 +5,9 @@ export const IBC_ERRORS = {
   IBC_STATE: 'The IBC client, connection or channel is not in the state that the message needs.',
   IBC_UNSUPPORTED:
     'The message needs a part of IBC that Potoroo lacks. It has unordered ICS-20 channels without delay.',
+  CHECKPOINT_MALFORMED: 'A checkpoint vote cannot be parsed, or a field has the wrong length.',
+  CHECKPOINT_NOT_CANONICAL: 'A checkpoint vote is not in its canonical encoding.',
+  CHECKPOINT_TOO_LARGE: 'A checkpoint vote has more than 256 bytes.',
   IBC_CLIENT_INVALID: 'The state of a new IBC client has an invalid field. The message names it.',
   IBC_CLIENT_EXPIRED: 'The IBC client was not updated within its trusting period. It must be recovered.',
   IBC_CLIENT_FROZEN: 'The other chain signed conflicting headers, so its IBC client is frozen. It must be recovered.',

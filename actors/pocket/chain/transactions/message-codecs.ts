@@ -7,6 +7,7 @@ import {
   MessageDelegateSchema,
   MessageDoubleSignSchema,
   MessageEditStakeSchema,
+  MessageFalseCheckpointSchema,
   MessagePauseSchema,
   MessageProofSchema,
   MessageSendSchema,
@@ -16,6 +17,7 @@ import {
   MessageUnstakeSchema,
   type Statement as WireStatement,
 } from '../gen/message_pb.ts';
+import { findVoteProblem, readCheckpointVote } from '../ibc/checkpoint-vote.ts';
 import { ACTOR_APP, ACTOR_GATEWAY, ACTOR_VALIDATOR } from '../state/actor.ts';
 import { actorOptions, GEO_ZONE_FIX, isGeoZone } from '../state/actor-options.ts';
 import { CLAIM_ROOT_BYTES } from '../state/claim.ts';
@@ -29,6 +31,7 @@ import type {
   MessageDelegate,
   MessageDoubleSign,
   MessageEditStake,
+  MessageFalseCheckpoint,
   MessagePause,
   MessageProof,
   MessageSend,
@@ -177,6 +180,21 @@ const CODECS: { readonly [T in Message['type']]: Codec<Extract<Message, { type: 
   ...SERVICE_CODECS,
   ...GOVERNANCE_CODECS,
   ...IBC_CODECS,
+  'utility.MessageFalseCheckpoint': codec<MessageFalseCheckpoint, typeof MessageFalseCheckpointSchema>(
+    'utility.MessageFalseCheckpoint',
+    MessageFalseCheckpointSchema,
+    {
+      wire: ({ vote }) => ({ vote }),
+      read({ vote }) {
+        check(vote !== undefined, 'TX_EVIDENCE_INVALID', 'invalid evidence: the vote is missing');
+        return { vote: readCheckpointVote(vote) };
+      },
+      check({ vote }) {
+        const problem = findVoteProblem(vote);
+        check(problem === null, 'TX_EVIDENCE_INVALID', `invalid evidence: ${problem}`);
+      },
+    },
+  ),
   'utility.MessageDoubleSign': codec<MessageDoubleSign, typeof MessageDoubleSignSchema>(
     'utility.MessageDoubleSign',
     MessageDoubleSignSchema,

@@ -1,3 +1,4 @@
+import type { CheckpointVote } from '../ibc/checkpoint-vote.ts';
 import { NATIVE_DENOM } from '../ibc/packet.ts';
 import type { ClaimId } from '../state/claim.ts';
 import type { Evidence } from './evidence.ts';
@@ -111,6 +112,21 @@ export interface MessageDoubleSign extends Evidence {
   type: 'utility.MessageDoubleSign';
 }
 
+/** Proves that a validator signed a false IBC checkpoint. It has no signature and no fee. */
+export interface MessageFalseCheckpoint {
+  type: 'utility.MessageFalseCheckpoint';
+  vote: CheckpointVote;
+}
+
+export type EvidenceMessage = MessageDoubleSign | MessageFalseCheckpoint;
+
+/** Who is accused, and of an offence at which height. */
+export interface Offence {
+  /** 20 bytes. */
+  readonly address: Uint8Array;
+  readonly height: bigint;
+}
+
 /** The payload of a transaction. `type` is the full protobuf name. */
 export type Message =
   | MessageSend
@@ -127,12 +143,20 @@ export type Message =
   | GovernanceMessage
   | MessageIbc
   | MessageTransfer
-  | MessageDoubleSign;
+  | EvidenceMessage;
+
+export function isEvidence(message: Message): message is EvidenceMessage {
+  return message.type === 'utility.MessageDoubleSign' || message.type === 'utility.MessageFalseCheckpoint';
+}
+
+export function offenceOf(evidence: EvidenceMessage): Offence {
+  return 'vote' in evidence ? evidence.vote : { address: evidence.address, height: evidence.first.height };
+}
 
 /** The 20-byte address that signs and pays. Null for evidence. */
 export function signerOf(message: Message): Uint8Array | null {
   if (message.type === 'utility.MessageSend' || message.type === 'utility.MessageTransfer') return message.from;
-  return message.type === 'utility.MessageDoubleSign' ? null : message.signer;
+  return isEvidence(message) ? null : message.signer;
 }
 
 /** A claim, or the proof of one. */
@@ -167,7 +191,7 @@ export function voucherOf(message: Message): { denom: string; amount: bigint } |
 /** The second address that a transaction is indexed by: the recipient, or the offender. */
 export function recipientOf(message: Message): Uint8Array {
   if (message.type === 'utility.MessageSend' || message.type === 'utility.MessageDaoTreasury') return message.to;
-  return message.type === 'utility.MessageDoubleSign' ? message.address : new Uint8Array();
+  return isEvidence(message) ? offenceOf(message).address : new Uint8Array();
 }
 
 /** Names of the actor types in parameters, by type. */
@@ -178,7 +202,7 @@ export const SEND_FEE_PARAM = 'message_send_fee';
 /** The name of the parameter that holds the message's fee. Null if it is free. */
 export function feeParam(message: Message): string | null {
   if (message.type === 'utility.MessageSend') return SEND_FEE_PARAM;
-  if (message.type === 'utility.MessageDoubleSign') return null;
+  if (isEvidence(message)) return null;
   const verbs = {
     'utility.MessageStake': 'stake',
     'utility.MessageEditStake': 'edit_stake',

@@ -7,6 +7,7 @@ import { MAX_TRANSACTION_BYTES, PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../enc
 import { withoutField } from '../encoding/wire-reader.ts';
 import type { ChainErrorCode } from '../errors.ts';
 import { TransactionSchema } from '../gen/transaction_pb.ts';
+import type { CheckpointVote } from '../ibc/checkpoint-vote.ts';
 import type { Evidence } from './evidence.ts';
 import { checkMessage, decodeMessage, encodeMessage } from './message-codecs.ts';
 import { type Message, signerOf } from './messages.ts';
@@ -88,15 +89,28 @@ export function encodeTransaction(transaction: Transaction): Uint8Array {
  * @throws TX_EVIDENCE_INVALID
  */
 export function evidenceTransaction(evidence: Evidence, networkId: string, maxAgeBlocks: bigint): Uint8Array {
-  const message: Message = { ...evidence, type: 'utility.MessageDoubleSign' };
-  return encodeTransaction({
-    message,
-    nonce: evidenceNonce(message),
+  return encodeEvidence(
+    { ...evidence, type: 'utility.MessageDoubleSign' },
     networkId,
-    validUntilHeight: evidence.first.height + maxAgeBlocks,
-    publicKey: new Uint8Array(),
-    signature: new Uint8Array(),
-  });
+    evidence.first.height + maxAgeBlocks,
+  );
+}
+
+/**
+ * A transaction that carries a false vote. It expires like a signed one, because the vote's height may be far in the future.
+ * @throws TX_EVIDENCE_INVALID
+ */
+export function falseCheckpointTransaction(
+  vote: CheckpointVote,
+  networkId: string,
+  validUntilHeight: bigint,
+): Uint8Array {
+  return encodeEvidence({ type: 'utility.MessageFalseCheckpoint', vote }, networkId, validUntilHeight);
+}
+
+function encodeEvidence(message: Message, networkId: string, validUntilHeight: bigint): Uint8Array {
+  const unsigned = { publicKey: new Uint8Array(), signature: new Uint8Array() };
+  return encodeTransaction({ message, nonce: evidenceNonce(message), networkId, validUntilHeight, ...unsigned });
 }
 
 /** Hex SHA-256 of the message, so that one piece of evidence has one encoding. */

@@ -158,7 +158,7 @@ async function fetchFrom({ p2p }: Peers, id: number, ask: PeerRequest): Promise<
     const patienceMs = 'timeoutMs' in ask ? ask.timeoutMs : BLOCK_TIMEOUT_MS;
     const { response } = await p2p.ask('request', { to: ask.from, request: encodeSyncRequest(request), patienceMs });
     const answer = decodeSyncResponse(response);
-    if (answer.kind === request.kind) return { ...answer, id };
+    if (answer.kind === request.kind && answer.kind !== 'checkpoint') return { ...answer, id };
     return { kind: 'failed', id, code: 'PEER_PROTOCOL', message: 'the peer sent a response of the wrong type' };
   } catch (error) {
     return toFailureInput(id, error);

@@ -39,6 +39,8 @@ const OFFENCES = {
   gossip_malformed: 25,
   /** Transactions that fail the stateless checks. */
   gossip_worthless: 25,
+  /** A checkpoint vote that is malformed, forged or false. */
+  checkpoint_invalid: 25,
   /** Gossip above the rate limit. It is dropped, but the peer may only be forwarding it. */
   gossip_rate: 0,
   /** A malformed peer exchange request, or a response with an invalid entry. */

@@ -50,7 +50,7 @@ export interface HostOptions {
   readonly config: P2pConfig;
   readonly key: PrivateKey;
   readonly gate: ConnectionGater;
-  readonly topic: string;
+  readonly topics: readonly string[];
 }
 
 /**
@@ -86,7 +86,7 @@ function relaxAfterHandshake(gate: ConnectionGater): ConnectionGater {
   };
 }
 
-function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
+function createHost({ config, key, gate, topics }: HostOptions): Promise<Host> {
   const maxConnections = connectionLimit(config, MAX_VALIDATORS) + SPARE_CONNECTIONS;
   return createLibp2p({
     start: false,
@@ -135,7 +135,7 @@ function createHost({ config, key, gate, topic }: HostOptions): Promise<Host> {
         fallbackToFloodsub: false,
         batchPublish: true,
         doPX: false,
-        allowedTopics: [topic],
+        allowedTopics: [...topics],
         seenTTL: GOSSIP_SEEN_MS,
         // IDONTWANT messages for every batch would cost more than the duplicates they prevent.
         idontwantMinDataSize: Number.POSITIVE_INFINITY,

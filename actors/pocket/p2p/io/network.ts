@@ -7,10 +7,12 @@ import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
+import { decodeSyncResponse, encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import type { Validator } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, genesisValidators } from '../../chain/genesis/genesis.ts';
 import { MAX_TRANSACTION_BYTES } from '../../chain/transactions/transaction.ts';
+import type { CheckpointerProtocol } from '../../checkpointer/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
 import type { P2pConfig } from '../config.ts';
@@ -31,6 +33,7 @@ import type { TreeStreams } from './consensus/tree-streams.ts';
 import { ValidatorTracker } from './consensus/validator-tracker.ts';
 import { Discovery } from './discovery/discovery.ts';
 import { PEERS_PROTOCOL } from './discovery/peer-exchange.ts';
+import { CheckpointGossip, checkpointTopic } from './gossip/checkpoint-gossip.ts';
 import { Gossip, gossipTopic } from './gossip/gossip.ts';
 import { GossipStarter } from './gossip/gossip-starter.ts';
 import { type Host, startHost } from './libp2p-host.ts';
@@ -46,6 +49,8 @@ const REFUSAL_LINGER_MS = 500;
 const MAX_REMEMBERED = 1_024;
 const MAX_CONSENSUS_STREAMS = 4;
 const MAX_SYNC_STREAMS = 16;
+/** The votes of one checkpoint are at most 256 KB. */
+const CHECKPOINT_PATIENCE_MS = 2_000;
 
 export interface NetworkOptions {
   readonly config: P2pConfig;
@@ -53,6 +58,7 @@ export interface NetworkOptions {
   readonly key: PrivateKey;
   readonly signer: Peer<SignerProtocol>;
   readonly persistence: Peer<PersistenceProtocol>;
+  readonly checkpointer: Peer<CheckpointerProtocol>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -63,6 +69,7 @@ export interface NetworkEvents {
   consensusMessage(from: Uint8Array, message: Uint8Array): void;
   /** @param peerId the sender, if the listener must forward what it admits; null if they are already forwarded */
   transactions(transactions: ByteList, peerId: string, isForwarded: boolean): void;
+  checkpointVote(id: number, peerId: string, vote: Uint8Array): void;
   /** False while utility cannot accept transactions. */
   transactionsWanted(): boolean;
   /** @param addresses of all peers with a proven address, 20 bytes each */
@@ -88,6 +95,7 @@ export class Network {
   #discovery!: Discovery;
   #admin!: PeerAdmin;
   #gossip!: Gossip;
+  #checkpoints!: CheckpointGossip;
   #gossipStarter!: GossipStarter;
   #syncClient!: SyncClient;
   #syncServer!: SyncServer;
@@ -144,6 +152,7 @@ export class Network {
     this.#certificates.stop();
     this.#gossipStarter.stop();
     this.#gossip.stop();
+    this.#checkpoints.stop();
     this.#consensus.stop();
     await this.#discovery.stop();
     await this.#host.stop();
@@ -224,6 +233,24 @@ export class Network {
     return this.#syncClient.request(connection, request, patienceMs);
   }
 
+  get checkpoints(): CheckpointGossip {
+    return this.#checkpoints;
+  }
+
+  invalidCheckpointVote(peerId: string): void {
+    this.#offences.count(peerId, 'checkpoint_invalid');
+  }
+
+  /** Asks only a peer that follows the votes: an earlier release would ban this node for the request. @throws as `request` */
+  async requestCheckpointVotes(height: bigint): Promise<{ peerId: string; votes: Uint8Array[] }> {
+    const connections = this.#checkpoints.peers.flatMap((peerId) => this.#sessions.get(peerId)?.current ?? []);
+    const connection = connections[Math.floor(this.#options.random.fraction() * connections.length)];
+    if (connection === undefined) throw new CodedError('PEER_UNREACHABLE', 'no connected peer collects checkpoints');
+    const request = encodeSyncRequest({ kind: 'checkpoint', height });
+    const response = decodeSyncResponse(await this.#syncClient.request(connection, request, CHECKPOINT_PATIENCE_MS));
+    return { peerId: connection.remotePeer.toString(), votes: response.kind === 'checkpoint' ? response.votes : [] };
+  }
+
   peers(): { self: PeerInfo; peers: PeerInfo[] } {
     const { address } = this.#certificates;
     const { addresses } = this;
@@ -269,7 +296,8 @@ export class Network {
       upgradeFailed: (host) => this.#offences.count(host, 'upgrade_failed'),
       tooManyPending: (host) => this.#offences.count(host, 'too_many_pending'),
     });
-    this.#host = await startHost({ config, key, gate, topic: gossipTopic(genesis.networkId) });
+    const topics = [gossipTopic(genesis.networkId), checkpointTopic(genesis.networkId)];
+    this.#host = await startHost({ config, key, gate, topics });
     this.#makeConnections();
     this.#makeGossip();
     this.#makeSync();
@@ -363,16 +391,25 @@ export class Network {
       {
         ready: () => this.#events.transactionsWanted(),
         transactions: (...batch) => this.#events.transactions(...batch),
+        admitsOther: (peerId) => this.#checkpoints.admits(peerId),
         isValidator: (peerId) => this.#sessions.get(peerId)?.isValidator ?? false,
         offence: (peerId, what, error) => this.#offences.count(peerId, what, error),
         hears: (peerId, other) => this.#consensus.areConnected(peerId, other),
       },
     );
+    this.#checkpoints = new CheckpointGossip(this.#host, {
+      topic: checkpointTopic(genesis.networkId),
+      maxPeers: MAX_REMEMBERED,
+      clock,
+      metrics,
+      vote: (...vote) => this.#events.checkpointVote(...vote),
+      offence: (peerId, what) => this.#offences.count(peerId, what),
+    });
     this.#gossipStarter = new GossipStarter({ host: this.#host, gossip: this.#gossip, metrics, clock, log });
   }
 
   #makeSync(): void {
-    const { persistence, clock, log } = this.#options;
+    const { persistence, checkpointer, clock, log } = this.#options;
     const metrics = this.#metrics;
     const offence = (peerId: string, what: Violation, error?: unknown): void =>
       this.#offences.count(peerId, what, error);
@@ -381,7 +418,15 @@ export class Network {
       metrics,
       offence: (peerId, error) => offence(peerId, 'sync_answer', error),
     });
-    this.#syncServer = new SyncServer({ persistence, clock, log, metrics, maxPeers: MAX_REMEMBERED, offence });
+    this.#syncServer = new SyncServer({
+      persistence,
+      checkpointer,
+      clock,
+      log,
+      metrics,
+      maxPeers: MAX_REMEMBERED,
+      offence,
+    });
   }
 
   async #attach(): Promise<void> {

@@ -16,6 +16,7 @@ import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, genesisValidators } from '../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
+import type { CheckpointerProtocol } from '../../checkpointer/protocol.ts';
 import type { PersistenceProtocol, Tip } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
 import { p2pConfigSchema } from '../config.ts';
@@ -82,6 +83,11 @@ export function testPersistence(genesis: Genesis): Peer<PersistenceProtocol> {
   return { ready: true, tell: () => true, ask } as unknown as Peer<PersistenceProtocol>;
 }
 
+/** A checkpointer that has these votes for every height. */
+export function testCheckpointer(votes: Uint8Array[] = []): Peer<CheckpointerProtocol> {
+  return { ready: true, tell: () => true, ask: async () => ({ votes }) } as Peer<CheckpointerProtocol>;
+}
+
 export function testTip(genesis: Genesis, height = 0n): Tip {
   const list = [...genesisValidators(genesis).list];
   const hash = new Uint8Array(32);
@@ -127,6 +133,9 @@ export interface TestNodeOptions {
   maxConnections?: number;
   tree?: TreeMode;
   wanted?: () => boolean;
+  /** What its checkpointer serves to peers. */
+  checkpointVotes?: Uint8Array[];
+  onCheckpointVote?: (id: number, vote: Uint8Array) => void;
   clock?: Clock;
 }
 
@@ -161,6 +170,7 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
       key,
       signer: options.signer ?? testSigner(options.seed ?? seedOf(options.index ?? 0), genesis.networkId),
       persistence: options.persistence ?? testPersistence(genesis),
+      checkpointer: testCheckpointer(options.checkpointVotes),
       clock: options.clock ?? systemClock,
       random: systemRandom,
       log: pino({ level: process.env.TEST_LOG ?? 'silent' }),
@@ -170,6 +180,7 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
       consensusMessage: (from, message) => received.push({ from: toHex(from), message: Uint8Array.from(message) }),
       transactions: (list, peerId, isForwarded) =>
         batches.push({ transactions: toArrays(splitByteList(list)), peerId: isForwarded ? null : peerId }),
+      checkpointVote: (id, _peerId, vote) => options.onCheckpointVote?.(id, vote),
       transactionsWanted: options.wanted ?? (() => true),
       connected: (validators, addresses) => {
         connected.push(validators);

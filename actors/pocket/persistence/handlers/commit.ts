@@ -9,6 +9,7 @@ import { receiptCount } from '../../chain/transactions/receipts.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
 import { commitBlocks, type DecidedBlock } from '../io/commit-blocks.ts';
 import { type Reply, type Request, type Store, updateGauges } from '../store.ts';
+import { emitDecided } from './checkpoints.ts';
 
 /** Commits decided blocks, one request at a time. The database is written first; memory follows. */
 export class Committer {
@@ -67,6 +68,7 @@ async function write(store: Store, decided: readonly DecidedBlock[], { deadlineM
   done();
   if (!chain.isRestoring) store.sharedTip.show(decided.at(-1)!.block.header.height);
   for (const block of decided) applyCommitted(store, block, sinceNs, trace);
+  emitDecided(store);
   indexer.committed(decided.map(({ block }) => ({ ...block, height: block.header.height })));
   metrics.rows.inc(rows);
   updateGauges(store);

@@ -3,6 +3,7 @@ import { buildChainState } from '../io/open-chain.ts';
 import { readExtent } from '../io/read-chain.ts';
 import type { Tip } from '../protocol.ts';
 import { type Reply, type Store, updateGauges } from '../store.ts';
+import { emitDecided } from './checkpoints.ts';
 
 export async function listSnapshots(
   { database, snapshots }: Store,
@@ -26,6 +27,7 @@ export async function finishRestore(store: Store, { deadlineMs, trace }: Envelop
   const { voters, commitQc, ...block } = chain.tip;
   const transactions = { hashes: new Uint8Array(), replayKeys: new Uint8Array(), balances: new Uint8Array() };
   context.emit('committed', { ...block, ...transactions, params: [...chain.state.tip.params] }, trace);
+  emitDecided(store);
   indexer.start();
   updateGauges(store);
   return { ...block, voters, commitQc };

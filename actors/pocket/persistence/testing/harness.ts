@@ -197,6 +197,7 @@ export async function startActor(
       throw new Error('persistence asks nobody');
     },
     emit: (_type, body) => {
+      if (!('height' in body)) return;
       committed.push(body.height);
       lastEvent = body;
     },

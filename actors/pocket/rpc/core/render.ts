@@ -2,6 +2,7 @@ import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { blockHash, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc, MESSAGE_VOTE } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import type { CheckpointVote } from '../../chain/ibc/checkpoint-vote.ts';
 import { ACTOR_TYPE_NAMES } from '../../chain/state/actor.ts';
 import { actorOptionsJson, sharesJson } from '../../chain/state/actor-options.ts';
 import type { ClaimId } from '../../chain/state/claim.ts';
@@ -109,6 +110,8 @@ function renderMessage(message: Message): MessageResponse {
       return { public_key: toHex(message.publicKey), output_address: toHex(message.output), ...renderStake(message) };
     case 'utility.MessageEditStake':
       return { address: toHex(message.address), ...renderStake(message) };
+    case 'utility.MessageFalseCheckpoint':
+      return renderFalseVote(message.vote);
     case 'utility.MessageDoubleSign':
       return renderEvidence(message);
     case 'utility.MessageDelegate':
@@ -157,6 +160,10 @@ function renderStake({ actorType, chains, serviceUrl, signer, amount, geoZone }:
     ...upokt(amount),
     ...actorOptionsJson({ geoZone }),
   };
+}
+
+function renderFalseVote({ address, height, round, headerHash, signature }: CheckpointVote) {
+  return { address: toHex(address), height, round, header_hash: toHex(headerHash), signature: toHex(signature) };
 }
 
 function renderEvidence({ address, first, second }: Evidence) {

@@ -315,6 +315,13 @@ const ofEvidence = z.strictObject({
   first: statement,
   second: statement,
 });
+const ofFalseCheckpoint = z.strictObject({
+  address: hex('The validator.'),
+  height: integer('The height that it signed.'),
+  round: z.int(),
+  header_hash: hex('Hash of the CometBFT header that it signed.'),
+  signature: hex('64 bytes.'),
+});
 const message = z
   .union([
     ofSend,
@@ -328,11 +335,12 @@ const message = z
     ofReport,
     ofReportProof,
     ofEvidence,
+    ofFalseCheckpoint,
     ...governanceMessages,
     ...ibcMessages,
   ])
   .describe(
-    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer.',
+    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer.',
   );
 
 const transaction = z.strictObject({

@@ -4,6 +4,7 @@ import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
 import type { PinnedText } from '../../../../runtime/files/pinned-text.ts';
 import type { Tracer } from '../../../../runtime/tracing/span.ts';
 import type { SharedTip } from '../../chain/blocks/shared-tip.ts';
+import type { CheckpointerProtocol } from '../../checkpointer/protocol.ts';
 import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
@@ -20,6 +21,7 @@ import { createQueries } from './queries.ts';
 import { RequestGate } from './request-gate.ts';
 import { registerActorRoutes } from './routes/actor-routes.ts';
 import { registerBroadcastRoutes } from './routes/broadcast-routes.ts';
+import { registerCheckpointRoutes } from './routes/checkpoint-routes.ts';
 import { registerClientRoutes } from './routes/client-routes.ts';
 import { registerDiagnosticRoutes } from './routes/diagnostic-routes.ts';
 import { registerGovernanceRoutes } from './routes/governance-routes.ts';
@@ -36,6 +38,8 @@ import { Submitter } from './submitter.ts';
 /** The dependencies of the routes. */
 export interface ApiParts extends ServerParts {
   readonly genesis: PinnedText;
+  readonly networkId: string;
+  readonly txWindowBlocks: number;
   /** Maximum size of the validator set. */
   readonly validatorLimit: number;
   /** Directory of crash reports. */
@@ -48,6 +52,7 @@ export interface ApiParts extends ServerParts {
   readonly consensus: Peer<ConsensusProtocol>;
   readonly p2p: Peer<P2pProtocol>;
   readonly persistence: Peer<PersistenceProtocol>;
+  readonly checkpointer: Peer<CheckpointerProtocol>;
   readonly supervisor: Peer<MainProtocol>;
 }
 
@@ -91,6 +96,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   registerGovernanceRoutes(app, parts.database, read, persistence);
   registerServiceRoutes(app, read, persistence);
   registerProofRoutes(app, persistence, config.max_concurrent_proofs);
+  registerCheckpointRoutes(app, parts, config.max_concurrent_proofs);
   FastPath.install(app.server, { ...parts, gate, recent, submitter });
   return { app, hub, recent };
 }

@@ -127,6 +127,8 @@ export async function startNode(
       sharedTip: peers.sharedTip,
       version: '1.2.3',
       genesis: keptText(GENESIS),
+      networkId: 'test',
+      txWindowBlocks: 100,
       validatorLimit: 100,
       crashes,
       home: crashes,

@@ -11,9 +11,13 @@ import type { SignerProtocol } from '../protocol.ts';
  * matched by ID. Payloads are msgpack maps. Both ends validate them against the schemas below, so a misbehaving peer
  * can only lose its connection.
  */
-export const REMOTE_PROTOCOL = '/potoroo/signer/2';
-/** The same without `beacon`. A signer that has only this version cannot read headers of version 2. */
+export const REMOTE_PROTOCOL = '/potoroo/signer/3';
+/** The same without `checkpoint`. */
+const REMOTE_PROTOCOL_V2 = '/potoroo/signer/2';
+/** Also without `beacon`. A signer that has only this version cannot read headers of version 2. */
 export const REMOTE_PROTOCOL_V1 = '/potoroo/signer/1';
+/** In order of preference. */
+export const REMOTE_PROTOCOLS = [REMOTE_PROTOCOL, REMOTE_PROTOCOL_V2, REMOTE_PROTOCOL_V1];
 export const FRAME_REQUEST = 1;
 export const FRAME_ANSWER = 2;
 /** The largest request holds a header (which contains a QC), the header's commit QC, and a full validator set. */
@@ -53,6 +57,13 @@ const message = {
   justify: qc.nullable(),
 };
 const signature = bytes(64, 64);
+const shownHeader = z.strictObject({
+  header: bytes(1, MAX_HEADER_BYTES),
+  commitQc: qc,
+  validators: z
+    .array(z.strictObject({ address: bytes(20, 20), publicKey: bytes(32, 32), power: z.bigint().min(0n) }))
+    .max(MAX_VALIDATORS),
+});
 
 const BODIES: { [K in RemoteMethod]: z.ZodType<RemoteMethods[K]['body']> } = {
   hello: z.strictObject({ networkId: z.string().min(1).max(64) }),
@@ -63,13 +74,8 @@ const BODIES: { [K in RemoteMethod]: z.ZodType<RemoteMethods[K]['body']> } = {
   record: nothing,
   witness: z.strictObject({ qc }),
   recognize: z.strictObject({ ...message, signature }),
-  trust: z.strictObject({
-    header: bytes(1, MAX_HEADER_BYTES),
-    commitQc: qc,
-    validators: z
-      .array(z.strictObject({ address: bytes(20, 20), publicKey: bytes(32, 32), power: z.bigint().min(0n) }))
-      .max(MAX_VALIDATORS),
-  }),
+  trust: shownHeader,
+  checkpoint: shownHeader,
   voters: nothing,
   certify: z.strictObject({ peerId: z.string().max(128), expires_ms: z.number() }),
 };
@@ -90,6 +96,7 @@ const REPLIES: { [K in RemoteMethod]: z.ZodType<RemoteMethods[K]['reply']> } = {
   witness: z.strictObject({ ok: z.boolean() }),
   recognize: z.strictObject({ ok: z.boolean() }),
   trust: z.strictObject({ from: height }),
+  checkpoint: z.strictObject({ signature }),
   voters: z.strictObject({ from: height }),
   certify: z.strictObject({ certificate: bytes(1, 1_024), expires_ms: z.number() }),
 };

@@ -1,31 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { blockHash, encodeHeader, type Header } from '../../chain/blocks/block.ts';
-import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
-import { TEST_NETWORK, testHeaders, testQc, testValidators } from '../../chain/testing/fixtures.ts';
-import type { ShownHeader } from '../protocol.ts';
+import type { Header } from '../../chain/blocks/block.ts';
+import { shownHeader } from '../../chain/ibc/testing/checkpoints.ts';
+import { TEST_NETWORK, testHeaders, testValidators } from '../../chain/testing/fixtures.ts';
 import { applyValidatorChange, genesisVoters, knownFrom, type Voters, votersOf } from './voters.ts';
 import { formatVoters, parseVoters } from './voters-format.ts';
 
-const all = testValidators(9);
+const all = testValidators(21);
 /** The set changes at every second height. */
 const decidersOf = (height: bigint) => {
   const shift = Number((height - 1n) / 2n);
   return all.slice(shift, shift + 4);
 };
 
-const headers = testHeaders(10, decidersOf);
+const headers = testHeaders(32, decidersOf);
 const headerAt = (height: number): Header => headers[height - 1]!;
 
 function shown(header: Header, signers = decidersOf(header.height).slice(1), next = decidersOf(header.height + 1n)) {
-  const commitQc = testQc(signers, {
-    height: header.height,
-    round: 0,
-    step: STEP_COMMIT,
-    blockHash: blockHash(header),
-  });
-  const validators = next.map(({ address, publicKey, power }) => ({ address, publicKey, power }));
-  return { header: encodeHeader(header), commitQc: encodeQc(commitQc), validators } satisfies ShownHeader;
+  return shownHeader(header, signers, next);
 }
 
 const genesis = genesisVoters(decidersOf(1n));
@@ -44,7 +36,7 @@ test('the validator set of each height is derived from the headers that changed 
 test('repeats and headers that change nothing are harmless; old sets are forgotten', () => {
   const voters = follow(genesis, 2, 4);
   assert.equal(follow(voters, 1, 2, 3, 4, 5), voters);
-  const later = follow(voters, 6, 8);
+  const later = follow(voters, ...Array.from({ length: 14 }, (_, index) => 6 + 2 * index));
   assert.throws(() => votersOf(later, 2n), { code: 'SIGNER_VOTERS_FORGOTTEN' });
   assert.deepEqual(addresses(votersOf(later, 3n).list), addresses(decidersOf(3n)));
 });
@@ -55,7 +47,7 @@ test('a set change is rejected if it skips ahead, is not committed, or comes wit
   refuse(shown(headerAt(4)), 'LIGHT_SET_CHANGED');
   refuse(shown(headerAt(2), all.slice(4, 8)), 'QC_UNKNOWN_SIGNER');
   refuse(shown(headerAt(2), decidersOf(2n).slice(2)), 'QC_TOO_FEW_SIGNERS');
-  refuse(shown(headerAt(2), undefined, all.slice(5)), 'SIGNER_VOTERS_FOREIGN');
+  refuse(shown(headerAt(2), undefined, all.slice(5, 9)), 'SIGNER_VOTERS_FOREIGN');
   refuse({ ...shown(headerAt(2)), commitQc: shown(headerAt(1)).commitQc }, 'LIGHT_QC_FOREIGN');
   refuse(shown({ ...headerAt(2), networkId: 'other' }), 'LIGHT_HEADER_INVALID');
   refuse({ ...shown(headerAt(2)), header: Uint8Array.of(1, 2) }, 'HEADER_MALFORMED');

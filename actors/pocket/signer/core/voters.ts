@@ -22,8 +22,8 @@ export interface Voters {
   readonly changedBy: Header | null;
 }
 
-/** Only the current and the previous height need verifying. The remaining sets are for late repeats. */
-const MAX_SETS = 4;
+/** Consensus needs the current and the previous height. The remaining sets are for checkpoints that are signed late. */
+const MAX_SETS = 16;
 
 /** @param validators the genesis validators */
 export function genesisVoters(validators: readonly Validator[]): Voters {
@@ -69,7 +69,8 @@ function withSet({ sets }: Voters, header: Header, set: ValidatorSet): Voters {
   return { sets: [...sets.slice(-(MAX_SETS - 1)), next], changedBy: header };
 }
 
-function nextSet(header: Header, validators: readonly Voter[]): ValidatorSet {
+/** The set that a header names for the next height. @throws VALIDATORS_INVALID, SIGNER_VOTERS_FOREIGN */
+export function nextSet(header: Header, validators: readonly Voter[]): ValidatorSet {
   const set = validatorSet(
     validators.map(({ address, publicKey, power }) => ({
       address: Uint8Array.from(address),

@@ -17,6 +17,7 @@ import {
   parseReply,
   REMOTE_PROTOCOL,
   REMOTE_PROTOCOL_V1,
+  REMOTE_PROTOCOLS,
   type RemoteMethod,
   type RemoteMethods,
   type RemoteRequest,
@@ -35,9 +36,11 @@ const LONGEST_WAIT_MS = 3_000;
 const REPLACED_WAIT_MS = 15_000;
 /** The code for every connection failure that has no signer error code of its own. */
 const UNREACHED = 'SIGNER_UNREACHABLE';
-/** The most pending requests. Signing, witnessing and certifying each send one at a time. */
+/** The most pending requests. Signing, witnessing, certifying and checkpoints each send one at a time. */
 const MAX_OPEN = 64;
 const OUTDATED = SIGNER_ERRORS.SIGNER_OUTDATED;
+const NO_CHECKPOINTS =
+  'The remote signer is too old to sign IBC checkpoints. Upgrade Potoroo on its machine and restart `potoroo signer serve`.';
 
 export interface RemoteClientOptions {
   /** Multiaddr that ends with the signer's peer id. */
@@ -78,6 +81,7 @@ export class RemoteClient {
   #cause: string | undefined;
   /** True if the signer does not know header version 2. */
   #isOutdated = false;
+  #signsCheckpoints = false;
   #replaced = false;
   #stopped = false;
   #cancelRetry: () => void = () => undefined;
@@ -124,6 +128,7 @@ export class RemoteClient {
     if (stream === undefined) throw this.#unreachable(this.#cause ?? 'there is no connection');
     if (this.#isOutdated && needsBeacon({ ask, body } as RemoteRequest))
       throw new CodedError('SIGNER_OUTDATED', OUTDATED);
+    if (ask === 'checkpoint' && !this.#signsCheckpoints) throw new CodedError('SIGNER_OUTDATED', NO_CHECKPOINTS);
     const { clock, metrics } = this.#options;
     const sinceNs = clock.monotonicNs();
     const reply = await this.#exchange(stream, ask, body);
@@ -201,8 +206,9 @@ export class RemoteClient {
     const signal = AbortSignal.timeout(LINK_TIMEOUT_MS);
     const connection = await this.#host.dial(multiaddr(this.#options.address), { signal, force: true });
     try {
-      const stream = await connection.newStream([REMOTE_PROTOCOL, REMOTE_PROTOCOL_V1], { signal });
+      const stream = await connection.newStream(REMOTE_PROTOCOLS, { signal });
       this.#isOutdated = stream.protocol === REMOTE_PROTOCOL_V1;
+      this.#signsCheckpoints = stream.protocol === REMOTE_PROTOCOL;
       const link: LinkStream = new LinkStream(stream, this.#options.clock, {
         frame: (frame) => this.#onFrame(frame),
         closed: (reason) => {

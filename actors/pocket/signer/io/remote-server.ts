@@ -11,8 +11,7 @@ import {
   encodeResponse,
   FRAME_ANSWER,
   FRAME_REQUEST,
-  REMOTE_PROTOCOL,
-  REMOTE_PROTOCOL_V1,
+  REMOTE_PROTOCOLS,
   type RemoteRequest,
 } from '../core/remote-wire.ts';
 import type { SignerHandlers } from '../signer.ts';
@@ -66,13 +65,9 @@ export class RemoteServer {
     const gate = allowOnly(options);
     const host = await createLinkHost({ key: options.key, listen: [options.listen], gate });
     server.#host = host;
-    await host.handle(
-      [REMOTE_PROTOCOL, REMOTE_PROTOCOL_V1],
-      (stream, connection) => server.#onStream(stream, connection),
-      {
-        maxInboundStreams: MAX_STREAMS,
-      },
-    );
+    await host.handle(REMOTE_PROTOCOLS, (stream, connection) => server.#onStream(stream, connection), {
+      maxInboundStreams: MAX_STREAMS,
+    });
     try {
       await host.start();
     } catch (error) {
@@ -154,6 +149,8 @@ export class RemoteServer {
         return answers.recognize(body);
       case 'trust':
         return answers.trust(body);
+      case 'checkpoint':
+        return answers.checkpoint(body);
       case 'voters':
         return answers.voters(body);
       case 'certify':

@@ -20,7 +20,8 @@ import { consensusSignBytes, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../
 import { vrfVerify } from '../../chain/consensus/ecvrf.ts';
 import { electionInput } from '../../chain/consensus/sortition.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { TEST_NETWORK, testHeader, testValidators } from '../../chain/testing/fixtures.ts';
+import { shownHeader, testCheckpoint } from '../../chain/ibc/testing/checkpoints.ts';
+import { TEST_NETWORK, testHeader, testHeaders, testValidators } from '../../chain/testing/fixtures.ts';
 import { createKey } from '../../keys/keystore.ts';
 import { decodeRequest, encodeResponse, FRAME_ANSWER, REMOTE_PROTOCOL_V1 } from '../core/remote-wire.ts';
 import { remoteSignerMetrics, signerMetrics } from '../metrics.ts';
@@ -182,6 +183,12 @@ describe('a remote signer', () => {
     const next = { height: 5n, previous: blockHash };
     const beacon = await client.ask('beacon', next);
     assert.equal(toHex(beacon.proof), toHex(proveBeacon(seed, { ...next, networkId: TEST_NETWORK })));
+    const header = testHeaders(1, () => validators)[0]!;
+    const vote = await client.ask('checkpoint', shownHeader(header, validators));
+    assert.ok(verify(publicKey, testCheckpoint(header, validators).signBytes, vote.signature));
+    await assert.rejects(client.ask('checkpoint', shownHeader(header, validators.slice(2))), {
+      code: 'QC_TOO_FEW_SIGNERS',
+    });
   });
 
   it('that predates the beacon keeps its connection, and the node says that it must be upgraded', async () => {
@@ -212,6 +219,7 @@ describe('a remote signer', () => {
     await assert.rejects(client.ask('trust', { header, commitQc: blockHash, validators: [] }), {
       code: 'SIGNER_OUTDATED',
     });
+    await assert.rejects(client.ask('checkpoint', shownHeader(testHeader(), validators)), { code: 'SIGNER_OUTDATED' });
     await client.ask('identity', {});
     assert.deepEqual(asked, ['hello', 'identity']);
   });

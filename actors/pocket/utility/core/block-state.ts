@@ -1,6 +1,7 @@
 import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { ActorOverlay } from './actor-overlay.ts';
 import type { Balances, Funds } from './balances.ts';
+import type { CheckpointRecord } from './checkpoints/record.ts';
 import type { IbcOverlay } from './ibc/overlay.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
@@ -19,6 +20,8 @@ export interface BlockState {
   readonly relays: RelayOverlay | null;
   /** Null in a block without IBC transactions. */
   readonly ibc: IbcOverlay | null;
+  /** Null while the feature `ibc` is off. */
+  readonly checkpoints: CheckpointRecord | null;
 }
 
 /** The actors of a type. The caller has checked that the type can be staked. */

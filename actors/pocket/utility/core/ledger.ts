@@ -7,17 +7,26 @@ import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import type { Report } from '../../chain/state/report.ts';
 import type { MessageIbc, MessageTransfer } from '../../chain/transactions/ibc-messages.ts';
-import { type Message, type MessageSend, needsIbc, recipientOf, voucherOf } from '../../chain/transactions/messages.ts';
+import {
+  isEvidence,
+  type Message,
+  type MessageSend,
+  needsIbc,
+  offenceOf,
+  recipientOf,
+  voucherOf,
+} from '../../chain/transactions/messages.ts';
 import { formatCreated } from '../../chain/transactions/receipts.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
 import { ActorOverlay } from './actor-overlay.ts';
 import { Balances, type Funds } from './balances.ts';
 import type { BlockState } from './block-state.ts';
+import { CheckpointRecord } from './checkpoints/record.ts';
 import { applyGovernanceMessage } from './governance/messages.ts';
 import { paramChanges } from './governance/param-changes.ts';
 import { applyIbcMessage } from './ibc/messages.ts';
 import { IbcOverlay } from './ibc/overlay.ts';
-import { checkStatelessRules, getEvidence, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
+import { checkStatelessRules, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
 import { setRevenueShares } from './relays/revenue-shares.ts';
@@ -26,7 +35,7 @@ import { rewardProposer, settleDue } from './relays/settlement.ts';
 import { applySubmission, validateSubmission } from './relays/submissions.ts';
 import { RESULT_OK, toResult } from './result-codes.ts';
 import { feeOf, type LedgerRules, relaysAt } from './rules.ts';
-import { countMissedBlocks, requireSlashable, slashDoubleSign } from './slashing.ts';
+import { countMissedBlocks, requireSlashable, slash } from './slashing.ts';
 import { editStake, pause, payOutStakes, stake, unpause, unstake, unstakeLongPaused } from './staking.ts';
 import type { StateView } from './state-view.ts';
 
@@ -71,6 +80,7 @@ export class BlockLedger {
       validators: new ActorOverlay(view.validators),
       relays: relays && new RelayOverlay(view.relays!, relays, height),
       ibc: view.ibc ? new IbcOverlay(view.ibc) : null,
+      checkpoints: view.checkpoints ? new CheckpointRecord(view.checkpoints, rules) : null,
     };
     this.#verified = view.validators;
     if (this.#state.relays?.startsSession) retargetServices(this.#state.relays);
@@ -93,11 +103,15 @@ export class BlockLedger {
     if (isReplay) {
       throw new CodedError('TX_COMMITTED', 'The transaction is already committed.', { hash: prepared.hashHex });
     }
-    const evidence = getEvidence(prepared);
-    if (evidence !== null) {
-      const offender = toHex(evidence.address);
+    const { message } = prepared.transaction;
+    if (isEvidence(message)) {
+      const offender = toHex(offenceOf(message).address);
       // Evidence against a validator that staked in this block has not been verified.
-      requireSlashable(this.#verified.has(offender) ? validators.get(offender) : undefined, evidence);
+      requireSlashable(
+        this.#verified.has(offender) ? validators.get(offender) : undefined,
+        message,
+        this.#state.checkpoints,
+      );
       return;
     }
     if (rules.ibc !== null && this.#ibcBytes + ibcBytesOf(prepared) > rules.ibc.bytesPerBlock) {
@@ -178,7 +192,7 @@ export class BlockLedger {
     const relayed = relays?.changes() ?? { actors: [], removedActors: [], values: [] };
     const actors = [...decided.actors, ...relayed.actors];
     for (const actor of actors) requireStorable(actor);
-    const ibc = this.#state.ibc?.changes() ?? [];
+    const ibc = [...(this.#state.ibc?.changes() ?? []), ...(this.#state.checkpoints?.changes() ?? [])];
     return {
       pools: pools.changes(),
       actors,
@@ -208,7 +222,8 @@ const HANDLERS: {
   'utility.MessageUndelegate': undelegate,
   'utility.MessageService': putService,
   'utility.MessageRevenueShare': setRevenueShares,
-  'utility.MessageDoubleSign': slashDoubleSign,
+  'utility.MessageDoubleSign': slash,
+  'utility.MessageFalseCheckpoint': slash,
   'utility.MessageChangeParameter': applyGovernanceMessage,
   'utility.MessageUpgrade': applyGovernanceMessage,
   'utility.MessageFeature': applyGovernanceMessage,

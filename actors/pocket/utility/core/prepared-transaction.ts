@@ -4,18 +4,22 @@ import { addressOf } from '../../chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { hasControlCharacter } from '../../chain/encoding/text.ts';
 import { hasRule, type ProtocolRule, RULES_SINCE } from '../../chain/governance/versions.ts';
+import type { CheckpointVote } from '../../chain/ibc/checkpoint-vote.ts';
 import { ACTOR_TYPE_NAMES, stakesItself } from '../../chain/state/actor.ts';
 import { claimKey } from '../../chain/state/claim.ts';
 import { reportKey } from '../../chain/state/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import {
   isClaimOrProof,
+  isEvidence,
   isMeteredBySize,
   isReportOrProof,
   type Message,
   type MessageEditStake,
   type MessageStake,
   needsIbc,
+  type Offence,
+  offenceOf,
   signerOf,
 } from '../../chain/transactions/messages.ts';
 import {
@@ -64,9 +68,14 @@ export function prepareTransaction(bytes: Uint8Array, hash = transactionHash(byt
   };
 }
 
-/** The evidence in a transaction, or null for other message types. */
-export function getEvidence({ transaction: { message } }: PreparedTransaction): Evidence | null {
-  return message.type === 'utility.MessageDoubleSign' ? message : null;
+/** The offence that a transaction is evidence of, or null for other message types. */
+export function getOffence({ transaction: { message } }: PreparedTransaction): Offence | null {
+  return isEvidence(message) ? offenceOf(message) : null;
+}
+
+/** The vote that a transaction reports as false, or null for other message types. */
+export function getFalseVote({ transaction: { message } }: PreparedTransaction): CheckpointVote | null {
+  return message.type === 'utility.MessageFalseCheckpoint' ? message.vote : null;
 }
 
 /** What a transaction takes of `ibc_bytes_per_block`. @param prepared null for a plain transfer */
@@ -80,8 +89,9 @@ function submissionKeyOf(message: Message): string | null {
 }
 
 function senderOf(message: Message): string {
-  if (message.type === 'utility.MessageDoubleSign') return `${toHex(message.address)} at ${message.first.height}`;
-  return toHex(signerOf(message)!);
+  if (!isEvidence(message)) return toHex(signerOf(message)!);
+  const { address, height } = offenceOf(message);
+  return `${toHex(address)} at ${height}`;
 }
 
 /**
@@ -117,12 +127,13 @@ export function requireBoundClaim({ transaction, claim }: PreparedTransaction): 
 function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: LedgerRules, height: bigint): void {
   if ('geoZone' in message) requireRule(rules, 'geoZones', 'A geo zone');
   if ('vrfProof' in message) requireRule(rules, 'relayMining', 'A VRF proof');
-  if (rules.ibc === null && needsIbc(message)) {
+  if (rules.ibc === null && (needsIbc(message) || message.type === 'utility.MessageFalseCheckpoint')) {
     throw new CodedError('TX_UNKNOWN_MESSAGE', 'The feature ibc is not enabled on this network at this height.');
   }
   switch (message.type) {
     case 'utility.MessageIbc':
     case 'utility.MessageTransfer':
+    case 'utility.MessageFalseCheckpoint':
       return;
     case 'utility.MessageService':
       requireRule(rules, 'services', 'Adding a service');

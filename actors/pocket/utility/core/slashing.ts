@@ -1,8 +1,9 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Actor, isActive, NO_HEIGHT } from '../../chain/state/actor.ts';
-import type { Evidence } from '../../chain/transactions/evidence.ts';
+import { type EvidenceMessage, offenceOf } from '../../chain/transactions/messages.ts';
 import type { BlockState } from './block-state.ts';
+import type { CheckpointRecord } from './checkpoints/record.ts';
 import { stakingRules } from './rules.ts';
 import { beginUnstaking } from './staking.ts';
 
@@ -34,14 +35,21 @@ function miss(state: BlockState, actor: Actor): void {
 /**
  * Checks that the offender can be slashed for this evidence. The caller verifies the signatures.
  * @param offender the validator in the state, if any
- * @throws EVIDENCE_OFFENDER_UNKNOWN, EVIDENCE_PUNISHED
+ * @param record needed for a false checkpoint
+ * @throws EVIDENCE_OFFENDER_UNKNOWN, EVIDENCE_PUNISHED, EVIDENCE_NOT_FALSE, EVIDENCE_EXPIRED
  */
-export function requireSlashable(offender: Actor | undefined, { first, address }: Evidence): void {
-  const data = { validator: toHex(address), height: first.height };
+export function requireSlashable(
+  offender: Actor | undefined,
+  evidence: EvidenceMessage,
+  record: CheckpointRecord | null,
+): void {
+  const { address, height } = offenceOf(evidence);
+  const data = { validator: toHex(address), height };
   if (offender === undefined) {
-    throw new CodedError('EVIDENCE_OFFENDER_UNKNOWN', 'The double-signer is not a staked validator.', data);
+    throw new CodedError('EVIDENCE_OFFENDER_UNKNOWN', 'The offender is not a staked validator.', data);
   }
-  if (offender.punishedHeight < first.height) return;
+  if ('vote' in evidence) record!.requireFalse(evidence.vote);
+  if (offender.punishedHeight < offenceHeight(evidence, record)) return;
   throw new CodedError(
     'EVIDENCE_PUNISHED',
     `The validator was already slashed for height ${offender.punishedHeight}. Offences up to that height no longer count.`,
@@ -50,9 +58,17 @@ export function requireSlashable(offender: Actor | undefined, { first, address }
 }
 
 /** Slashes for evidence that passed requireSlashable. Paused and unstaking validators are slashed too. */
-export function slashDoubleSign(state: BlockState, { first, address }: Evidence): void {
-  const offender = state.validators.get(toHex(address))!;
-  punish(state, { ...offender, punishedHeight: first.height }, state.rules.doubleSignBurnPercentage);
+export function slash(state: BlockState, evidence: EvidenceMessage): void {
+  const offender = state.validators.get(toHex(offenceOf(evidence).address))!;
+  if ('vote' in evidence) state.checkpoints!.markSlashed(evidence.vote);
+  const punishedHeight = offenceHeight(evidence, state.checkpoints);
+  punish(state, { ...offender, punishedHeight }, state.rules.doubleSignBurnPercentage);
+}
+
+/** A vote for a future height counts as an offence in this block. Otherwise one slash would excuse all until that height. */
+function offenceHeight(evidence: EvidenceMessage, record: CheckpointRecord | null): bigint {
+  const { height } = offenceOf(evidence);
+  return 'vote' in evidence && height > record!.height ? record!.height : height;
 }
 
 /**

@@ -1,7 +1,8 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { isReportOrProof } from '../../chain/transactions/messages.ts';
-import { getEvidence, type PreparedTransaction } from './prepared-transaction.ts';
+import { isEvidence, isReportOrProof, offenceOf } from '../../chain/transactions/messages.ts';
+import type { CheckpointRecord } from './checkpoints/record.ts';
+import { getOffence, type PreparedTransaction } from './prepared-transaction.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import { requireSlashable } from './slashing.ts';
 import type { StateView } from './state-view.ts';
@@ -23,11 +24,13 @@ export interface FilledSlots {
 interface SlotView extends Pick<StateView, 'validators'> {
   /** Null if no claim or proof was asked about. */
   readonly relays: RelayOverlay | null;
+  /** Absent if no false checkpoint was asked about. */
+  readonly checkpoints?: CheckpointRecord | undefined;
 }
 
 /** True for a claim, a report, a proof or evidence. */
 export function hasSlot(prepared: PreparedTransaction): boolean {
-  return prepared.claim !== null || getEvidence(prepared) !== null;
+  return prepared.claim !== null || getOffence(prepared) !== null;
 }
 
 /** Identifies the slot of a claim, a report or a proof. */
@@ -37,20 +40,21 @@ export function claimSlotOf({ claim, transaction }: PreparedTransaction): string
 
 export function slotsFilledBy(transactions: readonly PreparedTransaction[]): FilledSlots {
   const competing = transactions.filter(hasSlot);
-  const evidence = competing.map(getEvidence).filter((one) => one !== null);
+  const offences = competing.map(getOffence).filter((one) => one !== null);
   return {
     claims: competing.filter(({ claim }) => claim !== null).map(claimSlotOf),
-    offences: evidence.map(({ address, first }) => ({ offender: toHex(address), height: first.height })),
+    offences: offences.map(({ address, height }) => ({ offender: toHex(address), height })),
   };
 }
 
-/** @throws CodedError CLAIM_EXISTS, REPORT_EXISTS, PROOF_NOT_NEEDED, EVIDENCE_OFFENDER_UNKNOWN, EVIDENCE_PUNISHED */
+/** @throws CodedError CLAIM_EXISTS, REPORT_EXISTS, PROOF_NOT_NEEDED, EVIDENCE_* */
 export function requireOpenSlot(prepared: PreparedTransaction, view: SlotView): void {
-  const evidence = getEvidence(prepared);
-  if (evidence !== null) requireSlashable(view.validators.get(toHex(evidence.address)), evidence);
+  const { message } = prepared.transaction;
+  if (isEvidence(message)) {
+    requireSlashable(view.validators.get(toHex(offenceOf(message).address)), message, view.checkpoints ?? null);
+  }
   const key = prepared.claim;
   if (key === null) return;
-  const { message } = prepared.transaction;
   const submitted = view.relays![isReportOrProof(message) ? 'reports' : 'claims'].get(key);
   if (submitted === undefined) return;
   if (message.type === 'utility.MessageClaim') {

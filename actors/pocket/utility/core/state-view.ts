@@ -13,6 +13,7 @@ import {
   POOL_VALIDATOR_STAKE,
 } from '../../chain/state/pools.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
+import type { CheckpointView } from './checkpoints/record.ts';
 import type { IbcView } from './ibc/overlay.ts';
 import type { RelayView } from './relays/relay-overlay.ts';
 
@@ -35,6 +36,8 @@ export interface StateView {
   readonly relays: RelayView | null;
   /** Absent for a block without IBC transactions. */
   readonly ibc?: IbcView | undefined;
+  /** Absent while the feature `ibc` is off. */
+  readonly checkpoints?: CheckpointView | undefined;
 }
 
 /**

@@ -318,6 +318,10 @@ export class World {
             view: () => undefined,
             send: () => undefined,
             accuse: () => undefined,
+            followCheckpoints: () => undefined,
+            gossipCheckpointVote: () => undefined,
+            checkpointVerdict: () => undefined,
+            invalidCheckpointVote: () => undefined,
             relay: () => undefined,
             worthless: ({ peerId }) => void this.worthless.push(peerId),
             gossip: (request) => {
@@ -328,6 +332,7 @@ export class World {
             request: () => ({ response: new Uint8Array() }),
             broadcasts: () => ({ self: '', mode: 'off' as const, broadcasts: [] }),
             peers: notModelled,
+            checkpointVotes: notModelled,
             plannedTree: notModelled,
             peerList: notModelled,
             changePeers: notModelled,

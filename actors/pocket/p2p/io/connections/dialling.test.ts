@@ -121,7 +121,7 @@ describe('dialling', { concurrency: true }, () => {
     const silent = [await listenSilently(t), await listenSilently(t)];
     const target = await testNode({ index: 0 });
     const config = p2pConfigSchema.parse({ listen: [], key_file: 'unused' });
-    const host = await startHost({ config, key: await generateKeyPair('Ed25519'), gate: {}, topic: 'unused' });
+    const host = await startHost({ config, key: await generateKeyPair('Ed25519'), gate: {}, topics: [] });
     t.after(() => Promise.all([host.stop(), target.stop()]));
     const addresses = [...silent.map(({ address }) => `${address}/p2p/${target.network.peerId}`), target.address];
     const connection = await host.dial(addresses.map((address) => multiaddr(address)));

@@ -40,6 +40,8 @@ export interface GossipEvents {
   transactions(transactions: ByteList, peerId: string, isForwarded: boolean): void;
   /** Whether a peer is an authenticated validator. */
   isValidator(peerId: string): boolean;
+  /** The rate limit of messages on another topic, which are smaller and more frequent than batches. */
+  admitsOther(peerId: string): boolean;
   offence(peerId: string, offence: Violation, error?: unknown): void;
   /** Whether a peer is connected with another one. */
   hears(peerId: string, other: string): boolean;
@@ -84,11 +86,13 @@ export class Gossip {
     const { pubsub } = this.#host.services;
     limitGossipsub(pubsub, {
       maxWaitingBytes: GOSSIP_BUFFER_BYTES / 2,
-      admits: (peerId, bytes) => {
+      admits: (peerId, bytes, topic) => {
         const nowMs = this.#clock.now();
-        const isAdmitted =
-          (this.#events.isValidator(peerId) || this.#strangeRates.take(peerId, 1, nowMs)) &&
-          this.#rates.take(peerId, bytes, nowMs);
+        const isWithinCount =
+          topic === this.#topic
+            ? this.#events.isValidator(peerId) || this.#strangeRates.take(peerId, 1, nowMs)
+            : this.#events.admitsOther(peerId);
+        const isAdmitted = isWithinCount && this.#rates.take(peerId, bytes, nowMs);
         if (isAdmitted) this.#metrics.moved('gossip', 'in', bytes, 0);
         else this.#events.offence(peerId, 'gossip_rate');
         return isAdmitted;

@@ -3,6 +3,7 @@ import type { GossipSub } from '@libp2p/gossipsub';
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
 
 interface GossipMessage {
+  readonly topic: string;
   readonly data?: Uint8Array;
 }
 interface Rpc {
@@ -27,7 +28,7 @@ export interface GossipLimits {
   /** Bytes queued per peer. At twice this amount gossipsub would reset the stream permanently. */
   readonly maxWaitingBytes: number;
   /** Whether the peer's rate limit allows this many more bytes. */
-  admits(peerId: string, bytes: number): boolean;
+  admits(peerId: string, bytes: number, topic: string): boolean;
   /** Messages dropped because a peer's queue was full. */
   dropped(messages: number): void;
   /** Whether the peer is connected to the message's source, and so needs no copy from this node. */
@@ -67,7 +68,7 @@ export function limitGossipsub(pubsub: GossipSub, { maxWaitingBytes, admits, dro
     new Set([...select(topic, source, except)].filter((peerId) => !hears(peerId, source)));
   internals.handleReceivedRpc = (from, rpc) => {
     const peerId = from.toString();
-    rpc.messages = rpc.messages.filter(({ data }) => admits(peerId, data?.length ?? 0));
+    rpc.messages = rpc.messages.filter(({ data, topic }) => admits(peerId, data?.length ?? 0, topic));
     return receive(from, rpc);
   };
   internals.sendRpc = (id, rpc) => {

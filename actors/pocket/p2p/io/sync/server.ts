@@ -14,6 +14,7 @@ import {
   type SyncMetadata,
   type SyncRequest,
 } from '../../../chain/blocks/sync.ts';
+import type { CheckpointerProtocol } from '../../../checkpointer/protocol.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import type { Violation } from '../../core/score.ts';
@@ -35,6 +36,7 @@ const MIN_PROGRESS_BYTES = 64 * 1024;
 
 export interface SyncServerOptions {
   readonly persistence: Peer<PersistenceProtocol>;
+  readonly checkpointer: Peer<CheckpointerProtocol>;
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: P2pMetrics;
@@ -42,7 +44,7 @@ export interface SyncServerOptions {
   offence(peerId: string, offence: Violation, error?: unknown): void;
 }
 
-/** Serves blocks, headers and snapshots to peers. */
+/** Serves blocks, headers, snapshots and checkpoint votes to peers. */
 export class SyncServer {
   readonly #options: SyncServerOptions;
   readonly #rates: RateLimiter;
@@ -178,6 +180,11 @@ export class SyncServer {
         const { height, index } = request;
         const { chunk } = await persistence.ask('chunk', { height, index });
         return encodeSyncResponse({ kind: 'chunk', chunk });
+      }
+      case 'checkpoint': {
+        // The request fails while the feature `ibc` is off, and then there are no votes.
+        const reply = await this.#options.checkpointer.ask('votes', { height: request.height }).catch(() => null);
+        return encodeSyncResponse({ kind: 'checkpoint', votes: reply?.votes ?? [] });
       }
     }
   }

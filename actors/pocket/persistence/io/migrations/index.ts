@@ -16,6 +16,7 @@ import { pages } from './015-pages.ts';
 import { pageViews } from './016-page-views.ts';
 import { pruning } from './017-pruning.ts';
 import { cursors } from './018-cursors.ts';
+import { checkpoints } from './019-checkpoints.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -38,4 +39,5 @@ export const MIGRATIONS: readonly Migration[] = [
   pageViews,
   pruning,
   cursors,
+  checkpoints,
 ];

@@ -31,6 +31,7 @@ const COMPACTED = [
   ...STATE_TABLES.map(({ name }) => name),
   'remembered',
   'remembered_page',
+  'ibc_checkpoint',
   'proposal',
   'journal',
 ];

@@ -5,6 +5,7 @@ import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { findDifferingTrees } from '../../core/header.ts';
 import { type BlockRow, findBlockFaults, isIndexed, type StoredHeader, tryDecode } from '../../core/stored-block.ts';
 import type { StateTries } from '../../core/tries.ts';
+import { findIbcCheckpointFaults } from '../checkpoints/check.ts';
 import type { Transaction } from '../database.ts';
 import { readExtent } from '../read-chain.ts';
 import { decodeBlockPages, findCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
@@ -90,6 +91,9 @@ export async function checkChain(
       if (!faults.has(from)) faults.add('index', INDEX_FAULT, from, to);
     for (const height of await findCheckpointFaults(tx)) {
       if (!faults.has(height)) faults.add('state', 'the checkpoint does not match the changed balances', height);
+    }
+    for await (const height of findIbcCheckpointFaults(tx, stateFrom)) {
+      if (!faults.has(height)) faults.add('blocks', 'the IBC checkpoint does not match the block', height);
     }
     if (await state.isLeft()) {
       faults.add('state', 'there are rows above the last block', latest + 1n);

@@ -46,7 +46,7 @@ export async function rollBack(
       requireState(height, { latest, stateFrom: (await readExtent(tx())).stateFrom });
       const again = await journalAgain(tx, height);
       if (again.journaled + again.dropped > 0) returned = again;
-      for (const table of [...STATE_TABLES.map(({ name }) => name), 'block']) {
+      for (const table of [...STATE_TABLES.map(({ name }) => name), 'ibc_checkpoint', 'block']) {
         await tx()`delete from ${tx()(table)} where height > ${height}`;
       }
       await dropHistoryAbove(tx, height);

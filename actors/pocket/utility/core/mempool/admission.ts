@@ -9,6 +9,7 @@ import { isGovernanceMessage } from '../../../chain/transactions/governance-mess
 import type { Refusal, SubmitReply } from '../../protocol.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
+import type { CheckpointRecord } from '../checkpoints/record.ts';
 import { checkGovernanceMessage } from '../governance/messages.ts';
 import { costOf } from '../ledger.ts';
 import {
@@ -37,6 +38,8 @@ export interface TipView extends Pick<StateView, 'validators'> {
   readonly replayed: ReadonlySet<number>;
   /** The relay state at the start of the next block. Null if the batch has no claim, proof or governance message. */
   readonly relays: RelayOverlay | null;
+  /** The record at the start of the next block. Absent if the batch has no evidence of a false checkpoint. */
+  readonly checkpoints?: CheckpointRecord | undefined;
   /** 0 if the batch has no governance message. */
   readonly daoBalance: bigint;
   /** The voucher balances that the batch spends from, by key. Those of zero are absent. */

@@ -8,7 +8,7 @@ import { AMOUNT_BYTES, amountAt, setAmount } from '../../../chain/state/balance-
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import { type BlockLimits, BlockSpace } from '../block-space.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { getFalseVote, type PreparedTransaction } from '../prepared-transaction.ts';
 import { type FilledSlots, hasSlot } from '../slots.ts';
 import { type Entry, EntryStore } from './entry-store.ts';
 import { PendingVouchers } from './pending-vouchers.ts';
@@ -167,6 +167,14 @@ export class Mempool {
     const journaled = this.#store.hashesOf(entries.filter((entry) => this.isJournaled(entry)));
     for (const entry of entries) this.#remove(entry);
     return { count: entries.length, journaled };
+  }
+
+  /** The pending evidence of false checkpoints up to a height. */
+  falseVotesUpTo(height: bigint): Entry[] {
+    return this.#slots.evidence().filter((entry) => {
+      const vote = getFalseVote(this.#store.other(entry)!);
+      return vote !== null && vote.height <= height;
+    });
   }
 
   /** Drops the claims, proofs and evidence whose slots a committed block has filled. */

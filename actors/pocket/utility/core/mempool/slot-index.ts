@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { getEvidence, type PreparedTransaction } from '../prepared-transaction.ts';
+import { getOffence, type PreparedTransaction } from '../prepared-transaction.ts';
 import { claimSlotOf, type FilledSlots } from '../slots.ts';
 import type { Entry } from './entry-store.ts';
 
@@ -32,22 +32,25 @@ export class SlotIndex {
 
   /** Evidence first. */
   entries(): Entry[] {
-    const evidence = [...this.#evidence.values()].flatMap((pieces) => [...pieces.values()]);
-    return [...evidence, ...[...this.#claims.values()].map(({ entry }) => entry)];
+    return [...this.evidence(), ...[...this.#claims.values()].map(({ entry }) => entry)];
+  }
+
+  evidence(): Entry[] {
+    return [...this.#evidence.values()].flatMap((pieces) => [...pieces.values()]);
   }
 
   /** @throws CodedError SENDER_LIMIT */
   checkRoom(prepared: PreparedTransaction): void {
-    const evidence = getEvidence(prepared);
-    if (evidence === null) {
+    const offence = getOffence(prepared);
+    if (offence === null) {
       const hash = this.#claims.get(claimSlotOf(prepared))?.hash;
       if (hash === undefined) return;
       const message = `Transaction ${hash} is already pending for this claim. Retry only if it expires.`;
       throw new CodedError('SENDER_LIMIT', message, { hash });
     }
-    const offender = toHex(evidence.address);
+    const offender = toHex(offence.address);
     const pieces = this.#evidence.get(offender);
-    if (pieces?.has(evidence.first.height)) throw senderLimit(prepared.sender, 1);
+    if (pieces?.has(offence.height)) throw senderLimit(prepared.sender, 1);
     const limit = MAX_EVIDENCE_PER_OFFENDER;
     if ((pieces?.size ?? 0) < limit) return;
     const message = `${limit} pieces of evidence against ${offender} are already pending. Retry after they are committed.`;
@@ -56,25 +59,25 @@ export class SlotIndex {
 
   /** The caller has checked that its slot is free. */
   add(prepared: PreparedTransaction, entry: Entry): void {
-    const evidence = getEvidence(prepared);
-    if (evidence === null) {
+    const offence = getOffence(prepared);
+    if (offence === null) {
       this.#claims.set(claimSlotOf(prepared), { entry, hash: prepared.hashHex });
       this.#claimBytes += prepared.bytes.length;
     } else {
-      const offender = toHex(evidence.address);
-      this.#evidence.set(offender, (this.#evidence.get(offender) ?? new Map()).set(evidence.first.height, entry));
+      const offender = toHex(offence.address);
+      this.#evidence.set(offender, (this.#evidence.get(offender) ?? new Map()).set(offence.height, entry));
     }
   }
 
   remove(prepared: PreparedTransaction): void {
-    const evidence = getEvidence(prepared);
-    if (evidence === null) {
+    const offence = getOffence(prepared);
+    if (offence === null) {
       this.#claims.delete(claimSlotOf(prepared));
       this.#claimBytes -= prepared.bytes.length;
     } else {
-      const offender = toHex(evidence.address);
+      const offender = toHex(offence.address);
       const pieces = this.#evidence.get(offender)!;
-      pieces.delete(evidence.first.height);
+      pieces.delete(offence.height);
       if (pieces.size === 0) this.#evidence.delete(offender);
     }
   }

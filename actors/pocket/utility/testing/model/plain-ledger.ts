@@ -9,7 +9,12 @@ import {
 } from '../../../chain/state/actor.ts';
 import type { ClaimId } from '../../../chain/state/claim.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
-import type { Message, MessageDoubleSign, MessageStake } from '../../../chain/transactions/messages.ts';
+import type {
+  EvidenceMessage,
+  Message,
+  MessageDoubleSign,
+  MessageStake,
+} from '../../../chain/transactions/messages.ts';
 import { isMeteredBySize } from '../../../chain/transactions/messages.ts';
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';
 import type { TestKey } from '../fixtures.ts';
@@ -58,6 +63,8 @@ export class PlainLedger {
   apply(message: Message, isSound: boolean): Verdict {
     const { state } = this;
     if (message.type === 'utility.MessageDoubleSign') return this.#slash(message) ? 'done' : 'invalid';
+    // The model has no feature `ibc`.
+    if (message.type === 'utility.MessageFalseCheckpoint') return 'invalid';
     if (!state.isVersion2 && needsVersion2(message)) return 'invalid';
     if ('chains' in message && message.chains.length > 0) {
       if (message.chains.length > state.param(`${TYPE_NAMES[message.actorType]}_max_chains`)) return 'invalid';
@@ -118,7 +125,7 @@ export class PlainLedger {
     return isAccepted;
   }
 
-  #execute(message: Exclude<Message, ClaimId | MessageDoubleSign>, signer: string): boolean {
+  #execute(message: Exclude<Message, ClaimId | EvidenceMessage>, signer: string): boolean {
     const { state } = this;
     if (isGovernanceMessage(message)) return this.#governance.apply(message);
     if (isMeteredBySize(message)) throw new Error('The model has no IBC.');

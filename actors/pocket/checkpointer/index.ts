@@ -1,0 +1,32 @@
+import { defineActor, listen } from '../../../runtime/actor/actor.ts';
+import { p2pProtocol } from '../p2p/protocol.ts';
+import { persistenceProtocol } from '../persistence/protocol.ts';
+import { signerProtocol } from '../signer/protocol.ts';
+import { utilityProtocol } from '../utility/protocol.ts';
+import { Checkpointer } from './checkpointer.ts';
+import type { CheckpointerStart } from './config.ts';
+import { type CheckpointerProtocol, checkpointerProtocol } from './protocol.ts';
+
+/** The sync server's limit of concurrent requests. */
+const PARALLEL = { sync: 8 };
+
+export default defineActor<CheckpointerProtocol, CheckpointerStart>({
+  protocol: checkpointerProtocol,
+  uses: [signerProtocol, persistenceProtocol, p2pProtocol, utilityProtocol],
+  listens: [persistenceProtocol, p2pProtocol],
+  start(context) {
+    const checkpointer = new Checkpointer(context);
+    return {
+      parallel: PARALLEL,
+      tell: { want: ({ height }) => checkpointer.want(height, 'wanted') },
+      ask: { votes: async ({ height }) => ({ votes: await checkpointer.votesFor(height) }) },
+      on: {
+        ...listen(persistenceProtocol, { decided: (block) => checkpointer.onDecided(block) }),
+        ...listen(p2pProtocol, { checkpointVote: ({ id, peerId, vote }) => checkpointer.onVote(id, peerId, vote) }),
+      },
+      ready: () => checkpointer.start(),
+      rebound: (peer) => checkpointer.rebound(peer),
+      stop: () => checkpointer.stop(),
+    };
+  },
+});

@@ -1,0 +1,59 @@
+import type { Behaviour } from '../../../../runtime/actor/actor.ts';
+import { encodeHeader } from '../../chain/blocks/block.ts';
+import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
+import { isIbcEnabled } from '../../chain/governance/ibc-feature.ts';
+import { checkpointOf, checkpointSet } from '../../chain/ibc/checkpoint.ts';
+import { checkpointDigest } from '../../chain/ibc/checkpoint-vote.ts';
+import type { CHECKPOINT_REQUESTS } from '../checkpoint-protocol.ts';
+import {
+  readCheckpointSet,
+  readIbcCheckpoint,
+  readIbcStart,
+  readMissedChanges,
+  readVotersAt,
+} from '../io/checkpoints/read.ts';
+import { writeIbcCheckpoint } from '../io/checkpoints/write.ts';
+import type { PersistenceProtocol } from '../protocol.ts';
+import type { Store } from '../store.ts';
+
+type Handlers = Pick<Behaviour<PersistenceProtocol>['ask'], keyof typeof CHECKPOINT_REQUESTS>;
+
+/** @param store returns the store, which is opened later */
+export function checkpointHandlers(store: () => Store): Handlers {
+  return {
+    checkpoint: ({ height }, { deadlineMs }) =>
+      store().database.run(deadlineMs, (sql) => readIbcCheckpoint(sql, height)),
+    async saveCheckpoint({ signedHeader, sets }, { deadlineMs }) {
+      await store().database.run(deadlineMs, (sql) => writeIbcCheckpoint(sql, signedHeader, sets));
+      return {};
+    },
+    async checkpointRange(_, { deadlineMs }) {
+      const { database, chain } = store();
+      return { first: await database.run(deadlineMs, readIbcStart), tip: chain.state.tip.header.height };
+    },
+    async checkpointSet({ height }, { deadlineMs }) {
+      const { database, rules } = store();
+      return { validators: await database.run(deadlineMs, (sql) => readCheckpointSet(sql, height, rules)) };
+    },
+    async voters({ height }, { deadlineMs }) {
+      const { database, rules } = store();
+      return { voters: encodeValidatorSet(await database.run(deadlineMs, (sql) => readVotersAt(sql, height, rules))) };
+    },
+    missedChanges({ from }, { deadlineMs }) {
+      const { database, rules } = store();
+      return database.run(deadlineMs, (sql) => readMissedChanges(sql, from, rules));
+    },
+    checkpointDigest({ at }) {
+      const { header, voters, validators } = store().chain.state.view(at);
+      const { signBytes } = checkpointOf(header, checkpointSet(voters), checkpointSet(validators.active));
+      return { height: header.height, digest: checkpointDigest(signBytes) };
+    },
+  };
+}
+
+/** Announces the new tip to the checkpointer, if it has a checkpoint. */
+export function emitDecided({ chain, context }: Store): void {
+  const { header, commitQc, params } = chain.state.tip;
+  if (commitQc !== null && isIbcEnabled(params, context.config.genesis))
+    context.emit('decided', { header: encodeHeader(header), commitQc });
+}

@@ -1,0 +1,31 @@
+import { decodeCheckpointSet, decodeSignedHeader } from '../../../chain/ibc/checkpoint.ts';
+import type { Sql } from '../pool.ts';
+
+/** About 14 hours of blocks. Older checkpoints stay only if they change the validator set, which is all that a client needs. */
+const KEPT_HEIGHTS = 100_000n;
+/** Old rows are deleted at every so many heights, and not with each block. */
+const TRIM_EVERY = 256n;
+
+/**
+ * Stores a complete checkpoint, unless its block is not in the chain. Repeating it changes nothing.
+ * @param sets the encoded validator sets that it names, unless they were stored before
+ */
+export async function writeIbcCheckpoint(
+  sql: Sql,
+  signedHeader: Uint8Array,
+  sets: readonly Uint8Array[],
+): Promise<void> {
+  const { height, dataHash, validatorsHash, nextValidatorsHash } = decodeSignedHeader(signedHeader).header;
+  for (const set of sets) {
+    await sql`insert into ibc_validator_set values (${decodeCheckpointSet(set).hash}, ${set}) on conflict do nothing`;
+  }
+  await sql`
+    insert into ibc_checkpoint select height, ${validatorsHash}, ${nextValidatorsHash}, ${signedHeader}
+    from block where height = ${height} and hash = ${dataHash} on conflict do nothing`;
+  if (height % TRIM_EVERY === 0n) await deleteIbcCheckpoints(sql, height - KEPT_HEIGHTS);
+}
+
+/** Deletes the checkpoints up to a height, except those that change the validator set. */
+export async function deleteIbcCheckpoints(sql: Sql, height: bigint): Promise<void> {
+  await sql`delete from ibc_checkpoint where height <= ${height} and validators_hash = next_validators_hash`;
+}
