@@ -1,17 +1,7 @@
 import { Command, Option } from 'commander';
-import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { withNode } from '../../client/resolve-node.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
-
-export interface ReaderFlags extends TargetFlags {
-  role?: string;
-  statementTimeout: number;
-  connections: number;
-  passwordFile?: string;
-  newPassword: boolean;
-  grantOnly: boolean;
-  remove: boolean;
-  json: boolean;
-}
+import type { ReaderFlags } from './reader.ts';
 
 const SETTINGS = ['statementTimeout', 'connections', 'passwordFile', 'newPassword'];
 
@@ -19,8 +9,8 @@ export function readerCommand(): Command {
   return withNode(new Command('reader'))
     .description('Create a read-only database role for SQL queries, and print its connection URL')
     .option('--role <name>', 'name of the role (default: SCHEMA_reader)')
-    .option('--statement-timeout <seconds>', 'cancel longer queries', wholeNumber(1, 86_400), 30)
-    .option('--connections <n>', 'most connections at a time', wholeNumber(1, 1_000), 5)
+    .option('--statement-timeout <seconds>', 'cancel longer queries (a new role: 30)', wholeNumber(1, 86_400))
+    .option('--connections <n>', 'most connections at a time (a new role: 5)', wholeNumber(1, 1_000))
     .option('--password-file <file>', 'set the password from this file instead of a random one')
     .option('--new-password', 'replace the password of an existing reader with a random one', false)
     .addOption(
@@ -38,7 +28,7 @@ export function readerCommand(): Command {
       'after',
       `
 The role can use the stable views and functions, also those of later releases, but no tables. Its password is never printed: it is
-saved in readers/ROLE.pgpass in the home, which the URL names. Running the command again sets the limits and keeps the password.
+saved in readers/ROLE.pgpass in the home, which the URL names. Running the command again changes only what its options name.
 The embedded server uses no passwords, because only the node's system user can open its socket.
 
 Examples:

@@ -234,5 +234,9 @@ test('roles of other owners are not changed, and a removed reader has no access'
   assert.deepEqual(await inTransaction((tx) => removeReader(tx, named('analyst'))), { isDropped: false });
   await assert.rejects(balance(), { code: '42501' });
   assert.deepEqual(await inTransaction((tx) => createReader(tx, named('potoroo_reader'), settings)), { isNew: false });
+  await inTransaction((tx) => createReader(tx, named('potoroo_reader'), { password: null, replacesPassword: false }));
+  const limits = `select 'statement_timeout=5s' = any (setconfig) and rolconnlimit = 2
+    from pg_db_role_setting join pg_roles r on r.oid = setrole`;
+  assert.equal(await queryValue(server.url, limits), true, 'limits that are not given stay');
   assert.deepEqual(await inTransaction((tx) => removeReader(tx, named('potoroo_reader'))), { isDropped: true });
 });

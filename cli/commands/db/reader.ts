@@ -14,9 +14,20 @@ import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { passwordLine } from '../../../runtime/postgres/password-file.ts';
 import { urlForRole } from '../../../runtime/postgres/url.ts';
 import { type HomeChain, withChain } from '../../chain/home-chain.ts';
+import type { TargetFlags } from '../../client/resolve-node.ts';
 import { newPasswordFromFile } from '../../terminal/password.ts';
 import { displayPath, note, print, printJson, usageError } from '../../terminal/terminal.ts';
-import type { ReaderFlags } from './reader-command.ts';
+
+export interface ReaderFlags extends TargetFlags {
+  role?: string;
+  statementTimeout?: number;
+  connections?: number;
+  passwordFile?: string;
+  newPassword: boolean;
+  grantOnly: boolean;
+  remove: boolean;
+  json: boolean;
+}
 
 const PASSWORD_BYTES = 24;
 /** Clients disagree on how to normalize other characters. */

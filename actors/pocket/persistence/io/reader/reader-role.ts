@@ -4,6 +4,9 @@ import type { Transaction } from '../database.ts';
 import { lockSchema } from '../schema-lock.ts';
 import { createReaderSchema, grantTables, hasReaderSchema, READER_MARK, readerSchemaOf } from './reader-schema.ts';
 
+const DEFAULT_TIMEOUT_S = 30;
+/** The embedded server has 40 connections, and the node must find free ones. */
+const DEFAULT_CONNECTIONS = 5;
 const INSUFFICIENT_PRIVILEGE = '42501';
 const DEPENDENT_OBJECTS = '2BP01';
 /** Names that need no escaping, and that PostgreSQL does not reserve. */
@@ -17,8 +20,9 @@ export interface Reader {
 }
 
 export interface ReaderSettings {
-  readonly statementTimeoutS: number;
-  readonly connectionLimit: number;
+  /** An absent limit is left as it is, or gets its default on a new role. */
+  readonly statementTimeoutS?: number | undefined;
+  readonly connectionLimit?: number | undefined;
   /** Null for none. It is set only on a new role, unless `replacesPassword` is true. */
   readonly password: string | null;
   readonly replacesPassword: boolean;
@@ -34,7 +38,7 @@ export async function createReader(
   settings: ReaderSettings,
 ): Promise<{ isNew: boolean }> {
   const { schema, role } = reader;
-  const { statementTimeoutS, connectionLimit, password, replacesPassword } = settings;
+  const { password, replacesPassword } = settings;
   await lockSchema(tx);
   const kind = await findRole(tx, role);
   if (kind === 'foreign') {
@@ -43,19 +47,23 @@ export async function createReader(
     );
   }
   const isNew = kind === 'missing';
+  const statementTimeoutS = settings.statementTimeoutS ?? (isNew ? DEFAULT_TIMEOUT_S : null);
+  const connectionLimit = settings.connectionLimit ?? (isNew ? DEFAULT_CONNECTIONS : null);
   const defaults = {
     search_path: `"${readerSchemaOf(schema)}"`,
     default_transaction_read_only: 'on',
-    statement_timeout: `'${statementTimeoutS}s'`,
-    // An open transaction holds up vacuum, migrations and a standby's replay.
-    idle_in_transaction_session_timeout: `'${statementTimeoutS}s'`,
+    ...(statementTimeoutS !== null && {
+      statement_timeout: `'${statementTimeoutS}s'`,
+      // An open transaction holds up vacuum, migrations and a standby's replay.
+      idle_in_transaction_session_timeout: `'${statementTimeoutS}s'`,
+    }),
     jit: 'off',
     timezone: 'UTC',
   };
   const database = await quotedDatabase(tx);
   await manageRole(tx, [
     ...(isNew ? [`create role "${role}" login`, `comment on role "${role}" is '${READER_MARK}'`] : []),
-    `alter role "${role}" connection limit ${connectionLimit}`,
+    ...(connectionLimit === null ? [] : [`alter role "${role}" connection limit ${connectionLimit}`]),
     ...(password !== null && (isNew || replacesPassword)
       ? [`alter role "${role}" password '${scramVerifier(password)}'`]
       : []),
