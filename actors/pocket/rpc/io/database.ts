@@ -1,5 +1,4 @@
 import type { Logger } from 'pino';
-import postgres from 'postgres';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { Refusal } from '../../../../runtime/postgres/errors.ts';
@@ -8,11 +7,11 @@ import type { SharedTip } from '../../chain/blocks/shared-tip.ts';
 import { Limiter } from '../core/limiter.ts';
 import type { StandbyStatus } from '../core/responses.ts';
 import type { RpcMetrics } from '../metrics.ts';
+import { type ReadPool, type Sql, TYPES } from './pool.ts';
 import { PrimaryChain } from './standbys/primary-chain.ts';
 import { Standbys } from './standbys/standbys.ts';
 
-export type Sql = postgres.Sql<{ bigint: bigint }>;
-export type ReadPool = Pool<typeof TYPES>;
+export type { Sql };
 
 interface DatabaseOptions {
   readonly url: string;
@@ -30,7 +29,6 @@ interface DatabaseOptions {
 /** Time beyond the server's own statement timeout after which the server counts as hung. */
 const GRACE_MS = 1_000;
 const IDLE_TIMEOUT_S = 60;
-const TYPES = { bigint: postgres.BigInt };
 /** Timeout for reading the latest block. It is one index lookup, and health probes wait only a few seconds. */
 const TIP_PATIENCE_MS = 2_000;
 /** Time for closing the connections gracefully, in seconds. */

@@ -1,5 +1,5 @@
 import type { SharedTip } from '../../../chain/blocks/shared-tip.ts';
-import type { Sql } from '../database.ts';
+import type { Sql } from '../pool.ts';
 
 /** Runs one query on the primary. */
 type PrimaryQuery = <T>(run: (sql: Sql) => Promise<T>) => Promise<T>;

@@ -3,7 +3,7 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import { errorCode } from '../../../../../runtime/postgres/errors.ts';
 import type { StandbyStatus } from '../../core/responses.ts';
-import type { ReadPool, Sql } from '../database.ts';
+import type { ReadPool, Sql } from '../pool.ts';
 import { type BlockId, type PrimaryChain, readLatestBlock } from './primary-chain.ts';
 
 /** A healthy standby replays a block within a few milliseconds. */

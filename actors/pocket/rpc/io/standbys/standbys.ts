@@ -1,7 +1,7 @@
 import { parseReadUrl } from '../../../../../runtime/postgres/url.ts';
 import type { StandbyStatus } from '../../core/responses.ts';
 import type { RpcMetrics } from '../../metrics.ts';
-import type { ReadPool, Sql } from '../database.ts';
+import type { ReadPool, Sql } from '../pool.ts';
 import { Standby, type StandbyOptions } from './standby.ts';
 
 interface StandbysOptions extends Omit<StandbyOptions, 'address' | 'pool' | 'checkPool'> {

@@ -1,0 +1,7 @@
+import postgres from 'postgres';
+import type { Pool } from '../../../../runtime/postgres/pool.ts';
+
+export const TYPES = { bigint: postgres.BigInt };
+
+export type Sql = postgres.Sql<{ bigint: bigint }>;
+export type ReadPool = Pool<typeof TYPES>;
