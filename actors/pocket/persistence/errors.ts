@@ -11,6 +11,7 @@ export const PERSISTENCE_ERRORS = {
   BLOCK_NOT_FOUND: 'No block is committed at this height yet.',
   PROOF_PRUNED:
     'The state at this height was pruned or predates the last restart. Request a later height, or use another node.',
+  IBC_STATE_EMPTY: 'The chain has no IBC state at this height, so there is nothing to prove. Enable the feature ibc.',
   STATE_CORRUPT: 'The stored state does not match the state hash of the last block.',
   RELAYS_NOT_BEGUN: 'Relays are not enabled on this network yet. See relays_from_height.',
   UPGRADE_MISMATCH: 'upgrade_v2 differs from what the stored chain has. The message gives the value to set.',

@@ -4,6 +4,7 @@ import { checkpointHandlers } from './handlers/checkpoints.ts';
 import { Committer } from './handlers/commit.ts';
 import { getBlock, getBlocks, getHeaders, getValidatorSetChanges } from './handlers/history.ts';
 import { prove } from './handlers/prove.ts';
+import { proveIbc } from './handlers/prove-ibc.ts';
 import { finishRestore, listSnapshots } from './handlers/snapshots.ts';
 import { stageBlock } from './handlers/stage.ts';
 import {
@@ -50,6 +51,8 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         blocks: (body, envelope) => getBlocks(store, body, envelope),
         prove: (body, { deadlineMs }) =>
           prove({ chain: store.chain.state, database: store.database }, body, deadlineMs),
+        proveIbc: (body, { deadlineMs }) =>
+          proveIbc({ chain: store.chain.state, database: store.database }, body, deadlineMs),
         headers: (body, envelope) => getHeaders(store, body, envelope),
         changes: (body, envelope) => getValidatorSetChanges(store, body, envelope),
         snapshots: (_, envelope) => listSnapshots(store, envelope),

@@ -356,6 +356,15 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['header', 'commitQc', 'validators', 'value', 'proof'],
     ),
     /**
+     * ICS-23 proofs for keys of the trie `ibc` in a committed state, in the order of the keys. Height 0 means the tip. A proof is an
+     * encoded MerkleProof, and shows absence if the value is null.
+     * @throws PROOF_PRUNED {oldest}, BLOCK_NOT_FOUND, IBC_STATE_EMPTY
+     */
+    proveIbc: question<
+      { height: bigint; keys: string[] },
+      { height: bigint; proofs: { value: Uint8Array | null; proof: Uint8Array }[] }
+    >('sync', 10_000, ['height', 'keys'], ['height', 'proofs']),
+    /**
      * At most `count` committed headers, and about 4 MB, for light clients. Empty above the tip and below the first stored header.
      * On a pruned chain, a `count` above 1 then gets the next header that was kept: a validator set change, or the first stored one.
      */

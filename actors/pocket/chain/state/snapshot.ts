@@ -18,8 +18,8 @@ export const MAX_SNAPSHOT_CHUNKS = 16_384;
 export const MAX_SNAPSHOT_MANIFEST_BYTES = MAX_SNAPSHOT_CHUNKS * 80 + 4 * MAX_QC_BYTES;
 
 /**
- * The state tries in a snapshot, ordered by name. The others (flags, ibc) are always empty, and the state hash would
- * reveal it if they were not.
+ * The state tries in a snapshot, ordered by name. An empty one has no chunk. The trie `flags` is always empty, and the
+ * state hash would reveal it if it were not.
  */
 export const SNAPSHOT_TREES = [
   'account',
@@ -28,6 +28,7 @@ export const SNAPSHOT_TREES = [
   'claim',
   'fish',
   'gateway',
+  'ibc',
   'params',
   'pool',
   'replay',
@@ -35,6 +36,7 @@ export const SNAPSHOT_TREES = [
   'service',
   'servicer',
   'session',
+  'token',
   'transactions',
   'val',
 ] as const;
@@ -74,7 +76,10 @@ interface ManifestParts {
   chunks: SnapshotChunkInfo[];
 }
 
-/** Values of one tree, exactly as the trie holds them, ordered by key (parameters by name). */
+/**
+ * Values of one tree, exactly as the trie holds them, ordered by key (parameters by name). Those of `ibc` and `token` are each
+ * wrapped with their key in a SnapshotEntry.
+ */
 export interface SnapshotChunk {
   tree: SnapshotTree;
   values: Uint8Array[];

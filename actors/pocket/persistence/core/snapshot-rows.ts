@@ -2,6 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { compareBytes } from '../../chain/encoding/hex.ts';
 import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
+import { decodeSnapshotEntry, type IbcEntry, ibcTrieKey } from '../../chain/ibc/entries.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { decodeAccount } from '../../chain/state/account.ts';
 import { type Actor, decodeActor } from '../../chain/state/actor.ts';
@@ -24,6 +25,7 @@ export interface ReplayWindowRow extends WindowEntry {
 export type SnapshotRows =
   | { readonly table: 'account' | 'pool'; readonly rows: AccountRow[] }
   | { readonly table: 'actor'; readonly rows: Actor[] }
+  | { readonly table: 'ibc_value'; readonly rows: IbcEntry[] }
   | { readonly table: 'param'; readonly rows: ParamRow[] }
   | { readonly table: 'remembered'; readonly rows: ReplayWindowRow[] }
   | { readonly table: 'state_value'; readonly rows: ValueRow[] };
@@ -98,6 +100,11 @@ export class SnapshotReader {
             ({ key }) => key,
           ),
         };
+      }
+      case 'ibc':
+      case 'token': {
+        const read = (bytes: Uint8Array) => decodeSnapshotEntry(tree, bytes);
+        return { table: 'ibc_value', rows: each(read, ({ key }) => ibcTrieKey(key)) };
       }
       case 'replay': {
         const read = (value: Uint8Array) => readReplayGroup(value, this.#height);

@@ -1,4 +1,5 @@
 import { type CompactProof, SparseMerkleTrie, type TrieChanges, type TrieKernel } from '../../../../wasm/trie/trie.ts';
+import { type KeyTrace, traceKey } from '../../chain/ibc/ics23/prove.ts';
 import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-root.ts';
 import { OPTIONAL_TREES } from '../../chain/state/state-values.ts';
 
@@ -118,6 +119,16 @@ export class StateTries {
   /** The SHA-256 of a key's value, or null if the key is absent. */
   digest(name: TreeName, key: Uint8Array): Uint8Array | null {
     return this.#of(name).get(key);
+  }
+
+  /** What an ICS-23 proof of the key needs from this state. */
+  trace(name: TreeName, key: Uint8Array): KeyTrace {
+    return traceKey(this.#of(name), key);
+  }
+
+  /** As `digest`, for the SHA-256 of a key that is present. */
+  digestByKeyHash(name: TreeName, keyHash: Uint8Array): Uint8Array | null {
+    return this.#of(name).proveClosest(keyHash).closestValueHash;
   }
 
   size(name: TreeName): number {

@@ -9,7 +9,7 @@ import { packBalances } from '../../chain/state/balance-list.ts';
 import { isRecordTree, RECORD_KINDS, RECORD_TREES, type RecordTree } from '../../chain/state/records.ts';
 import { BalanceEntries } from '../core/balance-entries.ts';
 import type { TipState } from '../core/chain-state.ts';
-import { actorEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
+import { actorEntries, ibcEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
 import { findDifferingTrees } from '../core/header.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
@@ -20,6 +20,7 @@ import { type ValidatorRules, Validators } from '../core/validators.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
 import type { Transaction } from './database.ts';
 import { committedInWindow, readBalanceLists } from './history/read-pages.ts';
+import { readLatestIbcEntries } from './ibc/ibc-rows.ts';
 import type { Sql } from './pool.ts';
 import { firstCompactHeight, readReplayGroups } from './replay-rows.ts';
 import { decodeTermsJson } from './terms.ts';
@@ -114,6 +115,10 @@ async function rebuild(
       ...valueEntries(values),
       params: paramEntries(params),
     });
+    for await (const entries of readLatestIbcEntries(tx())) {
+      tries = tries.advance(ibcEntries(entries));
+      index.ibc.apply(entries);
+    }
     for await (const rows of readReplayGroups(tx(), height)) {
       tries = tries.advance({ replay: rows });
       for (const row of rows) index.window.add(groupOfRow(row));

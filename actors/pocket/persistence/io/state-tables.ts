@@ -1,4 +1,12 @@
-import { accountEntries, actorEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
+import type { IbcChange } from '../../chain/ibc/entries.ts';
+import {
+  accountEntries,
+  actorEntries,
+  ibcEntries,
+  type ParamRow,
+  paramEntries,
+  valueEntries,
+} from '../core/entries.ts';
 import type { TreeChanges } from '../core/tries.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
 import { type ActorRow, decodeActorRow } from './load-state.ts';
@@ -45,6 +53,11 @@ export const STATE_TABLES: readonly StateTable[] = [
       where gone_height <= (select max(height) from block) and not exists (select from state_value n
         where n.tree = s.tree and n.key = s.key and n.height > s.height and n.height <= s.gone_height)`,
     changesOf: (rows: readonly ValueChange[]) => valueEntries(rows),
+  },
+  {
+    name: 'ibc_value',
+    changes: 'select height, tree, key, value from ibc_value',
+    changesOf: (rows: readonly IbcChange[]) => ibcEntries(rows),
   },
   // Nothing writes it yet, and its trie is empty.
   { name: 'flag', changes: 'select height, name from flag', changesOf: () => ({}) },

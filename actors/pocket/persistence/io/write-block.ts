@@ -17,6 +17,7 @@ import type { StagedBlock } from '../core/staging.ts';
 import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
 import type { Transaction } from './database.ts';
 import { writeBaseCheckpoint } from './history/checkpoints.ts';
+import { IBC_VALUES, ibcRows } from './ibc/ibc-rows.ts';
 import type { ColumnValue, CopyTarget } from './sql/copy.ts';
 import { insertRows, type TableRows } from './sql/insert.ts';
 import { encodeTermsJson } from './terms.ts';
@@ -99,6 +100,7 @@ export function tablesOf(decided: readonly { block: StagedBlock; commitQc: Uint8
       ),
     },
     { target: PARAMS, rows: all(({ changes }) => paramRows(changedParams(changes))) },
+    { target: IBC_VALUES, rows: all(({ changes }, height) => ibcRows(height, changes.ibc ?? [])) },
   ];
 }
 
@@ -153,6 +155,7 @@ function snapshotTable(height: bigint, { table, rows }: SnapshotRows): TableRows
   if (table === 'actor') return { target: ACTORS, rows: rows.map((actor) => actorRow(height, actor)) };
   if (table === 'param') return { target: PARAMS, rows: paramRows(rows) };
   if (table === 'state_value') return { target: VALUES, rows: valueRows(height, rows) };
+  if (table === 'ibc_value') return { target: IBC_VALUES, rows: ibcRows(height, rows) };
   if (table === 'remembered') return { target: REMEMBERED, rows: rememberedRows(rows) };
   return { target: POOLS, rows: balanceRows(height, rows) };
 }

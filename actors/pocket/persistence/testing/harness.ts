@@ -241,6 +241,9 @@ export function draft(
     parentQc?: Uint8Array;
     actors?: Actor[];
     removedActors?: ActorKey[];
+    ibc?: ChangeSet['ibc'];
+    /** Besides the DAO's. */
+    pools?: ChangeSet['pools'];
     /** Makes it a header of version 2. */
     beacon?: BeaconProof;
   } = {},
@@ -270,10 +273,11 @@ export function draft(
     transactions,
     changes: {
       accounts: payments.map(({ to, balance }) => ({ address: to, amount: balance })),
-      pools: [{ address: POOL_DAO, amount: height * 10n }],
+      pools: [{ address: POOL_DAO, amount: height * 10n }, ...(options.pools ?? [])],
       actors: options.actors ?? [],
       removedActors: options.removedActors ?? [],
       values: [],
+      ...(options.ibc && { ibc: options.ibc }),
     },
     receipts: payments.map((payment, index) => receiptOf(payment, transactions[index] as Uint8Array)),
   };

@@ -12,11 +12,12 @@ import {
 import { signedPart } from '../../../chain/transactions/transaction.ts';
 
 /**
- * A page holds consecutive transactions of one block. The SQL views read this layout too (migration 15), so it changes
+ * A page holds consecutive transactions of one block. The SQL views read this layout too (migration 16), so it changes
  * only with a migration. Integers are big-endian.
  *
  * - One record per transaction: hash (32), last valid height (8), offset of its content in the page (4), length of the
  *   transaction (2). The top bit of the length is set if the content is detailed.
+ *   A length that does not fit is written as 32,767, and stands in the 4 bytes before the content.
  * - Plain content, for a successful transfer: its bytes without the type URL. The signer and recipient are read from them.
  * - Detailed content: its bytes; code (4); the lengths of the error (4), signer (1), recipient (1) and message type (1);
  *   then the signer, recipient, message type and error.
@@ -28,6 +29,8 @@ const START_AT = VALID_UNTIL_AT + HEIGHT_BYTES;
 const LENGTH_AT = START_AT + 4;
 const RECORD_BYTES = LENGTH_AT + 2;
 const IS_DETAILED = 0x8000;
+const IS_LONG = 0x7fff;
+const LONG_LENGTH_BYTES = 4;
 const DETAIL_HEAD_BYTES = 11;
 
 const TRANSFER = 'utility.MessageSend';
@@ -77,7 +80,8 @@ function encodePage(
     const detail = details.get(index) ?? detailIfUnusual(transactions, receipts.parties, index);
     const suffix = detail === null ? null : encodeDetail(detail);
     suffixes.push(suffix);
-    size += ends[index]! - starts[index]! + (suffix?.length ?? -TRANSFER_URL.length);
+    const length = ends[index]! - starts[index]!;
+    size += length + (length < IS_LONG ? 0 : LONG_LENGTH_BYTES) + (suffix?.length ?? -TRANSFER_URL.length);
   }
   const data = Buffer.allocUnsafe(size);
   let lastsUntil: bigint | undefined;
@@ -89,8 +93,9 @@ function encodePage(
     const suffix = suffixes[item] ?? null;
     copyBytes(receipts.hashes, index * HASH_BYTES, (index + 1) * HASH_BYTES, data, record);
     copyBytes(receipts.validUntil, index * HEIGHT_BYTES, (index + 1) * HEIGHT_BYTES, data, record + VALID_UNTIL_AT);
+    if (end - start >= IS_LONG) at = data.writeUInt32BE(end - start, at);
     data.writeUInt32BE(at, record + START_AT);
-    data.writeUInt16BE((end - start) | (suffix === null ? 0 : IS_DETAILED), record + LENGTH_AT);
+    data.writeUInt16BE(Math.min(end - start, IS_LONG) | (suffix === null ? 0 : IS_DETAILED), record + LENGTH_AT);
     if (suffix === null) {
       at = copyBytes(bytes, start, start + URL_AT, data, at);
       at = copyBytes(bytes, start + URL_AT + TRANSFER_URL.length, end, data, at);
@@ -141,8 +146,9 @@ export function decodeTransactionPage({ items, data }: Page): StoredTransaction[
     const hash = data.subarray(record, record + HASH_BYTES);
     const validUntilHeight = view.getBigUint64(record + VALID_UNTIL_AT);
     const start = view.getUint32(record + START_AT);
-    const length = view.getUint16(record + LENGTH_AT);
-    const content = length < IS_DETAILED ? decodePlain(data, start, length) : decodeDetailed(data, start, length);
+    const field = view.getUint16(record + LENGTH_AT);
+    const length = (field & IS_LONG) === IS_LONG ? view.getUint32(start - LONG_LENGTH_BYTES) : field & IS_LONG;
+    const content = field < IS_DETAILED ? decodePlain(data, start, length) : decodeDetailed(data, start, length);
     transactions.push({ hash, validUntilHeight, ...content });
   }
   return transactions;
@@ -162,7 +168,7 @@ function decodePlain(data: Uint8Array, start: number, length: number): Content {
 
 function decodeDetailed(data: Uint8Array, start: number, length: number): Content {
   const page = Buffer.from(data.buffer, data.byteOffset, data.length);
-  const head = start + length - IS_DETAILED;
+  const head = start + length;
   const signerAt = head + DETAIL_HEAD_BYTES;
   const recipientAt = signerAt + page.readUInt8(head + 8);
   const typeAt = recipientAt + page.readUInt8(head + 9);

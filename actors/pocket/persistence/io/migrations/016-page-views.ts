@@ -6,8 +6,11 @@ const ANY_HEIGHT = '9223372036854775807';
 /** Concatenation copies the value, so a page is fetched from its TOAST table once and not for each field. */
 const LOADED = `(select p.data || ''::bytea as data offset 0) d`;
 
-/** The transactions of page `p` whose numbers `i` the given relation lists, with the columns of `v_transactions`. */
-const transactionsIn = (numbers: string) => `
+/**
+ * The transactions of page `p` whose numbers `i` the given relation lists, with the columns of `v_transactions`.
+ * @param size the expression for a transaction's length, which migration `ibc` replaces
+ */
+export const transactionsIn = (numbers: string, size = 'n.place & 32767') => `
   select p.page * 128 + r.i as index, encode(substr(d.data, r.i * 46 + 1, 32), 'hex') as hash,
     case when r.is_plain then 0 else integer_at(d.data, r.head, 4)::bit(32)::integer end as code,
     case when r.is_plain then '' else convert_from(substr(d.data, f.type_at + get_byte(d.data, r.head + 10),
@@ -24,8 +27,8 @@ const transactionsIn = (numbers: string) => `
       else substr(d.data, r.start + 1, r.size) end as bytes
   from ${LOADED}
   cross join lateral (
-    select n.i, (n.place >> 16)::integer as start, (n.place & 32767)::integer as size, n.place & 32768 = 0 as is_plain,
-      ((n.place >> 16) + (n.place & 32767))::integer as head
+    select n.i, (n.place >> 16)::integer as start, (${size})::integer as size, n.place & 32768 = 0 as is_plain,
+      ((n.place >> 16) + (${size}))::integer as head
     from (select i, integer_at(d.data, i * 46 + 40, 6) as place from ${numbers} where i < p.items offset 0) n) r
   cross join lateral (
     select r.head + 12 + get_byte(d.data, r.head + 8) as recipient_at,

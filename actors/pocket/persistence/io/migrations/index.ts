@@ -17,6 +17,7 @@ import { pageViews } from './016-page-views.ts';
 import { pruning } from './017-pruning.ts';
 import { cursors } from './018-cursors.ts';
 import { checkpoints } from './019-checkpoints.ts';
+import { ibc } from './020-ibc.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -40,4 +41,5 @@ export const MIGRATIONS: readonly Migration[] = [
   pruning,
   cursors,
   checkpoints,
+  ibc,
 ];

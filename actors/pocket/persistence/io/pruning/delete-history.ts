@@ -107,4 +107,7 @@ async function deleteOldState(tx: Transaction, height: bigint): Promise<void> {
   await tx()`
     delete from state_value s using (select tree, key, max(height) as height from state_value where height <= ${height} group by 1, 2) l
     where (s.tree, s.key) = (l.tree, l.key) and (s.height < l.height or s.height = l.height and s.gone_height <= ${height})`;
+  await tx()`
+    delete from ibc_value v using (select tree, key, max(height) as height from ibc_value where height <= ${height} group by 1, 2) l
+    where (v.tree, v.key) = (l.tree, l.key) and (v.height < l.height or v.height = l.height and v.value is null)`;
 }

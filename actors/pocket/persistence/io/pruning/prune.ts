@@ -29,6 +29,7 @@ const COMPACTED = [
   'block',
   ...HISTORY_TABLES,
   ...STATE_TABLES.map(({ name }) => name),
+  'ibc_key',
   'remembered',
   'remembered_page',
   'ibc_checkpoint',

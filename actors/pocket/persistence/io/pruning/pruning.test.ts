@@ -27,6 +27,7 @@ import {
   testGenesis,
   testServer,
 } from '../../testing/harness.ts';
+import { HOLDER, IBC_HISTORY } from '../../testing/ibc-history.ts';
 import { Database } from '../database.ts';
 import { exportState } from '../export-state.ts';
 import type { Sql } from '../pool.ts';
@@ -53,7 +54,7 @@ const OPTIONS = {
   onProgress: () => {},
 } as const;
 
-/** The tests continue one chain. Its first 100 blocks have 3,000 transfers; a validator stakes at 10 and leaves at 20. */
+/** The tests continue one chain. Its first 100 blocks have 3,000 transfers; a validator stakes at 10 and leaves at 20, and 76 to 82 use IBC. */
 describe('a pruned chain', () => {
   let server: TestServer;
   let sql: postgres.Sql;
@@ -74,6 +75,7 @@ describe('a pruned chain', () => {
       const validUntil = (index: number) => (height === 3n && index === 0 ? 0n : height + BigInt(index % 6));
       await advance(actor, {
         payments: payees.map((to, index) => ({ to, balance: height, validUntil: validUntil(index) })),
+        ...IBC_HISTORY[Number(height) - 76],
         actors: height === 10n ? [VALIDATOR_50] : [],
         removedActors: height === 20n ? [{ type: ACTOR_VALIDATOR, address: address(50) }] : [],
       });
@@ -111,6 +113,8 @@ describe('a pruned chain', () => {
         exported: await database.transaction(Infinity, (tx) => exportState(tx, 80n)),
         accounts: [...(await sql`select * from accounts_at(80) order by 1`)],
         pools: [...(await sql`select * from pools_at(80) order by 1`)],
+        ibc: [...(await sql`select * from v_ibc_state order by 1, 2`)],
+        vouchers: [...(await sql`select * from vouchers_of(${HOLDER}, 80)`)],
         transactions: [...(await sql`select * from transactions_of(${PAYEE}) where height between 81 and 100`)],
         blocks: await actor.ask.blocks({ from: 81n, count: 20, maxBytes: 1e7 }),
         changes: (await actor.ask.changes({ from: 1n })).headers.map((one) => Object.values(one).map(toHex)),
@@ -133,6 +137,13 @@ describe('a pruned chain', () => {
     assert.equal(await walFiles(), 1);
     assert.equal(expected.changes.length, 2);
     assert.deepEqual(await answers('after'), expected);
+    const kept =
+      await sql`select key from ibc_value where height <= 80 and (value is null or key ~ '^(packet|escrow)/') order by 1`;
+    assert.deepEqual(
+      kept.map(({ key }) => key),
+      ['escrow/channel-0/upokt', 'packet/channel-0/3'],
+    );
+    await assert.rejects(sql`select * from vouchers_of(${HOLDER}, 79)`, { code: 'PT410' });
     assert.deepEqual(await faults(), []);
   });
 

@@ -11,7 +11,7 @@ const KINDS = {
   headers: /^(block|validator_change)/,
   index: /^index_/,
   balances: /^checkpoint/,
-  state: /^(pool|actor|param|flag|state_value)$/,
+  state: /^(pool|actor|param|flag|state_value|ibc_value|ibc_key)$/,
   replay_window: /^remembered/,
   other: /^/,
 } as const;

@@ -7,8 +7,10 @@ import { type BlockRow, findBlockFaults, isIndexed, type StoredHeader, tryDecode
 import type { StateTries } from '../../core/tries.ts';
 import { findIbcCheckpointFaults } from '../checkpoints/check.ts';
 import type { Transaction } from '../database.ts';
+import { hasSoundIbcKeys } from '../ibc/ibc-rows.ts';
 import { readExtent } from '../read-chain.ts';
 import { decodeBlockPages, findCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
+import { openTokenCheck } from './check-tokens.ts';
 import { HeightRows } from './height-rows.ts';
 import { StateReplay } from './replay-state.ts';
 
@@ -41,7 +43,8 @@ export interface ChainReport {
 
 /**
  * Checks the chain in one pass over one database snapshot. At each height, it checks the block against its hash, body,
- * parent and beacon proof, the index against the transactions, and the state rebuilt from the rows against the header's state hash.
+ * parent and beacon proof, the index against the transactions, the state rebuilt from the rows against the header's state hash,
+ * and the tokens of IBC against what backs them.
  * @param onProgress called after each height
  */
 export async function checkChain(
@@ -67,6 +70,7 @@ export async function checkChain(
   const index = new IndexCheck(stateFrom, latest);
   const state = await StateReplay.open(tx, stateFrom);
   const keys = await readValidatorKeys(tx);
+  const findTokenFaults = await openTokenCheck(tx);
   const faults = new Faults();
   let parent: StoredHeader | null = null;
   let transactions = 0;
@@ -83,6 +87,7 @@ export async function checkChain(
         faults.add('blocks', 'the beacon proof is invalid', next);
       const tries = await state.advance(next, body, balances);
       if (parent !== null) checkState(parent, tries, faults);
+      for (const fault of await findTokenFaults(next)) faults.add('state', fault, next);
       transactions += body.length;
       onProgress(next, latest);
     }
@@ -95,6 +100,7 @@ export async function checkChain(
     for await (const height of findIbcCheckpointFaults(tx, stateFrom)) {
       if (!faults.has(height)) faults.add('blocks', 'the IBC checkpoint does not match the block', height);
     }
+    if (!(await hasSoundIbcKeys(tx()))) faults.add('index', 'the list of IBC keys does not match their rows', latest);
     if (await state.isLeft()) {
       faults.add('state', 'there are rows above the last block', latest + 1n);
     }

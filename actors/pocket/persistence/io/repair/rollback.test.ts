@@ -24,6 +24,7 @@ import {
   testServer,
   VALIDATOR,
 } from '../../testing/harness.ts';
+import { ATOM, IBC_HISTORY } from '../../testing/ibc-history.ts';
 import { Database } from '../database.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 import { type ChainReport, checkChain } from './check-chain.ts';
@@ -85,7 +86,7 @@ describe('a stopped chain', () => {
     try {
       const hashes: string[] = [];
       for (let tip = await actor.ask.tip({}); tip.height < height; ) {
-        tip = await advance(actor, BLOCKS[Number(tip.height)]);
+        tip = await advance(actor, { ...BLOCKS[Number(tip.height)], ...IBC_HISTORY[Number(tip.height)] });
         hashes.push(toHex(tip.stateHash));
       }
       return hashes;
@@ -194,6 +195,21 @@ describe('a stopped chain', () => {
     },
     { what: 'an actor', damage: () => sql`delete from actor where height = 2`, part: 'state', from: 2n, to: 3n },
     {
+      what: 'an IBC commitment',
+      damage: () =>
+        sql`update ibc_value set value = '\\x07' where tree = 'ibc' and key like 'commitments/%/1' and height = 2`,
+      part: 'state',
+      from: 2n,
+      to: 3n,
+    },
+    {
+      what: 'the list of IBC keys',
+      damage: () => sql`delete from ibc_key where key like 'receipts/%'`,
+      part: 'index',
+      from: LAST,
+      to: LAST,
+    },
+    {
       what: 'a transaction hash',
       damage: () =>
         sql`update block_page set data = set_byte(data, 9, get_byte(data, 9) # 1) where height = 5 and kind = 0`,
@@ -250,6 +266,25 @@ describe('a stopped chain', () => {
       const rest = await goOn(LAST);
       assert.deepEqual(rest, hashes.slice(-rest.length), what);
     }
+  });
+
+  it('is found unsound if IBC tokens lack their backing, even though every state hash matches', async () => {
+    await chainOf(LAST);
+    const actor = await startActor(server.url, { schema, genesis: GENESIS });
+    try {
+      for (const key of [`balance/${toHex(address(3))}/${ATOM}`, 'escrow/channel-1/upokt']) {
+        await advance(actor, { ibc: [{ tree: 'token', key, value: Buffer.from('1') }] });
+      }
+    } finally {
+      await actor.stop();
+    }
+    assert.deepEqual(
+      (await check()).faults.map(({ from, message }) => [from - LAST, message]),
+      [
+        [1n, `the balances, escrows and open packets of ${ATOM} do not add up to its supply`],
+        [2n, 'the escrows of the IBC channels do not add up to the pool IbcEscrow'],
+      ],
+    );
   });
 
   it('with a beacon accepts only valid proofs, shows it in SQL, and is found damaged with a wrong proof', async () => {

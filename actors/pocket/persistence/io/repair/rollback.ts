@@ -6,6 +6,7 @@ import { validatorRules } from '../../core/validators.ts';
 import { MAX_JOURNAL } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
 import { dropHistoryAbove } from '../history/trim.ts';
+import { rebuildIbcKeys } from '../ibc/ibc-rows.ts';
 import { loadState, readValidators } from '../load-state.ts';
 import { readExtent } from '../read-chain.ts';
 import { lockSchema } from '../schema-lock.ts';
@@ -49,6 +50,7 @@ export async function rollBack(
       for (const table of [...STATE_TABLES.map(({ name }) => name), 'ibc_checkpoint', 'block']) {
         await tx()`delete from ${tx()(table)} where height > ${height}`;
       }
+      await rebuildIbcKeys(tx);
       await dropHistoryAbove(tx, height);
       await tx()`delete from proposal`;
       const { tip } = await loadState(tx, genesis.txWindowBlocks, validatorRules(genesis));

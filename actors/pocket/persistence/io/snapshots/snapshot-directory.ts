@@ -12,7 +12,7 @@ import {
   type SnapshotChunkInfo,
   type SnapshotManifest,
 } from '../../../chain/state/snapshot.ts';
-import { snapshotValueKey } from '../../core/snapshot-keys.ts';
+import { snapshotTrieEntry } from '../../core/snapshot-keys.ts';
 import { StateTries } from '../../core/tries.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
@@ -131,7 +131,7 @@ export async function verifyState(snapshot: SnapshotSource): Promise<void> {
   try {
     for await (const { info, bytes } of snapshot.chunks()) {
       const { tree, values } = decodeSnapshotChunk(bytes);
-      tries = tries.advance({ [tree]: values.map((value) => ({ key: snapshotValueKey(info.tree, value), value })) });
+      tries = tries.advance({ [tree]: values.map((value) => snapshotTrieEntry(info.tree, value)) });
     }
     if (equalBytes(tries.stateHash, header.stateHash)) return;
     throw new CodedError(

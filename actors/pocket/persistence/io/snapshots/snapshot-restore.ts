@@ -21,6 +21,7 @@ import type { SnapshotSource } from './snapshot-files.ts';
 const EMPTIED = [
   ...STATE_TABLES.map(({ name }) => name),
   ...HISTORY_TABLES,
+  'ibc_key',
   'proposal',
   'remembered',
   'remembered_page',

@@ -1,6 +1,7 @@
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { encodeSnapshotEntry, isIbcTree } from '../../../chain/ibc/entries.ts';
 import { encodeAccount } from '../../../chain/state/account.ts';
 import { encodeActor } from '../../../chain/state/actor.ts';
 import { encodeParam } from '../../../chain/state/params.ts';
@@ -13,6 +14,7 @@ import type { ValidatorRules } from '../../core/validators.ts';
 import type { AccountRow } from '../../protocol.ts';
 import type { Transaction } from '../database.ts';
 import { committedInWindow } from '../history/read-pages.ts';
+import { readIbcEntriesAt } from '../ibc/ibc-rows.ts';
 import { decodeActorRow, readActorRowsAt, readValuesAt, readVoters } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
 import { firstCompactHeight, readReplayGroups } from '../replay-rows.ts';
@@ -91,6 +93,8 @@ async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest)
     yield (await paramsAt(sql, height)).map(encodeParam);
   } else if (tree === 'session' || isRecordTree(tree)) {
     for await (const rows of readValuesAt(sql, tree, height).cursor(SLICE_ROWS)) yield rows.map(({ value }) => value);
+  } else if (isIbcTree(tree)) {
+    for await (const entries of readIbcEntriesAt(sql, tree, height)) yield entries.map(encodeSnapshotEntry);
   } else if (tree === 'replay') {
     for await (const rows of readReplayGroups(sql, height)) yield rows.map(({ value }) => value);
   } else if (tree === 'transactions') {

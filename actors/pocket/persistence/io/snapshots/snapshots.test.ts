@@ -59,6 +59,8 @@ import {
   testGenesis,
   testServer,
 } from '../../testing/harness.ts';
+import { commitmentKey, IBC_HISTORY, RECEIPT_KEY, verifyIbcProof } from '../../testing/ibc-history.ts';
+import { SnapshotDirectory, verifyState } from './snapshot-directory.ts';
 
 const RESTORER = fileURLToPath(new URL('../../testing/restorer.js', import.meta.url));
 /** Enough that a restore takes long enough for the process to be killed during it. */
@@ -239,6 +241,39 @@ describe('snapshots', () => {
     await restore(fresh.actor, third.actor, await made(fresh.actor, 8n), 8n);
     await grow(third.actor, 9n);
     assert.equal(await shown(third.actor), await shown(origin.actor));
+  });
+
+  it('restore open IBC packets, whose proofs the node serves and which it can then close', async () => {
+    const node = await start();
+    for (const block of IBC_HISTORY.slice(0, 5)) await advance(node.actor, block);
+    const withIbc = await made(node.actor, HEIGHT);
+    await verifyState(await SnapshotDirectory.open(join(node.snapshots, String(HEIGHT))));
+    let fresh = await start();
+    const tip = await restore(node.actor, fresh.actor, withIbc);
+    const keys = [commitmentKey(1n), commitmentKey(2n), commitmentKey(3n), RECEIPT_KEY];
+    const { proofs } = await fresh.actor.ask.proveIbc({ height: 0n, keys });
+    for (const [at, proof] of proofs.entries()) verifyIbcProof(tip.stateHash, keys[at]!, proof);
+    assert.deepEqual(
+      proofs.map(({ value }) => value?.[0]),
+      [undefined, 2, 3, 1],
+    );
+
+    // The next block closes packet 2. It is staged, and the node restarts before the commit.
+    const { blockHash: staged } = await fresh.actor.ask.stage(draft(tip, IBC_HISTORY[4]));
+    fresh = await restart(fresh);
+    const present = async (at: Uint8Array | null) => {
+      const { entries } = await fresh.actor.ask.ibc({
+        at,
+        keys: keys.map((key) => ({ tree: 'ibc', key })),
+        series: [],
+      });
+      return entries.map(({ key }) => key);
+    };
+    assert.deepEqual([await present(null), await present(staged)], [keys.slice(1), keys.slice(2)]);
+    await fresh.actor.ask.commit({ blockHash: staged, commitQc: qcOf(staged, HEIGHT + 1n) });
+    assert.deepEqual(await present(null), keys.slice(2));
+    assert.equal(await shown(fresh.actor), await shown(node.actor));
+    for (const { actor } of [node, fresh]) await actor.stop();
   });
 
   it('keep evidence that is valid for longer than the transaction window, as a restart does', async () => {
