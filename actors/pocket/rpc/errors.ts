@@ -10,6 +10,7 @@ export const RPC_ERRORS = {
   HEIGHT_PRUNED: 'This node has pruned the height (410). The message names the first height that it has.',
   PROOF_PRUNED:
     'The state at this height is no longer kept for proofs (410). The message names the oldest available height.',
+  IBC_STATE_EMPTY: 'The chain has no IBC state at this height, so there is nothing to prove (404).',
   TX_NOT_FOUND: 'No committed transaction has this hash (404).',
   ACTOR_NOT_FOUND: 'No actor of this type with this address is staked at this height (404).',
   RELAYS_NOT_BEGUN: 'Relays are not enabled on this network, or not yet active (404).',
@@ -63,6 +64,7 @@ const STATUS: Readonly<Record<RpcErrorCode, number>> = {
   HEIGHT_PRUNED: 410,
   PROOF_PRUNED: 410,
   CHECKPOINT_NOT_FOUND: 404,
+  IBC_STATE_EMPTY: 404,
   TX_NOT_FOUND: 404,
   ACTOR_NOT_FOUND: 404,
   RELAYS_NOT_BEGUN: 404,

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { CodedError } from '../../../runtime/errors.ts';
-import { toHex } from '../chain/encoding/hex.ts';
+import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { parseStateProof } from '../chain/state/parse-state-proof.ts';
 import { type Proven, trustGenesis, verifyStateProof } from '../chain/state/state-proof.ts';
 import { stateProofJsonSchema } from '../chain/state/state-proof-schema.ts';
-import type { ProofRequest } from '../persistence/protocol.ts';
 import {
   address,
   decide,
@@ -17,7 +16,19 @@ import {
   testServer,
   VALIDATOR,
 } from '../persistence/testing/harness.ts';
+import {
+  ATOM,
+  ATOM_PATH,
+  commitmentKey,
+  HOLDER,
+  IBC_HISTORY,
+  OSMO,
+  OSMO_PATH,
+  RECEIPT_KEY,
+  verifyIbcProof,
+} from '../persistence/testing/ibc-history.ts';
 import type { RpcConfig } from './config.ts';
+import { summaryResponse } from './core/ibc/state.ts';
 import { type Answer, healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 /** Blocks of the chain; the state of the last three can be proven. */
@@ -35,7 +46,8 @@ before(async () => {
   server = await testServer();
   persistence = await startActor(server.url, { genesis, proofHeights: KEPT });
   for (let height = 1n; height <= HEIGHT; height++) {
-    await decide(persistence, { accounts: [{ address: address(1), amount: 10n ** 25n + height }] });
+    const accounts = [{ address: address(1), amount: 10n ** 25n + height }];
+    await decide(persistence, { accounts, ...IBC_HISTORY[Number(height) - 1] });
   }
 });
 after(async () => {
@@ -49,7 +61,7 @@ afterEach(async () => {
 /** The HTTP API in front of a real persistence. */
 async function start(prove = persistence.ask.prove, config: Partial<RpcConfig> = {}): Promise<TestNode> {
   const well = healthyPeers();
-  const asked = { ...well.persistence, prove: (body: object) => prove(body as ProofRequest) };
+  const asked = { ...persistence.packed, prove } as typeof well.persistence;
   const peers = { ...well, persistence: asked };
   const node = await startNode(peers, config, server.url);
   running.push(node);
@@ -147,4 +159,106 @@ test('proof requests return 503 over the limit or while an actor restarts', asyn
   const dying = await start(() => Promise.reject(new CodedError('ACTOR_RESTARTED', 'it is restarting')));
   const answer = await dying.post('/v1/proof/param', { param_name: 'acl_owner' });
   assert.deepEqual([answer.status, answer.body.code], [503, 'ACTOR_RESTARTED']);
+});
+
+test('IBC keys are proven present or absent at every retained height, as ICS-23 verifies it', async () => {
+  const node = await start();
+  const keys = [RECEIPT_KEY, ...Array.from({ length: 63 }, (_, sequence) => commitmentKey(BigInt(sequence)))];
+  for (const [height, open] of [
+    [5, [3n]],
+    [7, [3n, 10n]],
+  ] as const) {
+    const { state_hash } = (await node.post('/v1/query/block', { height })).body.block.block_header;
+    const { body } = await node.post('/v1/ibc/proofs', { keys, height });
+    const proofs: { key: string; value: string | null; proof: string }[] = body.proofs;
+    for (const { key, value, proof } of proofs) {
+      verifyIbcProof(fromHex(state_hash), key, {
+        value: value === null ? null : fromHex(value),
+        proof: fromHex(proof),
+      });
+    }
+    assert.deepEqual([body.height, proofs.map(({ key }) => key)], [height, keys]);
+    assert.deepEqual(
+      proofs.flatMap(({ key, value }) => (value === null ? [] : key)),
+      [RECEIPT_KEY, ...open.map(commitmentKey)],
+    );
+  }
+  for (const [body, code] of [
+    [{ keys, height: 4 }, 'PROOF_PRUNED'],
+    [{ keys, height: 8 }, 'BLOCK_NOT_FOUND'],
+    [{ keys: [...keys, 'one/more'] }, 'INVALID_REQUEST'],
+    [{ keys: [] }, 'INVALID_REQUEST'],
+    [{ keys: ['a\0'] }, 'INVALID_REQUEST'],
+  ] as const) {
+    assert.equal((await node.post('/v1/ibc/proofs', body)).body.code, code);
+  }
+});
+
+test('the IBC state is listed by prefix or by keys, page by page', async () => {
+  const node = await start();
+  const list = async (request: object): Promise<string[][]> => {
+    const { entries, next_cursor, height } = (await node.post('/v1/ibc/state', request)).body;
+    assert.equal(height, Number(HEIGHT));
+    const page = entries.map(({ key }: { key: string }) => key);
+    return next_cursor === undefined ? [page] : [page, ...(await list({ ...request, cursor: next_cursor }))];
+  };
+  assert.deepEqual(await list({ prefix: 'commitments/', limit: 1 }), [[commitmentKey(10n)], [commitmentKey(3n)]]);
+  assert.deepEqual(await list({ tree: 'token', prefix: 'packet/' }), [['packet/channel-0/10', 'packet/channel-0/3']]);
+  assert.deepEqual(await list({ keys: [RECEIPT_KEY, commitmentKey(1n), RECEIPT_KEY] }), [[RECEIPT_KEY]]);
+  assert.deepEqual(await list({ prefix: "%'" }), [[]]);
+  assert.deepEqual((await list({ limit: 4 })).flat(), (await list({}))[0]);
+  const { body } = await node.post('/v1/ibc/state', { prefix: 'receipts/' });
+  assert.deepEqual(body.entries, [{ key: RECEIPT_KEY, value: '01', height: 3 }]);
+});
+
+test('token balances list uPOKT and the vouchers that an account held at a height', async () => {
+  const node = await start();
+  const ask = async (request: object) =>
+    (await node.post('/v1/query/token_balances', { address: HOLDER, ...request })).body;
+  const upokt = { denom: 'upokt', path: 'upokt', amount: '1000000' };
+  const atom = { denom: ATOM, path: ATOM_PATH, amount: String(2n ** 127n) };
+  const [first, second] = [atom, { denom: OSMO, path: OSMO_PATH, amount: '8' }].sort((a, b) =>
+    a.denom < b.denom ? -1 : 1,
+  );
+  assert.deepEqual(await ask({}), { height: 7, balances: [upokt, atom] });
+  assert.deepEqual(await ask({ height: 2 }), { height: 2, balances: [upokt] });
+  assert.deepEqual(await ask({ height: 3, limit: 1 }), {
+    height: 3,
+    balances: [upokt, first],
+    next_cursor: first!.denom,
+  });
+  assert.deepEqual(await ask({ height: 3, limit: 1, cursor: first!.denom }), { height: 3, balances: [second] });
+});
+
+test('the IBC summary shows the status of clients, and follows a channel to the substitute of its client', async () => {
+  const node = await start();
+  const summary = summaryResponse.parse((await node.post('/v1/ibc/summary', {})).body);
+  assert.deepEqual(
+    summary.clients.map((one) => [one.client_id, one.chain_id, one.status, one.substitute, one.expires_at_ms - 1.8e12]),
+    [
+      ['07-tendermint-0', 'hub-4', 'replaced', '07-tendermint-1', 0],
+      ['07-tendermint-1', 'hub-4', 'active', null, 99_000],
+      ['07-tendermint-2', "it's\ufffd\\", 'expired', null, 0],
+      ['07-tendermint-10', 'hub-4', 'frozen', null, 99_000],
+    ],
+  );
+  const { connections, channels, packets, escrows, denoms, truncated } = summary;
+  assert.deepEqual(
+    [connections, channels, packets, escrows].map((list) => list.map((one) => Object.values(one).join(' '))),
+    [
+      ['connection-0 07-tendermint-0 OPEN c n'],
+      ['channel-0 OPEN connection-0 07-tendermint-1 hub-4 p channel-7 2'],
+      [
+        `channel-0 3 ${HOLDER} cosmos1x ${OSMO} ${OSMO_PATH} 8 ${2n ** 64n - 1n} 4`,
+        `channel-0 10 ${HOLDER} cosmos1x upokt upokt 1 ${2n ** 64n - 1n} 7`,
+      ],
+      ['channel-0 upokt upokt 6'],
+    ],
+  );
+  assert.deepEqual(
+    denoms.find(({ denom }) => denom === OSMO),
+    { denom: OSMO, path: OSMO_PATH, supply: '8' },
+  );
+  const cut = (await node.post('/v1/ibc/summary', { limit: 3 })).body;
+  assert.deepEqual([truncated, cut.truncated, cut.clients.length], [false, true, 3]);
 });

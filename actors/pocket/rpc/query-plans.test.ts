@@ -72,7 +72,10 @@ before(async () => {
       'service', '0001', 'session_height', n, 'samples', 1, 'answered', 1, 'correct', 1, 'latency_p50_ms', 1,
       'latency_p90_ms', 1, 'root', '', 'proved', false), case when n <= 2000 then ${BLOCKS} + 1 else 50 end
       from generate_series(1, 6000) n;
-    analyze state_value`);
+    -- 100 accounts with 2 vouchers in 100 versions each.
+    insert into ibc_value select 'token', 'balance/' || encode(${address('n')}, 'hex') || '/ibc/' || denom, version, '1'
+      from generate_series(1, 100) n, generate_series(1, 2) denom, generate_series(1, 100) version;
+    analyze state_value, ibc_value`);
   node = await startNode(healthyPeers(), { database_connections: 1, statement_timeout_ms: 60_000 }, server.url);
 });
 after(async () => {
@@ -111,6 +114,7 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['balance', { address: addressOf(7), height: 3 }, LOOKUP],
   ['balances', { address: addressOf(7) }, 4 * LOOKUP],
   ['balances', { address: addressOf(7), cursor: '10-0' }, 4 * LOOKUP],
+  ['token_balances', { address: addressOf(7) }, 2 * LOOKUP],
   ['supply', {}, 2 * counting(1_000)],
   ['validator', { address: addressOf(1) }, LOOKUP],
   ['app', { address: addressOf(500) }, LOOKUP],

@@ -9,6 +9,7 @@ import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
+import { Limiter } from '../core/limiter.ts';
 import { RecentBlocks } from '../core/recent-blocks.ts';
 import type { Database } from './database.ts';
 import { FastPath } from './fast-path.ts';
@@ -26,6 +27,7 @@ import { registerClientRoutes } from './routes/client-routes.ts';
 import { registerDiagnosticRoutes } from './routes/diagnostic-routes.ts';
 import { registerGovernanceRoutes } from './routes/governance-routes.ts';
 import { registerHistoryRoutes } from './routes/history-routes.ts';
+import { registerIbcStateRoutes } from './routes/ibc-state-routes.ts';
 import { registerNodeRoutes } from './routes/node-routes.ts';
 import { registerPageRoutes } from './routes/page-routes.ts';
 import { registerProofRoutes } from './routes/proof-routes.ts';
@@ -95,8 +97,10 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   registerRelayRoutes(app, read, persistence);
   registerGovernanceRoutes(app, parts.database, read, persistence);
   registerServiceRoutes(app, read, persistence);
-  registerProofRoutes(app, persistence, config.max_concurrent_proofs);
-  registerCheckpointRoutes(app, parts, config.max_concurrent_proofs);
+  const proofGate = new Limiter(config.max_concurrent_proofs, 'rpc.max_concurrent_proofs');
+  registerProofRoutes(app, persistence, proofGate);
+  registerCheckpointRoutes(app, parts, proofGate);
+  registerIbcStateRoutes(app, read, persistence, proofGate);
   FastPath.install(app.server, { ...parts, gate, recent, submitter });
   return { app, hub, recent };
 }

@@ -2,6 +2,7 @@ import { blockQueries } from './block-queries.ts';
 import { claimQueries } from './claim-queries.ts';
 import type { Database } from './database.ts';
 import { heightQueries } from './height-queries.ts';
+import { ibcStateQueries } from './ibc/state-queries.ts';
 import { serviceQueries } from './service-queries.ts';
 import { stateQueries } from './state-queries.ts';
 import { transactionQueries } from './transaction-queries.ts';
@@ -20,6 +21,7 @@ export function createQueries(database: Database) {
     ...stateQueries(database, heights),
     ...claimQueries(database),
     ...serviceQueries(database),
+    ibc: ibcStateQueries(database),
   };
 }
 export type Queries = ReturnType<typeof createQueries>;

@@ -102,6 +102,13 @@ export function checkpointJson(signedHeader: Uint8Array): z.infer<typeof checkpo
   };
 }
 
+/** @param height 0 if the newest one was requested */
+export function missingCheckpoint(height: bigint): CodedError {
+  const what = height > 0n ? `complete checkpoint of height ${height}` : 'complete checkpoint';
+  const message = `This node has no ${what}. If the feature ibc is on and the block is committed, retry in a few seconds.`;
+  return new CodedError('CHECKPOINT_NOT_FOUND', message, { height });
+}
+
 export function validatorsJson(height: bigint, set: Uint8Array): z.infer<typeof validatorsResponse> {
   const { members, hash } = decodeCheckpointSet(set);
   const validators = members.map(({ address, pubKey, votingPower }) => ({

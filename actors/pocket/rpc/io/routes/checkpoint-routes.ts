@@ -1,7 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import { CodedError } from '../../../../../runtime/errors.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
@@ -15,11 +14,12 @@ import {
   checkpointResponse,
   evidenceRequest,
   evidenceResponse,
+  missingCheckpoint,
   validatorsJson,
   validatorsRequest,
   validatorsResponse,
 } from '../../core/ibc/checkpoints.ts';
-import { Limiter } from '../../core/limiter.ts';
+import type { Limiter } from '../../core/limiter.ts';
 import { errorResponse } from '../../core/responses.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
@@ -43,9 +43,8 @@ function about(summary: string, body: z.ZodType, response: z.ZodType) {
 }
 
 /** Routes from which a relayer updates another chain's client of this one, and to which it reports a forged header. */
-export function registerCheckpointRoutes(app: FastifyInstance, parts: CheckpointParts, maxRequests: number): void {
+export function registerCheckpointRoutes(app: FastifyInstance, parts: CheckpointParts, gate: Limiter): void {
   const { persistence, checkpointer, utility, networkId, txWindowBlocks } = parts;
-  const gate = new Limiter(maxRequests, 'rpc.max_concurrent_proofs');
 
   app.post<{ Body: z.infer<typeof checkpointRequest> }>(
     '/v1/ibc/checkpoint',
@@ -58,9 +57,7 @@ export function registerCheckpointRoutes(app: FastifyInstance, parts: Checkpoint
       const { signedHeader } = await gate.run(() => persistence.ask('checkpoint', { height }));
       if (signedHeader !== null) return checkpointJson(signedHeader);
       if (height > 0n) checkpointer.tell('want', { height });
-      const what = height > 0n ? `complete checkpoint of height ${height}` : 'complete checkpoint';
-      const message = `This node has no ${what}. If the feature ibc is on and the block is committed, retry in a few seconds.`;
-      throw new CodedError('CHECKPOINT_NOT_FOUND', message, { height });
+      throw missingCheckpoint(height);
     },
   );
   app.post<{ Body: z.infer<typeof validatorsRequest> }>(

@@ -10,7 +10,7 @@ import { type StateProofJson, stateProofJson } from '../../../chain/state/state-
 import { stateProofJsonSchema } from '../../../chain/state/state-proof-schema.ts';
 import { ACTOR_KINDS } from '../../../chain/state/state-values.ts';
 import type { PersistenceProtocol, ProofRequest } from '../../../persistence/protocol.ts';
-import { Limiter } from '../../core/limiter.ts';
+import type { Limiter } from '../../core/limiter.ts';
 import {
   actorHeightRequest,
   addressHeightRequest,
@@ -32,12 +32,7 @@ function about(summary: string, body: z.ZodType) {
 }
 
 /** Routes that prove a value of the state, or its absence, at one of the latest heights. */
-export function registerProofRoutes(
-  app: FastifyInstance,
-  persistence: Peer<PersistenceProtocol>,
-  maxProofs: number,
-): void {
-  const gate = new Limiter(maxProofs, 'rpc.max_concurrent_proofs');
+export function registerProofRoutes(app: FastifyInstance, persistence: Peer<PersistenceProtocol>, gate: Limiter): void {
   const prove = (request: ProofRequest): Promise<StateProofJson> =>
     gate.run(async () => {
       const { tree, key } = request;

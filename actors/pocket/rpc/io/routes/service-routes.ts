@@ -24,7 +24,8 @@ import type { Listed } from '../service-queries.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
 
-function about(tag: string, summary: string, body: z.ZodType, response: z.ZodType) {
+/** The schema of a POST route. */
+export function about(tag: string, summary: string, body: z.ZodType, response: z.ZodType) {
   return { schema: { tags: [tag], summary, body, response: { 200: response, ...FAILURES } } };
 }
 
