@@ -14,6 +14,7 @@ import { Broadcasts } from './views/broadcasts.tsx';
 import { Crash } from './views/crash.tsx';
 import { Blocks, Explore, LatestTransactions } from './views/explore.tsx';
 import { Find } from './views/find.tsx';
+import { Ibc } from './views/ibc.tsx';
 import { Network } from './views/network.tsx';
 import { Node } from './views/node.tsx';
 import { Parameters } from './views/parameters.tsx';
@@ -40,6 +41,7 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   services: Services,
   relays: Relays,
   reports: Reports,
+  ibc: Ibc,
   supply: Supply,
   parameters: Parameters,
   find: Find,

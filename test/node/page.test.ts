@@ -175,7 +175,7 @@ describe('the web page in a browser', { skip }, () => {
 
   test('no view clips its content at 390 px', async () => {
     const views = ['network', 'node', 'broadcasts', 'explore', 'block/2', 'staked/validators', 'supply', 'parameters'];
-    for (const view of [...views, `account/${accounts[1]}`]) {
+    for (const view of [...views, 'ibc', `account/${accounts[1]}`]) {
       await open(view);
       assert.deepEqual(await findCutContent(page), [], view);
     }

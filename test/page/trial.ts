@@ -212,7 +212,7 @@ describe('the web page', { skip }, () => {
             `balances/${validator}`,
           ],
           ...['staked/validators', 'staked/apps', 'staked/servicers', 'relays', 'supply', 'parameters', 'nothing'],
-          ...['staked/gateways', 'services', 'reports', 'broadcasts'],
+          ...['staked/gateways', 'services', 'reports', 'broadcasts', 'ibc'],
         ];
         for (const view of views) {
           await page.goto(`${url}#/${view}`);

@@ -1,6 +1,7 @@
 import type { ReportJson, ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
 import type { BroadcastResponse, BroadcastsResponse } from '../../actors/pocket/rpc/core/broadcasts.ts';
 import type { GovernanceResponse } from '../../actors/pocket/rpc/core/governance.ts';
+import type { SummaryResponse, TokenBalancesResponse } from '../../actors/pocket/rpc/core/ibc/state.ts';
 import type * as live from '../../actors/pocket/rpc/core/live/events.ts';
 import type { ActorStats } from '../../actors/pocket/rpc/core/node-responses.ts';
 import type * as api from '../../actors/pocket/rpc/core/responses.ts';
@@ -20,10 +21,12 @@ export type BroadcastsAnswer = Parsed<BroadcastsResponse>;
 export type PlannedTree = NonNullable<BroadcastsAnswer['tree']>;
 export type Claim = Parsed<api.ClaimResponse>;
 export type Governance = Parsed<GovernanceResponse>;
+export type IbcSummary = Parsed<SummaryResponse>;
 export type Report = Parsed<ReportJson>;
 export type ReportCard = Parsed<ReportCardResponse>;
 export type Service = Parsed<ServiceJson>;
 export type Session = Parsed<api.SessionResponse>;
+export type TokenBalances = Parsed<TokenBalancesResponse>;
 export type Transaction = Parsed<api.TxResponse>;
 
 export type LiveEvent = Parsed<live.LiveEvent>;

@@ -69,7 +69,7 @@ function ClaimTable({ claims }: { claims: readonly Claim[] }) {
                 <Height value={claim.session_height} />
               </td>
               <td class="end">
-                <Amount upokt={claim.amount} />
+                <Amount value={claim.amount} />
               </td>
               <td class="end number" data-label="Settles at block">
                 {claim.proved && <span class="tag up">proved</span>} {formatNumber(claim.settle_height)}

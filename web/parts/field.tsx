@@ -1,11 +1,18 @@
-import { formatNumber } from '../text/format.ts';
+import { formatNsTime, formatNumber } from '../text/format.ts';
 import { fieldName } from '../text/message.ts';
 import { Facts } from './facts.tsx';
 import { Address, Amount, ChainText, Hex } from './values.tsx';
 
-/** The value of a field of any message type. */
-export function Field({ name, value }: { name: string; value: unknown }) {
-  if (name === 'amount' && typeof value === 'string') return <Amount upokt={value} />;
+/** Free text, even if it looks like an address or a hash of this chain. */
+const TEXT_FIELDS = ['service_url', 'name', 'receiver', 'memo'];
+
+/**
+ * The value of a field of any message type.
+ * @param denom the token of the message's amount
+ */
+export function Field({ name, value, denom }: { name: string; value: unknown; denom?: string | undefined }) {
+  if (name === 'amount' && typeof value === 'string') return <Amount value={value} denom={denom} />;
+  if (name === 'timeout_ns' && typeof value === 'string') return <>{formatNsTime(value)}</>;
   if (Array.isArray(value)) return <ChainText value={value.map(formatItem).join(', ')} />;
   if (typeof value === 'object' && value !== null) {
     const fields = Object.entries(value);
@@ -15,8 +22,7 @@ export function Field({ name, value }: { name: string; value: unknown }) {
   }
   if (typeof value === 'number') return <>{formatNumber(value)}</>;
   const text = String(value);
-  // A URL or a name is free text, even if it looks like an address.
-  if (name === 'service_url' || name === 'name') return <ChainText value={text} />;
+  if (TEXT_FIELDS.includes(name)) return <ChainText value={text} />;
   if (/^[0-9a-f]{40}$/.test(text)) return <Address value={text} isWhole />;
   if (/^[0-9a-f]{64,}$/.test(text)) return <Hex value={text} what={fieldName(name).toLowerCase()} isWhole />;
   return <ChainText value={text} />;

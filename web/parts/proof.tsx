@@ -53,7 +53,7 @@ function Evidence({ proof, proven }: { proof: ProofDocument; proven: VerifiedBal
       </h2>
       <ol>
         <li>
-          <Amount upokt={proven.amount} /> is in the account trie <Hex value={proven.root} what="account trie root" />
+          <Amount value={proven.amount} /> is in the account trie <Hex value={proven.root} what="account trie root" />
         </li>
         <li>
           which is part of the state <Hex value={proven.state_hash} what="state hash" />

@@ -101,7 +101,7 @@ function Earnings({ earnings: { settled, sessions } }: { earnings: NonNullable<S
         <h2>Earnings</h2>
         <p class="soft">
           Relays settled: {formatNumber(settled.relays)}, lost: {formatNumber(settled.lost)}. Paid:{' '}
-          <Amount upokt={settled.paid} />
+          <Amount value={settled.paid} />
         </p>
       </header>
       <Table headings={['Session start', 'Service', 'Servicer', 'Application', 'State']} figures={['Relays', 'Amount']}>
@@ -126,7 +126,7 @@ function Earnings({ earnings: { settled, sessions } }: { earnings: NonNullable<S
               {formatNumber(relays)}
             </td>
             <td class="end">
-              <Amount upokt={upokt} />
+              <Amount value={upokt} />
             </td>
           </tr>
         ))}

@@ -12,6 +12,7 @@ const SECTIONS = [
   ['Fishermen', 'staked', 'fishermen'],
   ['Services', 'services', ''],
   ['Report cards', 'reports', ''],
+  ['IBC', 'ibc', ''],
   ['Supply', 'supply', ''],
   ['Parameters', 'parameters', ''],
 ] as const;

@@ -61,17 +61,13 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
 function Sum({ transaction, of }: { transaction: Transaction; of: string | undefined }) {
   const { message } = transaction.tx.txMsg;
   if (!('amount' in message)) return <span class="soft">{UNKNOWN}</span>;
-  if (transaction.result_code !== 0)
-    return (
-      <s>
-        <Amount upokt={message.amount} />
-      </s>
-    );
+  const amount = <Amount value={message.amount} denom={'denom' in message ? message.denom : undefined} />;
+  if (transaction.result_code !== 0) return <s>{amount}</s>;
   const isReceived = of !== undefined && transaction.recipient_addr === of && transaction.signer_addr !== of;
   return (
     <span class={isReceived ? 'received' : undefined}>
       {isReceived && '+'}
-      <Amount upokt={message.amount} />
+      {amount}
     </span>
   );
 }

@@ -56,13 +56,17 @@ export function Height({ value }: { value: number | bigint }) {
   );
 }
 
-/** @param upokt as returned by the API. This is the value that is copied, because commands take uPOKT */
-export function Amount({ upokt }: { upokt: string }) {
-  const text = formatPokt(upokt);
+/**
+ * uPOKT is shown as POKT. A voucher is shown in its smallest unit, because only its own chain knows its decimals.
+ * @param value as returned by the API. This is what is copied, because commands take the smallest unit
+ */
+export function Amount({ value, denom = 'upokt' }: { value: string; denom?: string | undefined }) {
+  const isNative = denom === 'upokt';
+  const text = isNative ? formatPokt(value) : formatNumber(BigInt(value));
   return (
     <span class="amount number" style={{ '--characters': text.length }}>
-      {text} <small>POKT</small>
-      <Copy value={upokt} what="amount in uPOKT" />
+      {text} {isNative ? <small>POKT</small> : <small title={denom}>{shortenHex(denom)}</small>}
+      <Copy value={value} what={isNative ? 'amount in uPOKT' : 'amount'} />
     </span>
   );
 }

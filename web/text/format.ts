@@ -68,6 +68,11 @@ export function formatDateTime(atMs: number): string {
   return dateAndTime.format(atMs);
 }
 
+/** @param ns since 1970, in base 10 */
+export function formatNsTime(ns: string): string {
+  return formatDateTime(Number(BigInt(ns) / 1_000_000n));
+}
+
 export function formatTime(atMs: number): string {
   return timeOfDay.format(atMs);
 }

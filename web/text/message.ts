@@ -20,6 +20,8 @@ const NAMES: Readonly<Record<string, string>> = {
   Upgrade: 'Protocol upgrade',
   Feature: 'Feature switch',
   DaoTreasury: 'DAO treasury',
+  Transfer: 'IBC transfer',
+  Ibc: 'IBC messages',
 };
 
 export function messageName(type: string): string {
@@ -30,6 +32,7 @@ export function messageName(type: string): string {
 /** The display name of an API field: `from_addr` becomes `From address`. */
 export function fieldName(field: string): string {
   const words = field
+    .replace(/_ns$/, '')
     .replaceAll('_', ' ')
     .replaceAll(/\baddr\b/g, 'address')
     .replaceAll(/\burl\b/g, 'URL');

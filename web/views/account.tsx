@@ -14,6 +14,7 @@ import { StakingStatus } from '../parts/staking-status.tsx';
 import { Title } from '../parts/title.tsx';
 import { Transactions } from '../parts/transactions.tsx';
 import { Address, Amount, ChainText, Height, Hex } from '../parts/values.tsx';
+import { Vouchers } from '../parts/vouchers.tsx';
 import { formatNumber, formatPokt, UNKNOWN } from '../text/format.ts';
 
 const LINES = 25;
@@ -38,9 +39,10 @@ export function Account({ id: address, page }: Route) {
         {({ balances, total_pages, pruned_below }) => (
           <>
             <p class="huge">
-              <Amount upokt={balances[0]?.amount ?? '0'} />
+              <Amount value={balances[0]?.amount ?? '0'} />
             </p>
             <Proof address={address} />
+            <Vouchers address={address} />
             {ROLES.map(([route, name]) => (
               <Role key={route} route={route} name={name} address={address} />
             ))}
@@ -103,7 +105,7 @@ function BalanceTable({ balances, isEnd }: { balances: readonly Balance[]; isEnd
                 <Change from={balances[i + 1]?.amount ?? (isEnd ? '0' : null)} to={amount} />
               </td>
               <td class="end" data-label="Balance">
-                <Amount upokt={amount} />
+                <Amount value={amount} />
               </td>
             </tr>
           ))}
@@ -167,7 +169,7 @@ function Role({ route, name, address }: { route: string; name: string; address: 
       </header>
       <Facts
         facts={[
-          ['Stake', <Amount key="stake" upokt={actor.staked_amount} />],
+          ['Stake', <Amount key="stake" value={actor.staked_amount} />],
           ['Service URL', <ChainText key="url" value={actor.service_url || 'none'} />],
           ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],
           ['Output address', <Address key="output" value={actor.output_addr} isWhole />],

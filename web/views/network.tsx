@@ -160,7 +160,7 @@ function ValidatorRow({ validator, seen }: { validator: Actor; seen: typeof bloc
         <Address value={validator.address} /> {state && <span class="tag warn">{state}</span>}
       </td>
       <td class="wide end">
-        <Amount upokt={validator.staked_amount} />
+        <Amount value={validator.staked_amount} />
       </td>
       <td class="parts">
         <svg viewBox={`0 0 ${Math.max(parts.length, 1) * 10 - 2} 20`} preserveAspectRatio="none" aria-hidden="true">

@@ -60,7 +60,7 @@ function ActorTable({ actors }: { actors: readonly Actor[] }) {
                 <Address value={actor.address} />
               </td>
               <td class="end">
-                <Amount upokt={actor.staked_amount} />
+                <Amount value={actor.staked_amount} />
               </td>
               <td>
                 <StakingStatus actor={actor} />
@@ -96,7 +96,7 @@ export function Supply() {
           return (
             <>
               <p class="huge number">
-                <Amount upokt={String(total)} />
+                <Amount value={String(total)} />
               </p>
               <div class="scroll">
                 <table class="cards">
@@ -114,7 +114,7 @@ export function Supply() {
                         <tr key={address}>
                           <td>{name}</td>
                           <td class="end">
-                            <Amount upokt={amount} />
+                            <Amount value={amount} />
                           </td>
                           <td class="wide share">
                             <meter min={0} max={1} value={share} aria-label={`Share of ${name}`} />

@@ -4,6 +4,7 @@ import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { Facts } from '../parts/facts.tsx';
 import { Field } from '../parts/field.tsx';
+import { IbcMessages } from '../parts/ibc-messages.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Amount, ChainText, Height, Hex } from '../parts/values.tsx';
@@ -24,10 +25,13 @@ export function Transaction({ id }: Route) {
 }
 
 function Contents({ transaction }: { transaction: TransactionAnswer }) {
-  const { height, index, result_code, error, tx } = transaction;
+  const { height, index, result_code, error, created, tx } = transaction;
   const { fee, message, nonce, signature, valid_until_height } = tx.txMsg;
-  // The amount and its unit are shown as one field.
-  const fields = Object.entries(message).filter(([field]) => field !== 'denom');
+  const denom = 'denom' in message ? message.denom : undefined;
+  // An amount is shown with its unit, but the name of a voucher is shortened there.
+  const fields = Object.entries(message).filter(
+    ([field]) => field !== 'messages' && (field !== 'denom' || denom !== 'upokt'),
+  );
   return (
     <>
       {result_code !== 0 && (
@@ -39,8 +43,12 @@ function Contents({ transaction }: { transaction: TransactionAnswer }) {
         </div>
       )}
       <Facts
-        facts={fields.map(([field, value]) => [fieldName(field), <Field key={field} name={field} value={value} />])}
+        facts={fields.map(([field, value]) => [
+          fieldName(field),
+          <Field key={field} name={field} value={value} denom={denom} />,
+        ])}
       />
+      {'messages' in message && <IbcMessages messages={message.messages} />}
       <section>
         <h2>Details</h2>
         <Facts
@@ -52,7 +60,8 @@ function Contents({ transaction }: { transaction: TransactionAnswer }) {
                 <Height value={height} />, index {formatNumber(index)}
               </span>,
             ],
-            ['Fee', <Amount key="fee" upokt={fee.amount} />],
+            ...(created ? [['Created', <ChainText key="created" value={created.join(', ')} />] as const] : []),
+            ['Fee', <Amount key="fee" value={fee.amount} />],
             ['Valid until block', formatNumber(valid_until_height)],
             ['Nonce', <ChainText key="nonce" value={nonce} />],
             ['Public key', <Hex key="key" value={signature.public_key} what="public key" isWhole />],

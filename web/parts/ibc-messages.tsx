@@ -1,0 +1,38 @@
+import type { Transaction } from '../data/api-types.ts';
+import { formatNumber } from '../text/format.ts';
+import { Facts } from './facts.tsx';
+import { ChainText } from './values.tsx';
+
+type Messages = Extract<Transaction['tx']['txMsg']['message'], { readonly messages: unknown }>['messages'];
+
+/** The messages that a relayer's transaction carries, in order. Their proofs and headers are left out. */
+export function IbcMessages({ messages }: { messages: Messages }) {
+  return (
+    <>
+      {messages.map((message, index) => (
+        <section key={index}>
+          <h2>
+            {index + 1}. {message.type_url.replace(/^.*\.Msg/, '')}
+          </h2>
+          <Facts facts={describe(message).map(([name, text]) => [name, <ChainText key={name} value={text} />])} />
+        </section>
+      ))}
+    </>
+  );
+}
+
+function describe({ id, packet, value }: Messages[number]): [string, string][] {
+  const { amount, path, sender, receiver, memo } = packet?.transfer ?? {};
+  const facts = {
+    ID: id,
+    Packet: packet && `${packet.sequence}, from ${packet.source_channel} to ${packet.destination_channel}`,
+    Data: packet?.transfer === null ? 'not a valid transfer' : undefined,
+    Amount: amount && formatNumber(BigInt(amount)),
+    Path: path,
+    Sender: sender,
+    Receiver: receiver,
+    Memo: memo,
+    Size: `${formatNumber(value.length / 2)} bytes`,
+  };
+  return Object.entries(facts).filter((fact): fact is [string, string] => Boolean(fact[1]));
+}

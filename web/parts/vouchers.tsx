@@ -1,0 +1,37 @@
+import { useState } from 'preact/hooks';
+import { useQuery } from '../data/api.ts';
+import type { TokenBalances } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
+import { Table } from './table.tsx';
+import { Amount, ChainText } from './values.tsx';
+
+const LINES = 25;
+
+/** The tokens of other chains that an account holds. It shows nothing if there are none. */
+export function Vouchers({ address }: { address: string }) {
+  const [cursor, setCursor] = useState<string>();
+  const request = { address, cursor, limit: LINES };
+  const { value } = useQuery<TokenBalances>('v1/query/token_balances', request, refreshCount.value);
+  const vouchers = value?.balances.filter(({ denom }) => denom !== 'upokt') ?? [];
+  if (vouchers.length === 0 && cursor === undefined) return null;
+  return (
+    <section>
+      <header class="title">
+        <h2>IBC vouchers</h2>
+        {(cursor ?? value?.next_cursor) !== undefined && (
+          <button type="button" onClick={() => setCursor(value?.next_cursor)}>
+            {value?.next_cursor === undefined ? 'First page' : 'Next page'}
+          </button>
+        )}
+      </header>
+      <Table
+        rows={vouchers}
+        keyOf={({ denom }) => denom}
+        columns={[
+          { name: 'Path', class: 'written', cell: ({ path }) => <ChainText value={path} /> },
+          { name: 'Balance', class: 'end', cell: ({ amount, denom }) => <Amount value={amount} denom={denom} /> },
+        ]}
+      />
+    </section>
+  );
+}

@@ -1,0 +1,123 @@
+import { useQuery } from '../data/api.ts';
+import type { IbcSummary } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
+import { Empty, QueryResult } from '../parts/query-result.tsx';
+import { type Column, Table } from '../parts/table.tsx';
+import { Title } from '../parts/title.tsx';
+import { Address, Amount, ChainText, Height } from '../parts/values.tsx';
+import { formatDateTime, formatNsTime, formatNumber, UNKNOWN } from '../text/format.ts';
+
+const LINES = 100;
+
+type List = 'channels' | 'clients' | 'packets' | 'escrows' | 'denoms';
+type Columns<L extends List> = readonly Column<IbcSummary[L][number]>[];
+
+const STATUS_TAGS = { active: 'tag up', expired: 'tag down', frozen: 'tag down', replaced: 'tag' };
+
+const CHANNEL = { name: 'Channel', cell: (row: { channel_id: string }) => <code>{row.channel_id}</code> };
+const CLIENT = { name: 'Client', cell: (row: { client_id: string }) => <code>{row.client_id}</code> };
+const CHAIN = {
+  name: 'Chain',
+  class: 'written',
+  cell: (row: { chain_id: string }) => <ChainText value={row.chain_id} />,
+};
+const PATH = { name: 'Path', class: 'written', cell: (row: { path: string }) => <ChainText value={row.path} /> };
+const AMOUNT = {
+  name: 'Amount',
+  class: 'end',
+  cell: (row: { amount: string; denom: string }) => <Amount value={row.amount} denom={row.denom} />,
+};
+
+const CHANNELS: Columns<'channels'> = [
+  CHANNEL,
+  { name: 'State', cell: ({ state }) => <span class={state === 'OPEN' ? 'tag up' : 'tag warn'}>{state}</span> },
+  CHAIN,
+  {
+    name: 'Other end',
+    class: 'written',
+    cell: (row) => <ChainText value={`${row.counterparty_port_id}/${row.counterparty_channel_id || UNKNOWN}`} />,
+  },
+  CLIENT,
+  { name: 'Open packets', class: 'end number', cell: ({ open_packets }) => formatNumber(open_packets) },
+];
+
+const CLIENTS: Columns<'clients'> = [
+  CLIENT,
+  {
+    name: 'Status',
+    cell: ({ status, substitute }) => (
+      <span class={STATUS_TAGS[status]}>{substitute === null ? status : `replaced by ${substitute}`}</span>
+    ),
+  },
+  CHAIN,
+  { name: 'Latest height', class: 'end number', cell: (row) => formatNumber(BigInt(row.latest_height)) },
+  { name: 'Expires', class: 'end number', cell: ({ expires_at_ms }) => formatDateTime(expires_at_ms) },
+];
+
+const PACKETS: Columns<'packets'> = [
+  CHANNEL,
+  { name: 'Sequence', class: 'end number', cell: ({ sequence }) => formatNumber(BigInt(sequence)) },
+  { name: 'Block', class: 'wide end', cell: ({ height }) => <Height value={height} /> },
+  { name: 'From', cell: ({ sender }) => <Address value={sender} /> },
+  { name: 'To', class: 'written', cell: ({ receiver }) => <ChainText value={receiver} /> },
+  { name: 'Timeout', class: 'number', cell: ({ timeout_ns }) => formatNsTime(timeout_ns) },
+  AMOUNT,
+];
+
+const ESCROWS: Columns<'escrows'> = [CHANNEL, PATH, AMOUNT];
+
+const DENOMS: Columns<'denoms'> = [
+  PATH,
+  { name: 'Supply', class: 'end', cell: ({ supply, denom }) => <Amount value={supply} denom={denom} /> },
+];
+
+/** The links to other chains, and the tokens that are on their way or have crossed. */
+export function Ibc() {
+  const answer = useQuery<IbcSummary>('v1/ibc/summary', { limit: LINES }, refreshCount.value);
+  return (
+    <>
+      <Title>IBC</Title>
+      <QueryResult answer={answer} what="IBC state">
+        {(summary) =>
+          summary.clients.length === 0 ? (
+            <Empty>
+              This network has no link to another chain. Create one with <code>potoroo ibc link</code>.
+            </Empty>
+          ) : (
+            <Lists {...summary} />
+          )
+        }
+      </QueryResult>
+    </>
+  );
+}
+
+function Lists({ truncated, channels, clients, packets, escrows, denoms }: IbcSummary) {
+  return (
+    <>
+      <p class="lead">
+        Anyone can open a channel and give its chain any name, so identify a token by its path.
+        {truncated && ` Each list shows only its first ${LINES} items.`}
+      </p>
+      <Section title="Channels" rows={channels} columns={CHANNELS} keyOf={(row) => row.channel_id} />
+      <Section title="Clients" rows={clients} columns={CLIENTS} keyOf={(row) => row.client_id} />
+      <Section
+        title="Open packets"
+        rows={packets}
+        columns={PACKETS}
+        keyOf={(row) => `${row.channel_id}/${row.sequence}`}
+      />
+      <Section title="Escrows" rows={escrows} columns={ESCROWS} keyOf={(row) => `${row.channel_id}/${row.denom}`} />
+      <Section title="Vouchers" rows={denoms} columns={DENOMS} keyOf={(row) => row.denom} />
+    </>
+  );
+}
+
+function Section<Row>({ title, ...table }: { title: string } & Parameters<typeof Table<Row>>[0]) {
+  return (
+    <section>
+      <h2>{title}</h2>
+      {table.rows.length === 0 ? <Empty>No {title.toLowerCase()}.</Empty> : <Table {...table} />}
+    </section>
+  );
+}
