@@ -22,7 +22,7 @@ import { healthyPeers, startNode } from './testing/node.ts';
 let pair: ReplicaPair;
 let chain: TestActor;
 before(async () => {
-  pair = await startReplicaPair({ max_standby_streaming_delay: '0' });
+  pair = await startReplicaPair();
   await setSynchronous('*');
   chain = await startActor(pair.primaryUrl);
   await advance(chain);
@@ -129,6 +129,13 @@ test('a block that the standby shows before the primary does is not reported', a
 });
 
 test('a query that a recovery conflict cancels runs again on the primary', async (t) => {
+  // Only here, and not 0: the test's own statements would be cancelled too.
+  const setDelay = async (delay: string): Promise<void> => {
+    await onStandby(`alter system set max_standby_streaming_delay = '${delay}'`);
+    await onStandby('select pg_reload_conf()');
+  };
+  await setDelay('1s');
+  t.after(() => setDelay('30s'));
   const { read, fallbacks } = await open(t);
   const answer = read(
     (sql) => sql`select pg_sleep(case when pg_is_in_recovery() then 20 else 0 end), count(*) from pool`,

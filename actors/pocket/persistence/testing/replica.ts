@@ -20,11 +20,10 @@ export interface ReplicaPair {
   stop(): Promise<void>;
 }
 
-/** @param common settings of both servers */
-export async function startReplicaPair(common: Readonly<Record<string, string>> = {}): Promise<ReplicaPair> {
+export async function startReplicaPair(): Promise<ReplicaPair> {
   const [primaryPort, standbyPort] = [await findFreePort(), await findFreePort()];
   const settings = (port: number): Record<string, string> => {
-    return { ...common, listen_addresses: '127.0.0.1', port: String(port), wal_level: 'replica', max_wal_senders: '2' };
+    return { listen_addresses: '127.0.0.1', port: String(port), wal_level: 'replica', max_wal_senders: '2' };
   };
   const [first, second] = [await testServer(settings(primaryPort)), await testServer()];
   await Promise.all([first.embedded.stop(), second.embedded.stop()]);
