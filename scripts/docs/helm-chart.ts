@@ -33,6 +33,8 @@ const key = z.strictObject({ secret: name, encrypted: z.boolean().optional(), se
 const role = z.strictObject({
   config,
   env: z.array(z.strictObject({ name, value: z.string().optional(), valueFrom: kubernetesObject.optional() })),
+  extraVolumes: z.array(kubernetesObject),
+  extraVolumeMounts: z.array(kubernetesObject),
   resources: z.strictObject({ requests: kubernetesObject.optional(), limits: kubernetesObject.optional() }),
   podAnnotations: strings,
   nodeSelector: strings,

@@ -31,7 +31,7 @@ async function main(names: readonly string[]): Promise<number> {
     return 2;
   }
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-k8s-'));
-  // Under root, the embedded databases run as another user.
+  // Under root, pods run as another user.
   chmodSync(directory, 0o755);
   console.log(`Logs are in ${directory}, which is removed if the test passes.`);
   const cluster = await step('start the control plane', () => startCluster(directory));

@@ -57,6 +57,9 @@ validator:
   config: {}
   # Environment variables, such as POTOROO_… settings that come from a Secret.
   env: []
+  # For certificates, and for secrets that POTOROO_…__FILE variables name.
+  extraVolumes: []
+  extraVolumeMounts: []
   resources:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 2Gi }
@@ -72,6 +75,8 @@ fullNode:
   storage: 10Gi
   config: {}
   env: []
+  extraVolumes: []
+  extraVolumeMounts: []
   resources:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 2Gi }
@@ -90,6 +95,8 @@ servicer:
   # Backends go here: {servicer: {services: {"0021": {url: "http://geth:8545"}}}}. A DevNet also serves its own API as 0001.
   config: {}
   env: []
+  extraVolumes: []
+  extraVolumeMounts: []
   resources:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 1Gi }
@@ -111,6 +118,8 @@ gateway:
     annotations: {}
   config: {}
   env: []
+  extraVolumes: []
+  extraVolumeMounts: []
   resources:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 1Gi }

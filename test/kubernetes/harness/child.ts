@@ -6,6 +6,8 @@ export interface Command {
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly cwd: string;
+  /** The user and group ID. Default: those of this process. */
+  readonly user?: number | undefined;
 }
 
 /** The shell's exit code of a process that was killed. */
@@ -23,9 +25,16 @@ export class Child {
   readonly exited: Promise<number>;
   readonly #process: ChildProcess;
 
-  constructor({ program, args, env, cwd }: Command, logFile: string) {
+  constructor({ program, args, env, cwd, user }: Command, logFile: string) {
     const log = openSync(logFile, 'a');
-    this.#process = spawn(program, args, { env, cwd, detached: true, stdio: ['ignore', log, log] });
+    this.#process = spawn(program, args, {
+      env,
+      cwd,
+      uid: user,
+      gid: user,
+      detached: true,
+      stdio: ['ignore', log, log],
+    });
     closeSync(log);
     live.add(this);
     this.exited = new Promise<number>((resolve) => {

@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import type { KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
+import type { ApiAccess, KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
 import { until } from '../../support/command.ts';
 import { startControlPlane } from './control-plane.ts';
 import { Kubelet } from './kubelet.ts';
+import { findPodUser } from './pod-user.ts';
 
 const PROGRAMS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm'];
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
@@ -14,6 +15,7 @@ const DELETE_MS = 180_000;
 export interface Cluster {
   /** With an administrator's rights. */
   readonly api: KubernetesApi;
+  readonly access: ApiAccess;
   readonly kubelet: Kubelet;
   readonly kubeconfig: string;
   /** For scratch files. It also has all logs. */
@@ -36,7 +38,7 @@ export function findMissingPrograms(): string[] {
 export async function startCluster(directory: string): Promise<Cluster> {
   const controlPlane = await startControlPlane(directory);
   const { api, access, kubeconfig } = controlPlane;
-  const kubelet = new Kubelet({ api, access, directory, dnsFile: join(directory, 'dns.json') });
+  const kubelet = new Kubelet({ api, access, directory, dnsFile: join(directory, 'dns.json'), podUser: findPodUser() });
   // Nothing else is inherited, so that neither tool can reach the user's own cluster.
   const env = { PATH: process.env.PATH, HOME: directory, KUBECONFIG: kubeconfig };
   const run = (program: string, args: readonly string[], input = ''): Promise<string> =>
@@ -49,6 +51,7 @@ export async function startCluster(directory: string): Promise<Cluster> {
     });
   return {
     api,
+    access,
     kubelet,
     kubeconfig,
     directory,

@@ -5,6 +5,7 @@ import { BIN } from '../../support/command.ts';
 import type { Command } from './child.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
 import type { Container, EnvVar, KeyRef, Metadata, Pod, Projection, Selection, Volume } from './objects.ts';
+import { createVolumeDirectory } from './pod-user.ts';
 
 /** Turns a container's specification into a local command, with directories in place of its volumes. */
 
@@ -20,6 +21,7 @@ export interface NodeContext {
   readonly access: Pick<ApiAccess, 'url' | 'ca'>;
   readonly directory: string;
   readonly dnsFile: string;
+  readonly podUser: number | undefined;
 }
 
 /** A pod, and what the stand-in has assigned to it. */
@@ -55,6 +57,7 @@ export async function prepareContainer(node: NodeContext, sandbox: Sandbox, cont
     program: process.execPath,
     args: ['--import', PRELOAD, entryPointOf(container.image)!, ...(container.args ?? []).map(expand).map(local)],
     cwd: sandbox.directory,
+    user: node.podUser,
     env: {
       PATH: process.env.PATH,
       HOME: sandbox.directory,
@@ -82,7 +85,7 @@ function toLocalPath(text: string, mounts: ReadonlyMap<string, string>): string 
 /** Client libraries read the token from a fixed path, which cannot be mounted here. They get it through KUBECONFIG instead. */
 function apiEnvironment({ access }: NodeContext, sandbox: Sandbox, account: string | undefined): NodeJS.ProcessEnv {
   if (account === undefined) return {};
-  const kubeconfig = join(sandbox.directory, 'kubeconfig');
+  const kubeconfig = join(account, 'kubeconfig');
   const token = readFileSync(join(account, 'token'), 'utf8');
   writeKubeconfig(kubeconfig, { ...access, token }, sandbox.pod.metadata.namespace);
   const { hostname, port } = new URL(access.url);
@@ -116,7 +119,7 @@ async function mountVolume(node: NodeContext, sandbox: Sandbox, volume: Volume):
     const { metadata } = await read<{ metadata: Metadata }>(node, sandbox, 'persistentvolumeclaims', claim.claimName);
     directory = join(node.directory, 'claims', metadata.uid.slice(0, 8));
   }
-  mkdirSync(directory, { recursive: true });
+  createVolumeDirectory(directory, node.podUser);
   if (claim || volume.emptyDir) return directory;
   const sources = projected?.sources ?? [{ secret: secret && { ...secret, name: secret.secretName }, configMap }];
   const mode = (projected ?? secret ?? configMap)?.defaultMode ?? 0o644;
@@ -127,12 +130,12 @@ async function mountVolume(node: NodeContext, sandbox: Sandbox, volume: Volume):
   return directory;
 }
 
-/** In a cluster, root owns these files and the pod reads them through its group. Another owner must not share them with a group. */
+/** In a cluster, root owns these files and the pod reads them through its group. Other users of this machine must not. */
 function writeMounted(path: string, content: string | Buffer, mode: number): void {
   rmSync(path, { force: true });
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, content);
-  chmodSync(path, process.getuid!() === 0 ? mode : mode & ~0o070);
+  chmodSync(path, process.getuid!() === 0 ? mode & 0o770 : mode & 0o700);
 }
 
 type File = readonly [path: string, content: string | Buffer];

@@ -11,5 +11,5 @@ export function writeKubeconfig(path: string, { url, ca, token }: ApiAccess, nam
     contexts: [{ name, context: { cluster: name, user: name, namespace } }],
     'current-context': name,
   };
-  writeFileSync(path, JSON.stringify(config), { mode: 0o600 });
+  writeFileSync(path, JSON.stringify(config), { mode: 0o640 });
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 import { ROOT } from '../../support/pages.ts';
 import type { Cluster } from '../harness/cluster.ts';
 
@@ -10,8 +11,10 @@ export const CHART = join(ROOT, 'deploy/helm/potoroo');
 
 const ADDRESS = 'ab'.repeat(20);
 const EXPOSED = { type: 'LoadBalancer', annotations: { 'example.org/pool': 'public' } };
-const PLACEMENT = {
+const POD_SETTINGS = {
   env: [{ name: 'POTOROO_LOG__LEVEL', valueFrom: { configMapKeyRef: { name: 'settings', key: 'level' } } }],
+  extraVolumes: [{ name: 'tls', secret: { secretName: 'tls' } }],
+  extraVolumeMounts: [{ name: 'tls', mountPath: '/etc/tls' }],
   podAnnotations: { 'example.org/team': 'chain' },
   nodeSelector: { disk: 'ssd' },
   tolerations: [{ key: 'dedicated', operator: 'Exists' }],
@@ -23,7 +26,7 @@ const VALID: Readonly<Record<string, object>> = {
   'every setting of a DevNet': {
     fullnameOverride: 'n'.repeat(38),
     devnet: { validators: 10, servicers: 3, chainId: 'a', accounts: [ADDRESS], genesis: { params: { x: 1 } } },
-    validator: PLACEMENT,
+    validator: POD_SETTINGS,
     fullNode: { replicas: 0 },
     podDisruptionBudget: { enabled: false },
   },
@@ -38,18 +41,18 @@ const VALID: Readonly<Record<string, object>> = {
     },
     config: { log: { level: 'warn' } },
     validator: {
-      ...PLACEMENT,
+      ...POD_SETTINGS,
       keys: [{ secret: 'v'.repeat(52), encrypted: true, announce: 'v.example.org:42069', service: EXPOSED }],
       databaseSecret: 'database',
     },
-    fullNode: { ...PLACEMENT, replicas: 3, databaseSecret: 'database', affinity: { podAffinity: {} } },
+    fullNode: { ...POD_SETTINGS, replicas: 3, databaseSecret: 'database', affinity: { podAffinity: {} } },
     servicer: {
-      ...PLACEMENT,
+      ...POD_SETTINGS,
       keys: [{ secret: 'servicer', encrypted: true, service: EXPOSED }],
       readinessService: '0021',
       config: { servicer: { services: { '0021': { url: 'http://geth:8545' } }, drain_timeout_ms: 100_000 } },
     },
-    gateway: { ...PLACEMENT, replicas: 2, key: { secret: 'gateway', encrypted: true }, service: EXPOSED },
+    gateway: { ...POD_SETTINGS, replicas: 2, key: { secret: 'gateway', encrypted: true }, service: EXPOSED },
     rpc: { service: { type: 'NodePort' } },
     persistence: { storageClass: 'fast', accessMode: 'ReadWriteOnce' },
     monitoring: { serviceMonitor: { enabled: true, labels: { release: 'metrics' } }, dashboards: { enabled: true } },
@@ -106,13 +109,21 @@ export function valuesOption({ directory }: Cluster, values: object): string {
   return `--values=${file}`;
 }
 
+/** The examples in the manual. Each builds on those before it. */
+function documentedValues(): object[] {
+  const page = readFileSync(join(ROOT, 'docs/operate/kubernetes.md'), 'utf8');
+  const examples = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text]) => parse(text!));
+  assert.ok(examples.length > 0);
+  return examples.map((_, index) => Object.assign({}, ...examples.slice(0, index + 1)));
+}
+
 /** Lints the chart and has the API server validate what it renders. Pod Security reports through warnings, so they are errors. */
 export async function checkValidValues(cluster: Cluster, namespace: string): Promise<void> {
   const apply = ['apply', '-n', namespace, '--dry-run=server', '--validate=strict', '--warnings-as-errors', '-f', '-'];
   await cluster.kubectl(['apply', '-f', '-'], JSON.stringify(SERVICE_MONITOR_CRD));
   await cluster.kubectl(['wait', '--for=condition=Established', `crd/${SERVICE_MONITOR_CRD.metadata.name}`]);
   let rendered = '';
-  for (const values of Object.values(VALID)) {
+  for (const values of [...documentedValues(), ...Object.values(VALID)]) {
     await cluster.helm(['lint', '--strict', CHART, valuesOption(cluster, values)]);
     rendered = await cluster.helm(['template', 'potoroo', CHART, '-n', namespace, valuesOption(cluster, values)]);
     await cluster.kubectl(apply, rendered);

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { rootCertificates } from 'node:tls';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { connect, testServer } from '../../../actors/pocket/persistence/testing/harness.ts';
 import { hashGenesisText } from '../../../cli/commands/init/genesis.ts';
+import { KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
 import { newDevnetKey } from '../../../config/devnet.ts';
 import { order, until } from '../../support/command.ts';
 import type { Cluster } from '../harness/cluster.ts';
@@ -23,6 +25,12 @@ interface Stored {
   readonly data: Readonly<Record<string, string>>;
 }
 
+interface Header {
+  readonly network_id: string;
+  readonly block_hash: string;
+  readonly proposer_addr: string;
+}
+
 export async function chartScenario(cluster: Cluster): Promise<void> {
   await cluster.createNamespace(DEVNET);
   await step('lint, and a strict dry run on the server', () => checkValidValues(cluster, DEVNET));
@@ -31,11 +39,13 @@ export async function chartScenario(cluster: Cluster): Promise<void> {
   await step('the validators make blocks, and the full node follows', () => checkBlocks(cluster));
   await step('a relay passes through the gateway and the servicer', () => checkRelay(cluster));
   await step('each pod has only its own key, and no rights', () => checkIsolation(cluster));
+  await step('the API client reports a missing right and an untrusted server', () => checkApiErrors(cluster));
   await step('a drain may evict one validator at a time', () => checkBudget(cluster));
   await step('a killed validator is restarted, and signs again', () => checkRestart(cluster));
   await step('an upgrade keeps the keys and the chain', () => checkUpgrade(cluster));
   await step('a second release joins with its own key and an external database', () => checkJoin(cluster));
   await cluster.deleteNamespace(DEVNET);
+  await step('a new installation continues the chain of an uninstalled one', () => checkReinstall(cluster));
 }
 
 /** Installs or upgrades the release, and waits until its pods are ready. */
@@ -75,6 +85,19 @@ async function checkIsolation(cluster: Cluster): Promise<void> {
     assert.ok(!volumes.some(({ projected }) => projected), `${name} has a service account token`);
   }
   assert.equal(await cluster.kubectl(['get', 'roles,rolebindings', '-n', DEVNET, '-o', 'name']), '');
+}
+
+async function checkApiErrors({ access, kubectl }: Cluster): Promise<void> {
+  const token = (await kubectl(['create', 'token', 'default', '-n', DEVNET])).trim();
+  const cases = [
+    [{ token }, { code: 'KUBERNETES_REFUSED', message: /403.*cannot get resource "secrets"/ }],
+    [{ ca: rootCertificates[0]! }, { code: 'KUBERNETES_UNREACHABLE', message: /certificate/ }],
+  ] as const;
+  for (const [change, error] of cases) {
+    const api = new KubernetesApi({ ...access, ...change });
+    await assert.rejects(api.get(`/api/v1/namespaces/${DEVNET}/secrets/potoroo-owner`), error);
+    await api.close();
+  }
 }
 
 async function checkBudget({ api }: Cluster): Promise<void> {
@@ -145,7 +168,7 @@ async function checkJoin(cluster: Cluster): Promise<void> {
     );
     await stake(cluster, key.publicKey, alice.announce);
     await awaitProposal(cluster, key.address);
-    assert.ok(Number((await sql`select max(height) as height from blocks`)[0]!.height) > 0);
+    assert.ok(Number((await sql`select max(height) as height from v_blocks`)[0]!.height) > 0);
 
     const validatorUid = () => kubelet.running().find(({ name }) => name === 'alice-0')?.uid;
     const before = validatorUid();
@@ -162,6 +185,23 @@ async function checkJoin(cluster: Cluster): Promise<void> {
     await sql.end();
     await database.stop();
   }
+}
+
+async function checkReinstall(cluster: Cluster): Promise<void> {
+  const namespace = 'reinstalled';
+  const pod = VALIDATORS[0]!;
+  const devnet = { validators: 1, servicers: 0, chainId: 'small-1', genesis: { empty_block_interval_ms: 500 } };
+  const values = { devnet, fullNode: { replicas: 0 }, gateway: { replicas: 0 } };
+  await cluster.createNamespace(namespace);
+  await install(cluster, namespace, values);
+  const before = await awaitHeader(cluster, namespace, pod, 2);
+  assert.equal(before.network_id, devnet.chainId);
+  await cluster.helm(['uninstall', 'potoroo', '-n', namespace, '--wait', '--cascade=foreground']);
+  assert.ok(cluster.kubelet.running().every((one) => one.namespace !== namespace));
+  await install(cluster, namespace, values);
+  assert.deepEqual(await awaitHeader(cluster, namespace, pod, 2), before);
+  await awaitHeader(cluster, namespace, pod, (await heightOf(cluster, namespace, pod)) + 2);
+  await cluster.deleteNamespace(namespace);
 }
 
 /** Stakes a validator with the funds of the DevNet's owner. */
@@ -202,10 +242,10 @@ async function awaitProposal(cluster: Cluster, address: string): Promise<void> {
   await until(`a block by ${address}`, isNext, WAIT_MS);
 }
 
-async function awaitHeader(cluster: Cluster, namespace: string, pod: string, height: number) {
+async function awaitHeader(cluster: Cluster, namespace: string, pod: string, height: number): Promise<Header> {
   await until(`block ${height} on ${pod}`, async () => (await heightOf(cluster, namespace, pod)) >= height, WAIT_MS);
   const url = `${cluster.kubelet.url(namespace, pod, RPC_PORT)}/v1/query/block`;
-  const { block } = await fetchJson<{ block: { block_header: { block_hash: string; proposer_addr: string } } }>(url, {
+  const { block } = await fetchJson<{ block: { block_header: Header } }>(url, {
     height,
   });
   return block.block_header;

@@ -148,6 +148,9 @@ spec:
         {{- if $values.databaseSecret }}
         - { name: database, mountPath: /etc/potoroo/database, readOnly: true }
         {{- end }}
+        {{- with $values.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumes:
     {{- if eq .role "gateway" }}
     - { name: home, emptyDir: {} }
@@ -167,6 +170,9 @@ spec:
     {{- end }}
     {{- with $values.databaseSecret }}
     {{- include "potoroo.secretVolume" (dict "name" "database" "secret" . "entry" "url") | nindent 4 }}
+    {{- end }}
+    {{- with $values.extraVolumes }}
+    {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end }}
 

@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
+import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
+import { loadKey, loadKeys } from '../../../actors/pocket/keys/keystore.ts';
+import { devnetGenesis, newDevnetKey } from '../../../config/devnet.ts';
+import { loadConfig } from '../../../config/load.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { type KubernetesApi, readPodAccess } from './api.ts';
+import { createDevnet, type DevnetOptions } from './create-devnet.ts';
+import { prepareHome } from './prepare-home.ts';
+
+/** `npm run test:kubernetes` runs both commands against a real API server. These are the cases that it does not reach. */
+
+const OPTIONS: DevnetOptions = {
+  ...{ namespace: 'ns', name: 'net', chainId: 'devnet-1', validators: 2, servicers: 1 },
+  ...{ services: ['0001'], funded: [], entries: {}, labels: {} },
+};
+const BASE = '/api/v1/namespaces/ns';
+
+/** Keeps objects by path, and fails once it has `limit` of them. */
+class ObjectStore implements Pick<KubernetesApi, 'get' | 'request'> {
+  readonly objects = new Map<string, { data: Record<string, string> }>();
+  limit = Number.POSITIVE_INFINITY;
+
+  async get<T>(path: string): Promise<T | null> {
+    return (this.objects.get(path) as T) ?? null;
+  }
+
+  async request<T>(method: string, collection: string, body?: object): Promise<T> {
+    const object = body as { metadata: { name: string }; data: Record<string, string> };
+    const path = `${collection}/${object.metadata.name}`;
+    assert.deepEqual([method, this.objects.has(path)], ['POST', false]);
+    if (this.objects.size >= this.limit) throw new Error('interrupted');
+    this.objects.set(path, object);
+    return object as T;
+  }
+}
+
+test('a DevNet whose creation is interrupted at any point is completed with the same keys', async () => {
+  for (let limit = 0; limit <= 5; limit++) {
+    const store = new ObjectStore();
+    store.limit = limit;
+    await assert.rejects(createDevnet(store, OPTIONS), /interrupted/);
+    store.limit = Number.POSITIVE_INFINITY;
+    const { keys } = await createDevnet(store, OPTIONS);
+    assert.equal(keys.filter(({ created }) => !created).length, limit);
+    assert.ok(keys.every(({ in_genesis }) => in_genesis));
+    const { validators } = parseGenesis(store.objects.get(`${BASE}/configmaps/net-genesis`)!.data['genesis.json']!);
+    assert.deepEqual(validators.map(({ serviceUrl }) => serviceUrl).sort(), [
+      'net-validator-1.ns.svc:42069',
+      'net-validator-2.ns.svc:42069',
+    ]);
+  }
+});
+
+test('a later run adds keys but keeps the genesis, and does not replace a lost key', async () => {
+  const store = new ObjectStore();
+  const first = await createDevnet(store, OPTIONS);
+  const second = await createDevnet(store, { ...OPTIONS, chainId: 'other', validators: 3 });
+  assert.equal(second.genesis_sha256, first.genesis_sha256);
+  const added = second.keys.filter(({ created }) => created).map(({ secret, in_genesis }) => [secret, in_genesis]);
+  assert.deepEqual(added, [['net-validator-3', false]]);
+  for (const secret of ['net-validator-2', 'net-owner']) {
+    store.objects.delete(`${BASE}/secrets/${secret}`);
+    await assert.rejects(createDevnet(store, OPTIONS), { code: 'DEVNET_INCOMPLETE', data: { secret } });
+  }
+});
+
+test('invalid genesis entries store nothing', async () => {
+  const store = new ObjectStore();
+  const entries = { params: { blocks_per_sesion: 1 } };
+  await assert.rejects(createDevnet(store, { ...OPTIONS, entries }), { code: 'GENESIS_INVALID' });
+  assert.equal(store.objects.size, 0);
+});
+
+/** A home, and a function that writes a world-readable file beside it. */
+function setUp(t: TestContext) {
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-pod-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  let files = 0;
+  const mount = (content: string | Buffer): string => {
+    const path = join(directory, `file-${files++}`);
+    writeFileSync(path, content, { mode: 0o644 });
+    return path;
+  };
+  const mountKey = async (key = newDevnetKey()) => mount(await encodeKeyFile(key.seed, { unencrypted: true }));
+  const validators = [{ ...newDevnetKey(), serviceUrl: 'a.svc:1' }];
+  const mountGenesis = (chainId: string) => mount(devnetGenesis({ chainId, validators, funded: [] }));
+  return { directory, layout: homeLayout(join(directory, 'home')), mount, mountKey, mountGenesis };
+}
+
+test('outside a pod, the error says what is missing', (t) => {
+  const { directory } = setUp(t);
+  const env = { KUBERNETES_SERVICE_HOST: '::1', KUBERNETES_SERVICE_PORT: '6443' };
+  assert.throws(() => readPodAccess(directory, {}), { code: 'KUBERNETES_NOT_IN_POD' });
+  assert.throws(() => readPodAccess(directory, env), {
+    code: 'KUBERNETES_NOT_IN_POD',
+    message: /token does not exist/,
+  });
+  for (const name of ['token', 'ca.crt', 'namespace']) writeFileSync(join(directory, name), `${name}\n`);
+  const access = { url: 'https://[::1]:6443', token: 'token', ca: 'ca.crt', namespace: 'namespace' };
+  assert.deepEqual(readPodAccess(directory, env), access);
+});
+
+test("a validator's home takes a new configuration, but no other key or genesis", async (t) => {
+  const { layout, mount, mountKey, mountGenesis } = setUp(t);
+  const key = newDevnetKey();
+  const sources = { config: mount('{}'), genesis: mountGenesis('a'), validatorKey: await mountKey(key) };
+  await prepareHome(layout, sources);
+  assert.equal(statSync(layout.validatorKey).mode & 0o777, 0o600);
+  await prepareHome(layout, { ...sources, config: mount(Buffer.from('\uFEFF{"log": {"level": "warn"}}', 'utf16le')) });
+  const refused = [
+    [{ validatorKey: await mountKey() }, 'HOME_MISMATCH'],
+    [{ genesis: mountGenesis('b') }, 'HOME_MISMATCH'],
+    [{ genesisHash: '0'.repeat(64) }, 'GENESIS_HASH'],
+    [{ validatorKey: mount('{}') }, 'KEY_FILE_INVALID'],
+    [{ config: mount('{"log": {"level": "loud"}}') }, 'CONFIG_INVALID'],
+  ] as const;
+  for (const [change, code] of refused) await assert.rejects(prepareHome(layout, { ...sources, ...change }), { code });
+  assert.equal(loadConfig(layout.home).log.level, 'warn');
+  assert.equal((await loadKey(layout.validatorKey)).address, key.address);
+  assert.equal(readFileSync(layout.genesis, 'utf8'), readFileSync(sources.genesis, 'utf8'));
+});
+
+test('a full node keeps the key that it was given first, and needs no other node to restart', async (t) => {
+  const { layout, mount, mountGenesis } = setUp(t);
+  const config = mount('{}');
+  const { genesis_sha256 } = await prepareHome(layout, { config, genesis: mountGenesis('a') });
+  const { address } = await loadKey(layout.validatorKey);
+  await prepareHome(layout, { config, genesisFrom: 'not a URL', genesisHash: genesis_sha256! });
+  assert.equal((await loadKey(layout.validatorKey)).address, address);
+});
+
+test('a gateway pays with its own key unless applications are configured, and a servicer keeps its key', async (t) => {
+  const { layout, mount, mountKey } = setUp(t);
+  const key = newDevnetKey();
+  const sources = { config: mount('{}'), gatewayKey: await mountKey(key), servicerKey: await mountKey() };
+  const applications = () => loadConfig(layout.home).gateway.applications.map(({ address }) => address);
+  await prepareHome(layout, sources);
+  assert.deepEqual(applications(), [key.address]);
+  await prepareHome(layout, { ...sources, config: mount('{"gateway": {"applications": []}}') });
+  assert.deepEqual(applications(), []);
+  await assert.rejects(prepareHome(layout, { ...sources, servicerKey: await mountKey() }), { code: 'HOME_MISMATCH' });
+  assert.equal((await loadKeys(layout.servicerKeys, '')).length, 1);
+  assert.ok(!existsSync(layout.validatorKey));
+});
