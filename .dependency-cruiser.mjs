@@ -45,7 +45,7 @@ const rules = [
   },
   {
     name: 'chain-is-pure',
-    from: { path: '^actors/[^/]+/chain/', pathNot: '\\.test\\.ts$' },
+    from: { path: '^actors/[^/]+/chain/', pathNot: TEST_CODE },
     to: { pathNot: `^actors/[^/]+/chain/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
   },
   {

@@ -6,6 +6,7 @@ import { type TracedConfig, traceConfig } from '../../../config/load.ts';
 import type { NodeConfig } from '../../../config/schema.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { checkProxySettings } from '../../../runtime/http/proxy/settings.ts';
+import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/postgres/url.ts';
 import { resolveHome, withHome } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
@@ -42,6 +43,8 @@ Examples:
       const { config, overrides } = load(home);
       checkProxySettings();
       checkFiles(config);
+      if (config.database.url !== '') parseDatabaseUrl(config.database.url);
+      if (config.database.read_url !== '') parseReadUrl(config.database.read_url);
       if (genesis) readGenesis(config.genesis_file);
       const variables = overrides.map(({ variable }) => variable);
       if (json) printJson({ valid: true, variables, warnings: environmentWarnings(process.env) });
