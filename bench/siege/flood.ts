@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { multiaddr } from '@multiformats/multiaddr';
 import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
-import { gossipTopic } from '../../actors/pocket/p2p/io/gossip/gossip.ts';
+import { gossipTopic } from '../../actors/pocket/p2p/io/gossip/topics.ts';
 import { stranger } from '../../test/support/faults/stranger.ts';
 
 const BURST_MS = 10;

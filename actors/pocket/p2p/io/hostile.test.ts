@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { after, describe, it } from 'node:test';
+import { create } from '@bufbuild/protobuf';
 import type { Connection, Stream } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { systemClock } from '../../../../runtime/clock.ts';
@@ -12,7 +13,10 @@ import { seededRandom } from '../../../../runtime/random.ts';
 import { stranger } from '../../../../test/support/faults/stranger.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { MsgConnectionOpenConfirmSchema } from '../../chain/gen/ibc/connection_pb.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
+import type { Message } from '../../chain/transactions/messages.ts';
+import { signTransaction } from '../../chain/transactions/transaction.ts';
 import { FRAME_HELLO, FRAME_MESSAGES, FRAME_VERDICT } from '../core/frame-kinds.ts';
 import { decodeVerdict, encodeHello, type Hello, P2P_VERSION, type Verdict } from '../core/handshake.ts';
 import {
@@ -27,7 +31,7 @@ import {
   until,
 } from '../testing/network.ts';
 import { CONSENSUS_PROTOCOL } from './consensus/outbound-stream.ts';
-import { gossipTopic } from './gossip/gossip.ts';
+import { gossipTopic } from './gossip/topics.ts';
 import { SYNC_PROTOCOL } from './sync/client.ts';
 
 const VIOLATIONS = 'potoroo_p2p_violations_total';
@@ -295,6 +299,32 @@ describe('gossip', () => {
     await until(() => peer.services.pubsub.getSubscribers(topic).length === 1, 'the subscription');
     return peer;
   }
+
+  it('keeps large IBC transactions and voucher transfers from a peer without IBC', async () => {
+    const victim = await node({ index: 0 });
+    const current = await node({ index: 1, peers: [victim.address] });
+    const earlier = await gossiper(victim);
+    const heard: Uint8Array[] = [];
+    earlier.services.pubsub.addEventListener('message', ({ detail }) => heard.push(Uint8Array.from(detail.data)));
+    await until(() => victim.network.gossipPeers === 2, 'the subscriptions');
+    const [from, proofAck] = [addressOfValidator(0), new Uint8Array(260_000)];
+    const send = { type: 'utility.MessageSend', from, to: from, amount: 2n ** 127n } as const;
+    const messages: Message[] = [
+      {
+        type: 'utility.MessageIbc',
+        messages: [create(MsgConnectionOpenConfirmSchema, { connectionId: 'c', proofAck })],
+        signer: from,
+      },
+      { ...send, denom: `ibc/${'A'.repeat(64)}` },
+      send,
+    ];
+    const transactions = messages.map(
+      (message) => signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight: 1n }, seedOf(0)).bytes,
+    );
+    victim.network.gossip(joinByteList(transactions));
+    await until(() => current.batches.length === 3 && heard.length > 0, 'the transactions');
+    assert.deepEqual(heard, [Uint8Array.from(joinByteList(transactions.slice(2)))]);
+  });
 
   it('continues with a peer that requests several batches at once', async () => {
     const victim = await node({ index: 0 });

@@ -11,7 +11,6 @@ import { decodeSyncResponse, encodeSyncRequest } from '../../chain/blocks/sync.t
 import type { Validator } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, genesisValidators } from '../../chain/genesis/genesis.ts';
-import { MAX_TRANSACTION_BYTES } from '../../chain/transactions/transaction.ts';
 import type { CheckpointerProtocol } from '../../checkpointer/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
@@ -34,8 +33,9 @@ import { ValidatorTracker } from './consensus/validator-tracker.ts';
 import { Discovery } from './discovery/discovery.ts';
 import { PEERS_PROTOCOL } from './discovery/peer-exchange.ts';
 import { CheckpointGossip, checkpointTopic } from './gossip/checkpoint-gossip.ts';
-import { Gossip, gossipTopic } from './gossip/gossip.ts';
+import { Gossip } from './gossip/gossip.ts';
 import { GossipStarter } from './gossip/gossip-starter.ts';
+import { gossipTopic, ibcGossipTopic } from './gossip/topics.ts';
 import { type Host, startHost } from './libp2p-host.ts';
 import { P2pMetrics } from './metrics.ts';
 import { PeerAdmin } from './peer-admin.ts';
@@ -296,7 +296,7 @@ export class Network {
       upgradeFailed: (host) => this.#offences.count(host, 'upgrade_failed'),
       tooManyPending: (host) => this.#offences.count(host, 'too_many_pending'),
     });
-    const topics = [gossipTopic(genesis.networkId), checkpointTopic(genesis.networkId)];
+    const topics = [gossipTopic, ibcGossipTopic, checkpointTopic].map((topic) => topic(genesis.networkId));
     this.#host = await startHost({ config, key, gate, topics });
     this.#makeConnections();
     this.#makeGossip();
@@ -384,10 +384,9 @@ export class Network {
   #makeGossip(): void {
     const { genesis, clock, log } = this.#options;
     const metrics = this.#metrics;
-    const topic = gossipTopic(genesis.networkId);
     this.#gossip = new Gossip(
       this.#host,
-      { topic, maxTransactionBytes: MAX_TRANSACTION_BYTES, maxPeers: MAX_REMEMBERED, clock, metrics },
+      { networkId: genesis.networkId, maxPeers: MAX_REMEMBERED, clock, metrics },
       {
         ready: () => this.#events.transactionsWanted(),
         transactions: (...batch) => this.#events.transactions(...batch),

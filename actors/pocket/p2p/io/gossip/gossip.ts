@@ -3,12 +3,16 @@ import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
-import { type Batch, Batcher, batchLimits } from '../../core/batcher.ts';
-import { checkList } from '../../core/list.ts';
+import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
+import { maxTransactionBytes } from '../../../chain/transactions/size-limit.ts';
+import { type Batch, batchLimits } from '../../core/batcher.ts';
+import { checkList, type ListLimits } from '../../core/list.ts';
 import type { Violation } from '../../core/score.ts';
 import { GOSSIP_BUFFER_BYTES, type Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
-import { hasRecipients, limitGossipsub } from './gossipsub-limits.ts';
+import { BatchPublisher } from './batch-publisher.ts';
+import { limitGossipsub } from './gossipsub-limits.ts';
+import { gossipTopic, ibcGossipTopic, needsIbcTopic } from './topics.ts';
 
 /**
  * Gossip rate limit per peer: about 16,000 transactions a second, several times what blocks can take. The burst covers a
@@ -17,8 +21,6 @@ import { hasRecipients, limitGossipsub } from './gossipsub-limits.ts';
 const RATE = { perSecond: 4 * 1024 * 1024, burst: 16 * 1024 * 1024 };
 /** Batch rate limit for non-validators. A node sends at most 50 batches a second, whatever its load. */
 const STRANGE_RATE = { perSecond: 100, burst: 200 };
-/** Concurrent publishes. Gossipsub copies each batch for every peer. */
-const MAX_PUBLISHING = 64;
 /**
  * Transactions from validators are collected for up to this long, because waking utility costs more than queueing a
  * hundred. A fifth of the usual block interval.
@@ -26,12 +28,6 @@ const MAX_PUBLISHING = 64;
 const GATHER_MS = 100;
 /** This many are delivered immediately. */
 const GATHERED = 256;
-/** Polling interval while batches wait for a first peer. */
-const WAIT_MS = 250;
-
-export function gossipTopic(networkId: string): string {
-  return `potoroo/tx/${networkId}/1`;
-}
 
 export interface GossipEvents {
   /** False while utility cannot take more. */
@@ -54,30 +50,33 @@ export class Gossip {
   readonly #clock: Clock;
   readonly #metrics: P2pMetrics;
   readonly #events: GossipEvents;
-  readonly #limits: ReturnType<typeof batchLimits>;
+  /** The limits of a received batch, by topic. */
+  readonly #limits: ReadonlyMap<string, ListLimits>;
   readonly #rates: RateLimiter;
   readonly #strangeRates: RateLimiter;
-  readonly #batcher = new Batcher();
-  #cancelFlush: (() => void) | undefined;
-  #publishing = 0;
-  /** Batches waiting for a first peer, oldest first. */
-  readonly #waiting: Batch[] = [];
-  #cancelWait: (() => void) | undefined;
+  readonly #publisher: BatchPublisher;
+  readonly #ibcPublisher: BatchPublisher;
   /** Transactions from validators that have not been delivered yet. */
   readonly #gathered: (Batch & { peerId: string })[] = [];
   #cancelGather: (() => void) | undefined;
 
   constructor(
     host: Host,
-    options: { topic: string; maxTransactionBytes: number; maxPeers: number; clock: Clock; metrics: P2pMetrics },
+    options: { networkId: string; maxPeers: number; clock: Clock; metrics: P2pMetrics },
     events: GossipEvents,
   ) {
     this.#host = host;
-    this.#topic = options.topic;
+    this.#topic = gossipTopic(options.networkId);
     this.#clock = options.clock;
     this.#metrics = options.metrics;
     this.#events = events;
-    this.#limits = batchLimits(options.maxTransactionBytes);
+    const ibcTopic = ibcGossipTopic(options.networkId);
+    this.#limits = new Map([
+      [this.#topic, batchLimits(MAX_TRANSACTION_BYTES)],
+      [ibcTopic, batchLimits(MAX_IBC_TRANSACTION_BYTES)],
+    ]);
+    this.#publisher = new BatchPublisher(host, this.#topic, options);
+    this.#ibcPublisher = new BatchPublisher(host, ibcTopic, options);
     this.#rates = new RateLimiter(RATE, options.maxPeers);
     this.#strangeRates = new RateLimiter(STRANGE_RATE, options.maxPeers);
   }
@@ -88,10 +87,9 @@ export class Gossip {
       maxWaitingBytes: GOSSIP_BUFFER_BYTES / 2,
       admits: (peerId, bytes, topic) => {
         const nowMs = this.#clock.now();
-        const isWithinCount =
-          topic === this.#topic
-            ? this.#events.isValidator(peerId) || this.#strangeRates.take(peerId, 1, nowMs)
-            : this.#events.admitsOther(peerId);
+        const isWithinCount = this.#limits.has(topic)
+          ? this.#events.isValidator(peerId) || this.#strangeRates.take(peerId, 1, nowMs)
+          : this.#events.admitsOther(peerId);
         const isAdmitted = isWithinCount && this.#rates.take(peerId, bytes, nowMs);
         if (isAdmitted) this.#metrics.moved('gossip', 'in', bytes, 0);
         else this.#events.offence(peerId, 'gossip_rate');
@@ -100,8 +98,10 @@ export class Gossip {
       hears: (peerId, source) => this.#events.hears(peerId, source),
       dropped: (messages) => this.#metrics.dropped.inc({ what: 'gossip_out_slow' }, messages),
     });
-    pubsub.topicValidators.set(this.#topic, (peer, { data }) => this.#take(peer.toString(), data));
-    pubsub.subscribe(this.#topic);
+    for (const [topic, limits] of this.#limits) {
+      pubsub.topicValidators.set(topic, (peer, { data }) => this.#take(peer.toString(), data, limits));
+      pubsub.subscribe(topic);
+    }
   }
 
   /** Peers subscribed to the topic. */
@@ -114,8 +114,8 @@ export class Gossip {
   }
 
   stop(): void {
-    this.#cancelFlush?.();
-    this.#cancelWait?.();
+    this.#publisher.stop();
+    this.#ibcPublisher.stop();
     this.#cancelGather?.();
   }
 
@@ -124,59 +124,26 @@ export class Gossip {
     const { starts, ends } = splitByteList(transactions);
     const nowMs = this.#clock.monotonicMs();
     for (let index = 0; index < starts.length; index++) {
-      const length = ends[index]! - starts[index]!;
-      if (length === 0 || length > this.#limits.maxItemBytes) {
+      const start = starts[index]!;
+      const end = ends[index]!;
+      if (end === start || end - start > maxTransactionBytes(transactions, start, end)) {
         this.#metrics.dropped.inc({ what: 'gossip_out_size' });
         continue;
       }
-      this.#publish(this.#batcher.add(transactions, starts[index]! - LENGTH_BYTES, ends[index]!, nowMs));
+      const publisher = needsIbcTopic(transactions, start, end) ? this.#ibcPublisher : this.#publisher;
+      publisher.add(transactions, start - LENGTH_BYTES, end, nowMs);
     }
-    const { dueMs } = this.#batcher;
-    if (dueMs === undefined || this.#cancelFlush !== undefined) return;
-    this.#cancelFlush = this.#clock.after(Math.max(0, dueMs - this.#clock.monotonicMs()), () => {
-      this.#cancelFlush = undefined;
-      this.#publish(this.#batcher.take());
-    });
-  }
-
-  /** A batch published to no peer would still count as seen for a minute, so it waits for the first peer. */
-  #publish(batch: Batch | undefined): void {
-    if (batch === undefined) return;
-    if (!hasRecipients(this.#host.services.pubsub, this.#topic)) {
-      this.#wait(batch);
-      return;
-    }
-    if (this.#publishing >= MAX_PUBLISHING) {
-      this.#metrics.dropped.inc({ what: 'gossip_out' }, batch.transactions);
-      return;
-    }
-    this.#publishing++;
-    this.#host.services.pubsub
-      .publish(this.#topic, batch.bytes)
-      .then(() => this.#metrics.moved('gossip', 'out', batch.bytes.length, batch.transactions))
-      .catch(() => this.#metrics.dropped.inc({ what: 'gossip_out' }, batch.transactions))
-      .finally(() => this.#publishing--);
-  }
-
-  #wait(batch: Batch): void {
-    this.#waiting.push(batch);
-    if (this.#waiting.length > MAX_PUBLISHING) {
-      this.#metrics.dropped.inc({ what: 'gossip_out' }, this.#waiting.shift()?.transactions);
-    }
-    this.#cancelWait ??= this.#clock.after(WAIT_MS, () => {
-      this.#cancelWait = undefined;
-      for (const one of this.#waiting.splice(0)) this.#publish(one);
-    });
+    for (const publisher of [this.#publisher, this.#ibcPublisher]) publisher.scheduleFlush();
   }
 
   /**
    * Validates a new batch. A validator's batch is forwarded immediately. Anyone can be a non-validator peer, so its
    * transactions are forwarded only after utility admits them, which stops a flood here.
    */
-  #take(peerId: string, data: Uint8Array): TopicValidatorResult {
+  #take(peerId: string, data: Uint8Array, limits: ListLimits): TopicValidatorResult {
     let transactions: number;
     try {
-      transactions = checkList(data, this.#limits);
+      transactions = checkList(data, limits);
     } catch (error) {
       this.#events.offence(peerId, 'gossip_malformed', error);
       return TopicValidatorResult.Reject;
