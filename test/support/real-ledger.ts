@@ -89,14 +89,18 @@ export class RealLedger {
   }
 
   /** Submits, proposes on the tip, and commits; replies with the block. `absent` do not sign it. */
-  async advance(transactions: Uint8Array[] = [], absent: readonly { address: Uint8Array }[] = []): Promise<Uint8Array> {
+  async advance(
+    transactions: Uint8Array[] = [],
+    absent: readonly { address: Uint8Array }[] = [],
+    timestamp_ms?: bigint,
+  ): Promise<Uint8Array> {
     await this.submit(transactions);
     const tip = await this.persistence.ask.tip({});
     const { block, blockHash } = await this.#utility.ask.propose(
       {
         parent: tip.blockHash,
         height: tip.height + 1n,
-        timestamp_ms: tip.timestamp_ms + 500n,
+        timestamp_ms: timestamp_ms ?? tip.timestamp_ms + 500n,
         proposer: tip.validators[0]!.address,
         quorumCertificate: tip.commitQc ?? new Uint8Array(),
         ...this.#beaconAfter(tip),

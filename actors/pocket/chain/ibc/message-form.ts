@@ -3,6 +3,7 @@ import type { Channel, Packet } from '../gen/ibc/channel_pb.ts';
 import type { Counterparty } from '../gen/ibc/connection_pb.ts';
 import type { IbcMessage } from './messages.ts';
 import { IDENTIFIER, PORT_ID } from './paths.ts';
+import { isZeroHeight } from './tendermint/height.ts';
 
 /** The name of a store, such as `ibc`. The limit bounds the size of a connection in the state. */
 const MAX_PREFIX_BYTES = 64;
@@ -14,6 +15,10 @@ const MAX_PREFIX_BYTES = 64;
  */
 export function checkIbcMessageForm(message: IbcMessage): void {
   ensureForm(message.signer === '', 'signer must be empty: the signer of the transaction counts');
+  ensureForm(
+    !('consensusHeight' in message) || isZeroHeight(message.consensusHeight),
+    'consensus_height must be empty',
+  );
   if ('clientId' in message) checkId('client_id', message.clientId);
   if ('connectionId' in message) checkId('connection_id', message.connectionId);
   if ('channelId' in message) checkId('channel_id', message.channelId);

@@ -10,12 +10,15 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { paramsAfter, type Schedule } from '../../chain/governance/activation.ts';
 import type { Params } from '../../chain/governance/protocol-state.ts';
+import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../../chain/state/actor.ts';
 import { evidenceOf } from '../../chain/transactions/evidence.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
-import type { ChangeSet, ReceiptRow, RelayRequest, RelayStateReply } from '../../persistence/protocol.ts';
+import type { ChangeSet, IbcRequest, ReceiptRow, RelayRequest, RelayStateReply } from '../../persistence/protocol.ts';
+import type { IbcView } from '../core/ibc/overlay.ts';
+import { IbcReader } from '../core/ibc/reads.ts';
 import { type PreparedTransaction, prepareTransaction } from '../core/prepared-transaction.ts';
 import type { RelayView } from '../core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from '../core/relays/relay-view.ts';
@@ -37,6 +40,12 @@ export interface RelayStore {
   apply(changes: ChangeSet): void;
 }
 
+/** What a chain asks persistence for, where it has IBC. */
+interface IbcStore {
+  answer(request: IbcRequest): IbcEntry[];
+  apply(changes: ChangeSet): void;
+}
+
 /** A chain of blocks through the pure ledger, each on the state that the one before left: no database, no threads. */
 export class TestChain {
   readonly #genesisRules: LedgerRules;
@@ -47,14 +56,16 @@ export class TestChain {
   timestamp_ms: bigint;
   view: MapState;
   readonly #relays: RelayStore | null;
+  readonly #ibc: IbcStore | undefined;
   #nonce = 0;
 
-  constructor(genesis: string, relays: RelayStore | null = null, schedule?: Schedule) {
+  constructor(genesis: string, relays: RelayStore | null = null, schedule?: Schedule, ibc?: IbcStore) {
     const { accounts, pools, validators, ...rest } = parseGenesis(genesis);
     this.#genesisRules = ledgerRules({ pools, validators, ...rest }, schedule);
     this.params = rest.params;
     this.timestamp_ms = rest.genesisTime_ms;
     this.#relays = relays;
+    this.#ibc = ibc;
     this.view = {
       accounts: amountsByAddress(accounts),
       pools: amountsByAddress(pools),
@@ -88,7 +99,12 @@ export class TestChain {
   }
 
   sign(message: Message, by: TestKey, validUntilHeight = this.height + 5n): PreparedTransaction {
-    const unsigned = { message, nonce: String(++this.#nonce), networkId: NETWORK, validUntilHeight };
+    const unsigned = {
+      message,
+      nonce: String(++this.#nonce),
+      networkId: this.#genesisRules.networkId,
+      validUntilHeight,
+    };
     return prepareTransaction(signTransaction(unsigned, by.seed).bytes);
   }
 
@@ -97,6 +113,7 @@ export class TestChain {
     const { block, result } = this.execute({ transactions, absent });
     const { changes, receipts } = result;
     this.#relays?.apply(changes);
+    this.#ibc?.apply(changes);
     this.params = paramsAfter(this.params, changes.values);
     const validators = new Map(this.view.validators);
     const isValidator = ({ type }: { type: number }): boolean => type === ACTOR_VALIDATOR;
@@ -149,8 +166,16 @@ export class TestChain {
   /** Only the pools that a node would read, so that a payment to any other shows up as lost funds. */
   #viewFor(block: LedgerBlock): MapState {
     const relays = this.#relaysFor(block);
-    const pools = touchedPools(relays !== null).map(toHex);
-    return { ...this.view, pools: new Map(pools.map((pool) => [pool, this.view.pools.get(pool) ?? 0n])), relays };
+    const ibc = this.#ibcFor(block);
+    const pools = touchedPools(relays !== null, ibc !== undefined).map(toHex);
+    return { ...this.view, pools: new Map(pools.map((pool) => [pool, this.view.pools.get(pool) ?? 0n])), relays, ibc };
+  }
+
+  #ibcFor({ transactions }: LedgerBlock): IbcView | undefined {
+    const reads = IbcReader.of(transactions, this.rules)?.read();
+    let step = reads?.next();
+    while (step !== undefined && !step.done) step = reads!.next(this.#ibc!.answer(step.value));
+    return step?.value;
   }
 }
 

@@ -11,6 +11,7 @@ import { BatchLedger } from '../core/batch/batch-ledger.ts';
 import { BlockBalances } from '../core/batch/block-balances.ts';
 import { TransactionBatch } from '../core/batch/transaction-batch.ts';
 import type { BlockLimits } from '../core/block-space.ts';
+import { IbcReader } from '../core/ibc/reads.ts';
 import { BlockLedger, type BlockTerms } from '../core/ledger.ts';
 import type { PreparedTransaction } from '../core/prepared-transaction.ts';
 import { relayPayees } from '../core/relays/relay-view.ts';
@@ -97,6 +98,7 @@ function ledgerOf(state: MapState, batch: TransactionBatch, terms: BlockTerms, r
   const accounts = new BlockBalances(batch, terms.proposer);
   for (const { output } of dueActors(state.validators.values(), terms.height)) accounts.touch(output);
   for (const payee of state.relays === null ? [] : relayPayees(state.relays, terms.height)) accounts.touch(payee);
+  for (const payee of IbcReader.of(batch.decodeOthers(), rules)?.accounts() ?? []) accounts.touch(payee);
   accounts.load(packAmounts(unreadOf(accounts).map((address) => state.accounts.get(address) ?? 0n)));
   const replayed = hexHashes(batch.replayKeys).flatMap((key, index) => (state.replayed.has(key) ? [index] : []));
   return new BatchLedger(batch, { ...state, accounts, replayed }, rules, terms);

@@ -9,13 +9,13 @@ import {
 } from '../../../chain/state/actor.ts';
 import type { ClaimId } from '../../../chain/state/claim.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
-import type {
-  EvidenceMessage,
-  Message,
-  MessageDoubleSign,
-  MessageStake,
+import {
+  type EvidenceMessage,
+  isMeteredBySize,
+  type Message,
+  type MessageDoubleSign,
+  type MessageStake,
 } from '../../../chain/transactions/messages.ts';
-import { isMeteredBySize } from '../../../chain/transactions/messages.ts';
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';
 import type { TestKey } from '../fixtures.ts';
 import { PlainGovernance } from './plain-governance.ts';

@@ -1,0 +1,232 @@
+import assert from 'node:assert/strict';
+import { create } from '@bufbuild/protobuf';
+import {
+  State as ChannelState,
+  MsgAcknowledgementSchema,
+  MsgChannelOpenAckSchema,
+  MsgChannelOpenConfirmSchema,
+  MsgChannelOpenInitSchema,
+  MsgChannelOpenTrySchema,
+  MsgRecvPacketSchema,
+  MsgTimeoutSchema,
+  Order,
+  type Packet,
+} from '../../../chain/gen/ibc/channel_pb.ts';
+import { MsgCreateClientSchema, MsgUpdateClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
+import {
+  MsgConnectionOpenAckSchema,
+  MsgConnectionOpenConfirmSchema,
+  MsgConnectionOpenInitSchema,
+  MsgConnectionOpenTrySchema,
+} from '../../../chain/gen/ibc/connection_pb.ts';
+import { ClientStateSchema, ConsensusStateSchema, HeaderSchema } from '../../../chain/gen/ibc/tendermint_pb.ts';
+import { ibcTrieKey } from '../../../chain/ibc/entries.ts';
+import { PROOF_SPECS } from '../../../chain/ibc/ics23/specs.ts';
+import { type IbcMessage, pack } from '../../../chain/ibc/messages.ts';
+import { destinationOf, ICS20_VERSION, sourceOf } from '../../../chain/ibc/packet.ts';
+import { ackKey, channelKey, commitmentKey, connectionKey, packetKey, receiptKey } from '../../../chain/ibc/paths.ts';
+import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
+import { CONNECTION_VERSION, decodePacket } from '../../../chain/ibc/values.ts';
+import type { MessageTransfer } from '../../../chain/transactions/ibc-messages.ts';
+import { ALICE, BOB, type Forgery, IbcChain, ibcGenesis, type Snapshot } from './ibc-chain.ts';
+
+export const TRUSTING_MS = 100_000_000n;
+
+export function createClientOf(snapshot: Snapshot, changed: object = {}) {
+  const state = {
+    chainId: snapshot.chainId,
+    trustLevel: { numerator: 1n, denominator: 3n },
+    trustingPeriod: { seconds: TRUSTING_MS / 1_000n },
+    unbondingPeriod: { seconds: TRUSTING_MS },
+    maxClockDrift: { seconds: 60n },
+    frozenHeight: {},
+    latestHeight: snapshot.height,
+    proofSpecs: [...PROOF_SPECS.potoroo],
+  };
+  return create(MsgCreateClientSchema, {
+    clientState: pack(ClientStateSchema, { ...state, ...changed }),
+    consensusState: pack(ConsensusStateSchema, snapshot.consensusState),
+  });
+}
+
+export function updateOf(clientId: string, trusted: Snapshot, { header }: Snapshot) {
+  const { signedHeader, validatorSet } = header;
+  const update = {
+    signedHeader,
+    validatorSet,
+    trustedHeight: trusted.height,
+    trustedValidators: trusted.header.validatorSet,
+  };
+  return create(MsgUpdateClientSchema, { clientId, clientMessage: pack(HeaderSchema, update) });
+}
+
+/** One side of a link. Its methods build the messages for its chain, with proofs from the state that its client saw last. */
+export class Endpoint {
+  readonly chain: IbcChain;
+  other!: Endpoint;
+  /** The newest state of the other chain that the client has. */
+  seen!: Snapshot;
+  clientId = '';
+  connectionId = '';
+  channelId = '';
+  readonly portId = 'transfer';
+
+  constructor(chain: IbcChain) {
+    this.chain = chain;
+  }
+
+  /** Commits messages that must succeed, and returns the ID that they created. */
+  must(...messages: IbcMessage[]): string {
+    assert.equal(this.chain.relay(...messages), 'ok');
+    return this.chain.created[0] ?? '';
+  }
+
+  createClient(): void {
+    this.seen = this.other.chain.snapshot();
+    this.clientId = this.must(createClientOf(this.seen));
+  }
+
+  /** The update to the other chain's present state. The caller commits it. */
+  update(forgery?: Forgery) {
+    const trusted = this.seen;
+    this.seen = this.other.chain.snapshot(forgery);
+    return updateOf(this.clientId, trusted, this.seen);
+  }
+
+  sync(forgery?: Forgery): this {
+    this.must(this.update(forgery));
+    return this;
+  }
+
+  connectionInit() {
+    return create(MsgConnectionOpenInitSchema, { clientId: this.clientId, counterparty: this.#counterparty('') });
+  }
+
+  connectionTry() {
+    const { connectionId } = this.other;
+    return create(MsgConnectionOpenTrySchema, {
+      ...{ clientId: this.clientId, counterparty: this.#counterparty(connectionId) },
+      ...{ counterpartyVersions: [CONNECTION_VERSION], proofHeight: this.seen.height },
+      proofInit: this.seen.prove(connectionKey(connectionId)),
+    });
+  }
+
+  connectionAck() {
+    const { connectionId } = this.other;
+    return create(MsgConnectionOpenAckSchema, {
+      ...{ connectionId: this.connectionId, counterpartyConnectionId: connectionId, version: CONNECTION_VERSION },
+      ...{ proofHeight: this.seen.height, proofTry: this.seen.prove(connectionKey(connectionId)) },
+    });
+  }
+
+  connectionConfirm() {
+    const proofAck = this.seen.prove(connectionKey(this.other.connectionId));
+    return create(MsgConnectionOpenConfirmSchema, {
+      connectionId: this.connectionId,
+      proofHeight: this.seen.height,
+      proofAck,
+    });
+  }
+
+  channelInit() {
+    return create(MsgChannelOpenInitSchema, { portId: this.portId, channel: this.#channel(ChannelState.INIT, '') });
+  }
+
+  channelTry() {
+    return create(MsgChannelOpenTrySchema, {
+      ...{ portId: this.portId, channel: this.#channel(ChannelState.TRYOPEN, this.other.channelId) },
+      ...{ counterpartyVersion: ICS20_VERSION, proofHeight: this.seen.height },
+      proofInit: this.seen.prove(channelKey(this.other)),
+    });
+  }
+
+  channelAck() {
+    return create(MsgChannelOpenAckSchema, {
+      ...{ portId: this.portId, channelId: this.channelId, counterpartyChannelId: this.other.channelId },
+      ...{ counterpartyVersion: ICS20_VERSION, proofHeight: this.seen.height },
+      proofTry: this.seen.prove(channelKey(this.other)),
+    });
+  }
+
+  channelConfirm() {
+    const { portId, channelId, seen } = this;
+    const proofAck = seen.prove(channelKey(this.other));
+    return create(MsgChannelOpenConfirmSchema, { portId, channelId, proofHeight: seen.height, proofAck });
+  }
+
+  /** 100 uPOKT from ALICE to BOB, who has 1,000 seconds to receive them. */
+  transferOf(changed: Partial<MessageTransfer> = {}): MessageTransfer {
+    const timeoutNs = (this.chain.clock.nowMs + 1_000_000n) * NS_PER_MS;
+    const terms = { channel: this.channelId, denom: 'upokt', amount: 100n, receiver: BOB.hex, timeoutNs, memo: '' };
+    return { type: 'utility.MessageTransfer', from: ALICE.address, ...terms, ...changed };
+  }
+
+  /** Commits a transfer and returns its packet. */
+  send(changed: Partial<MessageTransfer> = {}): Packet {
+    assert.deepEqual(this.chain.do(this.transferOf(changed)), ['ok']);
+    const sequence = BigInt(this.chain.created[0]!.split('/')[1]!);
+    return decodePacket(this.chain.values.token.get(packetKey(this.channelId, sequence))!);
+  }
+
+  receive(packet: Packet) {
+    const proofCommitment = this.seen.prove(commitmentKey(sourceOf(packet), packet.sequence));
+    return create(MsgRecvPacketSchema, { packet, proofCommitment, proofHeight: this.seen.height });
+  }
+
+  acknowledge(packet: Packet, acknowledgement: Uint8Array) {
+    const proofAcked = this.seen.prove(ackKey(destinationOf(packet), packet.sequence));
+    return create(MsgAcknowledgementSchema, { packet, acknowledgement, proofAcked, proofHeight: this.seen.height });
+  }
+
+  timeOut(packet: Packet) {
+    const proofUnreceived = this.seen.prove(receiptKey(destinationOf(packet), packet.sequence));
+    return create(MsgTimeoutSchema, { packet, proofUnreceived, proofHeight: this.seen.height });
+  }
+
+  #counterparty(connectionId: string) {
+    return { clientId: this.other.clientId, connectionId, prefix: { keyPrefix: ibcTrieKey('ibc') } };
+  }
+
+  #channel(state: ChannelState, channelId: string) {
+    const counterparty = { portId: this.other.portId, channelId };
+    return {
+      state,
+      ordering: Order.UNORDERED,
+      counterparty,
+      connectionHops: [this.connectionId],
+      version: ICS20_VERSION,
+    };
+  }
+}
+
+export type Link = readonly [Endpoint, Endpoint];
+
+/** Gives each chain a client of the other. */
+export function withClients(
+  first = new IbcChain(ibcGenesis('a-1')),
+  second = new IbcChain(ibcGenesis('b'), first.clock),
+): Link {
+  const [a, b] = [new Endpoint(first), new Endpoint(second)];
+  [a.other, b.other] = [b, a];
+  a.createClient();
+  b.createClient();
+  return [a, b];
+}
+
+export function withConnection([a, b]: Link = withClients()): Link {
+  a.connectionId = a.must(a.connectionInit());
+  b.connectionId = b.must(b.update(), b.connectionTry());
+  a.must(a.update(), a.connectionAck());
+  b.must(b.update(), b.connectionConfirm());
+  return [a, b];
+}
+
+/** The ends get different IDs, so that a mix-up shows. */
+export function withChannel([a, b]: Link = withConnection()): Link {
+  b.must(b.channelInit());
+  a.channelId = a.must(a.channelInit());
+  b.channelId = b.must(b.update(), b.channelTry());
+  a.must(a.update(), a.channelAck());
+  b.must(b.update(), b.channelConfirm());
+  return [a, b];
+}

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { IBC_TREES } from '../../actors/pocket/chain/ibc/entries.ts';
+import { denomOf, encodeAck, pathPrefix } from '../../actors/pocket/chain/ibc/packet.ts';
+import { POOL_IBC_ESCROW } from '../../actors/pocket/chain/state/pools.ts';
+import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { SHORT_SESSIONS } from '../../actors/pocket/utility/testing/fixtures.ts';
+import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
+import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { checkAndRollBack, RealLedger } from '../support/real-ledger.ts';
+
+/** What release 0.4, which has no IBC, computes for the last block before the activation. */
+const HASH_BEFORE_ACTIVATION = '2cfd235913342c82b3bbad3d0947dcbd3691b85045d7b6057977dbeb4712a387';
+
+let server: TestServer;
+const ledgers: RealLedger[] = [];
+before(async () => {
+  server = await testServer();
+});
+after(async () => {
+  for (const ledger of ledgers) await ledger.stop();
+  await server.stop();
+});
+
+/** A chain in memory that turns IBC on at height 10, opens a channel and moves tokens both ways. */
+function buildChain(): IbcChain {
+  const chain = new IbcChain(ibcGenesis('a-1', { features: [], params: { ...SHORT_SESSIONS, acl_owner: OWNER.hex } }));
+  const send = { type: 'utility.MessageSend', from: BOB.address, amount: 5n } as const;
+  chain.do(
+    { type: 'utility.MessageFeature', name: 'ibc', enabled: true, height: 10n, signer: OWNER.address },
+    { ...send, to: POOL_IBC_ESCROW },
+  );
+  while (chain.height < 9n) chain.do();
+  const [a, b] = withChannel(withConnection(withClients(chain)));
+  const [sent, refused, incoming] = [a.send(), a.send({ receiver: 'nobody' }), b.send()];
+  b.must(b.update(), b.receive(sent), b.receive(refused));
+  const returning = b.send({ from: BOB.address, denom: denomOf(`${pathPrefix(b)}upokt`), amount: 30n });
+  const largest = { revisionNumber: 2n ** 64n - 1n, revisionHeight: 2n ** 64n - 1n };
+  const codes = chain.do(
+    ibcOf([a.update(), a.receive(incoming), a.receive(returning)]),
+    ibcOf([a.acknowledge(refused, encodeAck('IBC_RECEIVER_INVALID'))]),
+    ibcOf([
+      {
+        ...a.timeOut(sent),
+        proofHeight: { ...a.timeOut(sent).proofHeight!, ...largest },
+        proofUnreceived: new Uint8Array(260_000),
+      },
+    ]),
+  );
+  assert.deepEqual(codes, ['ok', 'ok', 'IBC_HEIGHT_UNKNOWN']);
+  assert.deepEqual(chain.do({ ...send, to: ALICE.address, denom: denomOf(`${pathPrefix(a)}upokt`) }), ['ok']);
+  return chain;
+}
+
+test('a chain passes the activation height, and proposals, runs and replays on the database agree with the pure ledger', async () => {
+  const chain = buildChain();
+  const start = async (schema: string): Promise<RealLedger> => {
+    ledgers.push(await RealLedger.start(server.url, { schema, genesis: chain.genesis }));
+    return ledgers.at(-1)!;
+  };
+  const proposer = await start('proposer');
+  const blocks: Uint8Array[] = [];
+  for (const { transactions, timestamp_ms } of chain.blocks) {
+    blocks.push(await proposer.advance(transactions, [], timestamp_ms));
+    const { height, blockHash, hasIbc } = await proposer.persistence.ask.tip({});
+    assert.equal(hasIbc, height >= 9n);
+    if (height === 9n) assert.equal(toHex(blockHash), HASH_BEFORE_ACTIVATION);
+  }
+
+  const stored = IBC_TREES.flatMap((tree) => [...chain.values[tree]].map(([key, value]) => ({ tree, key, value })));
+  const expected = stored.filter(({ key }) => !key.startsWith('acks/'));
+  const { entries } = await proposer.persistence.ask.ibc({ at: null, keys: expected, series: [] });
+  assert.deepEqual(
+    entries.map(({ value }) => toHex(value)),
+    expected.map(({ value }) => toHex(value)),
+  );
+  assert.deepEqual((await proposer.balances(ALICE, BOB)).slice(0, 2), [chain.balance(ALICE), chain.balance(BOB)]);
+  const sql = connect(server.url, 'proposer');
+  const [pool] = await sql`select amount from v_pools where address = ${toHex(POOL_IBC_ESCROW)}`;
+  const [fee] = await sql`select value from fees_at(10) where name = 'ibc_fee_per_byte'`;
+  await sql.end();
+  assert.deepEqual([pool!.amount, fee!.value], ['70', '1']);
+
+  // Each block of a run reads what the staged blocks before it wrote.
+  const follower = await start('follower');
+  for (const block of blocks.slice(0, -12)) await follower.follow(block);
+  assert.equal(await follower.executeRun(blocks.slice(-12)), 12);
+  await ledgers.shift()!.stop();
+  await checkAndRollBack(server.url, 'proposer', chain.genesis, chain.height - 8n);
+  const replayer = await start('proposer');
+  for (const block of blocks.slice(8)) await replayer.follow(block);
+});
