@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { genesisJson } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { type LocalnetStatus, localnetLayout } from '../../cli/commands/localnet/files.ts';
-import { prepareNetwork } from '../../cli/commands/localnet/network.ts';
+import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
 import type { LoadOptions } from '../../cli/load/driver.ts';
 import { parseGenesisFile } from '../../config/genesis-file.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';

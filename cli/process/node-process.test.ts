@@ -9,7 +9,7 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, until } from '../../test/support/command.ts';
 import { editConfig } from '../../test/support/edit-config.ts';
 import { localnetLayout } from '../commands/localnet/files.ts';
-import { prepareNetwork } from '../commands/localnet/network.ts';
+import { prepareNetwork } from '../commands/localnet/setup/network.ts';
 
 /** Port 1 of this machine refuses connections. */
 const NO_DATABASE = 'postgresql://nobody@127.0.0.1:1/none';

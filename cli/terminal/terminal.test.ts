@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { logTo } from '../../runtime/logging/logging.ts';
-import { LiveTable } from '../commands/localnet/table.ts';
+import { LiveTable } from '../commands/localnet/display/table.ts';
 import { selectField } from './json-text.ts';
 
 const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type EmbeddedDatabase, startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../cli/commands/localnet/files.ts';
-import { prepareNetwork } from '../../cli/commands/localnet/network.ts';
+import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { CHAOS_ACTORS } from '../../cli/commands/localnet/chaos-plan.ts';
+import { CHAOS_ACTORS } from '../../cli/commands/localnet/chaos/plan.ts';
 import type { LocalnetReport } from '../../cli/commands/localnet/report.ts';
 
 /** A real node under load, on which everything is killed: every actor, by every fault, and the node by every signal. */

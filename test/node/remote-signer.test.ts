@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { localnetLayout } from '../../cli/commands/localnet/files.ts';
-import { prepareNetwork } from '../../cli/commands/localnet/network.ts';
+import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { until } from '../support/command.ts';
 import { MovedSigner, NOBODY } from '../support/faults/moved-signer.ts';

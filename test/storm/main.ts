@@ -19,7 +19,7 @@ import { blockHashes } from '../../cli/client/block-hashes.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { localnetLayout } from '../../cli/commands/localnet/files.ts';
 import { Localnet } from '../../cli/commands/localnet/localnet.ts';
-import { prepareNetwork } from '../../cli/commands/localnet/network.ts';
+import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
 import { verifyChain } from '../../cli/commands/localnet/verify.ts';
 import { loadConfig } from '../../config/load.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';

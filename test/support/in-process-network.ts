@@ -8,7 +8,7 @@ import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts
 import { latestHeight } from '../../cli/client/block-hashes.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../cli/commands/localnet/files.ts';
-import { prepareNetwork } from '../../cli/commands/localnet/network.ts';
+import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
 import type { LoadDriver } from '../../cli/load/driver.ts';
 import { isSettled } from '../../cli/load/transaction-tracker.ts';
 import { TransactionSource } from '../../cli/load/transactions.ts';

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { type LocalnetStatus, localnetLayout, type NodeStatus, readStatus } from '../../cli/commands/localnet/files.ts';
-import { exampleCall } from '../../cli/commands/localnet/relays.ts';
+import { exampleCall } from '../../cli/commands/localnet/setup/relays.ts';
 import { BIN, until } from './command.ts';
 
 /** Time for what all nodes must do, on a machine that is busy with them. */

@@ -1,6 +1,6 @@
 /** `localnet` with stand-in nodes: <directory> [--blocks N] [--chaos MODE --seed S] [--json] */
 import { fileURLToPath } from 'node:url';
-import type { ChaosMode } from '../../cli/commands/localnet/chaos-plan.ts';
+import type { ChaosMode } from '../../cli/commands/localnet/chaos/plan.ts';
 import { runLocalnet } from '../../cli/commands/localnet/run.ts';
 import { reportError } from '../../cli/terminal/terminal.ts';
 

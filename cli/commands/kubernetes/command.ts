@@ -5,7 +5,7 @@ import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
 import { defaultHome, withHome } from '../../client/resolve-node.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
-import { OWN_SERVICE } from '../localnet/relays.ts';
+import { OWN_SERVICE } from '../localnet/setup/relays.ts';
 import { KubernetesApi, readPodAccess, SERVICE_ACCOUNT_DIRECTORY } from './api.ts';
 import { createDevnet, type DevnetOptions, type DevnetSummary } from './create-devnet.ts';
 import { type HomeSources, prepareHome } from './prepare-home.ts';

@@ -6,7 +6,7 @@ import { SCRIPT } from '../../script.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
 import { protocolVersionOption } from '../init/network-params.ts';
-import { CHAOS_MODES, type ChaosMode } from './chaos-plan.ts';
+import { CHAOS_MODES, type ChaosMode } from './chaos/plan.ts';
 import { type NodeCommand, sendNodeCommand } from './control.ts';
 import { localnetLayout } from './files.ts';
 import { type ChaosChoice, runLocalnet } from './run.ts';

@@ -13,10 +13,10 @@ import { hasCode } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { until } from '../../../test/support/command.ts';
 import { editConfig } from '../../../test/support/edit-config.ts';
-import { createChaosPlan } from './chaos-plan.ts';
+import { createChaosPlan } from './chaos/plan.ts';
 import { sendNodeCommand } from './control.ts';
 import { type LocalnetStatus, localnetLayout, readStatus } from './files.ts';
-import { prepareNetwork } from './network.ts';
+import { prepareNetwork } from './setup/network.ts';
 
 const RUNNER = fileURLToPath(new URL('../../../test/support/run-localnet.js', import.meta.url));
 

@@ -5,10 +5,10 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { NodeClient } from '../../client/node-client.ts';
 import type { NodeCommand } from './control.ts';
-import { slowdownOf } from './crowding.ts';
 import { type LocalnetLayout, type LocalnetStatus, type NodeStatus, writeStatus } from './files.ts';
 import { LocalNode } from './local-node.ts';
 import { NodeObserver, type NodeView } from './node-observer.ts';
+import { slowdownOf } from './setup/crowding.ts';
 import { type ChainVerification, verifyNodes } from './verify.ts';
 
 /**

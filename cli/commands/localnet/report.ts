@@ -1,5 +1,5 @@
 import type { LoadStats } from '../../load/driver.ts';
-import type { ChaosStats } from './chaos-recorder.ts';
+import type { ChaosStats } from './chaos/recorder.ts';
 import type { ChainVerification } from './verify.ts';
 
 /** The `--json` output. Field names and order are stable. */

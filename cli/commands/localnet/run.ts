@@ -8,14 +8,14 @@ import { Load } from '../../load/load.ts';
 import { acquireLock } from '../../process/lock.ts';
 import { type InterruptSignal, watchInterrupt } from '../../process/signals.ts';
 import { EXIT_FAILED, EXIT_OK, printJson } from '../../terminal/terminal.ts';
-import { Chaos } from './chaos.ts';
-import type { ChaosMode } from './chaos-plan.ts';
+import { Chaos } from './chaos/chaos.ts';
+import type { ChaosMode } from './chaos/plan.ts';
 import { serveControl } from './control.ts';
+import { Screen } from './display/screen.ts';
 import { type LocalnetLayout, localnetLayout } from './files.ts';
 import { Localnet } from './localnet.ts';
-import { prepareNetwork } from './network.ts';
 import { brokenGuarantees, buildReport, type ReportParts } from './report.ts';
-import { Screen } from './screen.ts';
+import { prepareNetwork } from './setup/network.ts';
 
 export interface ChaosChoice {
   readonly mode: ChaosMode;

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { BlockHashes } from '../../client/block-hashes.ts';
 import type { NodeClient } from '../../client/node-client.ts';
+import { formatSummary, formatTable } from './display/table.ts';
 import { sumMetric } from './node-observer.ts';
 import { brokenGuarantees, buildReport, percentile, type ReportParts } from './report.ts';
-import { formatSummary, formatTable } from './table.ts';
 import { verifyChain, verifyNodes } from './verify.ts';
 
 /** A client of a node with this chain that answers three heights at a time. */

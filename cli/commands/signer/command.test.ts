@@ -13,7 +13,7 @@ import type { RecordContent, RecordOwner } from '../../../actors/pocket/signer/c
 import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { localnetLayout } from '../localnet/files.ts';
-import { prepareNetwork } from '../localnet/network.ts';
+import { prepareNetwork } from '../localnet/setup/network.ts';
 
 const BIN = fileURLToPath(new URL('../../../../bin/potoroo', import.meta.url));
 

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { probeRelayRoles } from '../../../actors/pocket/relay-status/probe.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
-import { LiveTable } from '../localnet/table.ts';
+import { LiveTable } from '../localnet/display/table.ts';
 import { probeNode } from './probe.ts';
 import { buildStatusReport, formatStatusReport } from './report.ts';
 import { watch } from './watch.ts';

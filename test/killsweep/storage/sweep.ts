@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { connect, testServer } from '../../../actors/pocket/persistence/testing/harness.ts';
 import { localnetLayout } from '../../../cli/commands/localnet/files.ts';
-import { prepareNetwork } from '../../../cli/commands/localnet/network.ts';
+import { prepareNetwork } from '../../../cli/commands/localnet/setup/network.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';

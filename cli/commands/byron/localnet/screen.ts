@@ -5,8 +5,8 @@ import { leaderAt } from '../../../../actors/byron/ledger/core/delegation.ts';
 import { homeLayout } from '../../../../runtime/files/home-layout.ts';
 import { NodeClient } from '../../../client/node-client.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
+import type { LiveTable } from '../../localnet/display/table.ts';
 import { sumMetric } from '../../localnet/node-observer.ts';
-import type { LiveTable } from '../../localnet/table.ts';
 import type { ByronLocalnet, LocalnetNode } from './network.ts';
 
 const COLUMNS = ['node', 'state', 'slot', 'block', 'tip', 'made', 'peers', 'mempool', 'memory', 'restarts'];

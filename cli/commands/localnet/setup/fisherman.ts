@@ -1,8 +1,8 @@
-import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
-import type { NodeConfigInput } from '../../../config/schema.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
-import { usageError } from '../../terminal/terminal.ts';
-import type { LocalRelays } from './files.ts';
+import { readHistory } from '../../../../actors/pocket/fisherman/io/history-file.ts';
+import type { NodeConfigInput } from '../../../../config/schema.ts';
+import { homeLayout } from '../../../../runtime/files/home-layout.ts';
+import { usageError } from '../../../terminal/terminal.ts';
+import type { LocalRelays } from '../files.ts';
 import { OWN_SERVICE } from './relays.ts';
 
 /** Sessions are seconds long, so a few samples in each are plenty. */

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../runtime/errors.ts';
-import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
-import { formatDuration } from '../actor/format-status.ts';
-import { findActor } from '../actor/wait.ts';
-import { type ChaosAction, type ChaosMode, createChaosPlan, formatChaosAction } from './chaos-plan.ts';
-import { ChaosRecorder, type ChaosStats } from './chaos-recorder.ts';
-import type { LocalNode } from './local-node.ts';
-import type { Localnet, Member } from './localnet.ts';
+import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { ActorStatus } from '../../../../runtime/supervision/child-spec.ts';
+import { formatDuration } from '../../actor/format-status.ts';
+import { findActor } from '../../actor/wait.ts';
+import type { LocalNode } from '../local-node.ts';
+import type { Localnet, Member } from '../localnet.ts';
+import { type ChaosAction, type ChaosMode, createChaosPlan, formatChaosAction } from './plan.ts';
+import { ChaosRecorder, type ChaosStats } from './recorder.ts';
 
 /** The pause between a recovery and the next action. A network that is always recovering would prove nothing. */
 const PAUSE_MS = 2_000;

@@ -1,5 +1,5 @@
-import { type Random, seededRandom } from '../../../runtime/random.ts';
-import type { Fault } from '../../../runtime/supervision/child-spec.ts';
+import { type Random, seededRandom } from '../../../../runtime/random.ts';
+import type { Fault } from '../../../../runtime/supervision/child-spec.ts';
 
 /** The actors that chaos can kill. */
 export const CHAOS_ACTORS = ['signer', 'persistence', 'p2p', 'utility', 'consensus', 'rpc', 'telemetry'] as const;

@@ -10,7 +10,7 @@ import {
   createChaosPlan,
   formatChaosAction,
   NODE_FAULTS,
-} from './chaos-plan.ts';
+} from './plan.ts';
 
 /** As many as an hour of chaos does. */
 const LENGTH = 500;

@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { homeLayout } from '../../../../runtime/files/home-layout.ts';
+import { localnetLayout } from '../files.ts';
 import { scaledTimeouts, slowdownOf } from './crowding.ts';
-import { localnetLayout } from './files.ts';
 import { prepareNetwork } from './network.ts';
 
 test('the database password appears only in owner-only files, and in no message', async (context) => {

@@ -1,5 +1,5 @@
-import { blockHashes, MAX_HASH_BLOCKS } from '../../client/block-hashes.ts';
-import { NodeClient } from '../../client/node-client.ts';
+import { blockHashes, MAX_HASH_BLOCKS } from '../../../client/block-hashes.ts';
+import { NodeClient } from '../../../client/node-client.ts';
 
 /** Measures committed transactions per second, from the blocks of the highest node. */
 export class ThroughputMeter {

@@ -1,5 +1,5 @@
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
-import { CHAOS_ACTORS, type ChaosAction } from './chaos-plan.ts';
+import { CHAOS_ACTORS, type ChaosAction } from './plan.ts';
 
 interface RecoveryFigures {
   readonly p50: number;

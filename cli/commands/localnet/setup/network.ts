@@ -1,31 +1,30 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../../actors/pocket/chain/governance/versions.ts';
-import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
-import { createKey } from '../../../actors/pocket/keys/keystore.ts';
-import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
+import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
+import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../../../actors/pocket/chain/governance/versions.ts';
+import { encodeKeyFile } from '../../../../actors/pocket/keys/key-format.ts';
+import { createKey } from '../../../../actors/pocket/keys/keystore.ts';
+import type { TreeMode } from '../../../../actors/pocket/p2p/protocol.ts';
 import {
   type DevnetKey,
   type DevnetPlan,
   devnetGenesis,
   findEntriesProblem,
   newDevnetKey,
-} from '../../../config/devnet.ts';
-import { createHome, writeConfig } from '../../../config/home.ts';
-import { loadConfig, parseConfig, readConfigText } from '../../../config/load.ts';
-import type { NodeConfigInput } from '../../../config/schema.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
-import { readText } from '../../../runtime/files/file.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
-import { parseJson } from '../../../runtime/files/text.ts';
-import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
-import { withoutPassword } from '../../../runtime/logging/secrets.ts';
-import { systemRandom } from '../../../runtime/random.ts';
-import { loadAccounts } from '../../load/accounts.ts';
-import { scaledTimeouts, slowdownOf } from './crowding.ts';
+} from '../../../../config/devnet.ts';
+import { createHome, writeConfig } from '../../../../config/home.ts';
+import { loadConfig, parseConfig, readConfigText } from '../../../../config/load.ts';
+import type { NodeConfigInput } from '../../../../config/schema.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { writeFileAtomically } from '../../../../runtime/files/atomic-write.ts';
+import { readText } from '../../../../runtime/files/file.ts';
+import { homeLayout } from '../../../../runtime/files/home-layout.ts';
+import { parseJson } from '../../../../runtime/files/text.ts';
+import { loadNodeKey } from '../../../../runtime/libp2p/node-key.ts';
+import { withoutPassword } from '../../../../runtime/logging/secrets.ts';
+import { systemRandom } from '../../../../runtime/random.ts';
+import { loadAccounts } from '../../../load/accounts.ts';
 import {
   type LocalnetLayout,
   type LocalnetStatus,
@@ -33,9 +32,10 @@ import {
   type NodeStatus,
   readStatus,
   writeStatus,
-} from './files.ts';
+} from '../files.ts';
+import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from '../ports.ts';
+import { scaledTimeouts, slowdownOf } from './crowding.ts';
 import { fishermanConfig, withSampled } from './fisherman.ts';
-import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from './ports.ts';
 import {
   planRelays,
   RELAY_PORTS,

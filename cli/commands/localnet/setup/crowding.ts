@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { type NodeConfigInput, nodeConfigSchema } from '../../../config/schema.ts';
+import { type NodeConfigInput, nodeConfigSchema } from '../../../../config/schema.ts';
 
 /**
  * How many times slower than usual the nodes of a local network run, because they share the machine. It is 1 up to four nodes

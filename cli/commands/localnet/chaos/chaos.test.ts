@@ -6,17 +6,17 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { hasCode } from '../../../runtime/errors.ts';
+import { hasCode } from '../../../../runtime/errors.ts';
+import { localnetLayout } from '../files.ts';
+import { Localnet } from '../localnet.ts';
+import { prepareNetwork } from '../setup/network.ts';
 import { Chaos, type ChaosOptions } from './chaos.ts';
-import { type ChaosMode, createChaosPlan } from './chaos-plan.ts';
-import { ChaosRecorder } from './chaos-recorder.ts';
-import { localnetLayout } from './files.ts';
-import { Localnet } from './localnet.ts';
-import { prepareNetwork } from './network.ts';
+import { type ChaosMode, createChaosPlan } from './plan.ts';
+import { ChaosRecorder } from './recorder.ts';
 
 /** Chaos on stand-in nodes: real processes and sockets. On a real node it is in test/node. */
 
-const SCRIPT = fileURLToPath(new URL('../../../test/support/stand-in-node.js', import.meta.url));
+const SCRIPT = fileURLToPath(new URL('../../../../test/support/stand-in-node.js', import.meta.url));
 /** A loaded machine of two cores needs tens of seconds for what takes one. */
 const LIMIT_MS = 60_000;
 

@@ -1,14 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Load } from '../../load/load.ts';
-import { displayPath, programName } from '../../terminal/terminal.ts';
-import { formatDuration } from '../actor/format-status.ts';
-import type { ChaosStats } from './chaos-recorder.ts';
-import type { LocalnetLayout, LocalnetStatus } from './files.ts';
-import { formatSamples } from './fisherman.ts';
-import type { Localnet } from './localnet.ts';
-import { exampleCall, formatEarnings } from './relays.ts';
-import type { LocalnetReport } from './report.ts';
+import type { Load } from '../../../load/load.ts';
+import { displayPath, programName } from '../../../terminal/terminal.ts';
+import { formatDuration } from '../../actor/format-status.ts';
+import type { ChaosStats } from '../chaos/recorder.ts';
+import type { LocalnetLayout, LocalnetStatus } from '../files.ts';
+import type { Localnet } from '../localnet.ts';
+import type { LocalnetReport } from '../report.ts';
+import { formatSamples } from '../setup/fisherman.ts';
+import { exampleCall, formatEarnings } from '../setup/relays.ts';
 import { formatSummary, formatTable, LiveTable } from './table.ts';
 import { ThroughputMeter } from './throughput.ts';
 
