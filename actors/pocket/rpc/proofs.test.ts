@@ -1,14 +1,26 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
+import { create } from '@bufbuild/protobuf';
 import { CodedError } from '../../../runtime/errors.ts';
+import { bodyRoot, decodeBlock, decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
+import { MAX_IBC_TRANSACTION_BYTES } from '../chain/encoding/sizes.ts';
+import { MsgUpdateClientSchema } from '../chain/gen/ibc/client_pb.ts';
+import { genesisValidators } from '../chain/genesis/genesis.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
+import { checkpointOf, checkpointSet, encodeCheckpointSet, encodeSignedHeader } from '../chain/ibc/checkpoint.ts';
 import { parseStateProof } from '../chain/state/parse-state-proof.ts';
 import { type Proven, trustGenesis, verifyStateProof } from '../chain/state/state-proof.ts';
 import { stateProofJsonSchema } from '../chain/state/state-proof-schema.ts';
+import { signTransaction } from '../chain/transactions/transaction.ts';
+import { indexEntry } from '../persistence/core/index-entry.ts';
 import {
   address,
+  connect,
   decide,
+  draft,
+  qcOf,
+  seedOf,
   startActor,
   type TestActor,
   type TestServer,
@@ -261,4 +273,67 @@ test('the IBC summary shows the status of clients, and follows a channel to the 
   );
   const cut = (await node.post('/v1/ibc/summary', { limit: 3 })).body;
   assert.deepEqual([truncated, cut.truncated, cut.clients.length], [false, true, 3]);
+});
+
+test('without a height, IBC keys are proven at the newest checkpoint, which comes with them', async () => {
+  const node = await start();
+  const ask = async () => (await node.post('/v1/ibc/proofs', { keys: [commitmentKey(10n)] })).body;
+  const set = checkpointSet(genesisValidators(parseGenesis(genesis)));
+  const complete = async (from: bigint) => {
+    const [stored] = (await persistence.ask.headers({ from, count: 1 })).headers;
+    const signedHeader = encodeSignedHeader(checkpointOf(decodeHeader(stored!.header), set, set), new Map());
+    await persistence.ask.saveCheckpoint({ signedHeader, sets: [encodeCheckpointSet(set)] });
+  };
+  assert.equal((await ask()).code, 'CHECKPOINT_NOT_FOUND');
+  await complete(2n);
+  assert.match((await ask()).message, /at height 2, is older than the states/);
+  await complete(6n);
+  const { height, checkpoint, proofs } = await ask();
+  assert.deepEqual([height, checkpoint.height, proofs[0].value], [6, 6, null]);
+  verifyIbcProof(fromHex(checkpoint.app_hash), commitmentKey(10n), { value: null, proof: fromHex(proofs[0].proof) });
+});
+
+/** A MessageIbc transaction of an exact size. */
+function paddedTransaction(size: number): Uint8Array {
+  const build = (padding: number) => {
+    const clientMessage = { typeUrl: '/padding', value: new Uint8Array(padding).fill(size % 251) };
+    const messages = [create(MsgUpdateClientSchema, { clientId: '07-tendermint-0', clientMessage })];
+    const message = { type: 'utility.MessageIbc' as const, messages, signer: address(1) };
+    return signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight: HEIGHT + 2n }, seedOf(1)).bytes;
+  };
+  return build(size - (build(20_000).length - 20_000));
+}
+
+test('transactions of up to 262,144 bytes survive a restart while staged, and are read back by peers, SQL and the API', async () => {
+  const sizes = [32_766, MAX_IBC_TRANSACTION_BYTES, 32_767, 65_536];
+  const block = draft(await persistence.ask.tip({}), { payments: [{ to: address(2), balance: 1n, validUntil: 9n }] });
+  const large = sizes.map(paddedTransaction);
+  const transactions = [...large, ...block.transactions];
+  const { blockHash } = await persistence.ask.stage({
+    ...block,
+    header: encodeHeader({ ...decodeHeader(block.header), bodyRoot: bodyRoot(transactions) }),
+    transactions,
+    receipts: [...large.map((bytes) => ({ ...indexEntry(bytes), code: 261, error: 'no client' })), ...block.receipts],
+  });
+  await persistence.stop();
+  persistence = await startActor(server.url, { genesis, proofHeights: KEPT });
+  await persistence.ask.commit({ blockHash, commitQc: qcOf(blockHash, HEIGHT + 1n) });
+
+  const served = decodeBlock((await persistence.ask.block({ blockHash })).block!).transactions;
+  const sql = connect(server.url);
+  const rows =
+    await sql`select bytes, error from v_transactions where height = ${String(HEIGHT + 1n)} order by index`.finally(
+      () => sql.end(),
+    );
+  for (const found of [served, rows.map(({ bytes }) => bytes)]) {
+    assert.deepEqual(
+      found.map(({ length }) => length),
+      [...sizes, block.transactions[0]!.length],
+    );
+    assert.equal(toHex(bodyRoot(found)), toHex(bodyRoot(transactions)));
+  }
+  assert.equal(rows[1]!.error, 'no client');
+  const { body } = await (await start()).post('/v1/query/tx', { hash: toHex(indexEntry(large[1]!).hash) });
+  assert.deepEqual([body.index, body.result_code, body.signer_addr], [1, 261, someone]);
+  assert.ok(toHex(large[1]!).includes(body.tx.txMsg.message.messages[0].value));
 });

@@ -75,7 +75,12 @@ before(async () => {
     -- 100 accounts with 2 vouchers in 100 versions each.
     insert into ibc_value select 'token', 'balance/' || encode(${address('n')}, 'hex') || '/ibc/' || denom, version, '1'
       from generate_series(1, 100) n, generate_series(1, 2) denom, generate_series(1, 100) version;
-    analyze state_value, ibc_value`);
+    -- 10 open packets among 10,000, and a client with 5,000 consensus states.
+    insert into ibc_value select 'token', 'packet/channel-0/' || n, version, case when version = 1 then '\\x01'::bytea end, '{}'
+      from generate_series(1, 10000) n, generate_series(1, 1 + (n % 1000 > 0)::int) version;
+    insert into ibc_value select 'ibc', 'clients/07-tendermint-0/' || coalesce('consensusStates/0-' || nullif(n, 0), 'clientState'),
+      1, '\\x01', '{}' from generate_series(0, 5000) n;
+    analyze state_value, ibc_value, ibc_key`);
   node = await startNode(healthyPeers(), { database_connections: 1, statement_timeout_ms: 60_000 }, server.url);
 });
 after(async () => {
@@ -171,6 +176,24 @@ test('every query route reads only the rows that it returns, among 20,000 actors
     if (pages > budget) excess.push(`${route} ${JSON.stringify(body).slice(0, 70)}: ${pages} pages, not ${budget}`);
   }
   assert.deepEqual(excess, []);
+});
+
+test('the IBC routes skip closed packets, old consensus states and entries outside their prefix', async () => {
+  const keys = Array.from({ length: 10 }, (_, n) => `clients/07-tendermint-0/consensusStates/0-${n + 1}`);
+  for (const [route, body, list] of [
+    ['state', { tree: 'token', prefix: 'packet/channel-0/' }, 'entries'],
+    ['state', { prefix: 'clients/', cursor: keys[3], limit: 10 }, 'entries'],
+    ['state', { keys }, 'entries'],
+    ['summary', {}, 'packets'],
+  ] as const) {
+    // From the sixth request on, the server may switch to a generic plan.
+    for (let run = 0; run < 7; run++) {
+      const pages = await pagesTouchedBy(async () =>
+        assert.equal((await node.post(`/v1/ibc/${route}`, body)).body[list]?.length, 10),
+      );
+      assert.ok(run === 0 || pages <= counting(10), `${route} ${JSON.stringify(body)}: ${pages} pages`);
+    }
+  }
 });
 
 test('a cursor reaches past the 10,000 items of numbered pages at the same cost', async () => {

@@ -120,6 +120,8 @@ test('every query of docs/operate/sql.md gives the right answer to the reader', 
   const [funds, fees] = [10n * STAKE, 51_000n];
   const holding = (amount: bigint, ...keys: TestKey[]) => keys.map(({ hex }) => `${hex} ${amount}`).sort();
   assert.deepEqual(answers, {
+    'Which vouchers does an account hold?': [],
+    'How many packets are open on each channel, and when does its client expire?': [],
     'How fast is the chain?': [`${BLOCKS} 0.50 0.50`],
     'Which block was the latest at a given time?': [`7 ${blockHashes[7]}`],
     'Who proposed the last 1,000 blocks?': [`${VALIDATOR.hex} ${BLOCKS}`],
