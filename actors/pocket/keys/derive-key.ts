@@ -1,4 +1,5 @@
-import { createHmac } from 'node:crypto';
+import { hmac } from '@noble/hashes/hmac.js';
+import { sha512 } from '@noble/hashes/sha2.js';
 
 /** Pocket derives account keys at m/44'/635'/index'. */
 const PURPOSE = 44;
@@ -16,16 +17,12 @@ export function deriveChildSeed(seed: Uint8Array, index: number): Uint8Array {
 
 /** SLIP-0010 for Ed25519, where every step is hardened. */
 export function derive(seed: Uint8Array, path: readonly number[]): Uint8Array {
-  let node = hmac('ed25519 seed', seed);
+  let node = hmac(sha512, new TextEncoder().encode('ed25519 seed'), seed);
   for (const index of path) {
     const data = Buffer.alloc(1 + HALF_BYTES + 4);
     data.set(node.subarray(0, HALF_BYTES), 1);
     data.writeUInt32BE(HARDENED + index, 1 + HALF_BYTES);
-    node = hmac(node.subarray(HALF_BYTES), data);
+    node = hmac(sha512, node.subarray(HALF_BYTES), data);
   }
   return Uint8Array.from(node.subarray(0, HALF_BYTES));
-}
-
-function hmac(key: string | Uint8Array, data: Uint8Array): Buffer {
-  return createHmac('sha512', key).update(data).digest();
 }

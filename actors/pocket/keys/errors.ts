@@ -10,4 +10,5 @@ export const KEYSTORE_ERRORS = {
   KEY_PASSWORD_MISSING: 'The key file is encrypted and no password was given, or the password for a new key is empty.',
   KEYS_MISSING: 'The key directory is empty, but at least one key is required.',
   KEY_PASSWORD_WRONG: 'The password does not decrypt the key file.',
+  MNEMONIC_INVALID: 'The text is not an English BIP-39 mnemonic. The message says which word to check.',
 } as const;

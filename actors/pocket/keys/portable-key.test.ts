@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { toHex } from '../chain/encoding/hex.ts';
+import { addressOf } from '../chain/encoding/address.ts';
+import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { derive, deriveChildSeed } from './derive-key.ts';
 import { encodeKeyFile } from './key-format.ts';
+import { createMnemonic, seedOfMnemonic } from './mnemonic.ts';
 import { portableKey, readPortableKey } from './portable-key.ts';
 
 const seed = Uint8Array.from({ length: 32 }, (_, i) => i);
@@ -79,4 +82,35 @@ test('child keys match SLIP-0010', () => {
     [2_147_483_647, 'b4a2a4b99f829f05f1f5a2aac9a8db5d6350bde92ced192b422481883c8d76eb'],
   ];
   for (const [index, publicKey] of children) assert.equal(toHex(publicKeyOf(deriveChildSeed(seed, index))), publicKey);
+});
+
+const MNEMONIC = `${'abandon '.repeat(11)}about`;
+
+test('a mnemonic gives the seed of the BIP-39 vector, and the addresses in the manual', () => {
+  const bip39Seed = fromHex(
+    'c55257c360c07c72029aebc1b53c05ed0362ada38ead3e3e9efa3708e53495531f09a6987599d18264c1e1c92f2cf141630c7a3c4ab7c81b2f001698e7463b04',
+  );
+  assert.deepEqual(seedOfMnemonic(MNEMONIC, { passphrase: 'TREZOR', index: 7 }), derive(bip39Seed, [44, 635, 7]));
+  // These were computed with Python's hashlib and OpenSSL.
+  const page = readFileSync(new URL('../../../../docs/operate/keys.md', import.meta.url), 'utf8');
+  const rows = [...page.matchAll(/^\| (?:None|`(\w+)`) +\| (\d+) +\| `([0-9a-f]{40})`/gm)];
+  assert.equal(rows.length, 3);
+  for (const [, passphrase, index, address] of rows) {
+    const derived = seedOfMnemonic(`\ufeff${MNEMONIC.toUpperCase().replaceAll(' ', '\r\n ')}`, {
+      passphrase,
+      index: Number(index),
+    });
+    assert.equal(toHex(addressOf(publicKeyOf(derived))), address);
+  }
+  assert.equal(createMnemonic().split(' ').length, 24);
+});
+
+test('a wrong mnemonic is rejected without quoting it', () => {
+  for (const [last, message] of [
+    ['', /has 11$/],
+    ['abuot', /^word 12 is not in the English BIP-39 word list: check its spelling$/],
+    ['zoo', /^the checksum is wrong: check the words and their order$/],
+  ] as const) {
+    assert.throws(() => seedOfMnemonic(MNEMONIC.replace('about', last)), { code: 'MNEMONIC_INVALID', message });
+  }
 });

@@ -37,6 +37,18 @@ async function run(...parameters: string[]): Promise<Record<string, unknown> | s
 }
 
 describe('potoroo keys', () => {
+  it('recovers a key from the mnemonic that it was created with, and prints no word of it', async () => {
+    const words = join(directory, 'words');
+    const common = ['--unencrypted', '--field', 'address', '--keys-dir'];
+    const created = await potoroo('keys', 'create', '--mnemonic-out', words, ...common, join(directory, 'first'));
+    const recovered = await potoroo('keys', 'recover', '--mnemonic-file', words, ...common, join(directory, 'second'));
+    assert.match(created.stdout, /^[0-9a-f]{40}\n$/);
+    assert.equal(recovered.stdout, created.stdout);
+    assert.equal(statSync(words).mode & 0o777, 0o600);
+    assert.ok(!(created.stderr + recovered.stderr).includes(readFileSync(words, 'utf8').slice(0, 20)));
+    assert.equal(await run('create', '--mnemonic', '--unencrypted'), 'USAGE');
+  });
+
   it('exports a key and imports it under another password and name', async () => {
     const raw = file('raw', `0x${RAW.toUpperCase()}\r\n`);
     const imported = await run('import', raw, '--name', 'alice', '--password-file', join(directory, 'old'));

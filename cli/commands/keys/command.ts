@@ -4,13 +4,14 @@ import { findKey, keysDirectory, type TargetFlags, withKeys } from '../../client
 import { chooseProtection } from '../../terminal/password.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { deleteCommand, passwdCommand, renameCommand } from './change-commands.ts';
+import { checkMnemonicFlags, createKeyWithMnemonic, type MnemonicFlags, recoverCommand } from './mnemonic-commands.ts';
 import { keyToJson, showKey } from './show.ts';
 import { deriveCommand, exportCommand, importCommand } from './transfer-commands.ts';
 
 interface Flags extends TargetFlags {
   json: boolean;
 }
-interface CreateFlags extends Flags {
+interface CreateFlags extends Flags, MnemonicFlags {
   name?: string;
   unencrypted: boolean;
 }
@@ -27,6 +28,7 @@ Examples:
 `,
     )
     .addCommand(createCommand())
+    .addCommand(recoverCommand())
     .addCommand(importCommand())
     .addCommand(exportCommand())
     .addCommand(deriveCommand())
@@ -43,15 +45,26 @@ function createCommand(): Command {
     .option('--name <name>', 'name of the key file (default: its address)')
     .option('--password-file <file>', 'file with the password on its first line')
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
+    .option('--mnemonic', 'derive the key from a new BIP-39 mnemonic, and show its 24 words on the terminal')
+    .option('--mnemonic-out <file>', 'like --mnemonic, but write the words to this new file (mode 0600)')
     .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo keys create --name alice --password-file ./secret\n')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo keys create --name alice --password-file ./secret
+  $ potoroo keys create --name bob --mnemonic
+`,
+    )
     .action(async (flags: CreateFlags) => {
       if (flags.unencrypted && flags.passwordFile !== undefined) {
         throw usageError('--unencrypted and --password-file cannot be used together');
       }
+      checkMnemonicFlags(flags);
       const protection = await chooseProtection(flags);
       const named = flags.name === undefined ? {} : { name: flags.name };
-      showKey(await createKey(keysDirectory(flags), { ...protection, ...named }), flags.json);
+      const create = flags.mnemonic || flags.mnemonicOut !== undefined ? createKeyWithMnemonic : createKey;
+      showKey(await create(keysDirectory(flags), { ...protection, ...named }, flags.mnemonicOut), flags.json);
     });
 }
 

@@ -114,14 +114,20 @@ export function deriveCommand(): Command {
     .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo keys derive alice 1 --name alice-1\n')
     .action(async (wanted: string, text: string, flags: NewKeyFlags) => {
-      const index = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
-      if (!(index <= MAX_CHILD_INDEX)) throw usageError(`<index> must be a whole number from 0 to ${MAX_CHILD_INDEX}`);
+      const index = parseIndex('<index>', text);
       const { value: key, typed } = await unlockKey(wanted, flags);
       await addKey(deriveChildSeed(key.seed, index), flags, typed);
     });
 }
 
-async function addKey(seed: Uint8Array, flags: NewKeyFlags, typed: string | undefined): Promise<void> {
+/** @throws USAGE */
+export function parseIndex(name: string, text: string): number {
+  if (/^\d{1,10}$/.test(text) && Number(text) <= MAX_CHILD_INDEX) return Number(text);
+  throw usageError(`${name} must be a whole number from 0 to ${MAX_CHILD_INDEX}`);
+}
+
+/** Stores a key and prints it. @param typed the password that the user has already typed */
+export async function addKey(seed: Uint8Array, flags: NewKeyFlags, typed: string | undefined): Promise<void> {
   const named = flags.name === undefined ? {} : { name: flags.name };
   showKey(
     await createKey(keysDirectory(flags), { ...(await chooseProtection(flags, typed)), ...named, seed }),
