@@ -9,11 +9,6 @@ export const CLI_ERRORS = {
     'The process was unresponsive for so long that a process in another container or machine took over its home. It was killed.',
   FILE_UNUSABLE:
     'A file or directory cannot be used. Check the path in the message, its permissions and the free space.',
-  NODE_UNREACHABLE: 'No node could be reached at this URL.',
-  NODE_TIMEOUT: 'The node did not respond in time. The request may or may not have been processed.',
-  NODE_ANSWER: 'The response is not what a Potoroo node returns. Check the URL.',
-  NODE_SYNCING:
-    'The node is behind the network or not ready. Nothing was signed, because the transaction could already have expired.',
   NODE_NOT_RUNNING: 'No node is running in this home. The message shows how to start it.',
   NODE_FAILED: 'A node of the local network exited. See its log.',
   NODE_STOP_TIMEOUT:
@@ -42,16 +37,12 @@ export const CLI_ERRORS = {
   GUARANTEE_BROKEN: 'The run completed, but a guarantee was violated. The report names it.',
   INTERRUPTED: 'The run was interrupted before it was complete.',
   BYRON_NO_MONEY: 'The account in the local Byron network has no unspent output that is large enough.',
-  TX_REFUSED: 'The node rejected the transaction, or it failed in its block. The message gives the code and reason.',
-  TX_NOT_COMMITTED:
-    'The transaction was accepted, but its outcome is unknown. Check it after its last valid height before you send it again.',
   KEY_UNKNOWN: 'The key directory has no key with this name or address.',
   KEY_OF_VALIDATOR: 'The key is the validator key of its home. The message says what to do first.',
   SIGNER_RISK:
     'The operation could let two signers use one key, which can fork the chain. The message says what to check.',
   ROLLBACK_SOLE_VALIDATOR: 'The only validator of a network cannot be rolled back.',
   SIGNER_ELSEWHERE: 'This node uses a remote signer. Run the command on the home of the signer.',
-  GENESIS_HASH: 'The SHA-256 of the genesis file differs from --genesis-hash.',
   HOME_MISMATCH: 'The volume of this pod has another genesis file or key than the one that is mounted.',
   KUBERNETES_NOT_IN_POD: 'The command must run in a Kubernetes pod that has a service account token.',
   KUBERNETES_UNREACHABLE: 'The Kubernetes API server could not be reached, or its certificate is not trusted.',
@@ -59,9 +50,6 @@ export const CLI_ERRORS = {
   DEVNET_INCOMPLETE: 'The genesis of a DevNet exists, but the Secret of one of its keys was deleted.',
   PEERS_UNKNOWN: 'No node of the network announces an address that this machine can reach.',
   SERVICE_URL_UNKNOWN: 'The configuration of the node contains no address that other machines can reach.',
-  RELAY_SERVICER_UNKNOWN: 'The named servicer is not in the session. The message lists the servicers that are.',
-  RELAY_REFUSED: 'A servicer did not serve the relay. The message gives its reason.',
-  NETWORK_UNKNOWN: 'The node has no block yet, so its network ID is unknown. Pass --network-id.',
 } as const;
 
 export type CliErrorCode = keyof typeof CLI_ERRORS;

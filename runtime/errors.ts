@@ -30,6 +30,16 @@ export function hasCode(error: unknown, code: string): boolean {
   return error instanceof Error && (error as { code?: unknown }).code === code;
 }
 
+/** Null if the promise rejects with one of these error codes. */
+export async function orNull<T>(answer: Promise<T>, ...codes: string[]): Promise<T | null> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (codes.some((code) => hasCode(error, code))) return null;
+    throw error;
+  }
+}
+
 /** True if a WebAssembly kernel trapped. Its memory must not be used afterwards. */
 export function isTrap(error: unknown): boolean {
   return error instanceof WebAssembly.RuntimeError || hasCode(error, KERNEL_TRAP);

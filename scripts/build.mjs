@@ -34,6 +34,11 @@ In a checkout, run: npm ci --include=dev
 npm omits these packages when it installs from Git with --global. Build the package first, then install it:
   npm install --global "./$(npm pack --silent git+URL)"`;
 
+/** Replaces the generated protobuf types in the libraries' declarations, because users do not have @bufbuild/protobuf. */
+const IBC_MESSAGE_TYPE = `/** One of ibc-go's messages, with the fields of its .proto file in camel case. */
+export type IbcMessage = { readonly $typeName: string; readonly [field: string]: unknown };
+`;
+
 const BUILD = {
   async product() {
     const { bundleThreads } = await import('./bundle.mjs');
@@ -48,7 +53,8 @@ const BUILD = {
     writeFileSync(join(dist, 'page', 'LICENSES.txt'), licences(root, bundledPackages(page)));
     writeFileSync(join(dist, 'sbom.cdx.json'), sbom(root, bundledPackages([...threads, ...page])));
     await declared;
-    keepDeclarationsOf(join(types, 'sdk/light-client.d.ts'));
+    writeFileSync(join(types, 'actors/pocket/chain/ibc/messages.d.ts'), IBC_MESSAGE_TYPE);
+    keepDeclarationsOf(['sdk/client.d.ts', 'sdk/light-client.d.ts'].map((file) => join(types, file)));
   },
   async tests() {
     // Outputs of deleted sources must not stay: the test runner and Node would still find them.
@@ -69,9 +75,9 @@ async function compile(project) {
   if (code !== 0) process.exit(1);
 }
 
-/** Deletes the declaration files that the library's public types do not refer to. */
-function keepDeclarationsOf(library) {
-  const needed = new Set([library]);
+/** Deletes the declaration files that the libraries' public types do not refer to. */
+function keepDeclarationsOf(libraries) {
+  const needed = new Set(libraries);
   for (const file of needed) {
     for (const [, path] of readFileSync(file, 'utf8').matchAll(/ from '(\.[^']+)\.ts'/g)) {
       needed.add(join(dirname(file), `${path}.d.ts`));

@@ -8,7 +8,7 @@ import { basename, dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
-import { leanPackages } from './lean-packages.mjs';
+import { WITHOUT_NODE } from './portable.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const sources = join(root, 'web');
@@ -16,14 +16,6 @@ const kernels = join(root, 'wasm', 'build');
 
 /** The kernels that the light client needs: signatures and tries. */
 const KERNEL = /^(?:ed25519|trie)\.\w+\.wasm$/;
-
-/** In the browser, one file replaces all of Node's built-in modules. */
-const nodeModules = {
-  name: 'node-modules',
-  setup({ onResolve }) {
-    onResolve({ filter: /^node:/ }, () => ({ path: join(sources, 'light-client', 'node.ts') }));
-  },
-};
 
 /** Writes dist/page/ and returns esbuild's metafiles. The kernels must already be built. */
 export async function bundlePage(dist) {
@@ -70,8 +62,7 @@ export async function bundlePage(dist) {
     define: {
       KERNELS: JSON.stringify(Object.fromEntries(kernelNames.map((file) => [file, copy(join(kernels, file))]))),
     },
-    inject: ['web/light-client/node.ts'],
-    plugins: [nodeModules, leanPackages],
+    ...WITHOUT_NODE,
   });
   const [SCRIPT, STYLE] = await bundle(['web/main.tsx', 'web/style/page.css'], {
     define: { LIGHT_CLIENT: JSON.stringify(lightClient) },

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { CodedError, hasCode } from '../../runtime/errors.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import type { NodeClient } from './node-client.ts';
 
 /** The most heights that a node returns per request. */
@@ -26,16 +26,6 @@ export async function blockHashes(client: NodeClient, from: number, to: number):
   throw new CodedError('NODE_ANSWER', `${client.url}/v1/query/tx_hashes returned an unexpected response`);
 }
 
-/** False if the node has pruned the block, started from a later snapshot, or has not reached it. */
-export async function hasBlock(client: NodeClient, height: number): Promise<boolean> {
-  try {
-    return (await blockHashes(client, height, height)).length > 0;
-  } catch (error) {
-    if (hasCode(error, 'HEIGHT_PRUNED')) return false;
-    throw error;
-  }
-}
-
 /** All committed heights of the range in order, page by page. Ends early where the node has no more. */
 export async function* allBlockHashes(client: NodeClient, from: number, to: number): AsyncGenerator<BlockHashes> {
   for (let next = from; next <= to; ) {
@@ -46,11 +36,7 @@ export async function* allBlockHashes(client: NodeClient, from: number, to: numb
   }
 }
 
-const heightSchema = z.object({ height: z.int().min(0) });
-
-/** Latest committed height of a node. */
+/** Latest committed height of a node, as a number. */
 export async function latestHeight(client: NodeClient): Promise<number> {
-  const answer = heightSchema.safeParse(await client.getJson('/v1/query/height'));
-  if (answer.success) return answer.data.height;
-  throw new CodedError('NODE_ANSWER', `${client.url}/v1/query/height returned an unexpected response`);
+  return Number(await client.height());
 }

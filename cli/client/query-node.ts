@@ -1,10 +1,6 @@
 import type { Command } from 'commander';
-import * as z from 'zod';
 import { NodeClient } from './node-client.ts';
 import { parseHeightArgument, resolveNodeUrl, type TargetFlags, withHeight, withNode } from './resolve-node.ts';
-
-/** The largest page size that a node allows. */
-const PAGE = 1_000;
 
 export interface QueryFlags extends TargetFlags {
   height?: string;
@@ -27,22 +23,5 @@ export async function queryNode<T>(
     return await query(client, height);
   } finally {
     client.close();
-  }
-}
-
-/** Reads every page of a list. @param field the field of the response that holds the items */
-export async function readAllPages<T>(
-  client: NodeClient,
-  path: string,
-  body: object,
-  field: string,
-  item: z.ZodType<T>,
-): Promise<T[]> {
-  const schema = z.object({ total_pages: z.int(), [field]: z.array(item) });
-  const all: T[] = [];
-  for (let page = 1; ; page++) {
-    const answer = await client.requestJson(path, { ...body, page, per_page: PAGE }, schema);
-    all.push(...(answer[field] as T[]));
-    if (page >= (answer.total_pages as number)) return all;
   }
 }

@@ -231,6 +231,11 @@ export async function findKey(wanted: string, flags: TargetFlags): Promise<KeyIn
   );
 }
 
+/** @param wanted a name, an address, or the path of a key file. @throws as findKey */
+export async function findKeyPath(wanted: string, flags: TargetFlags): Promise<string> {
+  return wanted.includes('/') && existsSync(wanted) ? wanted : (await findKey(wanted, flags)).path;
+}
+
 /** Opens a key for signing. Prompts for the password if the key is encrypted and no password file was given. */
 export async function openKey(wanted: string, flags: TargetFlags): Promise<LoadedKey> {
   return (await unlockKey(wanted, flags)).value;
@@ -238,8 +243,7 @@ export async function openKey(wanted: string, flags: TargetFlags): Promise<Loade
 
 /** Like openKey, but also returns the password that was typed. */
 export async function unlockKey(wanted: string, flags: TargetFlags): Promise<Unlocked<LoadedKey>> {
-  const isPath = wanted.includes('/') && existsSync(wanted);
-  const path = isPath ? wanted : (await findKey(wanted, flags)).path;
+  const path = await findKeyPath(wanted, flags);
   return unlockWithPassword(flags, path, (...passwords) => loadKey(path, ...passwords));
 }
 

@@ -1,53 +1,57 @@
-import { randomBytes } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command } from 'commander';
-import * as z from 'zod';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { type Command, Option } from 'commander';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
-import {
-  feeParam,
-  type Message,
-  type MessageEditStake,
-  type MessageStake,
-} from '../../actors/pocket/chain/transactions/messages.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import type { LoadedKey } from '../../actors/pocket/keys/keystore.ts';
-import { CodedError, hasCode } from '../../runtime/errors.ts';
+import type { Message, MessageEditStake, MessageStake } from '../../actors/pocket/chain/transactions/messages.ts';
+import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import type { CommittedTransaction } from '../../sdk/client/queries/types.ts';
+import { awaitCommit, checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
+import { broadcastTransaction } from '../../sdk/client/transactions/broadcast.ts';
+import { feeOf, numericParams, prepareTransaction, VALID_BLOCKS } from '../../sdk/client/transactions/prepare.ts';
+import { waitUntilReady } from '../../sdk/client/transactions/readiness.ts';
+import { type SignedTransaction, signTransaction } from '../../sdk/client/transactions/sign.ts';
+import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
 import { slashWarning } from '../commands/staking/slash-warning.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
-import { awaitCommit, type Committed, isTransient } from './await-commit.ts';
-import { latestHeight } from './block-hashes.ts';
 import { NodeClient } from './node-client.ts';
-import { waitUntilReady } from './readiness.ts';
 import { openKey, resolveNode, type TargetFlags, withKeysDirectory, withNode } from './resolve-node.ts';
+import { findSender, type Sender, signerOf } from './sender.ts';
 
-/** Default lifetime of a transaction: about a minute, which fits any reasonable `tx_window_blocks`. */
-const VALID_BLOCKS = 100;
-/** Retries send the same bytes, so the node recognises duplicates. */
-const SUBMIT_TRIES = 5;
-const SUBMIT_PAUSE_MS = 500;
+/** Signing elsewhere takes minutes. This is the longest lifetime that the default `tx_window_blocks` accepts at once. */
+const OFFLINE_VALID_BLOCKS = 1_000;
 /** The home's node may have just been started. Time allowed for its first response on a busy machine. */
 const START_MS = 60_000;
-/** Enough for a node that is a few blocks behind. */
-const CATCH_UP_MS = 10_000;
 /** With --wait, give up on a syncing node that makes no progress for this long. */
 const STANDSTILL_MS = 60_000;
+const NOTE_EVERY_MS = 5_000;
 
-export interface SubmitFlags extends TargetFlags {
+export interface BroadcastFlags extends TargetFlags {
   wait: boolean;
-  validFor: string;
-  networkId?: string;
   json: boolean;
 }
 
-/** Adds the options of a command that submits a transaction. */
-export function withSubmit(command: Command): Command {
-  return withKeysDirectory(withNode(command))
-    .option('--password-file <file>', 'file with the key password on its first line')
+export interface SubmitFlags extends BroadcastFlags {
+  validFor: string;
+  networkId?: string;
+  generateOnly?: boolean;
+}
+
+/** Adds the options of a command that broadcasts a transaction. */
+export function withBroadcast(command: Command): Command {
+  return withNode(command)
     .option('--wait', 'wait until the node is ready, and until the transaction is committed or expires', false)
+    .option('--json', 'print JSON', false);
+}
+
+/** Adds the options of a command that builds, signs and broadcasts a transaction. */
+export function withSubmit(command: Command): Command {
+  const offline = `print the unsigned transaction for \`potoroo tx sign\`, valid for ${OFFLINE_VALID_BLOCKS} blocks by default; an address can replace the key`;
+  return withKeysDirectory(withBroadcast(command))
+    .option('--password-file <file>', 'file with the key password on its first line')
     .option('--valid-for <blocks>', 'number of blocks until the transaction expires', String(VALID_BLOCKS))
     .option('--network-id <id>', 'network ID to sign for (default: the network of the node)')
-    .option('--json', 'print JSON', false);
+    .addOption(
+      new Option('--generate-only', offline).conflicts('wait').implies({ validFor: String(OFFLINE_VALID_BLOCKS) }),
+    );
 }
 
 /** A message, and the fields to print for it. */
@@ -57,7 +61,7 @@ interface Made {
 }
 
 /**
- * Signs and submits a message, then prints its hash, state and fee.
+ * Signs and submits a message, then prints its hash, state and fee. With --generate-only, it prints the unsigned transaction.
  * @param wanted the key, as for openKey
  * @param make builds the message for the key
  * @throws NODE_SYNCING, TX_REFUSED, TX_EXPIRED, TX_NOT_COMMITTED, and key and node errors
@@ -65,39 +69,83 @@ interface Made {
 export async function submitMessage(
   wanted: string,
   flags: SubmitFlags,
-  make: (key: LoadedKey, client: NodeClient) => Made | Promise<Made>,
+  make: (key: Sender, client: NodeClient) => Made | Promise<Made>,
 ): Promise<void> {
   if (!/^[1-9]\d{0,5}$/.test(flags.validFor)) throw usageError('--valid-for must be a whole number of blocks');
-  const { url, home } = resolveNode(flags);
-  const client = new NodeClient(url);
-  try {
-    const key = await openKey(wanted, flags);
-    const startMs = home === null ? 0 : START_MS;
-    await waitUntilReady(client, { startMs, syncingMs: flags.wait ? STANDSTILL_MS : CATCH_UP_MS, wait: flags.wait });
-    const { message, shown } = await make(key, client);
-    const params = await chainParams(client);
-    const warning = stakesValidator(message) ? slashWarning(message.amount, params) : null;
+  const node = resolveNode(flags);
+  const key = flags.generateOnly ? null : await openKey(wanted, flags);
+  const sender = key ?? (await findSender(wanted, flags));
+  await withReadyNode(node, flags, async (client) => {
+    const { message, shown } = await make(sender, client);
+    const params = await client.params();
+    const warning = stakesValidator(message) ? slashWarning(message.amount, numericParams(params)) : null;
     if (warning !== null) note(warning);
-    const fee = BigInt(params.get(feeParam(message) ?? '') ?? 0);
+    const options = { validForBlocks: Number(flags.validFor), networkId: flags.networkId };
+    const transaction = await prepareTransaction(client, message, options);
+    const fee = feeOf(transaction, params);
     note(`the fee is ${fee} uPOKT`);
-    const height = await latestHeight(client);
-    const lastHeight = height + Number(flags.validFor);
-    const { bytes, hash } = signTransaction(
-      {
-        message,
-        nonce: randomBytes(12).toString('hex'),
-        networkId: flags.networkId ?? (await networkId(client)),
-        validUntilHeight: BigInt(lastHeight),
+    if (key === null) return printUnsigned(transaction, flags.json);
+    await broadcast(client, await signTransaction(transaction, signerOf(key)), { shown, fee, isNew: true }, flags);
+  });
+}
+
+/** Submits a transaction that was signed elsewhere. @throws as submitMessage */
+export async function submitSigned(transaction: SignedTransaction, flags: BroadcastFlags): Promise<void> {
+  await withReadyNode(resolveNode(flags), flags, async (client) => {
+    const fee = feeOf(transaction, await client.params());
+    await broadcast(client, transaction, { shown: {}, fee, isNew: false }, flags);
+  });
+}
+
+/** Prints a transaction file: indented for people, or on one line with --json. */
+export function printTransactionFile(transaction: UnsignedTransaction, json: boolean): void {
+  const file = toTransactionFile(transaction);
+  if (json) printJson(file);
+  else print(JSON.stringify(file, null, 2).split('\n'));
+}
+
+function printUnsigned(transaction: UnsignedTransaction, json: boolean): void {
+  printTransactionFile(transaction, json);
+  note(
+    `Nothing was sent. Run \`potoroo tx sign\` and \`potoroo tx broadcast\` before height ${transaction.validUntilHeight}.`,
+  );
+}
+
+async function withReadyNode(
+  { url, home }: ReturnType<typeof resolveNode>,
+  { wait }: BroadcastFlags,
+  use: (client: NodeClient) => Promise<void>,
+): Promise<void> {
+  const client = new NodeClient(url);
+  let notedAtMs = Number.NEGATIVE_INFINITY;
+  try {
+    await waitUntilReady(client, {
+      startMs: home === null ? 0 : START_MS,
+      ...(wait ? { syncingMs: STANDSTILL_MS, followsSync: true } : {}),
+      onWait(health, progress) {
+        if (performance.now() - notedAtMs <= NOTE_EVERY_MS) return;
+        note(`${progress}${health === null ? ' Is the node running (potoroo start)?' : ''} Waiting …`);
+        notedAtMs = performance.now();
       },
-      key.seed,
-    );
-    await submit(client, toHex(bytes));
-    const pending = { hash: toHex(hash), firstHeight: height + 1, lastHeight };
-    const committed = flags.wait ? await awaitCommit(client, pending) : null;
-    show({ hash: toHex(hash), ...shown, fee: committed?.fee ?? fee, node: client.url }, committed, flags.json);
+    });
+    await use(client);
+  } catch (error) {
+    throw withCommandAdvice(error, wait);
   } finally {
     client.close();
   }
+}
+
+/** Replaces the library's advice with commands and options. */
+function withCommandAdvice(error: unknown, wait: boolean): unknown {
+  if (!(error instanceof CodedError) || error.data.problem === undefined) return error;
+  const fixes: Record<string, string> = {
+    NODE_SYNCING: `Send this to another node with --node <url>${wait ? '' : ', or repeat it with --wait'}`,
+    NETWORK_UNKNOWN: 'Pass --network-id',
+    TX_NOT_COMMITTED: 'Check with `potoroo query tx` after that height before you send it again.',
+  };
+  const { code, data } = error;
+  return code in fixes ? new CodedError(code, `${data.problem} ${fixes[code]}`, data) : error;
 }
 
 function stakesValidator(message: Message): message is MessageStake | MessageEditStake {
@@ -105,66 +153,28 @@ function stakesValidator(message: Message): message is MessageStake | MessageEdi
   return setsStake && message.actorType === ACTOR_VALIDATOR;
 }
 
-const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string().min(1) }) }) });
-
-/** Reads the network ID, which every signature covers, from the latest block. */
-async function networkId(client: NodeClient): Promise<string> {
-  const answer = blockSchema.safeParse(
-    await client.postJson('/v1/query/block', {}).catch((error: unknown) => {
-      if (hasCode(error, 'BLOCK_NOT_FOUND') || hasCode(error, 'HEIGHT_PRUNED')) return null;
-      throw error;
-    }),
-  );
-  if (answer.success) return answer.data.block.block_header.network_id;
-  throw new CodedError(
-    'NETWORK_UNKNOWN',
-    `${client.url} has no block to read the network ID from yet. Pass --network-id`,
-  );
+async function broadcast(
+  client: NodeClient,
+  transaction: SignedTransaction,
+  { shown, fee, isNew }: { shown: object; fee: bigint; isNew: boolean },
+  { wait, json }: BroadcastFlags,
+): Promise<void> {
+  const pending = await broadcastTransaction(client, transaction, {}, isNew);
+  const committed = wait ? await awaitCommit(client, pending) : null;
+  show({ hash: transaction.hash, ...shown, fee: committed?.fee ?? fee, node: client.url }, committed, json);
+  if (committed !== null) checkSucceeded(committed);
 }
 
-const paramsSchema = z.array(z.object({ parameter_name: z.string(), parameter_value: z.string() }));
-
-/** The numeric chain parameters at the latest height. */
-async function chainParams(client: NodeClient): Promise<ReadonlyMap<string, string>> {
-  const params = await client.requestJson('/v1/query/all_chain_params', null, paramsSchema);
-  const numeric = params.filter(({ parameter_value }) => /^\d{1,39}$/.test(parameter_value));
-  return new Map(numeric.map(({ parameter_name, parameter_value }) => [parameter_name, parameter_value]));
-}
-
-/** The result code of TX_EXPIRED. */
-const EXPIRED = 202;
-const submitSchema = z.object({ code: z.int(), message: z.string() });
-
-/** @throws TX_REFUSED, NODE_TIMEOUT, NODE_UNREACHABLE, NODE_ANSWER */
-async function submit(client: NodeClient, rawHexBytes: string): Promise<void> {
-  for (let tries = 1; ; tries++) {
-    try {
-      const answer = await client.requestJson(
-        '/v1/client/broadcast_tx_sync',
-        { raw_hex_bytes: rawHexBytes },
-        submitSchema,
-      );
-      // 35 and 95: an earlier attempt succeeded, but its response was lost.
-      if (answer.code === 0 || answer.code === 35 || answer.code === 95) return;
-      // After a retry, an earlier attempt may have been committed.
-      const hint = answer.code === EXPIRED && tries === 1 ? ' It expired, and is safe to send again.' : '';
-      throw new CodedError('TX_REFUSED', `code ${answer.code}, ${answer.message}${hint}`, answer);
-    } catch (error) {
-      if (!isTransient(error) || tries === SUBMIT_TRIES) throw error;
-      await sleep(SUBMIT_PAUSE_MS);
-    }
-  }
-}
-
-function show(sent: { hash: string; fee: bigint; node: string }, committed: Committed | null, json: boolean): void {
-  if (json) printJson({ ...sent, ...(committed ?? {}) });
+function show(
+  sent: { hash: string; fee: bigint; node: string },
+  committed: CommittedTransaction | null,
+  json: boolean,
+): void {
+  const result = committed && { height: committed.height, result_code: committed.resultCode, error: committed.error };
+  if (json) printJson({ ...sent, ...result });
   else {
     print(`hash    ${sent.hash}`);
     print(committed === null ? 'state   accepted' : `state   committed at height ${committed.height}`);
     print(`fee     ${sent.fee} uPOKT`);
-  }
-  if (committed !== null && committed.result_code !== 0) {
-    const why = `code ${committed.result_code}: ${committed.error ?? 'no reason given'}`;
-    throw new CodedError('TX_REFUSED', `the transaction failed in the block, and its fee was charged (${why})`);
   }
 }

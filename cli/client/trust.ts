@@ -7,8 +7,8 @@ import { type StateProof, type Trust, trustGenesis } from '../../actors/pocket/c
 import { readGenesis } from '../../config/genesis-file.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { decodeText, parseJson } from '../../runtime/files/text.ts';
+import { nodeErrorSchema } from '../../sdk/client/http/node-error.ts';
 import { usageError } from '../terminal/terminal.ts';
-import { nodeErrorSchema } from './node-client.ts';
 
 /** A proof for a thousand validators is about 1 MB. */
 const MAX_PROOF_BYTES = 8_000_000;

@@ -12,9 +12,14 @@ export async function withNodeApi<T>(url: string, use: (api: NodeApi) => Promise
   }
 }
 
-/** @param height 0 selects the current session. @throws USAGE, and the node's errors */
-export async function querySession(url: string, application: string, service: string, height = 0n): Promise<Session> {
+/** @throws USAGE */
+export function checkServiceId(service: string): void {
   if (!/^[0-9A-Za-z]{4}$/.test(service))
     throw usageError(`${service} is not a service ID. Use four letters or digits.`);
+}
+
+/** @param height 0 selects the current session. @throws USAGE, and the node's errors */
+export async function querySession(url: string, application: string, service: string, height = 0n): Promise<Session> {
+  checkServiceId(service);
   return withNodeApi(url, (api) => fetchSession(api, application, service, height));
 }

@@ -1,21 +1,18 @@
-import { addAbortSignal, type Readable } from 'node:stream';
-import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { findRequestProblem } from '../../actors/pocket/chain/relays/http-policy.ts';
-import { countComputeUnits } from '../../actors/pocket/chain/relays/price.ts';
-import { encodeHttpRequest, type HttpRequest, type HttpResponse } from '../../actors/pocket/chain/relays/relay.ts';
-import { gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
-import { BatchSender, type RelayOutcome, type Route } from '../../actors/pocket/gateway/io/batch-sender.ts';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { TargetPolicy } from '../../actors/pocket/gateway/io/target-policy.ts';
 import type { LoadedKey } from '../../actors/pocket/keys/keystore.ts';
-import { fetchSession, type Session, type SessionServicer } from '../../actors/pocket/node-api/session-api.ts';
+import type { NodeApi } from '../../actors/pocket/node-api/node-api.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
-import { BodyBuffer } from '../../runtime/http/body-buffer.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
+import { HttpClient } from '../../runtime/http/client.ts';
 import { parseAddressRule } from '../../runtime/http/ip-address.ts';
-import { systemRandom } from '../../runtime/random.ts';
+import type { Transport } from '../../sdk/client/http/transport.ts';
+import { buildRequest, MAX_ANSWER_BYTES, RELAY_TIMEOUT_MS, sendRelay } from '../../sdk/client/relay.ts';
+import { NodeClient } from '../client/node-client.ts';
 import { parseAddressArgument } from '../client/resolve-node.ts';
+import { signerOf } from '../client/sender.ts';
 import { usageError } from '../terminal/terminal.ts';
-import { querySession, withNodeApi } from './fetch-session.ts';
+import { checkServiceId } from './fetch-session.ts';
 
 /** The request, the servicer that receives it, and the application that pays. */
 export interface SendRelayOptions {
@@ -43,88 +40,70 @@ export interface SendRelayResult {
 }
 
 /** Sends one relay and verifies the response. @throws USAGE, RELAY_SERVICER_UNKNOWN, RELAY_REFUSED, and the node's errors */
-export async function sendRelay(key: LoadedKey, service: string, options: SendRelayOptions): Promise<SendRelayResult> {
-  const request = buildRequest(options);
-  const invalid = options.allowPrivate?.find((entry) => parseAddressRule(entry) === null);
+export async function relayOnce(key: LoadedKey, service: string, options: SendRelayOptions): Promise<SendRelayResult> {
+  const { url, method, path, data, allowPrivate = [] } = options;
+  checkOptions(service, options);
+  const application = toHex(parseAddressArgument(options.application ?? key.address));
+  const node = new NodeClient(url);
+  try {
+    const session = await node.session(application, service);
+    const api: Pick<NodeApi, 'ask'> = { ask: (route, body, schema) => node.requestJson(route, body, schema) };
+    const transport = guardedTransport(new TargetPolicy({ api, clock: systemClock, allowList: allowPrivate }));
+    const servicer = options.servicer ?? session.servicers[0]?.address;
+    const begunMs = performance.now();
+    const request = { service, method, path, body: data };
+    // The transport checks the resolved address, which the library cannot.
+    const response = await sendRelay(node, signerOf(key), request, {
+      session,
+      servicer,
+      transport,
+      allowPrivate: true,
+    });
+    return {
+      ...{ servicer: response.servicer, session_height: response.sessionHeight, status: response.status },
+      ...{ took_ms: Math.round(performance.now() - begunMs), body: response.text() },
+    };
+  } catch (error) {
+    throw withCommandAdvice(error);
+  } finally {
+    node.close();
+  }
+}
+
+/** @throws USAGE */
+function checkOptions(service: string, { method, path, data, allowPrivate }: SendRelayOptions): void {
+  try {
+    buildRequest({ method, path, body: data });
+  } catch (error) {
+    throw usageError(toErrorRecord(error).message);
+  }
+  const invalid = allowPrivate?.find((entry) => parseAddressRule(entry) === null);
   if (invalid !== undefined)
     throw usageError(`--allow-private ${invalid}: use an IP address, address:port or a CIDR range.`);
-  const application =
-    options.application === undefined ? key.address : toHex(parseAddressArgument(options.application));
-  const session = await querySession(options.url, application, service);
-  const servicer = servicerOf(session, options.servicer);
-  const begunMs = performance.now();
-  const signer = { publicKey: fromHex(key.publicKey), seed: key.seed };
-  const outcome = await send({ session, service, servicer, signer }, request, options);
-  if (!('response' in outcome)) throw relayFailure(servicer, outcome.reason);
-  const { response } = outcome;
-  return {
-    ...{ servicer: toHex(servicer.address), session_height: session.session_height, status: response.status },
-    ...{ took_ms: Math.round(performance.now() - begunMs), body: Buffer.from(response.body).toString() },
-  };
+  checkServiceId(service);
 }
 
-/** @throws USAGE, RELAY_SERVICER_UNKNOWN */
-function servicerOf({ servicers }: Session, wanted: string | undefined): SessionServicer {
-  const address = wanted === undefined ? null : toHex(parseAddressArgument(wanted));
-  const servicer = servicers.find((one) => address === null || toHex(one.address) === address);
-  if (servicer !== undefined) return servicer;
-  const known = servicers.map((one) => toHex(one.address)).join(', ');
-  throw new CodedError('RELAY_SERVICER_UNKNOWN', `That servicer is not in the session. Use one of: ${known}`);
-}
-
-/** @throws USAGE for a request that servicers reject */
-function buildRequest({ method, path, data }: SendRelayOptions): HttpRequest {
-  const headers = data === undefined ? [] : [{ name: 'content-type', value: 'application/json' }];
-  const request = {
-    method: method || (data === undefined ? 'GET' : 'POST'),
-    path,
-    headers,
-    body: Buffer.from(data ?? ''),
-  };
-  const problem = findRequestProblem(request);
-  if (problem !== null) throw usageError(problem);
-  return request;
-}
-
-function send(route: Route, request: HttpRequest, { url, allowPrivate = [] }: SendRelayOptions): Promise<RelayOutcome> {
-  return withNodeApi(url, async (api) => {
-    const targets = new TargetPolicy({ api, clock: systemClock, allowList: allowPrivate });
-    const config = gatewayConfigSchema.parse({});
-    const sender = new BatchSender({
-      ...{ config, random: systemRandom, guard: (address, port) => targets.isAllowed(address, port) },
-      sessions: { current: (application, service) => fetchSession(api, application, service, 0n) },
-    });
+/** Connects only to the addresses that a gateway would. */
+function guardedTransport(targets: TargetPolicy): Transport {
+  return async ({ url, method, body, signal }) => {
+    const guard = (address: string, port: number): Promise<boolean> => targets.isAllowed(address, port);
+    const client = new HttpClient(url, { connections: 1, maxBytes: MAX_ANSWER_BYTES, guard });
     try {
-      const units = countComputeUnits(request.body, route.session.prices);
-      const outcome = await sender.send(route, encodeHttpRequest(request), units, { timeoutMs: config.try_timeout_ms });
-      if (!('response' in outcome) || outcome.stream === undefined) return outcome;
-      const stream = addAbortSignal(AbortSignal.timeout(config.timeout_ms), outcome.stream);
-      return await readStream(outcome.response, stream, config.max_answer_bytes);
+      const call = { method, path: '/', headers: [], body: body as Uint8Array, timeoutMs: RELAY_TIMEOUT_MS, signal };
+      const answer = await client.call(call);
+      return { status: answer.status, body: [answer.body] };
     } finally {
-      await sender.close();
+      await client.close();
     }
-  });
+  };
 }
 
-/** The command prints one result, so it waits for the end of a streamed response. */
-async function readStream(response: HttpResponse, stream: Readable, maxBytes: number): Promise<RelayOutcome> {
-  const body = new BodyBuffer();
-  let bytes = 0;
-  try {
-    for await (const chunk of stream as AsyncIterable<Buffer>) {
-      bytes += chunk.length;
-      if (bytes > maxBytes) return { reason: 'RELAY_ANSWER_TOO_LARGE', mayBeDone: true };
-      body.add(chunk);
-    }
-  } catch (error) {
-    const { code } = toErrorRecord(error);
-    return { reason: code === 'ABORT_ERR' ? 'HTTP_TIMEOUT' : code, mayBeDone: true };
-  }
-  return { response: { ...response, body: body.bytes() } };
-}
-
-function relayFailure({ address, service_url }: SessionServicer, reason: string): CodedError {
-  const hint =
-    reason === 'HTTP_ADDRESS_BLOCKED' ? '. Its address is not public. If you trust it, pass --allow-private.' : '';
-  return new CodedError('RELAY_REFUSED', `The relay to ${toHex(address)} at ${service_url} failed: ${reason}${hint}`);
+function withCommandAdvice(error: unknown): unknown {
+  if (!hasCode(error, 'RELAY_REFUSED')) return error;
+  const { problem, reason } = (error as CodedError).data;
+  if (reason !== 'HTTP_ADDRESS_BLOCKED') return error;
+  return new CodedError(
+    'RELAY_REFUSED',
+    `${problem}. Its address is not public. If you trust it, pass --allow-private.`,
+  );
 }

@@ -1,11 +1,42 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { execFile, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import {
+  Client,
+  decodeTransaction,
+  isSigned,
+  messages,
+  parseTransactionFile,
+  signerFromKey,
+  signerFromMnemonic,
+  toHex,
+} from '../../sdk/client.ts';
+import { collectErrors, launchBrowser, skip } from '../page/browser.ts';
+import { seedsIn } from '../support/account-seeds.ts';
+import { until } from '../support/command.ts';
+import { shellBlocks } from '../support/pages.ts';
 
 /** What `npm pack` makes, installed far from any checkout as a user has it. */
 
@@ -20,13 +51,15 @@ const PRODUCT = [
   /^dist\/page\/([\w.-]+\.(html|js|css|svg|wasm)(\.gz|\.map)?|LICENSES\.txt)$/,
   /^dist\/types\/[\w/-]+\.d\.ts$/,
   /^wasm\/build\/\w+\.(plain|simd|relaxed)\.wasm$/,
+  /^actors\/pocket\/chain\/proto\/[\w/]+\.proto$/,
+  /^examples\/(README\.md|[\w-]+\.mjs)$/,
   /^docs\/(operate|relays|byron|reference|develop)\/[\w.-]+\.(md|json)$/,
   /^docs\/(concepts\.md|images\/page\.png)$/,
   /^deploy\/(systemd\/potoroo(-\w+)?\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
   /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards)\/[\w-]+\.(yaml|tpl|txt|json))$/,
 ];
 /** Beyond this something is in it that was not meant to be. */
-const MAX_PACKED_BYTES = 10_500_000;
+const MAX_PACKED_BYTES = 11_500_000;
 
 /** What people have in a checkout: keys, homes and networks. */
 const PRIVATE = ['home/keys/validator.json', 'keys/node.key', 'localnet/node-1/signer/record', 'docs/operate/me.key'];
@@ -49,9 +82,23 @@ export const refused = (json: unknown): boolean => {
 };
 `;
 
+/** The programs in the client's manual. The first one sends a transfer and verifies the balance. */
+const MANUAL = [...readFileSync(join(ROOT, 'docs/develop/client.md'), 'utf8').matchAll(/^```ts\n(.*?)^```$/gms)].map(
+  ([, source], index) => ({ file: `manual-${index}.ts`, source: source! }),
+);
+const MNEMONIC = `${'abandon '.repeat(11)}about`;
+
+/** No types of the DOM, Node.js or other packages, and every declaration file is checked. */
 const TYPESCRIPT = {
-  compilerOptions: { strict: true, target: 'es2022', lib: ['es2022'], module: 'nodenext', types: [] },
-  files: ['program.ts'],
+  compilerOptions: {
+    strict: true,
+    target: 'es2022',
+    lib: ['es2022'],
+    module: 'nodenext',
+    types: [],
+    skipLibCheck: false,
+  },
+  files: ['program.ts', ...MANUAL.map(({ file }) => file)],
 };
 
 describe('the package', () => {
@@ -90,28 +137,164 @@ describe('the package', () => {
     assert.ok(statSync(tarball).size < MAX_PACKED_BYTES, `${basename(tarball)}: ${statSync(tarball).size} bytes`);
   });
 
-  it('runs a network on the newest Node', async () => {
-    // npx finds the Node that is installed beside potoroo before any other.
-    const node = await run('npx', ['node', '--version'], { cwd: installed });
-    const newest = readFileSync(join(installed, 'node_modules', 'node', 'package.json'), 'utf8');
-    assert.equal(node.stdout.trim(), `v${JSON.parse(newest).version}`);
-    const parameters = ['potoroo', 'localnet', '--validators', '1', '--blocks', '3', '--json'];
-    const { stdout, stderr } = await run('npx', parameters, { cwd: installed });
-    assert.match(stderr, /^\s*npx potoroo /m, 'commands to try are called as this one was');
-    const { validators, height, state_hashes_equal } = JSON.parse(stdout);
-    assert.deepEqual({ validators, state_hashes_equal }, { validators: 1, state_hashes_equal: true });
-    assert.ok(height >= 3);
-  });
+  /** The environment of a shell in the project: the package's command and the newest Node come first. */
+  const shellEnv = { ...process.env, PATH: `${join(installed, 'node_modules', '.bin')}:${process.env.PATH}` };
 
-  it('exports the light client to TypeScript and JavaScript', async () => {
-    writeFileSync(join(installed, 'program.ts'), PROGRAM);
-    writeFileSync(join(installed, 'tsconfig.json'), JSON.stringify(TYPESCRIPT));
-    const tsc = join(ROOT, 'node_modules', 'typescript-native', 'bin', 'tsc');
-    await run(process.execPath, [tsc, '-p', installed]).catch(({ stdout }) => assert.fail(stdout));
-    const script = `import { count, refused } from './program.js';
+  /** Runs a JavaScript module in the project, and returns its output. */
+  async function runScript(script: string): Promise<string> {
+    return (await run(process.execPath, ['--input-type=module', '-e', script], { cwd: installed })).stdout;
+  }
+
+  describe('with a running network', () => {
+    const layout = localnetLayout(join(installed, 'localnet'));
+    const site = createServer();
+    let siteUrl = '';
+    let stop: () => Promise<[stdout: string, stderr: string]>;
+    let client: Client;
+    /** The first arguments of the manual's `pay`. */
+    let account: string[];
+
+    before(async () => {
+      siteUrl = await listenHttp(site, { host: '127.0.0.1', port: 0, section: '', address_file: '' });
+      const env = { ...process.env, POTOROO_RPC__CORS_ORIGINS: siteUrl };
+      const parameters = ['potoroo', 'localnet', '--validators', '1', '--json'];
+      const network = spawn('npx', parameters, {
+        cwd: installed,
+        env,
+        detached: true,
+        stdio: ['ignore', 'pipe', 'pipe'],
+      });
+      const output = Promise.all([text(network.stdout), text(network.stderr), once(network, 'close')]);
+      let isStopped = false;
+      stop = async () => {
+        // As Ctrl-C does: to npx and to the network.
+        if (!isStopped && network.exitCode === null) process.kill(-network.pid!, 'SIGINT');
+        isStopped = true;
+        const [stdout, stderr] = await output;
+        return [stdout, stderr];
+      };
+      writeFileSync(join(installed, 'program.ts'), PROGRAM);
+      for (const { file, source } of MANUAL) writeFileSync(join(installed, file), source);
+      writeFileSync(join(installed, 'tsconfig.json'), JSON.stringify(TYPESCRIPT));
+      const tsc = join(ROOT, 'node_modules', 'typescript-native', 'bin', 'tsc');
+      await run(process.execPath, [tsc, '-p', installed]).catch(({ stdout }) => assert.fail(stdout));
+
+      const node = await until('the node runs', async () => {
+        if (network.exitCode !== null) assert.fail((await output)[1]);
+        return existsSync(layout.status) && readStatus(layout).nodes.find(({ state }) => state === 'running');
+      });
+      client = new Client(node.rpc_url);
+      await until('the first block', async () => (await client.height()) > 0n);
+      const funder = signerFromKey(seedsIn(layout.accounts)[0]!);
+      const to = signerFromMnemonic(MNEMONIC).address;
+      await client.send(funder, messages.send({ from: funder.address, to, amount: 1_000_000n }));
+      const genesis = readFileSync(join(node.home, 'genesis.json'));
+      account = [client.url, createHash('sha256').update(genesis).digest('hex'), MNEMONIC];
+    });
+    after(() => Promise.all([stop(), closeHttp(site)]));
+
+    /** Runs the shell blocks of a page. */
+    async function runPage(page: string, setup: string): Promise<string> {
+      const script = `set -e\n${setup}\n${shellBlocks(page).join('')}`;
+      return (await run('bash', ['-c', script], { cwd: installed, env: { ...shellEnv, NODE: client.url } })).stdout;
+    }
+
+    describe('a program', { concurrency: true }, () => {
+      it('uses the light client', async () => {
+        const script = `import { count, refused } from './program.js';
 import { readFileSync } from 'node:fs';
 console.log(count(readFileSync('localnet/node-1/genesis.json', 'utf8')), refused({}));`;
-    const { stdout } = await run(process.execPath, ['--input-type=module', '-e', script], { cwd: installed });
-    assert.equal(stdout, '1 true\n');
+        assert.equal(await runScript(script), '1 true\n');
+      });
+
+      it('sends a transfer and verifies the balance in Node', async () => {
+        const script = `import { pay } from './manual-0.js';
+import { readFileSync } from 'node:fs';
+const proto = readFileSync(new URL(import.meta.resolve('potoroo/proto/transaction.proto')), 'utf8');
+console.log(await pay(...${JSON.stringify(account)}, '${'a1'.repeat(20)}'), proto.includes('message Transaction'));`;
+        assert.equal(await runScript(script), '1000n true\n');
+      });
+
+      it('does the same in Chromium, and subscribes and relays there', { skip }, async (t) => {
+        const to = 'a2'.repeat(20);
+        const gatewayKey = toHex(seedsIn(homeLayout(layout.home(1)).gatewayKeys)[0]!);
+        const contents = `import { Client, signerFromKey } from 'potoroo/client';
+import { pay } from './manual-0.js';
+import { firstPayment } from './manual-1.js';
+const client = new Client('${client.url}');
+globalThis.run = async () => [
+  await pay(...${JSON.stringify(account)}, '${to}'),
+  await firstPayment(client, '${to}', 1n),
+  (await client.relay(signerFromKey('${gatewayKey}'), { service: '0001', path: '/v1/version' })).status,
+];`;
+        writeFileSync(join(installed, 'page.js'), contents);
+        const esbuild = join(ROOT, 'node_modules', '.bin', 'esbuild');
+        await run(esbuild, ['page.js', '--bundle', '--outfile=bundle.js'], { cwd: installed });
+        site.on('request', (_request, response) => response.setHeader('content-type', 'text/html').end());
+        const browser = await launchBrowser();
+        t.after(() => browser.close());
+        const page = await browser.newPage();
+        const errors = collectErrors(page);
+        await page.goto(siteUrl);
+        await page.addScriptTag({ path: join(installed, 'bundle.js') });
+        assert.deepEqual([await page.evaluate('run()'), errors], [[1_000n, 1_000n, 200], []]);
+      });
+
+      it('of the examples runs as their page says', async () => {
+        const output = await runPage('examples/README.md', 'ln -s node_modules/potoroo/examples examples');
+        assert.match(output, /has 250 uPOKT\.\nBlock \d+: 250 uPOKT from \w+\nReceived 250 uPOKT\.\n/);
+        assert.match(output, /^height,.*\n.*,250,upokt,\d+,0\n.*,1000000,upokt,\d+,0\n$/m);
+      });
+
+      it('signs offline as the manual says', async () => {
+        const from = signerFromKey(seedsIn(layout.accounts)[1]!).address;
+        const to = 'a3'.repeat(20);
+        // Only `tx sign` gets the keys.
+        const setup = `export POTOROO_HOME=$PWD/nobody FROM=${from} TO=${to}
+potoroo() { if [ "$2" = sign ]; then command potoroo "$@" --yes --dir localnet 2>shown; else command potoroo "$@"; fi; }`;
+        assert.match(await runPage('docs/operate/offline-signing.md', setup), /^state +committed/m);
+        assert.match(readFileSync(join(installed, 'shown'), 'utf8'), new RegExp(`^to +${to}\\namount +1000$`, 'm'));
+        const signed = parseTransactionFile(JSON.parse(readFileSync(join(installed, 'signed.json'), 'utf8')));
+        assert.ok(isSigned(signed));
+        assert.equal((await client.waitForCommit(await client.broadcast(signed))).hash, signed.hash);
+        assert.equal(await client.balance(to), 1_000n);
+      });
+    });
+
+    it('answers every typed query', async () => {
+      const { address } = signerFromMnemonic(MNEMONIC);
+      const { value: last } = await client.history(address).next();
+      const at = { height: last!.height };
+      const amount = await client.balance(address, at);
+      assert.deepEqual((await client.balanceHistory(address).next()).value, { ...at, amount });
+      assert.deepEqual(await client.tokenBalances(address, at), [{ denom: 'upokt', path: 'upokt', amount }]);
+      assert.deepEqual((await client.blockTransactions(at))[last!.index], last);
+      const { message } = decodeTransaction((await client.block(at)).transactions[last!.index]!);
+      assert.equal(await client.fee(message), last!.fee);
+      const [application] = await client.actors('application');
+      assert.deepEqual(await client.actor('application', application!.address), application);
+      assert.equal(await client.actor('validator', address), null);
+      assert.ok((await client.session(application!.address, '0001')).servicers.length > 0);
+      assert.ok((await client.supply()).accounts > 0n);
+      assert.ok((await client.governance()).parameters.some(({ name }) => name === 'message_send_fee'));
+      assert.equal((await client.retention()).pruned, false);
+      assert.deepEqual(await client.claims({ servicer: address }), []);
+      assert.ok((await client.services()).every(({ computeUnits }) => computeUnits > 0n));
+      const trust = await client.trustGenesis(account[1]!);
+      await assert.rejects(client.verifiedBalance(address, trust, { minHeight: 1e9 }), { code: 'PROOF_STALE' });
+      await assert.rejects(client.trustGenesis('00'.repeat(32)), { code: 'GENESIS_HASH' });
+    });
+
+    it('runs it on the newest Node', async () => {
+      // npx finds the Node that is installed beside potoroo before any other.
+      const node = await run('npx', ['node', '--version'], { cwd: installed });
+      const newest = readFileSync(join(installed, 'node_modules', 'node', 'package.json'), 'utf8');
+      assert.equal(node.stdout.trim(), `v${JSON.parse(newest).version}`);
+      const [stdout, stderr] = await stop();
+      assert.match(stderr, /^\s*npx potoroo /m, 'commands to try are called as this one was');
+      const { validators, height, state_hashes_equal } = JSON.parse(stdout);
+      assert.deepEqual({ validators, state_hashes_equal }, { validators: 1, state_hashes_equal: true });
+      assert.ok(height >= 3);
+    });
   });
 });

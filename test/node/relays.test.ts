@@ -10,10 +10,12 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { readHistory } from '../../actors/pocket/fisherman/io/history-file.ts';
+import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import { Client, signerFromKey } from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
@@ -80,6 +82,9 @@ describe('relays on a real chain', () => {
     assert.equal(sent.code, 0, sent.stderr);
     const { servicer, status } = JSON.parse(sent.stdout);
     assert.deepEqual([servicer, status], [wanted, 200]);
+    const signer = signerFromKey((await loadKey(key)).seed);
+    const relayed = await new Client(rpc_url).relay(signer, { service: '0001', path: '/v1/query/height' });
+    assert.ok(JSON.parse(relayed.text()).height > 0);
     const shown = await potoroo('session', 'show', gateway.address, '0001', '--node', rpc_url);
     for (const { address } of servicers) assert.match(shown.stdout, new RegExp(address));
     const earned = await potoroo('servicer', 'earnings', '--home', home);

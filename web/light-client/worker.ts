@@ -1,6 +1,7 @@
 import { setEnvironmentData } from 'node:worker_threads';
 import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
+import { toErrorRecord } from '../../runtime/errors.ts';
+import { verifyBalance } from '../../sdk/client/verified-balance.ts';
 import {
   decodeHeader,
   fromHex,
@@ -10,7 +11,6 @@ import {
   toHex,
   trustGenesis,
   trustHeader,
-  verifyStateProof,
 } from '../../sdk/light-client.ts';
 import { bestBuild, sharedAs, vectorBuild } from '../../wasm/kernel.ts';
 
@@ -57,12 +57,10 @@ async function answer({ proof: document, address, trust }: VerifyRequest): Promi
   const builds = new Set([bestBuild(), vectorBuild()]);
   await Promise.all([...builds].flatMap((build) => [`ed25519.${build}.wasm`, `trie.${build}.wasm`]).map(loadKernel));
   const proof = parseStateProof(document);
-  const { tree, key, value } = verifyStateProof(proof, trustOf(trust));
-  if (tree !== 'account' || toHex(key) !== address)
-    throw new CodedError('PROOF_WRONG', 'The node returned a proof for a different account.');
+  const { amount } = verifyBalance(proof, address, trustOf(trust));
   const { stateHash, stateTreeHashes } = decodeHeader(proof.header);
   return {
-    amount: String(value !== null && 'account' in value ? value.account.amount : 0n),
+    amount: String(amount),
     header: toHex(proof.header),
     state_hash: toHex(stateHash),
     root: toHex(stateTreeHashes.find(({ name }) => name === 'account')!.root),

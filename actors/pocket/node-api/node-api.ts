@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import { CodedError } from '../../../runtime/errors.ts';
 import { HttpClient } from '../../../runtime/http/client.ts';
 
 /** Large enough for a session with a thousand servicers or a page of claims. */
@@ -73,16 +73,6 @@ export class NodeApi {
       this.#url = url;
     }
     return this.#origin;
-  }
-}
-
-/** Null if the node answers with one of these error codes. */
-export async function orNull<T>(answer: Promise<T>, ...codes: string[]): Promise<T | null> {
-  try {
-    return await answer;
-  } catch (error) {
-    if (codes.some((code) => hasCode(error, code))) return null;
-    throw error;
   }
 }
 

@@ -1,8 +1,9 @@
 import * as z from 'zod';
+import { orNull } from '../../../runtime/errors.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
-import { type NodeApi, orNull } from './node-api.ts';
+import type { NodeApi } from './node-api.ts';
 
 /** Accepted now, already pending, or already committed. */
 const ACCEPTED: ReadonlySet<number> = new Set([0, 35, 95]);

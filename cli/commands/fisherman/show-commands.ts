@@ -2,7 +2,8 @@ import { Command } from 'commander';
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { reportSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
-import { type QueryFlags, queryNode, readAllPages, withQuery } from '../../client/query-node.ts';
+import { readAllPages } from '../../../sdk/client/queries/paging.ts';
+import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -18,13 +19,12 @@ export function sessionsCommand(): Command {
     .action(async (given: string, flags: QueryFlags) => {
       const address = toHex(parseAddressArgument(given));
       const sessions = await queryNode(flags, (client, height) =>
-        readAllPages(
-          client,
-          '/v1/client/get_fisherman_sessions',
-          { address, session_height: height },
-          'sessions',
-          sessionSchema,
-        ),
+        readAllPages(client, {
+          path: '/v1/client/get_fisherman_sessions',
+          body: { address, session_height: height },
+          field: 'sessions',
+          item: sessionSchema,
+        }),
       );
       const rows = sessions.map(({ application, service }) => [application, service]);
       if (flags.json) printJson(sessions);
@@ -45,13 +45,12 @@ export function reportsCommand(): Command {
         text === undefined ? undefined : toHex(parseAddressArgument(text)),
       );
       const reports = await queryNode(flags, (client, height) =>
-        readAllPages(
-          client,
-          '/v1/query/reports',
-          { fisherman, servicer, height },
-          'reports',
-          z.object(reportSchema.shape),
-        ),
+        readAllPages(client, {
+          path: '/v1/query/reports',
+          body: { fisherman, servicer, height },
+          field: 'reports',
+          item: z.object(reportSchema.shape),
+        }),
       );
       if (flags.json) printJson(reports);
       else print(formatColumns([HEADINGS, ...reports.map(rowOf)], [1, 2, 7]));

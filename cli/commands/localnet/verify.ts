@@ -1,4 +1,5 @@
-import { allBlockHashes, type BlockHashes, hasBlock } from '../../client/block-hashes.ts';
+import { hasBlock } from '../../../sdk/client/transactions/await-commit.ts';
+import { allBlockHashes, type BlockHashes } from '../../client/block-hashes.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 
 /** Every node keeps 16 blocks, and the chain goes on during the comparison. */
@@ -29,7 +30,7 @@ export async function verifyNodes(
   range: { from: number; to: number },
   { accepted, seen }: { accepted: readonly string[]; seen: number },
 ): Promise<ChainVerification> {
-  const hasAll = await Promise.all(clients.map((client) => range.to < 1 || hasBlock(client, 1)));
+  const hasAll = await Promise.all(clients.map((client) => range.to < 1 || hasBlock(client, 1n)));
   const archives = clients.filter((_, index) => hasAll[index]);
   if (archives.length === clients.length) return verifyChain(clients, range, accepted);
   const last = await verifyChain(clients, { ...range, first: Math.max(0, range.to - PRUNED_BLOCKS) }, []);

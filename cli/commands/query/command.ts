@@ -2,7 +2,8 @@ import { Command } from 'commander';
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { NodeClient, parseAnswer } from '../../client/node-client.ts';
+import { parseAnswer } from '../../../sdk/client/http/node-error.ts';
+import { NodeClient } from '../../client/node-client.ts';
 import {
   parseAddressArgument,
   parseHashArgument,

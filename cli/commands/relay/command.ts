@@ -47,8 +47,8 @@ Examples:
     .action(async (wanted: string, service: string, flags: SendFlags) => {
       const key = await openKey(wanted, flags);
       // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
-      const { sendRelay } = await import('../../relays/send.ts');
-      const { body, ...about } = await sendRelay(key, service, { ...flags, url: resolveNodeUrl(flags) });
+      const { relayOnce } = await import('../../relays/send.ts');
+      const { body, ...about } = await relayOnce(key, service, { ...flags, url: resolveNodeUrl(flags) });
       if (flags.json) return printJson({ ...about, body });
       note(`status ${about.status} from ${about.servicer} in ${about.took_ms} ms`);
       print(body.split(/\r?\n/));

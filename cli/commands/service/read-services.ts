@@ -3,8 +3,8 @@ import { type ServiceJson, serviceJson } from '../../../actors/pocket/chain/stat
 import { serviceSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
 import { defaultService, SERVICE_ID } from '../../../actors/pocket/chain/state/service.ts';
 import { hasCode } from '../../../runtime/errors.ts';
+import { readAllPages } from '../../../sdk/client/queries/paging.ts';
 import type { NodeClient } from '../../client/node-client.ts';
-import { readAllPages } from '../../client/query-node.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 export const ID_HELP = 'service ID: four letters or digits';
@@ -30,7 +30,12 @@ export async function findService(client: NodeClient, id: string, height: number
 
 /** The services in the state, and the defaults for every other ID that a servicer serves. Sorted by ID. */
 export async function listServices(client: NodeClient, height: number): Promise<ServiceJson[]> {
-  const stored = await readAllPages(client, '/v1/query/services', { height }, 'services', answerSchema);
+  const stored = await readAllPages(client, {
+    path: '/v1/query/services',
+    body: { height },
+    field: 'services',
+    item: answerSchema,
+  });
   const byId = new Map([...(await listServed(client, height)), ...stored].map((service) => [service.id, service]));
   return [...byId.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }

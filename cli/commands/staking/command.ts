@@ -6,10 +6,9 @@ import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
 import { actorOptions, GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
-import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
-import { hasCode } from '../../../runtime/errors.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { hasDefaultHome, parseAddressArgument } from '../../client/resolve-node.ts';
+import type { Sender } from '../../client/sender.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { earningsCommand } from '../../relays/earnings-command.ts';
 import { relayRoleStartCommand } from '../../relays/start-command.ts';
@@ -18,7 +17,7 @@ import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './actor-types.
 import { readHomeServiceUrl, readHomeValidatorKey } from './home.ts';
 import { reportCardsCommand } from './report-cards-command.ts';
 import { revenueShareCommand } from './revenue-share-command.ts';
-import { actorSchema, listCommand, statusCommand } from './show-commands.ts';
+import { listCommand, statusCommand } from './show-commands.ts';
 
 const KEY = 'key that signs and pays: name, address, or path of a key file';
 const CHAINS = 'comma-separated service IDs of four letters or digits each';
@@ -198,24 +197,15 @@ function withActor({ name }: ActorType, command: Command): Command {
 async function actorMeant(
   { name }: ActorType,
   flags: OrderFlags,
-  key: KeyInfo,
+  key: Sender,
   client: NodeClient,
 ): Promise<Uint8Array> {
   const named = flags[name];
   if (named !== undefined) return parseAddressArgument(named);
   const isOwn =
-    flags.home === undefined && (!hasDefaultHome() || (await findActor(VALIDATOR, key.address, client)) !== null);
+    flags.home === undefined && (!hasDefaultHome() || (await client.actor('validator', key.address)) !== null);
   const isKey = name !== VALIDATOR.name || isOwn;
   return fromHex(isKey ? key.address : (await readHomeValidatorKey(flags.home)).address);
-}
-
-async function findActor({ route }: ActorType, address: string, client: NodeClient) {
-  try {
-    return await client.requestJson(`/v1/query/${route.one}`, { address, height: 0 }, actorSchema);
-  } catch (error) {
-    if (hasCode(error, 'ACTOR_NOT_FOUND')) return null;
-    throw error;
-  }
 }
 
 function editCommand(kind: ActorType): Command {
@@ -240,7 +230,7 @@ function editCommand(kind: ActorType): Command {
       const flags = command.opts<OrderFlags & { geoZone?: string }>();
       const newZone = parseGeoZone(flags.geoZone);
       await order(kind, wanted!, flags, async (address, signer, client) => {
-        const geoZone = newZone ?? (hasChains ? (await findActor(kind, toHex(address), client))?.geo_zone : undefined);
+        const geoZone = newZone ?? (hasChains ? (await client.actor(name, address))?.geoZone : undefined);
         return {
           type: 'utility.MessageEditStake',
           ...{ actorType: type, address, chains: served, amount: staked, serviceUrl, signer },

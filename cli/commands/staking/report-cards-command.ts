@@ -2,7 +2,8 @@ import { Command } from 'commander';
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { reportCardSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
-import { type QueryFlags, queryNode, readAllPages, withQuery } from '../../client/query-node.ts';
+import { readAllPages } from '../../../sdk/client/queries/paging.ts';
+import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -21,7 +22,12 @@ export function reportCardsCommand(): Command {
     .action(async (given: string | undefined, flags: QueryFlags) => {
       const servicer = given === undefined ? undefined : toHex(parseAddressArgument(given));
       const cards = await queryNode(flags, (client, height) =>
-        readAllPages(client, '/v1/query/report_cards', { servicer, height }, 'report_cards', cardSchema),
+        readAllPages(client, {
+          path: '/v1/query/report_cards',
+          body: { servicer, height },
+          field: 'report_cards',
+          item: cardSchema,
+        }),
       );
       if (flags.json) printJson(cards);
       else print(formatColumns([HEADINGS, ...cards.map(rowOf)], [0, 1]));

@@ -2,7 +2,8 @@ import { Command } from 'commander';
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { actorOptionsSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
-import { type QueryFlags, queryNode, readAllPages, withQuery } from '../../client/query-node.ts';
+import { readAllPages } from '../../../sdk/client/queries/paging.ts';
+import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -11,7 +12,7 @@ import { readHomeValidatorKey } from './home.ts';
 
 const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
-export const actorSchema = z.object({
+const actorSchema = z.object({
   address: z.string(),
   public_key: z.string(),
   chains: z.array(z.string()),
@@ -34,7 +35,12 @@ export function listCommand(kind: ActorType): Command {
     .addHelpText('after', `\nExample:\n  $ potoroo ${name} list --dir ./localnet\n`)
     .action(async (flags: QueryFlags) => {
       const actors = await queryNode(flags, (client, height) =>
-        readAllPages(client, `/v1/query/${route.many}`, { height, sort: 'asc' }, route.many, actorSchema),
+        readAllPages(client, {
+          path: `/v1/query/${route.many}`,
+          body: { height, sort: 'asc' },
+          field: route.many,
+          item: actorSchema,
+        }),
       );
       if (flags.json) printJson(actors.map((one) => ({ ...one, status: statusOf(one) })));
       else

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { toErrorRecord } from '../../../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { leaseHolder } from '../../../runtime/files/lease.ts';
 import type { ActorStatus, LastDeath } from '../../../runtime/supervision/child-spec.ts';
@@ -123,7 +123,8 @@ async function ask<T>(
 }
 
 async function text(url: string | null, path: string): Promise<string> {
-  const client = new NodeClient(url ?? '', { timeoutMs: LOOK_TIMEOUT_MS });
+  if (url === null) throw new CodedError('NODE_UNREACHABLE', 'the node is not listening yet');
+  const client = new NodeClient(url, { timeoutMs: LOOK_TIMEOUT_MS });
   try {
     return await client.get(path);
   } finally {

@@ -1,11 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { readEventStream } from '../../../sdk/client/http/event-stream.ts';
+import { NodeClient } from '../../client/node-client.ts';
 import { healthSchema, type NodeProbe, probeNode, readNodeFile, syncSchema } from './probe.ts';
-import { subscribeToEvents } from './subscribe.ts';
 
 /** Polling interval when no subscription is available. */
 const WATCH_MS = 2_000;
+/** A node sends an event every second. After this much silence it is polled instead. */
+const SILENCE_MS = 5_000;
 
 const nodeEventSchema = z.object({
   event: z.literal('node'),
@@ -27,12 +30,27 @@ export async function* watch(layout: HomeLayout): AsyncGenerator<NodeProbe> {
   for (;;) {
     let view = await probeNode(layout);
     yield view;
-    for await (const event of subscribeToEvents(readNodeFile(layout)?.rpc_url ?? '', 'node')) {
+    for await (const event of nodeEvents(readNodeFile(layout)?.rpc_url)) {
       const told = nodeEventSchema.safeParse(event);
       view = told.success ? toldBy(view, told.data) : await probeNode(layout);
       yield view;
     }
     await sleep(WATCH_MS);
+  }
+}
+
+/** Ends when the node stops, goes silent or refuses the subscription, as older versions and nodes with restricted events do. */
+async function* nodeEvents(url: string | null | undefined): AsyncGenerator<unknown> {
+  if (!url) return;
+  const client = new NodeClient(url);
+  try {
+    for await (const { data } of readEventStream(client, 'events=node', { silenceMs: SILENCE_MS })) {
+      if (data !== undefined) yield data;
+    }
+  } catch {
+    // The next probe reports the cause.
+  } finally {
+    client.close();
   }
 }
 

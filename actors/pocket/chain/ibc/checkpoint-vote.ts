@@ -7,6 +7,9 @@ import { HASH_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
 import { CheckpointVoteSchema, type CheckpointVote as WireVote } from '../gen/consensus_pb.ts';
 import { BlockIDFlag, BlockIDSchema, type Commit } from '../gen/ibc/cometbft_pb.ts';
 import { cometVoteBytes } from './tendermint/hashes.ts';
+import type { CheckpointVote, VoteContent } from './vote-types.ts';
+
+export type { CheckpointVote, VoteContent };
 
 /** The fields of a vote take at most 220 bytes. */
 export const MAX_CHECKPOINT_VOTE_BYTES = 256;
@@ -17,28 +20,6 @@ export const MAX_CHECKPOINT_VOTE_BYTES = 256;
 export const CHECKPOINT_DIGEST_BYTES = 16;
 /** CometBFT's heights are signed. */
 const MAX_HEIGHT = 2n ** 63n - 1n;
-
-/** Everything that a CometBFT precommit states, apart from the chain ID. */
-export interface VoteContent {
-  height: bigint;
-  round: number;
-  /** Of the CometBFT header, 32 bytes. */
-  headerHash: Uint8Array;
-  partCount: number;
-  /** At most 32 bytes. */
-  partsHash: Uint8Array;
-  /** The vote's time. */
-  seconds: bigint;
-  nanos: number;
-}
-
-/** A validator's signature with all that it covers, so that a vote for a false checkpoint is also the evidence of it. */
-export interface CheckpointVote extends VoteContent {
-  /** 20 bytes. */
-  address: Uint8Array;
-  /** 64 bytes. */
-  signature: Uint8Array;
-}
 
 const VOTE: Format<typeof CheckpointVoteSchema> = {
   schema: CheckpointVoteSchema,

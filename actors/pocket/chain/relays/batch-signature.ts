@@ -31,6 +31,11 @@ export function signBatch(side: BatchSide, seed: Uint8Array, leaves: readonly Ui
   return { tree, signature: sign(seed, signBytes(side, tree.at(-1)!)) };
 }
 
+/** The bytes that `signBatch` signs, for a key that is held elsewhere. */
+export function batchSignBytes(side: BatchSide, leaves: readonly Uint8Array[]): Uint8Array {
+  return signBytes(side, merkleTree(leaves).at(-1)!);
+}
+
 /** A batch with its Merkle tree, whose signature is not yet verified. */
 export function unverifiedBatch(
   side: BatchSide,
@@ -49,7 +54,7 @@ export function verifyBatch(
   leaves: readonly Uint8Array[],
   signature: Uint8Array,
 ): boolean {
-  return verify(key, signBytes(side, merkleTree(leaves).at(-1)!), signature);
+  return verify(key, batchSignBytes(side, leaves), signature);
 }
 
 export function leafSignature({ tree, signature }: SignedBatch, index: number): BatchSignature {

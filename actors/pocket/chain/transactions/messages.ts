@@ -1,5 +1,5 @@
-import type { CheckpointVote } from '../ibc/checkpoint-vote.ts';
 import { NATIVE_DENOM } from '../ibc/packet.ts';
+import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { ClaimId } from '../state/claim.ts';
 import type { Evidence } from './evidence.ts';
 import type { GovernanceMessage } from './governance-messages.ts';

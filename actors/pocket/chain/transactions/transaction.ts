@@ -7,7 +7,7 @@ import { MAX_TRANSACTION_BYTES, PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../enc
 import { withoutField } from '../encoding/wire-reader.ts';
 import type { ChainErrorCode } from '../errors.ts';
 import { TransactionSchema } from '../gen/transaction_pb.ts';
-import type { CheckpointVote } from '../ibc/checkpoint-vote.ts';
+import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { Evidence } from './evidence.ts';
 import { checkMessage, decodeMessage, encodeMessage } from './message-codecs.ts';
 import { type Message, signerOf } from './messages.ts';
@@ -50,6 +50,19 @@ const TRANSACTION: Omit<Format<typeof TransactionSchema>, 'maxBytes'> = {
  * @throws TX_*
  */
 export function decodeTransaction(bytes: Uint8Array, inPlace = false): Transaction {
+  const transaction = decodeFields(bytes, inPlace);
+  checkSignatureForm(transaction);
+  return transaction;
+}
+
+/** The reverse of `signedBytes`: shows a wallet what it is about to sign. @throws TX_* */
+export function decodeSignBytes(bytes: Uint8Array): UnsignedTransaction {
+  const { message, nonce, networkId, validUntilHeight } = decodeFields(bytes, false);
+  check(signedPart(bytes).length === bytes.length, 'TX_MALFORMED', 'the bytes to sign must not contain a signature');
+  return { message, nonce, networkId, validUntilHeight };
+}
+
+function decodeFields(bytes: Uint8Array, inPlace: boolean): Transaction {
   const maxBytes = maxTransactionBytes(bytes);
   const wire = decodeCanonical({ ...TRANSACTION, maxBytes }, bytes, inPlace);
   const typeUrl = wire.msg?.typeUrl ?? '';
@@ -70,7 +83,6 @@ export function decodeTransaction(bytes: Uint8Array, inPlace = false): Transacti
     signature: wire.signature?.signature ?? new Uint8Array(),
   };
   checkUnsigned(transaction);
-  checkSignatureForm(transaction);
   return transaction;
 }
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { toBinary } from '@bufbuild/protobuf';
 import type * as z from 'zod';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError, orNull } from '../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
@@ -26,7 +26,7 @@ import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
 import { MAX_IBC_MESSAGES } from '../../chain/transactions/ibc-messages.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
-import { NodeApi, orNull } from '../../node-api/node-api.ts';
+import { NodeApi } from '../../node-api/node-api.ts';
 import { Submitter } from '../../node-api/submitter.ts';
 import { ID_FORMATS } from '../config.ts';
 import type { Chain, Commitment, CommittedHeader, CreatedIds, Head, Page, Proofs, StoredState } from '../core/chain.ts';

@@ -1,8 +1,9 @@
 import * as z from 'zod';
+import { orNull } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RelayLogId } from '../../chain/relays/log-name.ts';
 import { FULL_SCORE } from '../../chain/state/report-cards.ts';
-import { type NodeApi, orNull } from '../../node-api/node-api.ts';
+import type { NodeApi } from '../../node-api/node-api.ts';
 import { fetchSession } from '../../node-api/session-api.ts';
 import { Submitter } from '../../node-api/submitter.ts';
 

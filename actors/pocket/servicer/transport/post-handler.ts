@@ -14,7 +14,8 @@ import type { TransportParts } from './parts.ts';
  * by default.
  */
 const MAX_BATCH_MS = 10_000;
-const PROTOBUF = ['content-type', 'application/x-protobuf'];
+/** Any web page may read a response: a relay is authorized by its signature, never by cookies or by its origin. */
+const HEADERS = ['content-type', 'application/x-protobuf', 'access-control-allow-origin', '*'];
 const NOTHING = new Uint8Array();
 
 /** Serves `POST /v1/relays`, which returns all answers of a batch in one response. */
@@ -37,7 +38,7 @@ export class PostHandler implements Handler {
         ...{ id: batch.id, signature, error: '' },
         answers: answers.map(({ code, payload }, index) => ({ index, code, payload })),
       });
-      return { status: 200, headers: PROTOBUF, body: encoded };
+      return { status: 200, headers: HEADERS, body: encoded };
     } finally {
       budget.release(totalBytes(ready));
     }
@@ -47,7 +48,7 @@ export class PostHandler implements Handler {
     const { status, text } = this.#parts.handler.refuse(error);
     return {
       status,
-      headers: PROTOBUF,
+      headers: HEADERS,
       body: encodeRelayAnswers({ id: 0n, signature: NOTHING, answers: [], error: text }),
     };
   }

@@ -3,8 +3,8 @@ import { sha3_256 } from '@noble/hashes/sha3.js';
 import { Buffer } from 'buffer/';
 
 /**
- * Browser replacements for the Node modules that the light client uses. The build substitutes this file for all of
- * them. Signatures and tries are verified by the same kernels as in a node; the hashes here are for single messages.
+ * Replacements for the Node modules that chain code uses, in the page's light client and in `potoroo/client`. The build substitutes
+ * this file for all of them. Signatures and tries are verified by the same kernels as in a node; the hashes here are for single messages.
  */
 
 export { Buffer };
@@ -37,17 +37,17 @@ const environment = new Map<string, unknown>();
 export const getEnvironmentData = (key: string): unknown => environment.get(key);
 export const setEnvironmentData = (key: string, value: unknown): void => void environment.set(key, value);
 
-/** The light client reads only the kernels, and the worker has already fetched those. */
+/** Only kernels are read, and the page's worker has already fetched those. */
 export function readFileSync(url: URL): never {
   throw new Error(`${url} was not fetched`);
 }
 export const fileURLToPath = String;
 export const setFlagsFromString = (): void => undefined;
 
-/** The light client never signs. */
+/** The light client never signs, and the client has its own signers. */
 function refuse(): never {
-  throw new Error('a light client has no keys');
+  throw new Error('this function needs Node.js');
 }
 
-/** The light client needs none of these to verify a proof. */
+/** Neither library calls these. */
 export { refuse as createPrivateKey, refuse as createPublicKey, refuse as sign, refuse as crc32 };

@@ -1,0 +1,114 @@
+import { Command } from 'commander';
+import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { readParsed } from '../../../runtime/files/file.ts';
+import { parseJson } from '../../../runtime/files/text.ts';
+import {
+  checkSigner,
+  type SignedTransaction,
+  signerAddress,
+  signTransaction,
+} from '../../../sdk/client/transactions/sign.ts';
+import {
+  isSigned,
+  type Json,
+  parseTransactionFile,
+  toTransactionFile,
+} from '../../../sdk/client/transactions/transaction-file.ts';
+import { openKey, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
+import { findSender, signerOf } from '../../client/sender.ts';
+import { type BroadcastFlags, printTransactionFile, submitSigned, withBroadcast } from '../../client/submit.ts';
+import { confirm, note } from '../../terminal/terminal.ts';
+
+/** The largest transaction twice in hex, as UTF-16, with room to spare. */
+const MAX_FILE_BYTES = 16 * 2 ** 20;
+
+interface SignFlags extends TargetFlags {
+  networkId?: string;
+  yes: boolean;
+  json: boolean;
+}
+
+export function txCommand(): Command {
+  return new Command('tx')
+    .description('Sign a transaction offline, and broadcast it')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ potoroo account send 0554… 5e9c… 1000 --generate-only > unsigned.json
+  $ potoroo tx sign unsigned.json > signed.json        on the machine with the key
+  $ potoroo tx broadcast signed.json --wait
+`,
+    )
+    .addCommand(signCommand())
+    .addCommand(broadcastCommand());
+}
+
+function signCommand(): Command {
+  return withKeys(new Command('sign'))
+    .description('Show a transaction, sign it after confirmation, and print the signed file. Needs no network')
+    .argument('<file>', 'file written by --generate-only')
+    .argument('[key]', "key name, address, or path of a key file (default: the key of the transaction's signer)")
+    .option('--dir <directory>', 'use the account keys of this local network')
+    .option('--password-file <file>', 'file with the key password on its first line')
+    .option('--network-id <id>', 'refuse a transaction for any other network')
+    .option('--yes', 'do not ask for confirmation', false)
+    .option('--json', 'print the signed file on one line', false)
+    .addHelpText('after', '\nExample:\n  $ potoroo tx sign unsigned.json > signed.json\n')
+    .action(sign);
+}
+
+function broadcastCommand(): Command {
+  return withBroadcast(new Command('broadcast'))
+    .description('Submit a signed transaction. Submitting it again is harmless')
+    .argument('<file>', 'file written by `potoroo tx sign`')
+    .addHelpText('after', '\nExample:\n  $ potoroo tx broadcast signed.json --wait\n')
+    .action(async (file: string, flags: BroadcastFlags) => {
+      const transaction = readTransaction(file);
+      if (!isSigned(transaction)) throw invalidFile(`${file} is not signed. Sign it with \`potoroo tx sign\``);
+      await submitSigned(transaction, flags);
+    });
+}
+
+async function sign(file: string, given: string | undefined, flags: SignFlags): Promise<void> {
+  const transaction = readTransaction(file);
+  if (isSigned(transaction)) throw invalidFile(`${file} is already signed. Send it with \`potoroo tx broadcast\``);
+  const { networkId } = transaction;
+  // A transaction without a network and an expiry could be replayed anywhere, at any time.
+  if (networkId === '') throw invalidFile(`${file} names no network. Generate it with --generate-only`);
+  if (networkId !== (flags.networkId ?? networkId))
+    throw invalidFile(
+      `${file} is for the network ${networkId}, not ${flags.networkId}. Generate it with a node of that network`,
+    );
+  const wanted = given ?? signerAddress(transaction);
+  checkSigner(transaction, (await findSender(wanted, flags)).address);
+  note(describe(transaction));
+  const key = await openKey(wanted, flags);
+  if (!flags.yes && !(await confirm('Sign this transaction?')))
+    throw new CodedError('INTERRUPTED', 'nothing was signed');
+  printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);
+}
+
+/** @throws TX_FILE_INVALID, FILE_UNUSABLE */
+function readTransaction(name: string): UnsignedTransaction | SignedTransaction {
+  const file = { name, code: 'TX_FILE_INVALID', maxBytes: MAX_FILE_BYTES };
+  return readParsed(file, (text) => parseTransactionFile(parseJson(text, { ...file, name: 'the file' })));
+}
+
+/** Every signed field, decoded from the bytes that are signed. */
+function describe(transaction: UnsignedTransaction): string[] {
+  const { network_id, valid_until_height, nonce, signer, message } = toTransactionFile(transaction);
+  const rows = Object.entries<Json>({ network_id, valid_until_height, nonce, signer, ...message });
+  const width = Math.max(...rows.map(([name]) => name.length));
+  return [
+    ...rows.map(
+      ([name, value]) => `${name.padEnd(width)}  ${typeof value === 'string' ? value : JSON.stringify(value)}`,
+    ),
+    "Amounts are in uPOKT (1 POKT = 1,000,000 uPOKT) unless a denom is shown. The signer also pays the network's fee.",
+  ];
+}
+
+function invalidFile(message: string): CodedError {
+  return new CodedError('TX_FILE_INVALID', message);
+}

@@ -1,0 +1,38 @@
+/** The exports of `potoroo/client`, for Node.js and browsers. See docs/develop/client.md. */
+
+export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
+export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
+export { type Trust, trustGenesis } from '../actors/pocket/chain/state/state-proof.ts';
+export type { Message } from '../actors/pocket/chain/transactions/messages.ts';
+export { decodeSignBytes, type UnsignedTransaction } from '../actors/pocket/chain/transactions/transaction.ts';
+export { createMnemonic, type MnemonicOptions } from '../actors/pocket/keys/mnemonic.ts';
+export { CodedError, hasCode } from '../runtime/errors.ts';
+export type { Hex } from './client/arguments.ts';
+export { Client, type ClientOptions, type SendOptions, type VerifyOptions } from './client/client.ts';
+export type { RequestOptions, ResponseSchema } from './client/http/connection.ts';
+export type { Transport, TransportRequest, TransportResponse } from './client/http/transport.ts';
+export type { ClaimsOptions, HistoryOptions, QueryOptions } from './client/queries/options.ts';
+export type { SubscribeOptions } from './client/queries/subscribe.ts';
+export type * from './client/queries/types.ts';
+export type { RelayOptions, RelayRequest, RelayResponse } from './client/relay.ts';
+export {
+  addressOfKey,
+  type LocalSigner,
+  type Signer,
+  type SignRequest,
+  signerFromKey,
+  signerFromMnemonic,
+} from './client/signer.ts';
+export type { CommitOptions } from './client/transactions/await-commit.ts';
+export type { PendingTransaction } from './client/transactions/broadcast.ts';
+export * as messages from './client/transactions/messages.ts';
+export type { PrepareOptions } from './client/transactions/prepare.ts';
+export type { ReadinessOptions } from './client/transactions/readiness.ts';
+export { decodeTransaction, type SignedTransaction, signTransaction } from './client/transactions/sign.ts';
+export {
+  isSigned,
+  parseTransactionFile,
+  type TransactionFile,
+  toTransactionFile,
+} from './client/transactions/transaction-file.ts';
+export type { VerifiedBalance } from './client/verified-balance.ts';

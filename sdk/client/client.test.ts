@@ -1,0 +1,221 @@
+import assert from 'node:assert/strict';
+import { getEventListeners, once } from 'node:events';
+import { createServer } from 'node:http';
+import { describe, it } from 'node:test';
+import { create } from '@bufbuild/protobuf';
+import { MsgRecoverClientSchema } from '../../actors/pocket/chain/gen/ibc/client_pb.ts';
+import { packIbcMessage } from '../../actors/pocket/chain/ibc/messages.ts';
+import { signBatch } from '../../actors/pocket/chain/relays/batch-signature.ts';
+import * as relay from '../../actors/pocket/chain/relays/relay.ts';
+import { encodeMetas } from '../../actors/pocket/chain/relays/relay-leaves.ts';
+import * as chain from '../../actors/pocket/chain/transactions/transaction.ts';
+import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import { sha256 } from '../../wasm/hash/hash.ts';
+import * as sdk from '../client.ts';
+import { scriptedNode, transactionJson } from './testing/scripted-node.ts';
+
+const { Client, messages, toHex } = sdk;
+const seed = new Uint8Array(32).fill(1);
+const key = sdk.signerFromKey(seed);
+const signer = key.address;
+const other = `0x${'AB'.repeat(20)}`;
+const VOUCHER = `ibc/${'A1'.repeat(32)}`;
+
+const unsigned = (message: sdk.Message) => ({ message, nonce: 'n', networkId: 'test', validUntilHeight: 9n });
+
+async function collect<T>(items: AsyncIterable<T>, into: T[] = []): Promise<T[]> {
+  for await (const item of items) into.push(item);
+  return into;
+}
+
+describe('messages', () => {
+  const actor = { signer, actorType: 'servicer' } as const;
+  const stake = { ...actor, amount: 5n, chains: ['0001'], serviceUrl: 'https://a.example:443' };
+  const session = { signer, servicer: other, application: other, service: '0001', sessionHeight: 10n };
+  const report = { ...session, fisherman: signer };
+  const root = '03'.repeat(32);
+  const measured = { samples: 2, answered: 2, correct: 1, latencyP50Ms: 1, latencyP90Ms: 2, root };
+  const ids = { subjectClientId: '07-tendermint-0', substituteClientId: '07-tendermint-1' };
+  const built: Record<keyof typeof messages, () => sdk.Message> = {
+    send: () => messages.send({ from: signer, to: other, amount: 2n ** 100n, denom: VOUCHER.toLowerCase() }),
+    ibcTransfer: () => messages.ibcTransfer({ from: signer, channel: 'channel-0', receiver: 'cosmos1x', amount: 1n }),
+    ibc: () => messages.ibc({ signer, messages: [packIbcMessage(create(MsgRecoverClientSchema, ids))] }),
+    stake: () => messages.stake({ ...stake, publicKey: key.publicKey, geoZone: 'eu' }),
+    editStake: () => messages.editStake(stake),
+    unstake: () => messages.unstake(actor),
+    pause: () => messages.pause({ ...actor, address: other }),
+    unpause: () => messages.unpause(actor),
+    delegate: () => messages.delegate({ signer, gateway: other }),
+    undelegate: () => messages.undelegate({ signer, gateway: other }),
+    service: () =>
+      messages.service({ signer, id: 'abcd', name: 'A', computeUnits: 2n, methods: [{ name: 'm', units: 3n }] }),
+    revenueShare: () => messages.revenueShare({ signer, shares: [{ address: other, basisPoints: 25 }] }),
+    claim: () => messages.claim({ ...session, root: '04'.repeat(48) }),
+    proof: () =>
+      messages.proof({ ...session, record: '05', path: { sideNodes: [root], bitMask: '00', numSideNodes: 1 } }),
+    report: () => messages.report({ ...report, ...measured }),
+    reportProof: () => messages.reportProof({ ...report, record: '05', path: [root] }),
+    changeParameter: () => messages.changeParameter({ signer, name: 'message_send_fee', value: '1' }),
+    upgrade: () => messages.upgrade({ signer, version: 3, height: 100n }),
+    feature: () => messages.feature({ signer, name: 'ibc', enabled: true, height: 100n }),
+    daoSend: () => messages.daoSend({ signer, to: other, amount: 1n }),
+    daoBurn: () => messages.daoBurn({ signer, amount: 1n }),
+  };
+
+  it('of every type pass through transaction files, and get the signature that OpenSSL makes', async () => {
+    const copy = (transaction: sdk.UnsignedTransaction) =>
+      sdk.parseTransactionFile(JSON.parse(JSON.stringify(sdk.toTransactionFile(transaction))));
+    for (const [name, build] of Object.entries(built)) {
+      const transaction = unsigned(build());
+      const signed = copy(await sdk.signTransaction(copy(transaction), key));
+      assert.ok(sdk.isSigned(signed));
+      assert.equal(toHex(signed.bytes), toHex(chain.signTransaction(transaction, seed).bytes), name);
+    }
+  });
+
+  it('are shown with every field', () => {
+    assert.deepEqual(sdk.toTransactionFile(unsigned(built.send())).message, {
+      ...{ type: 'utility.MessageSend', from: signer, to: 'ab'.repeat(20) },
+      ...{ amount: String(2n ** 100n), denom: VOUCHER },
+    });
+    assert.deepEqual(sdk.toTransactionFile(unsigned(built.stake())).message, {
+      ...{ type: 'utility.MessageStake', actor_type: 'servicer', public_key: toHex(key.publicKey), chains: ['0001'] },
+      ...{ amount: '5', service_url: stake.serviceUrl, geo_zone: 'eu', output: signer, signer },
+    });
+  });
+
+  it('with a bad field are rejected with a code', async () => {
+    const send = (fields: object) => () => messages.send({ from: signer, to: other, amount: 1n, ...fields });
+    assert.throws(send({ amount: 1 }), { code: 'ARGUMENT_INVALID', message: /amount must be a bigint/ });
+    assert.throws(send({ amount: 0n }), { code: 'TX_AMOUNT_INVALID' });
+    assert.throws(send({ to: undefined }), { code: 'ADDRESS_INVALID' });
+    assert.throws(send({ denom: 'atom' }), { code: 'TX_IBC_INVALID' });
+    assert.throws(() => messages.pause({ signer, actorType: 'app' as never }), { message: /actorType must be one of/ });
+    await assert.rejects(sdk.signTransaction(unsigned(send({ from: other })()), key), { code: 'TX_WRONG_KEY' });
+    const secret = '07'.repeat(64);
+    assert.throws(
+      () => sdk.signerFromKey(secret),
+      (error) => !JSON.stringify([error, `${error}`]).includes('0707'),
+    );
+  });
+
+  it('cannot be disguised by editing their file', async () => {
+    const transaction = unsigned(built.send());
+    const file = sdk.toTransactionFile(transaction);
+    const signed = sdk.toTransactionFile(await sdk.signTransaction(transaction, key));
+    for (const edited of [
+      { ...file, message: { ...file.message, amount: '1' } },
+      { ...file, message: { ...file.message, memo: 'refund' } },
+      { ...file, fee: '0' },
+      { ...file, network_id: 'other' },
+      { ...file, bytes: sdk.toTransactionFile(unsigned(built.daoBurn())).bytes },
+      { ...file, bytes: signed.bytes },
+      { ...file, bytes: `${file.bytes}7801` },
+      { ...signed, bytes: file.bytes },
+      null,
+    ]) {
+      assert.throws(() => sdk.parseTransactionFile(edited), { code: 'TX_FILE_INVALID' });
+    }
+  });
+});
+
+describe('requests', () => {
+  it('end with a code after a timeout, an abort, a redirect or too large a response', async (t) => {
+    const server = createServer((request, response) => {
+      if (request.url === '/login') response.end(request.headers.authorization);
+      else if (request.url === '/moved') response.writeHead(302, { location: '/login' }).end();
+      else response.write(request.url === '/large' ? 'x'.repeat(1_001) : '[');
+    });
+    const url = await listenHttp(server, { host: '127.0.0.1', port: 0, section: '', address_file: '' });
+    t.after(() => closeHttp(server));
+    const client = new Client(url.replace('//', '//me:s%40cret@'), { maxBytes: 1_000, timeoutMs: 60_000 });
+    const controller = new AbortController();
+    const { signal } = controller;
+    assert.equal(await client.get('/login', { signal }), `Basic ${btoa('me:s@cret')}`);
+    assert.equal(getEventListeners(signal, 'abort').length, 0);
+    assert.doesNotMatch(client.url, /cret/);
+    await assert.rejects(client.get('/moved'), { code: 'NODE_ANSWER' });
+    await assert.rejects(client.get('/large'), { code: 'NODE_ANSWER' });
+    void once(server, 'request').then(() => controller.abort());
+    await assert.rejects(client.height({ signal }), { code: 'ABORTED' });
+    await assert.rejects(client.height({ timeoutMs: 50 }), { code: 'NODE_TIMEOUT' });
+    await assert.rejects(client.block({ height: -1 }), { code: 'ARGUMENT_INVALID' });
+    assert.throws(() => new Client('localhost:50832'), { code: 'ARGUMENT_INVALID' });
+  });
+
+  it('follow the cursor of a history, and never end it early without an error', async () => {
+    const history = (pages: Record<string, object>, options = {}) =>
+      collect(scriptedNode((_, { cursor = '' }) => pages[String(cursor)]).history(other, options));
+    const first = { txs: [transactionJson(9)], next_cursor: 'a' };
+    const last = { txs: [transactionJson(5)] };
+    const heights = (await history({ '': first, a: last })).map(({ height }) => height);
+    assert.deepEqual(heights, [9n, 5n]);
+    const pruned = { '': first, a: { ...last, pruned_below: 4 } };
+    await assert.rejects(history(pruned), { code: 'HEIGHT_PRUNED' });
+    assert.equal((await history(pruned, { allowPruned: true })).length, 2);
+    await assert.rejects(history({ '': first, a: first }), { message: /same page/ });
+    await assert.rejects(history({ '': { ...last, total_pages: 2 } }), { message: /no cursor/ });
+    await assert.rejects(history({ '': { txs: [{}] } }), { code: 'NODE_ANSWER' });
+  });
+
+  it('deliver each event of a subscription once, across a broken connection', async () => {
+    const fields = { event: 'transaction', hash: 'ef', type: 'T', sender: '', recipient: '', amount: '1', code: 0 };
+    const event = (height: number, index: number) =>
+      `data: ${JSON.stringify({ ...fields, error: '', height, index })}\n\n`;
+    const end = `data: ${JSON.stringify({ event: 'end', code: 'HEIGHT_PRUNED', message: '', from: 7 })}\n\n`;
+    const connections = [
+      ['retry: 1000\nid: 4\n\n', event(5, 0), 'id: 5\n\n: beat\n\n', event(6, 0), event(6, 1).slice(0, 30)],
+      [...`${event(6, 0)}${event(6, 1)}id: 6\n\n${end}`],
+    ];
+    const froms: (string | null)[] = [];
+    const client = scriptedNode((_path, _body, { url }) => {
+      froms.push(new URL(url).searchParams.get('from'));
+      return connections.shift();
+    });
+    const events: sdk.TransactionEvent[] = [];
+    await assert.rejects(collect(client.subscribe({ events: ['transaction'] }), events), { code: 'HEIGHT_PRUNED' });
+    assert.deepEqual(
+      events.map(({ height, index }) => `${height}/${index}`),
+      ['5/0', '6/0', '6/1'],
+    );
+    assert.deepEqual(froms, [null, '6']);
+    await assert.rejects(collect(client.subscribe({ events: ['block'] })), { code: 'NODE_UNREACHABLE' });
+  });
+});
+
+describe('a relay', () => {
+  const servicerSeed = new Uint8Array(32).fill(2);
+  const { address, publicKey } = sdk.signerFromKey(servicerSeed);
+  const sessionAt = (serviceUrl: string) =>
+    ({
+      ...{ sessionId: '09'.repeat(32), sessionHeight: 10n, service: { computeUnits: 1n, methods: [] } },
+      ...{ application: { address: signer }, servicers: [{ address, publicKey: toHex(publicKey), serviceUrl }] },
+    }) as unknown as sdk.Session;
+  const responseOf = (text: string) => relay.encodeHttpResponse({ status: 200, headers: [], body: Buffer.from(text) });
+
+  /** Sends a relay to a servicer that signs the response "true" with this code, and returns `sent`. No socket is opened. */
+  function relayTo(serviceUrl: string, sent: string, code = 0): Promise<sdk.RelayResponse> {
+    const session = sessionAt(serviceUrl);
+    const transport: sdk.Transport = async ({ body }) => {
+      const [meta] = encodeMetas(relay.decodeRelayBatch(body as Uint8Array), sdk.fromHex(session.sessionId));
+      const result = { requestHash: sha256(meta!), code, payloadHash: sha256(responseOf('true')) };
+      const { signature } = signBatch('response', servicerSeed, [relay.encodeRelayResult(result)]);
+      const answers = [{ index: 0, code, payload: responseOf(sent) }];
+      return { status: 200, body: [relay.encodeRelayAnswers({ id: 1n, signature, answers, error: '' })] };
+    };
+    return new Client('https://rpc.example.org').relay(key, { service: '0001' }, { session, transport });
+  }
+
+  it('returns only what its servicer has signed and served', async () => {
+    const url = 'https://servicer.example.org:443';
+    assert.equal((await relayTo(url, 'true')).text(), 'true');
+    await assert.rejects(relayTo(url, 'false'), { code: 'RELAY_REFUSED', message: /RELAY_ANSWER_INVALID/ });
+    await assert.rejects(relayTo(url, 'true', relay.ANSWER.BUSY), { message: /RELAY_BUSY/ });
+  });
+
+  it('is not sent to a private address on a public network', async () => {
+    for (const url of ['127.0.0.1:8900', '0x7f.1:8900', 'http://localhost:8900', 'http://[::1]:8900']) {
+      await assert.rejects(relayTo(url, 'true'), { message: /HTTP_ADDRESS_BLOCKED/ }, url);
+    }
+  });
+});

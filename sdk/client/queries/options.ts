@@ -1,0 +1,17 @@
+import type { Hex } from '../arguments.ts';
+import type { RequestOptions } from '../http/connection.ts';
+
+export interface QueryOptions extends RequestOptions {
+  /** Queries the state after this block. Default, and 0: the latest. */
+  readonly height?: bigint | number | undefined;
+}
+
+export interface ClaimsOptions extends QueryOptions {
+  readonly servicer?: Hex | undefined;
+  readonly application?: Hex | undefined;
+}
+
+export interface HistoryOptions extends RequestOptions {
+  /** Ends without an error where the history of a pruned node ends. */
+  readonly allowPruned?: boolean | undefined;
+}

@@ -1,0 +1,178 @@
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { orNull } from '../../../runtime/errors.ts';
+import { type Hex, toAddress, toBytes, toJsonHeight } from '../arguments.ts';
+import { checkArgument } from '../errors.ts';
+import { Connection, type RequestOptions } from '../http/connection.ts';
+import type { ClaimsOptions, HistoryOptions, QueryOptions } from './options.ts';
+import { followCursor, type PagedRoute, readAllPages } from './paging.ts';
+import * as schemas from './schemas.ts';
+import { type SubscribeOptions, subscribe } from './subscribe.ts';
+import type {
+  Actor,
+  ActorType,
+  BalanceChange,
+  Block,
+  ChainEvent,
+  Claim,
+  CommittedTransaction,
+  Governance,
+  Health,
+  Retention,
+  Service,
+  Session,
+  Supply,
+  TokenBalance,
+} from './types.ts';
+
+/** A caller often wants only the latest items of a history. */
+const HISTORY_PAGE_ITEMS = 100;
+
+/** The routes for one actor and for all actors of a type. */
+const ACTOR_ROUTES: Readonly<Record<ActorType, readonly [one: string, all: string]>> = {
+  application: ['app', 'apps'],
+  servicer: ['servicer', 'servicers'],
+  fisherman: ['fisherman', 'fishermen'],
+  validator: ['validator', 'validators'],
+  gateway: ['gateway', 'gateways'],
+};
+
+/** Typed queries and subscriptions. They trust the node. */
+export class QueryClient extends Connection {
+  health(options?: RequestOptions): Promise<Health> {
+    return this.requestJson('/v1/health', null, schemas.health, options);
+  }
+
+  /** The latest committed height. */
+  height(options?: RequestOptions): Promise<bigint> {
+    return this.requestJson('/v1/query/height', null, schemas.height, options);
+  }
+
+  retention(options?: RequestOptions): Promise<Retention> {
+    return this.requestJson('/v1/query/retention', null, schemas.retention, options);
+  }
+
+  /** @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
+  async block(options?: QueryOptions): Promise<Block> {
+    return this.requestJson('/v1/query/block', atHeight(options), schemas.block, options);
+  }
+
+  /** The transactions of a block, in order. */
+  blockTransactions(options?: QueryOptions): Promise<CommittedTransaction[]> {
+    const route = { path: '/v1/query/block_txs', field: 'transactions', item: schemas.transaction };
+    return this.#list({ ...route, body: { sort: 'asc' } }, options);
+  }
+
+  /** Null if the node has no committed transaction with this hash. */
+  async transaction(hash: Hex, options?: RequestOptions): Promise<CommittedTransaction | null> {
+    const body = { hash: toHex(toBytes('hash', hash)) };
+    return orNull(this.requestJson('/v1/query/tx', body, schemas.transaction, options), 'TX_NOT_FOUND');
+  }
+
+  /** The balance in uPOKT. It is 0 for an address that never received funds. */
+  async balance(address: Hex, options?: QueryOptions): Promise<bigint> {
+    const body = { address: toAddress(address), ...atHeight(options) };
+    return this.requestJson('/v1/query/account', body, schemas.balance, options);
+  }
+
+  /** The balance in uPOKT, followed by those of the account's IBC vouchers. */
+  async tokenBalances(address: Hex, options?: QueryOptions): Promise<TokenBalance[]> {
+    const body = { address: toAddress(address), height: await this.#fixedHeight(options) };
+    const route = { path: '/v1/query/token_balances', body, field: 'balances', item: schemas.tokenBalance };
+    const balances: TokenBalance[] = [];
+    for await (const balance of followCursor(this, route, options)) balances.push(balance);
+    return balances;
+  }
+
+  /** Every transaction that an address signed or received, newest first. */
+  async *history(address: Hex, options?: HistoryOptions): AsyncGenerator<CommittedTransaction, void> {
+    const route = { path: '/v1/query/account_txs', field: 'txs', item: schemas.transaction };
+    yield* followCursor(
+      this,
+      { ...route, body: { address: toAddress(address), per_page: HISTORY_PAGE_ITEMS } },
+      options,
+    );
+  }
+
+  /** Every balance that an address has had, newest first. */
+  async *balanceHistory(address: Hex, options?: HistoryOptions): AsyncGenerator<BalanceChange, void> {
+    const route = { path: '/v1/query/balances', field: 'balances', item: schemas.balanceChange };
+    yield* followCursor(
+      this,
+      { ...route, body: { address: toAddress(address), per_page: HISTORY_PAGE_ITEMS } },
+      options,
+    );
+  }
+
+  async supply(options?: QueryOptions): Promise<Supply> {
+    return this.requestJson('/v1/query/supply', atHeight(options), schemas.supply, options);
+  }
+
+  /** The latest chain parameters, by name. */
+  params(options?: RequestOptions): Promise<Map<string, string>> {
+    return this.requestJson('/v1/query/all_chain_params', null, schemas.params, options);
+  }
+
+  async governance(options?: QueryOptions): Promise<Governance> {
+    return this.requestJson('/v1/query/governance', atHeight(options), schemas.governance, options);
+  }
+
+  /** Null if the address is not staked as this type of actor. */
+  async actor(type: ActorType, address: Hex, options?: QueryOptions): Promise<Actor | null> {
+    const body = { address: toAddress(address), ...atHeight(options) };
+    return orNull(this.requestJson(`/v1/query/${routesOf(type)[0]}`, body, schemas.actor, options), 'ACTOR_NOT_FOUND');
+  }
+
+  /** All actors of a type, including paused and unstaking ones, by address. */
+  async actors(type: ActorType, options?: QueryOptions): Promise<Actor[]> {
+    const [, field] = routesOf(type);
+    return this.#list({ path: `/v1/query/${field}`, body: { sort: 'asc' }, field, item: schemas.actor }, options);
+  }
+
+  services(options?: QueryOptions): Promise<Service[]> {
+    return this.#list({ path: '/v1/query/services', body: {}, field: 'services', item: schemas.service }, options);
+  }
+
+  /**
+   * The session of an application that contains `options.height`, or else the next block.
+   * @throws SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY, SESSION_UNKNOWN
+   */
+  async session(application: Hex, service: string, options?: QueryOptions): Promise<Session> {
+    const body = { app_address: toAddress(application), chain: service, session_height: atHeight(options).height };
+    return this.requestJson('/v1/client/get_session', body, schemas.session, options);
+  }
+
+  /** The unsettled claims. */
+  async claims(options: ClaimsOptions = {}): Promise<Claim[]> {
+    const [servicer, application] = [options.servicer, options.application].map((one) =>
+      one === undefined ? undefined : toAddress(one),
+    );
+    const route = { path: '/v1/query/claims', field: 'claims', item: schemas.claim };
+    return this.#list({ ...route, body: { servicer, application } }, options);
+  }
+
+  /** Yields each event once and in order, and resumes after an outage. Leaving the loop closes the connection. */
+  subscribe<Name extends ChainEvent['event']>(
+    options: SubscribeOptions<Name>,
+  ): AsyncGenerator<Extract<ChainEvent, { event: Name }>, void> {
+    return subscribe(this, options) as AsyncGenerator<Extract<ChainEvent, { event: Name }>, void>;
+  }
+
+  async #list<T>(route: PagedRoute<T>, options: QueryOptions | undefined): Promise<T[]> {
+    const height = await this.#fixedHeight(options);
+    return readAllPages(this, { ...route, body: { ...route.body, height } }, options);
+  }
+
+  /** All pages of a list are read at one height, so that a new block cannot shift them. */
+  async #fixedHeight(options: QueryOptions | undefined): Promise<number> {
+    return atHeight(options).height || Number(await this.height(options));
+  }
+}
+
+function atHeight(options: QueryOptions = {}): { height: number } {
+  return { height: toJsonHeight('height', options.height ?? 0) };
+}
+
+function routesOf(type: ActorType): readonly [string, string] {
+  checkArgument(Object.hasOwn(ACTOR_ROUTES, type), 'type', `one of ${Object.keys(ACTOR_ROUTES).join(', ')}`);
+  return ACTOR_ROUTES[type];
+}

@@ -1,0 +1,213 @@
+/**
+ * The results of queries. They have the fields of the HTTP API in camel case. Amounts and heights are bigint, and addresses, hashes
+ * and keys are lower-case hex.
+ */
+
+export type ActorType = 'application' | 'servicer' | 'fisherman' | 'validator' | 'gateway';
+
+export interface Health {
+  /** True if the node follows the chain and serves every route. */
+  readonly ready: boolean;
+  /** Why the node is degraded or not ready. */
+  readonly reasons: readonly string[];
+  /** -1 while the node's database is unavailable. */
+  readonly height: bigint;
+}
+
+export interface Block {
+  readonly height: bigint;
+  readonly networkId: string;
+  readonly blockHash: string;
+  readonly parentHash: string;
+  /** The state hash after the block. */
+  readonly stateHash: string;
+  readonly proposerAddr: string;
+  /** RFC 3339. */
+  readonly timestamp: string;
+  /** Canonical bytes, hex. `decodeTransaction` reads them. */
+  readonly transactions: readonly string[];
+}
+
+export interface CommittedTransaction {
+  readonly hash: string;
+  readonly height: bigint;
+  /** The index in its block. */
+  readonly index: number;
+  /** 0 on success. A failed transaction still pays its fee. */
+  readonly resultCode: number;
+  /** Empty on success. */
+  readonly error: string;
+  /** uPOKT. */
+  readonly fee: bigint;
+  readonly signerAddr: string;
+  /** Empty if the message has no recipient. */
+  readonly recipientAddr: string;
+  /** The full protobuf name, such as `utility.MessageSend`. */
+  readonly messageType: string;
+  /** The fields that the API lists for this message type. */
+  readonly message: { readonly amount?: bigint; readonly denom?: string; readonly [field: string]: unknown };
+  readonly nonce: string;
+  /** The IBC IDs that it created, or `channel-0/7` for the packet that it sent. */
+  readonly created: readonly string[];
+}
+
+export interface TokenBalance {
+  /** `upokt`, or the name of an IBC voucher: `ibc/` and a hash. */
+  readonly denom: string;
+  /** Where the token came from, such as `transfer/channel-0/uatom`. */
+  readonly path: string;
+  readonly amount: bigint;
+}
+
+export interface BalanceChange {
+  /** The height from which the balance applies. */
+  readonly height: bigint;
+  /** uPOKT. */
+  readonly amount: bigint;
+}
+
+export interface Supply {
+  readonly pools: readonly { readonly name: string; readonly address: string; readonly amount: bigint }[];
+  /** The sum of all accounts, without the pools. */
+  readonly accounts: bigint;
+}
+
+export interface Actor {
+  readonly address: string;
+  readonly actorType: ActorType;
+  readonly publicKey: string;
+  /** Service IDs. */
+  readonly chains: readonly string[];
+  readonly serviceUrl: string;
+  readonly stakedAmount: bigint;
+  /** Null if the actor is not paused. */
+  readonly pausedHeight: bigint | null;
+  /** The height at which the stake is returned. Null if the actor is not unstaking. */
+  readonly unstakingHeight: bigint | null;
+  readonly outputAddr: string;
+  /** Consecutive blocks that a validator did not sign. */
+  readonly missedBlocks: number;
+  /** The gateways that may sign the relays of an application. */
+  readonly gateways: readonly string[];
+  readonly geoZone: string;
+  readonly revenueShares: readonly { readonly address: string; readonly basisPoints: number }[];
+}
+
+/** Prices in compute units per call. */
+export interface ServicePrices {
+  /** The price of a call whose method is not listed. */
+  readonly computeUnits: bigint;
+  readonly methods: readonly { readonly name: string; readonly units: bigint }[];
+}
+
+export interface Service extends ServicePrices {
+  readonly id: string;
+  readonly name: string;
+  /** Empty if nobody has added the service. */
+  readonly owner: string;
+}
+
+/** The actors and prices are those from when the session began. */
+export interface Session {
+  readonly sessionId: string;
+  /** Its first block. */
+  readonly sessionHeight: bigint;
+  readonly numSessionBlocks: bigint;
+  readonly application: Actor;
+  readonly servicers: readonly Actor[];
+  readonly fishermen: readonly Actor[];
+  readonly service: ServicePrices;
+}
+
+export interface Claim {
+  readonly servicer: string;
+  readonly application: string;
+  readonly service: string;
+  readonly sessionHeight: bigint;
+  readonly root: string;
+  readonly amount: bigint;
+  readonly proved: boolean;
+  readonly settleHeight: bigint;
+}
+
+export interface Governance {
+  readonly height: bigint;
+  readonly protocolVersion: number;
+  /** The pending upgrade. */
+  readonly upgrade: { readonly version: number; readonly height: bigint } | null;
+  readonly features: readonly {
+    readonly name: string;
+    readonly enabled: boolean;
+    /** The height at which it switches to the other state. */
+    readonly switchHeight: bigint | null;
+  }[];
+  readonly parameters: readonly {
+    readonly name: string;
+    readonly value: string;
+    /** The height of its last change. */
+    readonly height: bigint;
+    /** The address that can change it. */
+    readonly owner: string | null;
+  }[];
+}
+
+/** The heights that a node has. */
+export interface Retention {
+  readonly pruned: boolean;
+  readonly stateFrom: bigint;
+  readonly blocksFrom: bigint;
+  readonly latest: bigint;
+}
+
+/** A block was committed. It is the last event of its height. */
+export interface BlockEvent {
+  readonly event: 'block';
+  readonly height: bigint;
+  readonly blockHash: string;
+  readonly stateHash: string;
+  readonly timestampMs: number;
+  readonly proposer: string;
+  /** The number of transactions. */
+  readonly transactions: number;
+}
+
+/** A transaction was committed. */
+export interface TransactionEvent {
+  readonly event: 'transaction';
+  readonly height: bigint;
+  readonly index: number;
+  readonly hash: string;
+  /** The full protobuf name of its message. */
+  readonly type: string;
+  readonly sender: string;
+  /** Empty if the message has no recipient. */
+  readonly recipient: string;
+  /** uPOKT of a transfer or stake. Null for a voucher. */
+  readonly amount: bigint | null;
+  /** The IBC voucher that a transfer moves. */
+  readonly voucher: { readonly denom: string; readonly amount: bigint } | null;
+  /** 0 on success. */
+  readonly code: number;
+  readonly error: string;
+}
+
+/** The validator set changed for the next height. */
+export interface ValidatorsEvent {
+  readonly event: 'validators';
+  readonly height: bigint;
+  readonly joined: readonly { readonly address: string; readonly stakedAmount: bigint }[];
+  readonly left: readonly string[];
+  readonly changed: readonly { readonly address: string; readonly stakedAmount: bigint }[];
+}
+
+/** The node's consensus entered a step. These events are not repeated after an outage. */
+export interface ConsensusEvent {
+  readonly event: 'consensus';
+  readonly height: bigint;
+  readonly round: number;
+  /** 1 NEWROUND, 2 PREPARE, 3 PRECOMMIT, 4 COMMIT, 5 DECIDE. */
+  readonly step: number;
+  readonly leader: string;
+}
+
+export type ChainEvent = BlockEvent | TransactionEvent | ValidatorsEvent | ConsensusEvent;

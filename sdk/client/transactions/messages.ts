@@ -1,0 +1,327 @@
+import { unpackIbcMessage } from '../../../actors/pocket/chain/ibc/messages.ts';
+import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import type { MethodUnits } from '../../../actors/pocket/chain/relays/price.ts';
+import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
+import {
+  checkMessage,
+  decodeMessage,
+  encodeMessage,
+} from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { toAddressBytes as address, type Hex, toBytes } from '../arguments.ts';
+import { checkArgument } from '../errors.ts';
+import type { ActorType } from '../queries/types.ts';
+
+/**
+ * Builders of messages. They take addresses as hex or bytes, and amounts as bigint in uPOKT. They run the checks that need no state,
+ * and throw ARGUMENT_INVALID, ADDRESS_INVALID or the TX_* code that a node would return.
+ */
+
+/** Time for a relayer to restart. */
+const IBC_TIMEOUT_MS = 600_000;
+
+interface Signed {
+  /** The address that signs the transaction and pays its fee. */
+  readonly signer: Hex;
+}
+
+interface Stake extends Signed {
+  readonly actorType: ActorType;
+  /** The total stake. */
+  readonly amount: bigint;
+  /** Service IDs. A validator has none. */
+  readonly chains?: readonly string[];
+  /** An application needs none. */
+  readonly serviceUrl?: string;
+  readonly geoZone?: string;
+}
+
+interface OnActor extends Signed {
+  readonly actorType: ActorType;
+  /** The actor. Default: the signer. */
+  readonly address?: Hex;
+}
+
+interface OnGateway extends Signed {
+  /** Default: the signer. */
+  readonly application?: Hex;
+  readonly gateway: Hex;
+}
+
+interface OnSession extends Signed {
+  readonly servicer: Hex;
+  readonly application: Hex;
+  readonly service: string;
+  readonly sessionHeight: bigint;
+}
+
+interface OnReport extends OnSession {
+  readonly fisherman: Hex;
+}
+
+/** Transfers funds between two accounts. `denom` is `upokt`, the default, or the name of an IBC voucher. */
+export function send(fields: { from: Hex; to: Hex; amount: bigint; denom?: string }): Message {
+  const denom = normalizeDenom(fields.denom);
+  return checked({
+    type: 'utility.MessageSend',
+    from: address(fields.from),
+    to: address(fields.to),
+    amount: big('amount', fields.amount),
+    ...(denom === NATIVE_DENOM ? {} : { denom }),
+  });
+}
+
+/** Sends uPOKT or a voucher to another chain. They are refunded unless that chain receives them before the timeout. */
+export function ibcTransfer(fields: {
+  from: Hex;
+  /** The channel on this chain, such as `channel-0`. */
+  channel: string;
+  /** An address on the other chain. */
+  receiver: string;
+  amount: bigint;
+  denom?: string;
+  /** Default: in ten minutes. */
+  timeout?: Date;
+  memo?: string;
+}): Message {
+  const { channel, receiver, memo = '', timeout = new Date(Date.now() + IBC_TIMEOUT_MS) } = fields;
+  checkArgument(timeout instanceof Date && timeout.getTime() > 0, 'timeout', 'a Date');
+  return checked({
+    type: 'utility.MessageTransfer',
+    from: address(fields.from),
+    channel,
+    receiver,
+    amount: big('amount', fields.amount),
+    denom: normalizeDenom(fields.denom),
+    timeoutNs: BigInt(timeout.getTime()) * 1_000_000n,
+    memo,
+  });
+}
+
+/** Carries ibc-go's client, connection and channel messages, each as a protobuf Any with an empty `signer`. Relayers send these. */
+export function ibc({ messages, signer }: Signed & { messages: readonly { typeUrl: string; value: Hex }[] }): Message {
+  const inner = messages.map(({ typeUrl, value }) => unpackIbcMessage({ typeUrl, value: toBytes('value', value) }));
+  return checked({ type: 'utility.MessageIbc', messages: inner, signer: address(signer) });
+}
+
+/** Stakes the actor that has this public key. `output` receives the stake after unstaking, and defaults to the signer. */
+export function stake(fields: Stake & { publicKey: Hex; output?: Hex }): Message {
+  return checked({
+    type: 'utility.MessageStake',
+    ...stakeFields(fields),
+    publicKey: toBytes('publicKey', fields.publicKey),
+    output: address(fields.output ?? fields.signer),
+  });
+}
+
+/** Raises a stake, and replaces the actor's chains, service URL and geo zone. */
+export function editStake(fields: Stake & OnActor): Message {
+  return checked({ type: 'utility.MessageEditStake', ...stakeFields(fields), ...actorFields(fields) });
+}
+
+export function unstake(fields: OnActor): Message {
+  return checked({ type: 'utility.MessageUnstake', ...actorFields(fields) });
+}
+
+export function pause(fields: OnActor): Message {
+  return checked({ type: 'utility.MessagePause', ...actorFields(fields) });
+}
+
+export function unpause(fields: OnActor): Message {
+  return checked({ type: 'utility.MessageUnpause', ...actorFields(fields) });
+}
+
+/** Lets a gateway sign relays for an application, from the next session on. */
+export function delegate(fields: OnGateway): Message {
+  return checked({ type: 'utility.MessageDelegate', ...gatewayFields(fields) });
+}
+
+export function undelegate(fields: OnGateway): Message {
+  return checked({ type: 'utility.MessageUndelegate', ...gatewayFields(fields) });
+}
+
+/** Adds a service, or changes one that the signer owns. */
+export function service(
+  fields: Signed & { id: string; name: string; computeUnits: bigint; methods?: readonly MethodUnits[] },
+): Message {
+  const { id, name, computeUnits, methods = [], signer } = fields;
+  return checked({ type: 'utility.MessageService', id, name, computeUnits, methods, signer: address(signer) });
+}
+
+/** Replaces the revenue shares of a servicer, which defaults to the signer. */
+export function revenueShare(
+  fields: Signed & { servicer?: Hex; shares: readonly { address: Hex; basisPoints: number }[] },
+): Message {
+  return checked({
+    type: 'utility.MessageRevenueShare',
+    servicer: address(fields.servicer ?? fields.signer),
+    shares: fields.shares.map((share) => ({ address: address(share.address), basisPoints: share.basisPoints })),
+    signer: address(fields.signer),
+  });
+}
+
+/** Claims the relays of a session. A servicer's miner does this by itself. */
+export function claim(fields: OnSession & { root: Hex }): Message {
+  return checked({ type: 'utility.MessageClaim', ...sessionFields(fields), root: toBytes('root', fields.root) });
+}
+
+/** Proves the selected relay of a claim. */
+export function proof(
+  fields: OnSession & {
+    record: Hex;
+    path: { sideNodes: readonly Hex[]; bitMask: Hex; numSideNodes: number };
+    vrfProof?: Hex;
+  },
+): Message {
+  const { record, path, vrfProof } = fields;
+  return checked({
+    type: 'utility.MessageProof',
+    ...sessionFields(fields),
+    ...(vrfProof === undefined ? {} : { vrfProof: toBytes('vrfProof', vrfProof) }),
+    record: toBytes('record', record),
+    path: {
+      sideNodes: path.sideNodes.map((node) => toBytes('sideNodes', node)),
+      bitMask: toBytes('bitMask', path.bitMask),
+      numSideNodes: path.numSideNodes,
+    },
+  });
+}
+
+/** Reports what a fisherman measured of a servicer. A fisherman does this by itself. */
+export function report(
+  fields: OnReport & {
+    samples: number;
+    answered: number;
+    correct: number;
+    latencyP50Ms: number;
+    latencyP90Ms: number;
+    root: Hex;
+  },
+): Message {
+  const { samples, answered, correct, latencyP50Ms, latencyP90Ms } = fields;
+  return checked({
+    type: 'utility.MessageReport',
+    ...sessionFields(fields),
+    ...{ samples, answered, correct, latencyP50Ms, latencyP90Ms },
+    fisherman: address(fields.fisherman),
+    root: toBytes('root', fields.root),
+  });
+}
+
+/** Proves the selected sample of a report. */
+export function reportProof(fields: OnReport & { record: Hex; path: readonly Hex[] }): Message {
+  return checked({
+    type: 'utility.MessageReportProof',
+    ...sessionFields(fields),
+    fisherman: address(fields.fisherman),
+    record: toBytes('record', fields.record),
+    path: fields.path.map((node) => toBytes('path', node)),
+  });
+}
+
+/** Sets a parameter. Its owner signs. */
+export function changeParameter({ name, value, signer }: Signed & { name: string; value: string }): Message {
+  return checked({ type: 'utility.MessageChangeParameter', name, value, signer: address(signer) });
+}
+
+/** Schedules a protocol version for a future session start. Height 0 cancels the pending upgrade. */
+export function upgrade({ version, height, signer }: Signed & { version: number; height: bigint }): Message {
+  return checked({ type: 'utility.MessageUpgrade', version, height: big('height', height), signer: address(signer) });
+}
+
+/** Turns a feature on or off at a future session start. Height 0 cancels the pending switch. */
+export function feature(fields: Signed & { name: string; enabled: boolean; height: bigint }): Message {
+  const { name, enabled, height, signer } = fields;
+  checkArgument(typeof enabled === 'boolean', 'enabled', 'true or false');
+  return checked({
+    type: 'utility.MessageFeature',
+    name,
+    enabled,
+    height: big('height', height),
+    signer: address(signer),
+  });
+}
+
+/** Transfers funds of the DAO pool. */
+export function daoSend({ to, amount, signer }: Signed & { to: Hex; amount: bigint }): Message {
+  return checked({
+    type: 'utility.MessageDaoTreasury',
+    action: 'send',
+    to: address(to),
+    amount: big('amount', amount),
+    signer: address(signer),
+  });
+}
+
+/** Burns funds of the DAO pool. */
+export function daoBurn({ amount, signer }: Signed & { amount: bigint }): Message {
+  return checked({
+    type: 'utility.MessageDaoTreasury',
+    action: 'burn',
+    to: new Uint8Array(),
+    amount: big('amount', amount),
+    signer: address(signer),
+  });
+}
+
+function stakeFields({ actorType, amount, chains = [], serviceUrl = '', geoZone = '', signer }: Stake) {
+  return {
+    actorType: typeNumber(actorType),
+    amount: big('amount', amount),
+    signer: address(signer),
+    chains: [...chains],
+    serviceUrl,
+    geoZone,
+  };
+}
+
+function actorFields({ actorType, signer, address: actor = signer }: OnActor) {
+  return { actorType: typeNumber(actorType), address: address(actor), signer: address(signer) };
+}
+
+function gatewayFields({ gateway, signer, application = signer }: OnGateway) {
+  return { application: address(application), gateway: address(gateway), signer: address(signer) };
+}
+
+function sessionFields({ servicer, application, service, sessionHeight, signer }: OnSession) {
+  return {
+    servicer: address(servicer),
+    application: address(application),
+    signer: address(signer),
+    service,
+    sessionHeight: big('sessionHeight', sessionHeight),
+  };
+}
+
+/** Accepts any letter case. */
+function normalizeDenom(denom = NATIVE_DENOM): string {
+  const lower = String(denom).toLowerCase();
+  return lower.startsWith('ibc/') ? `ibc/${lower.slice('ibc/'.length).toUpperCase()}` : lower;
+}
+
+function typeNumber(type: ActorType): number {
+  const number = ACTOR_TYPE_NAMES.indexOf(type);
+  checkArgument(number > 0, 'actorType', `one of ${ACTOR_TYPE_NAMES.slice(1).join(', ')}`);
+  return number;
+}
+
+/** A number may already have lost digits. */
+function big(name: string, value: bigint): bigint {
+  checkArgument(typeof value === 'bigint', name, 'a bigint, such as 1000n');
+  return value;
+}
+
+/** Returns the message as a node will decode it. */
+function checked(message: Message): Message {
+  try {
+    checkMessage(message);
+    const decoded = decodeMessage(message.type, Uint8Array.from(encodeMessage(message)));
+    checkMessage(decoded);
+    return decoded;
+  } catch (cause) {
+    if (cause instanceof CodedError) throw cause;
+    const text = `a field of ${message.type} is missing, out of range or of the wrong type: ${toErrorRecord(cause).message}`;
+    throw new CodedError('ARGUMENT_INVALID', text, {}, { cause });
+  }
+}

@@ -1,0 +1,44 @@
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { signerOf } from '../../../actors/pocket/chain/transactions/messages.ts';
+import * as chain from '../../../actors/pocket/chain/transactions/transaction.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { type Hex, toBytes } from '../arguments.ts';
+import { addressOfKey, type Signer } from '../signer.ts';
+
+export interface SignedTransaction extends chain.Transaction {
+  /** The canonical encoding, which is what a node receives. */
+  readonly bytes: Uint8Array;
+  /** 64 hex digits. */
+  readonly hash: string;
+}
+
+/** The address that must sign a transaction, as hex. It is empty for evidence. */
+export function signerAddress({ message }: chain.UnsignedTransaction): string {
+  return toHex(signerOf(message) ?? new Uint8Array());
+}
+
+/** Signs a transaction. It needs no network. @throws TX_WRONG_KEY, TX_*, and what the signer throws */
+export async function signTransaction(
+  transaction: chain.UnsignedTransaction,
+  signer: Signer,
+): Promise<SignedTransaction> {
+  const bytes = chain.signedBytes(transaction);
+  const { publicKey } = signer;
+  checkSigner(transaction, addressOfKey(publicKey));
+  const signature = toBytes('the signature', await signer.sign(bytes, { kind: 'transaction', transaction }));
+  return decodeTransaction(chain.encodeTransaction({ ...transaction, publicKey, signature }));
+}
+
+/** @throws TX_WRONG_KEY */
+export function checkSigner(transaction: chain.UnsignedTransaction, address: string): void {
+  const expected = signerAddress(transaction);
+  if (address === expected) return;
+  const message = `The transaction must be signed by ${expected || 'nobody'}, but the key belongs to ${address}.`;
+  throw new CodedError('TX_WRONG_KEY', message, { expected, address });
+}
+
+/** Decodes a signed transaction. It does not verify the signature. @throws ARGUMENT_INVALID, TX_* */
+export function decodeTransaction(encoded: Hex): SignedTransaction {
+  const bytes = Uint8Array.from(toBytes('the transaction', encoded));
+  return { ...chain.decodeTransaction(bytes), bytes, hash: toHex(chain.transactionHash(bytes)) };
+}

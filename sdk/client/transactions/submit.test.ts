@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { healthyPeers, startNode } from '../../../actors/pocket/rpc/testing/node.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { Client } from '../client.ts';
+import { signerFromKey } from '../signer.ts';
+import { type Scripted, scriptedNode, transactionJson } from '../testing/scripted-node.ts';
+import * as messages from './messages.ts';
+import { signTransaction } from './sign.ts';
+
+const NO_WAIT = { syncingMs: 0 };
+const signer = signerFromKey('01'.repeat(32));
+const message = messages.send({ from: signer.address, to: '02'.repeat(20), amount: 1n });
+const NOT_FOUND = { code: 'TX_NOT_FOUND', message: '' };
+
+/** A client of the real HTTP API, whose consensus responds as given. */
+async function nodeWith(context: TestContext, state: (well: { sync: object }) => object): Promise<Client> {
+  const peers = healthyPeers();
+  const original = peers.consensus.state;
+  peers.consensus.state = async (body) => state((await original(body)) as { sync: object });
+  const node = await startNode(peers);
+  context.after(() => node.behaviour.stop());
+  return new Client(node.url);
+}
+
+/** A ready node at height 7 that gives these responses to submissions, and records what it is sent. */
+function acceptingNode(submissions: Scripted[], transaction: Scripted, sent: unknown[] = []): Client {
+  return scriptedNode((path, body) => {
+    if (path === '/v1/health') return { ready: true, reasons: [], height: 7 };
+    if (path === '/v1/query/height') return { height: 7 };
+    if (path === '/v1/query/tx') return transaction;
+    sent.push(body.raw_hex_bytes);
+    return submissions.shift();
+  });
+}
+
+test('a node that is syncing is refused, with its progress', async (context) => {
+  const client = await nodeWith(context, (well) => ({
+    ...well,
+    syncing: true,
+    sync: { ...well.sync, state: 'sync_mode', target: 340n },
+  }));
+  await assert.rejects(client.waitUntilReady(NO_WAIT), { code: 'NODE_SYNCING', message: /of 340\. .*another node/ });
+});
+
+test('a node whose consensus does not respond is not taken to be in sync', async (context) => {
+  const client = await nodeWith(context, () => {
+    throw new CodedError('ACTOR_RESTARTED', 'restarted');
+  });
+  assert.match(await client.get('/v1/health'), /"syncing":true/);
+  await assert.rejects(client.waitUntilReady(NO_WAIT), {
+    code: 'NODE_SYNCING',
+    message: /not ready .*consensus: ACTOR_RESTARTED/,
+  });
+});
+
+test('a node is waited for until it is ready, also across a restart of its API', async () => {
+  const behind = { ready: false, reasons: ['consensus: DEADLINE_EXCEEDED'], height: 0 };
+  const responses = [behind, undefined, { ...behind, ready: true }];
+  await scriptedNode(() => responses.shift()).waitUntilReady({ syncingMs: 60_000, followsSync: true });
+  assert.equal(responses.length, 0);
+});
+
+test('a node that does not respond is given time to start', async () => {
+  const nobody = scriptedNode(() => undefined);
+  const begun = performance.now();
+  for (const startMs of [0, 600])
+    await assert.rejects(nobody.waitUntilReady({ startMs }), { code: 'NODE_UNREACHABLE' });
+  assert.ok(performance.now() - begun >= 600);
+});
+
+test('a missing transaction is reported as expired only by a node that has all its blocks', async () => {
+  for (const [height, blocks, code, text] of [
+    [100, [{ height: 1 }], 'TX_EXPIRED', /expired at height 100 .* safe to send again/],
+    [100, [], 'TX_NOT_COMMITTED', /unknown: .* does not have block 1/],
+    [99, [{ height: 1 }], 'TX_NOT_COMMITTED', /unknown: .* no new block .* valid up to height 100/],
+  ] as const) {
+    const responses: Record<string, object> = {
+      '/v1/query/height': { height },
+      '/v1/query/tx': NOT_FOUND,
+      '/v1/query/tx_hashes': blocks,
+    };
+    const client = scriptedNode((path) => responses[path]);
+    const pending = { hash: 'ab', firstHeight: 1n, lastHeight: 100n };
+    await assert.rejects(client.waitForCommit(pending, { stallMs: 100 }), { code, message: text });
+  }
+});
+
+test('a busy node is sent the same bytes again', async () => {
+  const sent: unknown[] = [];
+  const busy = { code: 'RPC_BUSY', message: '', status: 503 };
+  const client = acceptingNode([busy, { code: 35, message: '' }], transactionJson(8), sent);
+  const { height, fee, message: fields } = await client.send(signer, message, { networkId: 'test' });
+  assert.deepEqual([height, fee, fields], [8n, 10_000n, { toAddr: 'cd', amount: 2n ** 100n }]);
+  assert.deepEqual(sent, [sent[0], sent[0]]);
+});
+
+test('every failure after signing names the transaction', async () => {
+  const accepted = { code: 0, message: '' };
+  const controller = new AbortController();
+  const aborting = { publicKey: signer.publicKey, sign: () => new Uint8Array(64).fill(Number(controller.abort())) };
+  for (const [client, key, code, signal] of [
+    [acceptingNode([{ code: 41, message: 'no funds' }], NOT_FOUND), signer, 'TX_REFUSED', undefined],
+    [acceptingNode([accepted], transactionJson(8, 41)), signer, 'TX_REFUSED', undefined],
+    [acceptingNode([undefined], NOT_FOUND), signer, 'NODE_UNREACHABLE', undefined],
+    [acceptingNode([accepted], NOT_FOUND), aborting, 'ABORTED', controller.signal],
+  ] as const) {
+    const error = await client.send(key, message, { networkId: 'test', signal }).catch((thrown) => thrown);
+    assert.deepEqual([error.code, error.data.hash.length, error.data.lastHeight], [code, 64, 107n]);
+  }
+});
+
+test('an expired transaction is called safe to repeat only if it cannot have been sent before', async () => {
+  const expired = { code: 202, message: 'Expired.' };
+  const signed = await signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight: 3n }, signer);
+  const fresh = acceptingNode([expired], NOT_FOUND).send(signer, message, { networkId: 'test' });
+  await assert.rejects(fresh, { message: /safe to send again/ });
+  await assert.rejects(acceptingNode([expired], NOT_FOUND).broadcast(signed), { message: 'code 202, Expired.' });
+  assert.equal((await acceptingNode([expired], transactionJson(2)).broadcast(signed)).hash, signed.hash);
+});

@@ -1,0 +1,17 @@
+import { instantiateSync } from '@assemblyscript/loader';
+import type { Build, KernelExports, KernelName } from '../../wasm/kernel.ts';
+
+/**
+ * Replaces wasm/kernel.ts in the bundle of `potoroo/client`. The kernels are part of the script, so that a bundler has no file to
+ * find and a page none to fetch. A client verifies little, so it needs only the builds that run everywhere.
+ */
+
+/** The plain builds, base64. */
+declare const KERNELS: Readonly<Record<KernelName, string>>;
+
+export const vectorBuild = (): Build => 'plain';
+export const bestBuild = vectorBuild;
+
+export function instantiateKernel<Exports extends KernelExports>(name: KernelName): Exports {
+  return instantiateSync<Exports>(new WebAssembly.Module(Buffer.from(KERNELS[name], 'base64')), {}).exports;
+}
