@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
+import { FEATURES, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
@@ -17,6 +17,7 @@ interface Flags {
   stake: string;
   owner?: string;
   protocolVersion: string;
+  feature?: string[];
   json: boolean;
 }
 
@@ -32,6 +33,11 @@ export function genesisCommand(): Command {
     .option('--stake <amount>', 'stake of each validator in uPOKT', RECOMMENDED_STAKE.toString())
     .option('--owner <address>', 'address that governs the network: it owns every parameter (default: nobody governs)')
     .addOption(protocolVersionOption().default(String(LATEST_VERSION)))
+    .option(
+      '--feature <name>',
+      `feature that is on from the start (${Object.keys(FEATURES).join(', ')}); repeatable`,
+      collect,
+    )
     .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
@@ -64,13 +70,17 @@ function collect(one: string, before: string[] = []): string[] {
   return [...before, one];
 }
 
-function write(file: string, { chainId, validator, account, stake, owner, protocolVersion, json }: Flags): void {
+function write(
+  file: string,
+  { chainId, validator, account, stake, owner, protocolVersion, feature, json }: Flags,
+): void {
   const version = Number(protocolVersion);
   const entries = {
     genesis_time: new Date().toISOString(),
     chain_id: chainId,
     relays_from_height: 0,
     protocol_version: version,
+    features: feature,
     params: { ...networkParams(version), ...ownerParams(owner === undefined ? undefined : parseOwner(owner)) },
     accounts: account.map((text) => {
       const [, address, amount] = /^([^=]+)=(\d+)$/.exec(text) ?? [];

@@ -145,7 +145,7 @@ describe('potoroo genesis', () => {
       account,
       ...validators.flatMap((one) => ['--validator', one]),
     ];
-    const { status, stdout, stderr } = run(file, ...flags, '--json');
+    const { status, stdout, stderr } = run(file, ...flags, '--feature', 'ibc', '--json');
     assert.equal(status, 0, stderr);
     const { genesis, text } = readGenesis(file);
     assert.equal(JSON.parse(stdout).genesis_sha256, createHash('sha256').update(text).digest('hex'));
@@ -155,6 +155,7 @@ describe('potoroo genesis', () => {
       'node1.example.org:42069',
     ]);
     assert.equal(genesis.params.get('protocol_version'), '3');
+    assert.deepEqual([genesis.params.get('feature.ibc'), genesis.params.get('ibc_fee_per_byte')], ['on', '1']);
     assert.match(stderr, /nobody governs/);
     const other = join(directory, 'governed.json');
     assert.match(run(other, ...flags, '--owner', DEFAULT_OWNER.toUpperCase()).stderr, /^error USAGE: .*private key/);

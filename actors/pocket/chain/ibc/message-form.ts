@@ -1,12 +1,14 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Channel, Packet } from '../gen/ibc/channel_pb.ts';
-import type { Counterparty } from '../gen/ibc/connection_pb.ts';
+import type { Counterparty, Version } from '../gen/ibc/connection_pb.ts';
 import type { IbcMessage } from './messages.ts';
 import { IDENTIFIER, PORT_ID } from './paths.ts';
 import { isZeroHeight } from './tendermint/height.ts';
 
 /** The name of a store, such as `ibc`. The limit bounds the size of a connection in the state. */
 const MAX_PREFIX_BYTES = 64;
+/** Versions, features or hops. A decoded entry takes fifty times its bytes, so longer lists could exhaust the mempool's memory. */
+const MAX_LIST_ENTRIES = 8;
 
 /**
  * The checks of a message that need no state: its IDs are well formed, so they are safe in keys and error messages,
@@ -23,6 +25,8 @@ export function checkIbcMessageForm(message: IbcMessage): void {
   if ('connectionId' in message) checkId('connection_id', message.connectionId);
   if ('channelId' in message) checkId('channel_id', message.channelId);
   if ('portId' in message) checkPort('port_id', message.portId);
+  if ('version' in message && message.version) checkVersions([message.version]);
+  if ('counterpartyVersions' in message) checkVersions(message.counterpartyVersions);
   switch (message.$typeName) {
     case 'ibc.core.client.v1.MsgRecoverClient':
       checkId('subject_client_id', message.subjectClientId);
@@ -57,6 +61,13 @@ export function checkIbcMessageForm(message: IbcMessage): void {
   }
 }
 
+function checkVersions(versions: readonly Version[]): void {
+  const fits = [versions, ...versions.map(({ features }) => features)].every(
+    ({ length }) => length <= MAX_LIST_ENTRIES,
+  );
+  ensureForm(fits, `a message can list at most ${MAX_LIST_ENTRIES} versions, and as many features in each`);
+}
+
 function checkCounterparty(counterparty: Counterparty | undefined): asserts counterparty {
   checkId('counterparty.client_id', counterparty?.clientId ?? '');
   const bytes = counterparty?.prefix?.keyPrefix.length ?? 0;
@@ -64,7 +75,11 @@ function checkCounterparty(counterparty: Counterparty | undefined): asserts coun
 }
 
 function checkChannel(channel: Channel | undefined): asserts channel {
-  ensureForm(channel !== undefined && channel.connectionHops.length > 0, 'channel.connection_hops is missing');
+  const hops = channel?.connectionHops.length ?? 0;
+  ensureForm(
+    channel !== undefined && hops > 0 && hops <= MAX_LIST_ENTRIES,
+    `a channel must list 1 to ${MAX_LIST_ENTRIES} hops`,
+  );
   for (const hop of channel.connectionHops) checkId('channel.connection_hops', hop);
   checkPort('channel.counterparty.port_id', channel.counterparty?.portId ?? '');
 }

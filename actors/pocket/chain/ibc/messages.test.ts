@@ -94,6 +94,8 @@ test('a malformed message is refused by its form', () => {
     ['MsgConnectionOpenAck', { consensusHeight: proofHeight }],
     ['MsgConnectionOpenTry', { counterparty: { ...counterparty, prefix: { keyPrefix: new Uint8Array(65) } } }],
     ['MsgConnectionOpenAck', { counterpartyConnectionId: 'a'.repeat(65) }],
+    ['MsgConnectionOpenTry', { counterpartyVersions: new Array(9).fill(version) }],
+    ['MsgConnectionOpenAck', { version: { features: new Array(9).fill('') } }],
     ['MsgChannelOpenInit', { channel: end }],
     ['MsgChannelOpenTry', { channel: { ...end, connectionHops: [] } }],
     ['MsgChannelOpenAck', { portId: 'a b' }],

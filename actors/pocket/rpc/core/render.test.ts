@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { create } from '@bufbuild/protobuf';
 import { MESSAGE_PROPOSE, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
+import { MsgTimeoutSchema } from '../../chain/gen/ibc/channel_pb.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
 import { renderIndexed } from './render.ts';
@@ -13,14 +15,21 @@ const staked = { ...common, chains: [], amount: 7n, serviceUrl: 'a:1' };
 const fees = new Map([
   ['message_stake_validator_fee', 30n],
   ['message_pause_validator_fee', 20n],
+  ['message_ibc_fee', 1_000n],
+  ['ibc_fee_per_byte', 2n],
 ]);
 
-function rendered(bytes: Uint8Array) {
+function indexed(bytes: Uint8Array, outcome = {}) {
   const row = { height: 5n, index: 0, hash: bytesOf(32, 1), code: 0, error: '', messageType: '' };
-  const answer = renderIndexed({ ...row, bytes, signer: bytesOf(20, 1), recipient: new Uint8Array() }, fees);
+  const answer = renderIndexed(
+    { ...row, ...outcome, bytes, signer: bytesOf(20, 1), recipient: new Uint8Array() },
+    fees,
+  );
   txResponse.parse(answer);
-  return answer.tx.txMsg;
+  return answer;
 }
+
+const rendered = (bytes: Uint8Array) => indexed(bytes).tx.txMsg;
 
 const signed = (message: Message) =>
   signTransaction({ message, nonce: 'n', networkId: 'testnet', validUntilHeight: 9n }, bytesOf(32, 7)).bytes;
@@ -62,4 +71,33 @@ test('evidence is rendered with the double-signer and its messages, and has no f
   });
   assert.equal(fee.amount, '0');
   assert.deepEqual(signature, { public_key: '', signature: '' });
+});
+
+test('IBC transactions are rendered with their denom, their fee by size, and the IDs that they created', () => {
+  const [from, denom] = [bytesOf(20, 0x33), `ibc/${hex(32, 'AB')}`];
+  const send = rendered(signed({ type: 'utility.MessageSend', from, to: from, amount: 5n, denom }));
+  assert.deepEqual(send.message, { from_addr: hex(20, '33'), to_addr: hex(20, '33'), amount: '5', denom });
+  const terms = { channel: 'channel-0', denom, receiver: 'r', memo: '' };
+  const transfer = signed({ type: 'utility.MessageTransfer', from, amount: 5n, timeoutNs: 2n ** 63n, ...terms });
+  const { error, created, tx } = indexed(transfer, { error: 'channel-0/7' });
+  assert.deepEqual(
+    [error, created, indexed(transfer, { code: 261, error: 'IBC_UNKNOWN: no' }).created],
+    ['', ['channel-0/7'], undefined],
+  );
+  assert.deepEqual(tx.txMsg.message, {
+    from_addr: hex(20, '33'),
+    amount: '5',
+    timeout_ns: String(2n ** 63n),
+    ...terms,
+  });
+  const packet = { sequence: 1n, sourcePort: 'p', sourceChannel: 'a', destinationPort: 'p', destinationChannel: 'b' };
+  const timeout = create(MsgTimeoutSchema, { packet });
+  const bytes = signed({ type: 'utility.MessageIbc', messages: [timeout, timeout], signer: from });
+  const inner = {
+    type_url: '/ibc.core.channel.v1.MsgTimeout',
+    value: '0a0e08011201701a01612201702a0162',
+    packet: { sequence: '1', source_channel: 'a', destination_channel: 'b', transfer: null },
+  };
+  assert.deepEqual(rendered(bytes).message, { messages: [inner, inner], signer: hex(20, '33') });
+  assert.equal(rendered(bytes).fee.amount, String(2_000 + 2 * bytes.length));
 });

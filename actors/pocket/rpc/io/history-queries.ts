@@ -1,3 +1,4 @@
+import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Position } from '../core/cursor.ts';
@@ -14,6 +15,8 @@ import { type TransactionRow, toIndexedTransaction, transactionColumns } from '.
 
 /** Numbered pages stop after this many items. A cursor goes on. */
 const MAX_HISTORY = 10_000;
+/** The transactions on a page. Only a page of large IBC transactions can reach it, and could otherwise take 256 MiB. */
+const MAX_PAGE_BYTES = 32 * 1024 * 1024;
 const ANY_HEIGHT = 2n ** 63n - 1n;
 
 interface Page {
@@ -74,10 +77,18 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       const rows = await database.query(
         'latest_txs',
         (sql) => sql<TransactionRow[]>`
-        select t.* from (select * from ${latestPositions(sql, address, page)} offset ${page.offset}) l
-        cross join lateral (select ${transactionColumns(sql)} from transaction_at(l.height, l.index) offset 0) t
-        order by t.height desc, t.index desc`,
+        select ${transactionColumns(sql)} from (
+          select t.*, sum(length(t.bytes)) over (order by t.height desc, t.index desc) - length(t.bytes) as bytes_before
+          from (select * from ${latestPositions(sql, address, page)} offset ${page.offset}) l
+          cross join lateral (select ${transactionColumns(sql)} from transaction_at(l.height, l.index) offset 0) t) page
+        where bytes_before <= ${MAX_PAGE_BYTES} order by height desc, index desc`,
       );
+      if (rows.reduce((sum, { bytes }) => sum + bytes.length, 0) > MAX_PAGE_BYTES) {
+        throw new CodedError(
+          'PAGE_TOO_LARGE',
+          `The transactions on this page exceed 32 MiB. Set per_page below ${rows.length - 1}.`,
+        );
+      }
       return rows.map(toIndexedTransaction);
     },
 
