@@ -1,3 +1,4 @@
+import { mkdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { Registry } from 'prom-client';
 import { startIbcRelayer } from '../../../actors/nodes/ibc-relayer.ts';
@@ -20,6 +21,7 @@ export async function serveRelayer(file: string): Promise<never> {
   try {
     const config = loadIbcConfig(file);
     completeLinks(config);
+    mkdirSync(dirname(config.telemetry.address_file), { recursive: true });
     const { log, relay, renew, close } = openNodeLog(config.log);
     const warn = (error: unknown): void => log.warn({ error: toErrorRecord(error) }, 'an actor did not respond');
     const starting = startIbcRelayer(config, { home: dirname(resolve(file)), version: version(), log, relay });
