@@ -31,6 +31,12 @@ export function displayPath(path: string): string {
   return here.startsWith('..') ? path : here;
 }
 
+/** As displayPath, for a command that the user pastes into a shell. */
+export function shellPath(path: string): string {
+  const shown = displayPath(path);
+  return /^[\w./-]+$/.test(shown) ? shown : `'${shown.replaceAll("'", "'\\''")}'`;
+}
+
 /** The value of `--field`, if it was given. */
 let outputField: string | undefined;
 

@@ -8,7 +8,7 @@ import { print, printJson, usageError } from '../../terminal/terminal.ts';
 import { protocolVersionOption } from '../init/network-params.ts';
 import { CHAOS_MODES, type ChaosMode } from './chaos/plan.ts';
 import { type NodeCommand, sendNodeCommand } from './control.ts';
-import { localnetLayout } from './files.ts';
+import { isIbcLocalnet, localnetLayout } from './files.ts';
 import { type ChaosChoice, runLocalnet } from './run.ts';
 
 /** Each validator has its own process, threads and database; more than this is no longer a local network. */
@@ -34,13 +34,18 @@ interface Flags {
   tree?: TreeMode;
   chaos?: ChaosMode;
   seed?: number;
+  ibc: boolean;
   json: boolean;
 }
 
 export function localnetCommand(): Command {
   return new Command('localnet')
     .description('Run a network of validators on this machine, each in its own process')
-    .option('--validators <n>', 'number of validators of a new network (default: 4)', wholeNumber(1, MAX_VALIDATORS))
+    .option(
+      '--validators <n>',
+      'number of validators of a new network (default: 4, or 1 on each side with --ibc)',
+      wholeNumber(1, MAX_VALIDATORS),
+    )
     .option(
       '--blocks <n>',
       'stop and verify the chain after every node has committed this many more blocks',
@@ -82,6 +87,7 @@ export function localnetCommand(): Command {
         'off',
       ]),
     )
+    .option('--ibc', 'run two networks, in a/ and b/ of the directory, with an IBC channel and a relayer', false)
     .option('--json', 'print one line of JSON at the end; everything else goes to standard error', false)
     .addHelpText(
       'after',
@@ -94,9 +100,13 @@ Examples:
   $ potoroo localnet --dir ./drawn --genesis drawn.json
   $ potoroo localnet node kill 2
   $ potoroo localnet --dir ./ethereum --service 0021=http://127.0.0.1:8545 --sample 0021
+  $ potoroo localnet --ibc --dir ./localnet-ibc
 
 Each start rewrites the ports, peers and database settings in every node's config.json. Other settings
 are preserved.
+
+With --ibc, the options apply to both networks, which have validators only. Select one in other commands
+with --dir DIRECTORY/a or --dir DIRECTORY/b. --load, --chaos, --service and --sample are not available.
 
 The exit code is 0 only if all nodes have the same blocks and states, and no accepted transaction was lost.
 `,
@@ -107,7 +117,9 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
       if (!flags.relays && Object.keys(flags.service).length > 0) {
         throw usageError('--service cannot be used with --no-relays');
       }
-      process.exitCode = await runLocalnet({
+      // Imported lazily, because a single network does not need the relayer.
+      const run = flags.ibc || isIbcLocalnet(directory) ? (await import('./ibc/run.ts')).runIbcLocalnet : runLocalnet;
+      process.exitCode = await run({
         directory,
         validators: flags.validators,
         databaseUrl,

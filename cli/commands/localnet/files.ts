@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
@@ -33,6 +33,39 @@ export function localnetLayout(given: string): LocalnetLayout {
     unfinished: join(directory, '.unfinished'),
     home: (number) => join(directory, `node-${number}`),
   };
+}
+
+/** The names of the two networks of `localnet --ibc`, in its directory and in its ibc.json. */
+export const SIDES = ['a', 'b'] as const;
+export type Side = (typeof SIDES)[number];
+
+/** The paths in the directory of `localnet --ibc`. */
+export interface IbcLocalnetLayout extends Record<Side, LocalnetLayout> {
+  readonly directory: string;
+  readonly lock: string;
+  readonly relayerConfig: string;
+  /** Key file of the account that pays the relayer's fees on both networks. It is written first. */
+  readonly relayerKey: string;
+  readonly relayerLog: string;
+}
+
+export function ibcLocalnetLayout(given: string): IbcLocalnetLayout {
+  const { directory, lock } = localnetLayout(given);
+  return {
+    directory,
+    lock,
+    a: localnetLayout(join(directory, 'a')),
+    b: localnetLayout(join(directory, 'b')),
+    relayerConfig: join(directory, 'ibc.json'),
+    relayerKey: join(directory, 'relayer.json'),
+    relayerLog: join(directory, 'relayer.log'),
+  };
+}
+
+/** True if `localnet --ibc` created the directory. */
+export function isIbcLocalnet(directory: string): boolean {
+  const { a, relayerKey } = ibcLocalnetLayout(directory);
+  return existsSync(a.status) && existsSync(relayerKey) && !existsSync(localnetLayout(directory).status);
 }
 
 const port = z.int().min(1).max(65_535);
@@ -93,11 +126,11 @@ export function readStatus(layout: LocalnetLayout): LocalnetStatus {
     return statusSchema.parse(JSON.parse(readFileSync(layout.status, 'utf8')));
   } catch (error) {
     if (hasCode(error, 'ENOENT')) {
-      throw new CodedError(
-        'LOCALNET_MISSING',
-        `${layout.directory} contains no local network. Create one with \`potoroo localnet --dir\`.`,
-        { directory: layout.directory },
-      );
+      const { directory, a, b } = ibcLocalnetLayout(layout.directory);
+      const problem = isIbcLocalnet(directory)
+        ? `contains two networks. Select one with --dir ${a.directory} or --dir ${b.directory}`
+        : 'contains no local network. Create one with `potoroo localnet --dir`.';
+      throw new CodedError('LOCALNET_MISSING', `${directory} ${problem}`, { directory });
     }
     throw new CodedError(
       'LOCALNET_UNREADABLE',

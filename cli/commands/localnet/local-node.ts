@@ -32,6 +32,8 @@ export interface LocalNodeOptions<Status extends ManagedNode> {
   readonly script: string;
   /** Arguments that precede `start`, if any. */
   readonly command?: readonly string[];
+  /** Replaces the node with another command of the script that reports to its parent in the same way. */
+  readonly program?: { readonly name: string; readonly args: readonly string[] };
   /** Options for Node.js itself, if any. */
   readonly nodeOptions?: readonly string[];
   readonly status: Status;
@@ -63,6 +65,10 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
 
   get number(): number {
     return this.#status.number;
+  }
+
+  get #name(): string {
+    return this.#options.program?.name ?? `node ${this.number}`;
   }
 
   /** The number of process restarts. */
@@ -130,12 +136,13 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
   }
 
   #spawn(): ChildProcess {
-    const { script, command = [], nodeOptions = [] } = this.#options;
+    const { script, command = [], nodeOptions = [], program } = this.#options;
+    const args = program?.args ?? [...command, 'start', '--home', this.#status.home];
     const log = openLog(this.#status.log);
     try {
       // The node runs in its own session, so Ctrl-C reaches only this process, which then shuts the nodes down
       // gracefully. If this process dies, the IPC channel closes and the node exits too.
-      return spawn(process.execPath, [...nodeOptions, script, ...command, 'start', '--home', this.#status.home], {
+      return spawn(process.execPath, [...nodeOptions, script, ...args], {
         stdio: ['ignore', log, log, 'ipc'],
         detached: true,
       });
@@ -154,7 +161,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
       const ended = (how: string): void => {
         const why = reason || `exited (${how}): ${lastWords(this.#status.log)}; see ${this.#status.log}`;
         reject(
-          new CodedError('NODE_START_FAILED', `node ${this.number}: ${why}`, {
+          new CodedError('NODE_START_FAILED', `${this.#name}: ${why}`, {
             node: this.number,
             log: this.#status.log,
           }),
@@ -173,7 +180,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     this.#deaths = systemClock.monotonicMs() - this.#startedMs > QUIET_MS ? 1 : this.#deaths + 1;
     const waitMs = Math.min(BACKOFF_CAP_MS, BACKOFF_MS * 2 ** (this.#deaths - 1));
     this.#set({ state: 'down', pid: null });
-    this.#options.note(`node ${this.number} exited (${how}); restarting it in ${waitMs / 1000} s`);
+    this.#options.note(`${this.#name} exited (${how}); restarting it in ${waitMs / 1000} s`);
     this.#retry = setTimeout(() => {
       // A failed start calls this handler again, so the rejection can be ignored.
       this.start().catch(() => undefined);

@@ -30,6 +30,13 @@ export interface Member {
   readonly observer: NodeObserver;
 }
 
+/** What the command provides to its processes. */
+export interface LocalnetHost {
+  /** The script that runs a node: the CLI itself. */
+  readonly script: string;
+  readonly note: (text: string) => void;
+}
+
 /** Runs a directory's validators as processes and tracks their status. localnet.json reflects every change. */
 export class Localnet {
   /** Above 1 if the machine has too few cores for this network. */
@@ -42,11 +49,7 @@ export class Localnet {
   #isStopping = false;
   #looks = 0;
 
-  constructor(
-    layout: LocalnetLayout,
-    status: LocalnetStatus,
-    options: { script: string; note: (text: string) => void },
-  ) {
+  constructor(layout: LocalnetLayout, status: LocalnetStatus, options: LocalnetHost) {
     this.#layout = layout;
     this.#status = status;
     this.#note = options.note;
@@ -148,6 +151,10 @@ export class Localnet {
     return Promise.all(this.#observers.map((observer) => observer.height()));
   }
 
+  async topHeight(): Promise<number> {
+    return Math.max(0, ...(await this.heights()).map((height) => height ?? 0));
+  }
+
   /**
    * Compares the chains of all nodes up to their common height, and checks that they contain the accepted transactions.
    */
@@ -163,7 +170,7 @@ export class Localnet {
 
   /** Waits for all nodes to reach the current highest height and returns it. On timeout, returns the lowest height. */
   async #commonHeight(): Promise<number> {
-    const goal = Math.max(0, ...(await this.heights()).map((height) => height ?? 0));
+    const goal = await this.topHeight();
     const until = performance.now() + this.slowdown * CATCH_UP_MS;
     for (;;) {
       const lowest = Math.min(...(await this.heights()).map((height) => height ?? -1));

@@ -36,12 +36,21 @@ export interface NodePorts {
   readonly p2p: number;
 }
 
+function toPortSet(nodes: readonly NodePorts[]): Set<number> {
+  return new Set(nodes.flatMap(({ rpc, metrics, p2p }) => [rpc, metrics, p2p]));
+}
+
 /**
  * Reuses the previous ports if they are free, and replaces those that are not. This keeps URLs in scripts and browsers
  * valid across restarts.
+ * @param reserved ports of nodes that do not listen yet
  */
-export async function choosePorts(count: number, former: readonly NodePorts[]): Promise<NodePorts[]> {
-  const taken = new Set<number>();
+export async function choosePorts(
+  count: number,
+  former: readonly NodePorts[],
+  reserved: readonly NodePorts[] = [],
+): Promise<NodePorts[]> {
+  const taken = toPortSet(reserved);
   const choose = async (wanted: number | undefined): Promise<number> => {
     const usable = wanted !== undefined && !taken.has(wanted) && (await isFree(wanted));
     const port = usable ? wanted : await freePort(taken);
@@ -58,7 +67,7 @@ export async function choosePorts(count: number, former: readonly NodePorts[]): 
 
 /** Chooses additional free ports. @throws PORTS_EXHAUSTED */
 export async function chooseAdditionalPorts(taken: readonly NodePorts[], count: number): Promise<number[]> {
-  const all = new Set(taken.flatMap(({ rpc, metrics, p2p }) => [rpc, metrics, p2p]));
+  const all = toPortSet(taken);
   const chosen: number[] = [];
   while (chosen.length < count) {
     const port = await freePort(all);

@@ -1,28 +1,27 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { Load } from '../../load/load.ts';
-import { acquireLock } from '../../process/lock.ts';
 import { type InterruptSignal, watchInterrupt } from '../../process/signals.ts';
 import { EXIT_FAILED, EXIT_OK, printJson } from '../../terminal/terminal.ts';
 import { Chaos } from './chaos/chaos.ts';
 import type { ChaosMode } from './chaos/plan.ts';
-import { serveControl } from './control.ts';
 import { Screen } from './display/screen.ts';
 import { type LocalnetLayout, localnetLayout } from './files.ts';
-import { Localnet } from './localnet.ts';
-import { brokenGuarantees, buildReport, type ReportParts } from './report.ts';
-import { prepareNetwork } from './setup/network.ts';
+import { type Goal, goalOf, isEndless, type Limits, STEP_MS, untilGoal } from './goal.ts';
+import type { Localnet } from './localnet.ts';
+import { withLocalnet } from './open.ts';
+import { brokenGuarantees, buildReport, type LocalnetReport, type ReportParts } from './report.ts';
 
 export interface ChaosChoice {
   readonly mode: ChaosMode;
   readonly seed: number;
 }
 
-export interface LocalnetOptions {
+export interface LocalnetOptions extends Limits {
   readonly directory: string;
   readonly validators: number | undefined;
   readonly databaseUrl: string | undefined;
@@ -38,10 +37,6 @@ export interface LocalnetOptions {
   readonly tree?: TreeMode | undefined;
   /** Relay backends by service ID. */
   readonly services?: Readonly<Record<string, string>> | undefined;
-  /** Stop after every node has committed this many more blocks. Undefined runs until interrupted. */
-  readonly blocks: number | undefined;
-  /** Stop after this many seconds. */
-  readonly seconds?: number | undefined;
   readonly load: number | 'max' | undefined;
   /** Kill targets one at a time. The run does not end before the plan's coverage phase is complete. */
   readonly chaos?: ChaosChoice | undefined;
@@ -50,45 +45,29 @@ export interface LocalnetOptions {
   readonly script: string;
 }
 
-/** The interval between checks of the stop condition. */
-const STEP_MS = 500;
 /** Time for accepted transactions to be committed after the goal is reached. */
 const DRAIN_MS = 60_000;
-/** The chain is considered halted if running nodes commit nothing for this long. */
-const STALL_MS = 120_000;
 /** With `--json`, the time allowed for the final check after Ctrl-C. A second Ctrl-C exits immediately. */
 const HURRIED_CHECK_MS = 30_000;
 
 /** Runs a local network until it is done or interrupted; resolves with the exit code. */
 export async function runLocalnet(options: LocalnetOptions): Promise<number> {
   const layout = localnetLayout(options.directory);
-  mkdirSync(layout.directory, { recursive: true });
-  const release = acquireLock(layout.lock, `the local network in ${layout.directory}`);
   const screen = new Screen(options.json ? process.stderr : process.stdout);
   const wish = watchInterrupt();
-  const network = new Localnet(layout, await prepareNetwork(layout, options), {
-    script: options.script,
-    note: (text) => screen.print(text),
-  });
-  // However this process exits, it leaves no node running.
-  const lastResort = (): void => network.killNow();
-  process.on('exit', lastResort);
+  const host = { script: options.script, note: (text: string) => screen.print(text) };
   try {
-    const control = await serveControl(layout, (order) => network.obey(order));
-    network.opened(control.path);
-    let code = EXIT_FAILED;
-    try {
-      code = await run(options, layout, network, screen, wish);
-      return code;
-    } finally {
-      if (code !== EXIT_OK && options.chaos !== undefined) screen.print(repeatText(options.chaos, network));
-      control.close();
-      await network.stop();
-    }
+    return await withLocalnet(layout, options, host, async (network) => {
+      let code = EXIT_FAILED;
+      try {
+        code = await run(options, layout, network, screen, wish);
+        return code;
+      } finally {
+        if (code !== EXIT_OK && options.chaos !== undefined) screen.print(repeatText(options.chaos, network));
+      }
+    });
   } finally {
     wish.detach();
-    process.off('exit', lastResort);
-    release();
   }
 }
 
@@ -106,7 +85,7 @@ async function run(
   screen.print(`potoroo: starting ${network.status.validators} validators in ${layout.directory}`);
   if ((await Promise.race([network.start(), wish.interrupted])) === 'interrupted') return EXIT_OK;
   screen.introduce(layout, network.status);
-  const from = Math.max(0, ...(await network.heights()).map((height) => height ?? 0));
+  const from = await network.topHeight();
   const load = options.load === undefined ? undefined : startLoad(options, layout, network);
   const stopScreen = screen.follow(network, load);
   if (options.chaos !== undefined) screen.print(`chaos: ${options.chaos.mode}, seed ${options.chaos.seed}`);
@@ -130,7 +109,7 @@ async function run(
     }
     chaos?.abort();
     await stopScreen();
-    if (isInterrupted && chaos === undefined && !options.json) return interrupted(options, screen);
+    if (isInterrupted && chaos === undefined && !options.json) return reportInterrupted(options, screen);
     const hurried = isInterrupted && chaos === undefined;
     return await conclude(options, network, { from, load, chaos, isInterrupted, hurried }, screen);
   } finally {
@@ -141,15 +120,12 @@ async function run(
   }
 }
 
-function isEndless({ blocks, seconds }: LocalnetOptions): boolean {
-  return blocks === undefined && seconds === undefined;
-}
-
 function failure({ failed }: Load | Chaos): Promise<never> {
   return failed.then((error) => Promise.reject(error));
 }
 
-function interrupted(options: LocalnetOptions, screen: Screen): number {
+/** Reports an interrupted run that is not checked, and returns its exit code. */
+export function reportInterrupted(options: Limits, screen: Screen): number {
   if (isEndless(options)) {
     screen.print('stopping the nodes; the network resumes from here on the next start');
     return EXIT_OK;
@@ -169,19 +145,6 @@ function startLoad(options: LocalnetOptions, layout: LocalnetLayout, network: Lo
     txWindowBlocks: genesis.txWindowBlocks,
     remember: !isEndless(options) || options.json || options.chaos !== undefined,
   });
-}
-
-/** The stop condition. The first limit that is reached ends the run. Without limits it runs forever. */
-interface Goal {
-  readonly height: number;
-  readonly untilMs: number;
-}
-
-function goalOf({ blocks, seconds }: LocalnetOptions, from: number): Goal {
-  return {
-    height: blocks === undefined ? Number.POSITIVE_INFINITY : from + blocks,
-    untilMs: seconds === undefined ? Number.POSITIVE_INFINITY : performance.now() + seconds * 1_000,
-  };
 }
 
 /** What a run waits for. `enough` ends the wait as if the goal was reached, and `over` aborts all waiting. */
@@ -205,36 +168,10 @@ async function runUntil(network: Localnet, { load, chaos, goal }: Work, { enough
   while (!over.aborted && !load.settled && performance.now() < until) await sleep(STEP_MS);
 }
 
-/** Waits for the target height or time, and for the chaos coverage phase to complete. @throws CHAIN_STALLED */
-async function untilGoal(network: Localnet, chaos: Chaos | undefined, goal: Goal, over: AbortSignal): Promise<void> {
-  let best = 0;
-  let since = performance.now();
-  while (!over.aborted) {
-    const heights = await network.heights();
-    const reached =
-      performance.now() >= goal.untilMs || heights.every((height) => height !== null && height >= goal.height);
-    if (reached && (chaos?.covered ?? true)) return;
-    const top = Math.max(0, ...heights.map((height) => height ?? 0));
-    if (top > best || !network.allRunning) {
-      best = top;
-      since = performance.now();
-    } else if (performance.now() - since > STALL_MS) {
-      throw new CodedError(
-        'CHAIN_STALLED',
-        `No block after height ${top} for ${STALL_MS / 1_000} s. See the node logs.`,
-        {
-          height: top,
-        },
-      );
-    }
-    await sleep(network.slowdown * STEP_MS);
-  }
-}
-
 interface Run {
   readonly from: number;
-  readonly load: Load | undefined;
-  readonly chaos: Chaos | undefined;
+  readonly load?: Load | undefined;
+  readonly chaos?: Chaos | undefined;
   readonly isInterrupted: boolean;
   /** The user is waiting to exit, so slow checks are skipped. */
   readonly hurried: boolean;
@@ -243,6 +180,19 @@ interface Run {
 /** Checks every guarantee on all nodes and reports. */
 async function conclude(options: LocalnetOptions, network: Localnet, run: Run, screen: Screen): Promise<number> {
   screen.print('checking blocks, states and transactions on all nodes');
+  const { report, broken } = await checkRun(options, network, run, screen);
+  if (options.json) printJson(report);
+  else screen.printReport(report);
+  return printVerdict(broken, screen);
+}
+
+/** The report of a run, and the guarantees that it broke. @throws INTERRUPTED */
+export async function checkRun(
+  options: Limits,
+  network: Localnet,
+  run: Run,
+  screen: Screen,
+): Promise<{ report: LocalnetReport; broken: string[] }> {
   const check = gather(network, run);
   const limit = sleep(HURRIED_CHECK_MS, 'late' as const, { ref: false });
   const parts = await (run.hurried ? Promise.race([check, limit]) : check);
@@ -255,9 +205,12 @@ async function conclude(options: LocalnetOptions, network: Localnet, run: Run, s
   if (run.isInterrupted && !isEndless(options)) broken.push('the run was interrupted before it was complete');
   const refused = Object.entries(parts.load.refused).map(([reason, count]) => `${reason} ${count}`);
   if (refused.length > 0) screen.print(`refused transactions: ${refused.join(', ')}`);
+  return { report, broken };
+}
+
+/** Returns the exit code. */
+export function printVerdict(broken: readonly string[], screen: Screen): number {
   for (const reason of broken) screen.print(`GUARANTEE_BROKEN: ${reason}`);
-  if (options.json) printJson(report);
-  else screen.printReport(report);
   if (broken.length === 0) screen.print('all checks passed: equal blocks and states on all nodes, nothing lost');
   return broken.length === 0 ? EXIT_OK : EXIT_FAILED;
 }

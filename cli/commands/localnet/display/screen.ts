@@ -35,7 +35,7 @@ export class Screen {
     // `localnet` is the default directory, so commands need no --dir for it.
     const there = here === 'localnet' ? '' : ` --dir ${here}`;
     const [from, to] = readdirSync(layout.accounts)
-      .filter((name) => name.endsWith('.json'))
+      .filter((name) => /^[0-9a-f]{40}\.json$/.test(name))
       .map((name) => name.slice(0, -'.json'.length));
     const example = from && to ? [`${program} account send ${from} \\`, `  ${to} 1000 --wait --dir ${here}`] : [];
     const last = status.validators;
@@ -63,30 +63,37 @@ export class Screen {
   /** Displays the network until the returned function is called. That function waits for the last refresh. */
   follow(network: Localnet, load: Load | undefined): () => Promise<void> {
     const meter = new ThroughputMeter(network.status.nodes.map((node) => node.rpc_url));
-    const periodMs = Math.max(this.#table.live ? LIVE_MS : LINE_MS, network.slowdown * LIVE_MS);
-    let stopped = false;
-    let timer: NodeJS.Timeout | undefined;
-    const step = async (): Promise<void> => {
+    const stop = this.refresh(network.slowdown, async (isLive) => {
       const views = await network.look();
       const tps = await meter.measure(views.map((view) => view.height));
-      if (stopped) return;
       const { relays, nodes } = network.status;
       const earned = relays ? [formatEarnings(relays, (number) => nodes[number - 1]!.home)] : [];
       if (relays?.fisherman) earned.push(formatSamples(nodes[relays.fisherman.node - 1]!.home));
-      if (this.#table.live) this.#table.draw([...formatTable(views), footer(tps, load), ...earned]);
-      else
-        this.print([formatSummary(views, tps), ...(load === undefined ? [] : [loadText(load)]), ...earned].join('  '));
+      if (isLive) return [...formatTable(views), footer(tps, load), ...earned];
+      return [[formatSummary(views, tps), ...(load === undefined ? [] : [loadText(load)]), ...earned].join('  ')];
+    });
+    return () => stop().then(() => meter.close());
+  }
+
+  /** As `follow`, for any lines. On a terminal they replace the previous ones. */
+  refresh(slowdown: number, render: (isLive: boolean) => Promise<string[]>): () => Promise<void> {
+    const periodMs = Math.max(this.#table.live ? LIVE_MS : LINE_MS, slowdown * LIVE_MS);
+    let stopped = false;
+    let timer: NodeJS.Timeout | undefined;
+    const step = async (): Promise<void> => {
+      const lines = await render(this.#table.live);
+      if (stopped) return;
+      if (this.#table.live) this.#table.draw(lines);
+      else for (const line of lines) this.print(line);
       timer = setTimeout(() => {
         current = step();
       }, periodMs);
     };
     let current = step();
     return async () => {
-      if (stopped) return;
       stopped = true;
       clearTimeout(timer);
       await current;
-      meter.close();
     };
   }
 

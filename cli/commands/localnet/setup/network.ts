@@ -36,6 +36,7 @@ import {
 import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from '../ports.ts';
 import { scaledTimeouts, slowdownOf } from './crowding.ts';
 import { fishermanConfig, withSampled } from './fisherman.ts';
+import { type IbcSide, withIbc } from './ibc.ts';
 import {
   planRelays,
   RELAY_PORTS,
@@ -70,6 +71,8 @@ export interface NetworkOptions {
   readonly sampled?: readonly string[] | undefined;
   /** Undefined keeps each node's `p2p.tree`. */
   readonly tree?: TreeMode | undefined;
+  /** Present if the network is one of an IBC pair. */
+  readonly ibc?: IbcSide | undefined;
 }
 
 /**
@@ -82,6 +85,7 @@ export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOpt
   const ports = await choosePorts(
     made.validators,
     made.nodes.map((node) => node.ports),
+    options.ibc?.reservedPorts,
   );
   const status: LocalnetStatus = {
     ...{ ...made, pid: null, control: null, nodes: made.nodes.map(atRest(ports)) },
@@ -155,7 +159,7 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   removeUnfinished(layout);
   mkdirSync(layout.directory, { recursive: true });
   writeFileSync(layout.unfinished, '');
-  const ports = await choosePorts(validators, []);
+  const ports = await choosePorts(validators, [], options.ibc?.reservedPorts);
   const keys = Array.from({ length: validators }, newDevnetKey);
   // A random id keeps two local networks on one machine apart: nodes refuse peers of another network.
   const networkId = `localnet-${randomBytes(4).toString('hex')}`;
@@ -179,9 +183,15 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
     ...(serving && { relays: serving.relays }),
     ...(owner && { governance: { owner: layout.ownerKey, address: owner } }),
   };
-  const genesis = await writeGenesis(layout, networkId, { validators: keys, ports, serving, version, owner }, entries);
+  const genesis = await writeGenesis(
+    layout,
+    networkId,
+    { validators: keys, ports, serving, version, owner, ibc: options.ibc },
+    entries,
+  );
+  const slowdown = slowdownOf(options.ibc ? 2 * validators : validators);
   for (const [index, key] of keys.entries()) {
-    const config = { ...nodeConfig(status, index + 1, ports, []), ...scaledTimeouts(slowdownOf(validators)) };
+    const config = { ...nodeConfig(status, index + 1, ports, []), ...scaledTimeouts(slowdown) };
     const validatorKey = await encodeKeyFile(key.seed, { unencrypted: true });
     createHome(layout.home(index + 1), { config, genesis, validatorKey });
   }
@@ -251,16 +261,19 @@ interface Founders {
   readonly version: number;
   /** Undefined in protocol version 1, which has no governance. */
   readonly owner: string | undefined;
+  readonly ibc: IbcSide | undefined;
 }
 
 async function writeGenesis(
   layout: LocalnetLayout,
   networkId: string,
-  { validators, ports, serving, version, owner }: Founders,
+  { validators, ports, serving, version, owner, ibc }: Founders,
   entries: GenesisEntries,
 ): Promise<string> {
   const play = Array.from({ length: PLAY_ACCOUNTS }, newDevnetKey);
-  for (const { seed } of play) await createKey(layout.accounts, { seed, unencrypted: true });
+  for (const [index, { seed }] of play.entries()) {
+    await createKey(layout.accounts, { seed, unencrypted: true, ...(ibc && index === 0 && { name: ibc.user }) });
+  }
   const seed = randomBytes(32);
   writeFileSync(layout.loadSeed, `${seed.toString('hex')}\n`, { mode: 0o600 });
   const plan: DevnetPlan = {
@@ -272,7 +285,7 @@ async function writeGenesis(
     version,
     entries: entries.values,
   };
-  return devnetGenesis(plan, entries.name);
+  return devnetGenesis(ibc ? withIbc(plan, ibc) : plan, entries.name);
 }
 
 /**

@@ -1,0 +1,109 @@
+import { join } from 'node:path';
+import * as z from 'zod';
+import { denomOf, NATIVE_DENOM, pathPrefix } from '../../../../actors/pocket/chain/ibc/packet.ts';
+import { TRANSFER_PORT } from '../../../../actors/pocket/chain/ibc/paths.ts';
+import type { CompleteLink } from '../../../../actors/pocket/ibc-relayer/config.ts';
+import { listKeys } from '../../../../actors/pocket/keys/keystore.ts';
+import { NodeClient } from '../../../client/node-client.ts';
+import { displayPath, programName, shellPath } from '../../../terminal/terminal.ts';
+import type { Screen } from '../display/screen.ts';
+import { formatSummary } from '../display/table.ts';
+import { ThroughputMeter } from '../display/throughput.ts';
+import { type IbcLocalnetLayout, SIDES, type Side } from '../files.ts';
+import type { LocalNode } from '../local-node.ts';
+import { type NetworkPair, USERS } from './pair.ts';
+
+/** A node that does not respond within this time is shown as silent. */
+const LOOK_TIMEOUT_MS = 3_000;
+
+const summarySchema = z.object({
+  clients: z.array(z.object({ client_id: z.string(), status: z.string() })),
+  channels: z.array(z.object({ channel_id: z.string(), client_id: z.string(), open_packets: z.int() })),
+});
+
+/** The lines that are printed once the relayer runs. */
+export async function formatIntroduction(
+  layout: IbcLocalnetLayout,
+  networks: NetworkPair,
+  link: CompleteLink,
+): Promise<string[]> {
+  const pages = SIDES.map((side) => `${side} ${networks[side].status.nodes[0]?.rpc_url}/`);
+  return [
+    '',
+    `Networks a and b are linked by ${link.a.channel}, and a relayer is running. Press Ctrl-C to stop. They resume on the next start.`,
+    '',
+    `Open in a browser: ${pages.join('  ')}`,
+    '',
+    ...(await formatExample(layout, link)),
+    `The relayer's log: ${displayPath(layout.relayerLog)}`,
+    `URLs, ports, logs and psql commands of the nodes: ${displayPath(join(layout.directory, '{a,b}', 'localnet.json'))}`,
+    '',
+  ];
+}
+
+/** Empty if the user has removed or renamed a key. */
+async function formatExample(layout: IbcLocalnetLayout, link: CompleteLink): Promise<string[]> {
+  const addressOn = async (side: Side): Promise<string | undefined> =>
+    (await listKeys(layout[side].accounts)).keys.find(({ name }) => name === USERS[side])?.address;
+  const [alice, bob] = await Promise.all(SIDES.map(addressOn));
+  if (alice === undefined || bob === undefined) return [];
+  const program = programName();
+  const [onA, onB] = SIDES.map((side) => `--dir ${shellPath(layout[side].directory)}`);
+  const voucher = denomOf(pathPrefix({ portId: TRANSFER_PORT, channelId: link.b.channel }) + NATIVE_DENOM);
+  return [
+    `Send 1000 uPOKT from ${USERS.a} on a to ${USERS.b} on b, in another terminal in this directory:`,
+    `  ${program} ibc transfer ${USERS.a} ${link.a.channel} ${bob} 1000 \\`,
+    `    --wait ${onA}`,
+    `A few seconds later, ${USERS.b} has a voucher and the uPOKT are in escrow:`,
+    `  ${program} query balances ${bob} ${onB}`,
+    `  ${program} ibc status ${onA}`,
+    'Send the voucher home:',
+    `  ${program} ibc transfer ${USERS.b} ${link.b.channel} ${alice} 1000 \\`,
+    `    --denom ${voucher} \\`,
+    `    --wait ${onB}`,
+    '',
+  ];
+}
+
+/** Shows one line for each network and one for the relayer, until the returned function is called. */
+export function followPair(
+  screen: Screen,
+  networks: NetworkPair,
+  link: CompleteLink,
+  relayer: LocalNode,
+): () => Promise<void> {
+  const sides = SIDES.map((side) => {
+    const urls = networks[side].status.nodes.map((node) => node.rpc_url);
+    return { side, meter: new ThroughputMeter(urls), client: new NodeClient(urls[0]!, { timeoutMs: LOOK_TIMEOUT_MS }) };
+  });
+  const stop = screen.refresh(networks.a.slowdown, async () => {
+    const lines = sides.map(async ({ side, meter, client }) => {
+      const views = await networks[side].look();
+      return {
+        nodes: `${side}  ${formatSummary(views, await meter.measure(views.map((view) => view.height)))}`,
+        channel: `from ${side}: ${await describeChannel(client, link[side].channel)}`,
+      };
+    });
+    const shown = await Promise.all(lines);
+    const { state, pid } = relayer.status;
+    const process = `relayer ${state}${pid === null ? '' : ` (pid ${pid})`}`;
+    return [...shown.map(({ nodes }) => nodes), [process, ...shown.map(({ channel }) => channel)].join('  ')];
+  });
+  return async () => {
+    await stop();
+    for (const { meter, client } of sides) {
+      meter.close();
+      client.close();
+    }
+  };
+}
+
+/** A client expires while the networks are stopped for long, and then nothing is relayed. */
+async function describeChannel(node: NodeClient, id: string): Promise<string> {
+  const summary = await node.requestJson('/v1/ibc/summary', {}, summarySchema).catch(() => null);
+  const channel = summary?.channels.find(({ channel_id }) => channel_id === id);
+  const client = summary?.clients.find(({ client_id }) => client_id === channel?.client_id);
+  if (channel === undefined || client === undefined) return 'node 1 is not responding';
+  if (client.status === 'active') return `${channel.open_packets} open packets`;
+  return `client ${client.status} (see docs/ibc/transfer.md)`;
+}
