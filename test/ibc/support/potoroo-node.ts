@@ -1,0 +1,93 @@
+import { randomBytes } from 'node:crypto';
+import * as z from 'zod';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
+import { type SignedSubmission, Submitter } from '../../../actors/pocket/node-api/submitter.ts';
+import {
+  type SummaryResponse,
+  stateResponse,
+  summaryResponse,
+  tokenBalancesResponse,
+} from '../../../actors/pocket/rpc/core/ibc/state.ts';
+import { orNull } from '../../../runtime/errors.ts';
+
+/** The longest list that a node accepts or returns. */
+const LIMIT = 1_000;
+/** Long enough for a node's restart. */
+const VALID_BLOCKS = 200n;
+
+const receiptSchema = z
+  .object({
+    result_code: z.int(),
+    error: z.string().default(''),
+    created: z.array(z.string()).default([]),
+    tx: z.object({ txMsg: z.object({ fee: z.object({ amount: z.string() }) }) }),
+  })
+  .transform(({ tx, result_code, ...rest }) => ({ ...rest, code: result_code, fee: BigInt(tx.txMsg.fee.amount) }));
+export type Receipt = z.infer<typeof receiptSchema>;
+
+export interface SignedTransaction extends SignedSubmission {
+  readonly lastHeight: bigint;
+}
+
+/** A Potoroo node, as the user of a channel sees it through the HTTP API. */
+export class PotorooNode {
+  readonly #api: NodeApi;
+  readonly #submitter: Submitter;
+
+  constructor(url: string) {
+    this.#api = new NodeApi({ url, address_file: '' });
+    this.#submitter = new Submitter(this.#api);
+  }
+
+  async height(): Promise<bigint> {
+    return BigInt((await this.#api.ask('/v1/query/height', null, z.object({ height: z.int() }))).height);
+  }
+
+  async sign(message: Message, seed: Uint8Array): Promise<SignedTransaction> {
+    const lastHeight = (await this.height()) + VALID_BLOCKS;
+    return { ...(await this.#submitter.sign(message, randomBytes(12).toString('hex'), lastHeight, seed)), lastHeight };
+  }
+
+  /** Can be repeated, on any node. */
+  async submit({ bytes }: SignedTransaction): Promise<void> {
+    const refusal = await this.#submitter.submit(bytes);
+    if (refusal !== null) throw new Error(`the transaction was refused: ${refusal.message}`);
+  }
+
+  /** Undefined while the transaction is pending, and null once it has expired. */
+  async receipt({ hash, lastHeight }: SignedTransaction): Promise<Receipt | null | undefined> {
+    const height = await this.height();
+    const found = await orNull(this.#api.ask('/v1/query/tx', { hash: toHex(hash) }, receiptSchema), 'TX_NOT_FOUND');
+    return found ?? (height >= lastHeight ? null : undefined);
+  }
+
+  /** By denomination, `upokt` included. */
+  async balances(address: string): Promise<Map<string, bigint>> {
+    const request = { address, limit: LIMIT };
+    const { balances } = await this.#api.ask('/v1/query/token_balances', request, tokenBalancesResponse);
+    return new Map(balances.map(({ denom, amount }) => [denom, BigInt(amount)]));
+  }
+
+  /** Clients, channels, open packets, escrows and the supply of each voucher. */
+  summary(): Promise<SummaryResponse> {
+    return this.#api.ask('/v1/ibc/summary', { limit: LIMIT }, summaryResponse);
+  }
+
+  /** All values of the trie `ibc` whose keys have this prefix, in hex. */
+  async entries(prefix: string): Promise<Map<string, string>> {
+    const entries = new Map<string, string>();
+    let cursor: string | undefined;
+    do {
+      const page = await this.#api.ask('/v1/ibc/state', { prefix, cursor, limit: LIMIT }, stateResponse);
+      for (const { key, value } of page.entries) entries.set(key, value);
+      cursor = page.next_cursor;
+    } while (cursor !== undefined);
+    return entries;
+  }
+
+  close(): Promise<void> {
+    return this.#api.close();
+  }
+}
