@@ -3,7 +3,7 @@ import { useQuery } from '../data/api.ts';
 import type { TokenBalances } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { Table } from './table.tsx';
-import { Amount, ChainText } from './values.tsx';
+import { Amount, ChainText, Hex } from './values.tsx';
 
 const LINES = 25;
 
@@ -29,6 +29,7 @@ export function Vouchers({ address }: { address: string }) {
         keyOf={({ denom }) => denom}
         columns={[
           { name: 'Path', class: 'written', cell: ({ path }) => <ChainText value={path} /> },
+          { name: 'Name', cell: ({ denom }) => <Hex value={denom} what="voucher name" /> },
           { name: 'Balance', class: 'end', cell: ({ amount, denom }) => <Amount value={amount} denom={denom} /> },
         ]}
       />
