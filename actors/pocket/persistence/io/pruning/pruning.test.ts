@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -75,6 +76,8 @@ describe('a pruned chain', () => {
       const validUntil = (index: number) => (height === 3n && index === 0 ? 0n : height + BigInt(index % 6));
       await advance(actor, {
         payments: payees.map((to, index) => ({ to, balance: height, validUntil: validUntil(index) })),
+        // Enough replaced rows that their table is compacted.
+        ibc: height < 76n ? [{ tree: 'ibc', key: 'record', value: randomBytes(4_000) }] : undefined,
         ...IBC_HISTORY[Number(height) - 76],
         actors: height === 10n ? [VALIDATOR_50] : [],
         removedActors: height === 20n ? [{ type: ACTOR_VALIDATOR, address: address(50) }] : [],
@@ -124,7 +127,9 @@ describe('a pruned chain', () => {
     await sql.unsafe('create table public.filler as select 1; select pg_switch_wal(); drop table public.filler');
     assert.ok((await walFiles()) > 1);
     let growing: Promise<void> | undefined;
-    const onProgress = (): void => {
+    const steps: string[] = [];
+    const onProgress = (step: string): void => {
+      steps.push(step);
       growing = growing?.then(() => grow(2, PAYEES.slice(0, 2))) ?? Promise.resolve();
     };
     const { blocksFrom, removedBlocks, removedTransactions, snapshot, isCompacted } = await run(20n, { onProgress });
@@ -136,6 +141,7 @@ describe('a pruned chain', () => {
     assert.ok((await bytesOf('block_page')) < 0.4 * bytes, `${await bytesOf('block_page')} of ${bytes} bytes are left`);
     assert.equal(await walFiles(), 1);
     assert.equal(expected.changes.length, 2);
+    assert.ok(steps.includes('compacting table ibc_value'), steps.join());
     assert.deepEqual(await answers('after'), expected);
     const kept =
       await sql`select key from ibc_value where height <= 80 and (value is null or key ~ '^(packet|escrow)/') order by 1`;
