@@ -175,6 +175,7 @@ describe('a stopped chain', () => {
       'block_page',
       'checkpoint',
       'checkpoint_page',
+      'ibc_checkpoint',
       'block',
       'proposal',
       'beginning',
