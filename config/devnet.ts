@@ -10,7 +10,7 @@ import { parseGenesisFile } from './genesis-file.ts';
 /** The keys and genesis of a development network, on one machine or in Kubernetes. */
 
 /** The default minimum stake of a validator. */
-export const MINIMUM_STAKE_UPOKT = 15_000_000_000n;
+const MINIMUM_STAKE_UPOKT = 15_000_000_000n;
 /** 100 million POKT, more than any test spends. */
 const BALANCE_UPOKT = '100000000000000';
 /** uPOKT: 1,500,000 and 15,000 POKT. */
