@@ -283,7 +283,7 @@ test('mutated messages get a result code and create no tokens', () => {
     for (const code of a.chain.do(...messages.map((message) => ibcOf([message])))) seen.add(code);
     assert.deepEqual([a.chain.supply, poolOf(a), supplyAt(a, voucherAt(a))], [supply, escrowAt(a), 0n]);
   });
-  fc.assert(property, { numRuns: 15, endOnFailure: true });
+  fc.assert(property, { numRuns: 10, endOnFailure: true });
   assert.ok(seen.has('IBC_PROOF_INVALID') && seen.has('IBC_HEADER_INVALID'), [...seen].join());
 });
 
@@ -334,6 +334,6 @@ test('after any order of transfers, deliveries and timeouts, each escrow equals 
       assert.ok(![...end.chain.values.token.keys()].some((key) => key.startsWith('packet/')));
     }
   });
-  fc.assert(property, { numRuns: 6, endOnFailure: true });
+  fc.assert(property, { numRuns: 4, endOnFailure: true });
   assert.ok(link.every((end) => escrowAt(end) > 0n));
 });

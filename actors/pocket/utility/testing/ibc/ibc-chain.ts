@@ -23,7 +23,8 @@ import { TestChain } from '../chain.ts';
 import { genesisText, SHORT_SESSIONS, type TestKey, testKey } from '../fixtures.ts';
 
 const KEYS = [1, 2, 3, 4, 5].map(testKey);
-export const [VALIDATOR, ALICE, BOB, RELAYER, OWNER] = KEYS as [TestKey, TestKey, TestKey, TestKey, TestKey];
+const VALIDATOR = KEYS[0]!;
+export const [ALICE, BOB, RELAYER, OWNER] = KEYS.slice(1) as [TestKey, TestKey, TestKey, TestKey];
 export const FUNDS = 10n ** 12n;
 
 /** A network with IBC on from its genesis. OWNER governs it and recovers its clients. */
