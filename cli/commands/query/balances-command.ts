@@ -26,7 +26,7 @@ export function balancesCommand(): Command {
       const address = toHex(parseAddressArgument(text));
       const { height, balances } = await queryNode(flags, async (client, wanted) => {
         const read = (at: number, cursor?: string) =>
-          client.requestJson('/v1/query/balances', { address, height: at, cursor, limit: PAGE }, pageSchema);
+          client.requestJson('/v1/query/token_balances', { address, height: at, cursor, limit: PAGE }, pageSchema);
         const first = await read(wanted);
         let cursor = first.next_cursor;
         for (let pages = 1; cursor && pages < MAX_PAGES; pages++) {
