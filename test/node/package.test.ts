@@ -53,7 +53,7 @@ const PRODUCT = [
   /^wasm\/build\/\w+\.(plain|simd|relaxed)\.wasm$/,
   /^actors\/pocket\/chain\/proto\/[\w/]+\.proto$/,
   /^examples\/(README\.md|[\w-]+\.mjs)$/,
-  /^docs\/(operate|relays|byron|reference|develop)\/[\w.-]+\.(md|json)$/,
+  /^docs\/(operate|relays|byron|ibc|reference|develop)\/[\w.-]+\.(md|json)$/,
   /^docs\/(concepts\.md|images\/page\.png)$/,
   /^deploy\/(systemd\/potoroo(-\w+)?\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
   /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards)\/[\w-]+\.(yaml|tpl|txt|json))$/,

@@ -1,9 +1,14 @@
+import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 
 /** The checkout, from dist/test/support. */
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+
+/** A block waits for a few transactions, on a busy machine. */
+const PASTE_LIMIT_MS = 120_000;
 
 /** The README, the manual, and what is deployed, by their path below the root. */
 export function pages(): string[] {
@@ -19,6 +24,14 @@ export function pages(): string[] {
 export function shellBlocks(page: string): string[] {
   const text = readFileSync(join(ROOT, page), 'utf8');
   return [...text.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block]) => block!);
+}
+
+/** Runs commands in a directory, and returns their output. Variables last until the next call, as in one terminal. */
+export async function pasteIntoShell(directory: string, commands: string): Promise<string> {
+  const names = [...commands.matchAll(/^(\w+)=/gm)].map(([, name]) => name);
+  const save = names.map((name) => `declare -p ${name} >> .variables`);
+  const script = ['set -eu; touch .variables; source ./.variables', commands, ...save].join('\n');
+  return (await promisify(execFile)('bash', ['-c', script], { cwd: directory, timeout: PASTE_LIMIT_MS })).stdout;
 }
 
 /** The code blocks of one language, by the heading above them. */

@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { ibcLocalnetLayout, readStatus, SIDES } from '../../cli/commands/localnet/files.ts';
+import { PotorooNode } from '../ibc/support/potoroo-node.ts';
+import { LocalNetwork } from '../support/local-network.ts';
+import { pasteIntoShell, ROOT, shellBlocks } from '../support/pages.ts';
+
+describe('localnet --ibc', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'potoroo-ibc-'));
+  const layout = ibcLocalnetLayout(join(folder, 'localnet-ibc'));
+  const [start, ...blocks] = shellBlocks(join('docs', 'ibc', 'transfer.md')).filter((block) =>
+    block.includes('localnet-ibc'),
+  );
+  let network: LocalNetwork;
+  let nodes: PotorooNode[] = [];
+
+  const relayerPids = (): number[] => [
+    ...new Set([...network.output.matchAll(/^relayer running \(pid (\d+)\)/gm)].map(([, pid]) => Number(pid))),
+  ];
+
+  /** Pastes commands, and then waits as a reader does, until their packets are finished. */
+  async function paste(commands: string): Promise<string> {
+    const output = await pasteIntoShell(folder, commands);
+    await network.until('no packet is open', async () =>
+      (await Promise.all(nodes.map((node) => node.summary()))).every(({ packets }) => packets.length === 0),
+    );
+    return output;
+  }
+
+  before(async () => {
+    symlinkSync(join(ROOT, 'bin'), join(folder, 'bin'));
+    assert.equal(start, 'bin/potoroo localnet --ibc --dir localnet-ibc\n');
+    network = new LocalNetwork(layout.directory, '--ibc');
+    await network.until('the relayer runs', () => relayerPids().length > 0);
+    nodes = SIDES.map((side) => new PotorooNode(readStatus(layout[side]).nodes[0]!.rpc_url));
+  });
+  after(async () => {
+    await Promise.all([network.end(), ...nodes.map((node) => node.close())]);
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it('runs the commands of docs/ibc/transfer.md', async () => {
+    const outputs: string[] = [];
+    for (const block of blocks) outputs.push(await paste(block));
+    assert.match(outputs[1]!, /^ *1000 +ibc\/43D77F2F\w+ +transfer\/channel-0\/upokt$/m);
+    assert.match(outputs[1]!, /^channel-0 +upokt +1000$/m);
+    assert.match(outputs.at(-1)!, /^channel-0 +upokt +700$/m);
+    assert.match(outputs.at(-1)!, /^ibc\/43D77F2F\w+ +transfer\/channel-0\/upokt +700$/m);
+  });
+
+  it('restarts a killed relayer, which delivers the transfer that the command suggests', async () => {
+    process.kill(relayerPids()[0]!, 'SIGKILL');
+    const [suggested] = /^ {2}\S+ ibc transfer alice .*\\\n.*$/m.exec(network.output)!;
+    await paste(suggested.replace(/\S+/, 'bin/potoroo'));
+    assert.equal((await nodes[1]!.summary()).denoms[0]?.supply, '1700');
+    await network.until('the new relayer is shown', () => relayerPids().length === 2);
+  });
+
+  it('stops every process after Ctrl-C', async () => {
+    const pids = [relayerPids()[1]!, ...SIDES.map((side) => readStatus(layout[side]).nodes[0]!.pid!)];
+    assert.equal(await network.end('SIGINT'), 0);
+    for (const pid of pids) assert.throws(() => process.kill(pid, 0), { code: 'ESRCH' });
+    for (const { lock } of [layout, layout.a, layout.b]) assert.equal(existsSync(lock), false);
+  });
+});
