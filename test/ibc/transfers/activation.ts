@@ -1,0 +1,23 @@
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { LocalNetwork } from '../../support/local-network.ts';
+import { codeBlocks, pasteIntoShell, ROOT } from '../../support/pages.ts';
+
+/** Turns IBC on in a running network with the commands of the manual, and waits for the first checkpoint. */
+export async function activateAsDocumented(directory: string): Promise<void> {
+  const commands = codeBlocks(join('docs', 'ibc', 'transfer.md'), 'sh').get('Turn IBC on in a running network')!;
+  mkdirSync(directory);
+  symlinkSync(join(ROOT, 'bin'), join(directory, 'bin'));
+  const network = new LocalNetwork(join(directory, 'localnet'), '--validators', '1', '--no-relays');
+  try {
+    await network.allRunning();
+    await pasteIntoShell(directory, commands);
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
+    await network.until('a checkpoint', async () => {
+      const response = await fetch(`${network.node(1).rpc_url}/v1/ibc/checkpoint`, request);
+      return (await response.text()).includes('signed_header');
+    });
+  } finally {
+    await network.end();
+  }
+}

@@ -1,0 +1,168 @@
+/** `npm run test:ibc-transfers -- [--transfers 1000] [--seed S]`. See README.md. */
+import assert from 'node:assert/strict';
+import { randomInt } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { ibcLocalnetLayout, SIDES } from '../../../cli/commands/localnet/files.ts';
+import { type NetworkPair, withNetworkPair } from '../../../cli/commands/localnet/ibc/pair.ts';
+import { linkNetworks, writeRelayerConfig } from '../../../cli/commands/localnet/ibc/relayer.ts';
+import type { LocalNode } from '../../../cli/commands/localnet/local-node.ts';
+import { numbersFrom } from '../../killsweep/random.ts';
+import { step } from '../../kubernetes/harness/step.ts';
+import { BIN, order } from '../../support/command.ts';
+import { activateAsDocumented } from './activation.ts';
+import { auditEscrow, expectedBalances, findOutcomes, readBalances, type SettledTransfer } from './audit.ts';
+import { KILLS_PER_ROUND, planGrants, planKills, planTransfers } from './plan.ts';
+import { countRelayed, createRelayers } from './relayers.ts';
+import { type SentTransfer, send, Users, type UsersBySide } from './users.ts';
+
+const VALIDATORS = 4;
+/** Keeps seeds short enough to retype. */
+const SEEDS = 1_000_000;
+/** Spreads 1,000 transfers over more than a round of kills. */
+const TRANSFER_INTERVAL_MS = 200;
+/** Lets the survivors work between two kills. */
+const KILL_PAUSE_MS = 3_000;
+
+const { values: flags } = parseArgs({
+  options: {
+    transfers: { type: 'string', default: '1000' },
+    seed: { type: 'string', default: String(randomInt(SEEDS)) },
+  },
+});
+const [count, seed] = [Number(flags.transfers), Number(flags.seed)];
+assert.ok(Number.isSafeInteger(count) && count >= 200, '--transfers must be a whole number of at least 200');
+assert.ok(Number.isSafeInteger(seed), '--seed must be a whole number');
+
+const layout = ibcLocalnetLayout(mkdtempSync(join(tmpdir(), 'potoroo-ibc-transfers-')));
+/** Processes that exited without being killed. */
+const crashes: string[] = [];
+const host = { script: BIN, note: (text: string) => void crashes.push(text) };
+
+/** Sends at a steady rate, whether or not the networks keep up. */
+function sendAll(users: UsersBySide, amount: number): Promise<SentTransfer[]> {
+  const transfers = planTransfers(amount, numbersFrom(seed));
+  return Promise.all(transfers.map((one, i) => sleep(i * TRANSFER_INTERVAL_MS).then(() => send(users, one))));
+}
+
+/** Kills and restarts processes until `work` has ended, and for at least one round. */
+async function killDuring(work: Promise<unknown>, processes: ReadonlyMap<string, LocalNode>): Promise<void> {
+  let isWorking = true;
+  const end = (): boolean => (isWorking = false);
+  work.then(end, end);
+  const plan = planKills(numbersFrom(seed + 1));
+  for (let kills = 0; isWorking || kills < KILLS_PER_ROUND; kills++) {
+    await sleep(KILL_PAUSE_MS);
+    const { targets, downMs } = plan.next().value;
+    const victims = targets.map((name) => processes.get(name)!);
+    await step(`  kill -9 ${targets.join(' and ')}, and restart`, async () => {
+      await Promise.all(victims.map((victim) => victim.kill()));
+      await sleep(downMs);
+      await Promise.all(victims.map((victim) => victim.start()));
+    });
+  }
+}
+
+/** Waits until every node has caught up, and has no open packet. */
+async function settle(networks: NetworkPair, users: UsersBySide): Promise<void> {
+  for (const side of SIDES) {
+    const height = await networks[side].topHeight();
+    for (const [index, node] of users[side].nodes.entries()) {
+      await users[side].ask(`no open packet on ${side}${index + 1}`, async () => {
+        const summary = await node.summary();
+        return (summary.height >= height && summary.packets.length === 0) || undefined;
+      });
+    }
+  }
+}
+
+/** A run in which some case never occurred has not tested it. */
+function reportOutcomes(transfers: readonly SettledTransfer[]): void {
+  const rows: Record<string, Record<string, number>> = {};
+  for (const { from, token, outcome } of transfers) {
+    const name = `${token} from ${from}`;
+    rows[name] ??= { delivered: 0, refused: 0, 'timed out': 0 };
+    rows[name][outcome]!++;
+  }
+  console.table(rows);
+  console.log(`${transfers.filter(({ attempts }) => attempts > 1).length} transfers needed more than one transaction`);
+  const counts = Object.values(rows).flatMap((row) => Object.values(row));
+  assert.ok(Math.min(...counts) > 0, 'a case did not occur: use more transfers');
+}
+
+async function auditNodes(networks: NetworkPair): Promise<void> {
+  for (const side of SIDES) {
+    const { equal, difference, height } = await networks[side].verify(0, []);
+    assert.ok(equal, `network ${side}: ${difference}`);
+    await networks[side].countRestarts();
+    assert.equal(networks[side].actorRestarts, 0, `actors crashed on ${side}`);
+    console.log(`network ${side} has ${height} equal blocks on all nodes`);
+    for (const { home } of networks[side].status.nodes) await order('db', 'check', '--home', home);
+  }
+  assert.deepEqual(crashes, []);
+}
+
+async function runTransfers(networks: NetworkPair, users: UsersBySide, relayers: readonly LocalNode[]): Promise<void> {
+  const initial = await readBalances(users);
+  const grants = await step('give every user vouchers', async () => {
+    const sent = await Promise.all(planGrants().map((grant) => send(users, grant)));
+    // Twice, because the second pass waits for the blocks in which the vouchers arrived.
+    for (let pass = 0; pass < 2; pass++) await settle(networks, users);
+    return sent;
+  });
+  const processes = new Map<string, LocalNode>(relayers.map((relayer, i) => [`relayer ${i + 1}`, relayer]));
+  for (const side of SIDES) {
+    for (let n = 1; n <= VALIDATORS; n++) processes.set(`${side}${n}`, networks[side].member(n).node);
+  }
+  const sent = await step(`send the rest of ${count} transfers`, async () => {
+    const sending = sendAll(users, count - grants.length);
+    await killDuring(sending, processes);
+    return sending;
+  });
+  await step('relay the last packets', () => settle(networks, users));
+  await settle(networks, users);
+
+  await step('balances, escrows and supplies are what the transfers imply', async () => {
+    const transfers = await findOutcomes(users, [...grants, ...sent]);
+    const balances = await readBalances(users);
+    assert.deepEqual(balances, expectedBalances(initial, transfers));
+    for (const side of SIDES) console.log(`escrow on ${side}: ${await auditEscrow(users, side, balances)} uPOKT`);
+    reportOutcomes(transfers);
+  });
+  for (const [i, { status }] of relayers.entries()) {
+    const { messages, failures } = countRelayed(status.log);
+    console.log(`relayer ${i + 1}: ${messages} packet messages; failures: ${JSON.stringify(failures)}`);
+    assert.ok(messages > 0, `relayer ${i + 1} did nothing`);
+  }
+  await step('all nodes agree, and db check passes on each', () => auditNodes(networks));
+}
+
+async function run(networks: NetworkPair): Promise<void> {
+  await step('start and link two networks', async () => {
+    await Promise.all(SIDES.map((side) => networks[side].start()));
+    writeRelayerConfig(layout, networks);
+    await linkNetworks(layout, () => undefined);
+  });
+  const users = { a: new Users(layout.a, networks.a.status), b: new Users(layout.b, networks.b.status) };
+  const relayers = createRelayers(layout, networks, host);
+  try {
+    await Promise.all(relayers.map((relayer) => relayer.start()));
+    await runTransfers(networks, users, relayers);
+  } finally {
+    await Promise.all([...relayers.map((relayer) => relayer.stop()), users.a.close(), users.b.close()]);
+  }
+}
+
+console.log(`seed ${seed}, in ${layout.directory}`);
+try {
+  await step('turn IBC on in a running network', () => activateAsDocumented(join(layout.directory, 'activation')));
+  await step('all', () => withNetworkPair(layout, { validators: VALIDATORS, databaseUrl: undefined }, host, run));
+  rmSync(layout.directory, { recursive: true, force: true });
+} catch (error) {
+  console.error(error, `\nThe logs are in ${layout.directory}. To repeat the run: --seed ${seed} --transfers ${count}`);
+  // Transfers may still be waiting for the stopped nodes.
+  process.exit(1);
+}

@@ -1,0 +1,81 @@
+import { SIDES, type Side } from '../../../cli/commands/localnet/files.ts';
+
+/** On each side. */
+export const USERS = 10;
+/** Far more than a user sends home in a run. */
+const GRANT_UPOKT = 1_000_000_000_000n;
+const MAX_AMOUNT = 1_000_000;
+/** Longer than any run. */
+const LONG_TIMEOUT_MS = 3_600_000;
+/** Around the time that a delivery takes, so that packets race their timeouts. */
+const SHORT_TIMEOUT_MS = { min: 1_000, max: 8_000 };
+const MAX_DOWN_MS = 3_000;
+
+type Random = () => number;
+
+export interface Transfer {
+  readonly from: Side;
+  readonly sender: number;
+  /** A user of the other side, or something that cannot receive tokens. */
+  readonly receiver: number | 'malformed' | 'pool';
+  /** A voucher goes home, and uPOKT goes abroad. */
+  readonly token: 'upokt' | 'voucher';
+  readonly amount: bigint;
+  readonly timeoutMs: number;
+}
+
+/** Processes that are killed together. Relayer n talks to node n of each side. */
+export interface Kill {
+  readonly targets: readonly string[];
+  readonly downMs: number;
+}
+
+const TARGETS = [
+  ...['relayer 1', 'relayer 2', 'a1', 'a2', 'a3', 'b1', 'b2', 'b4'].map((target) => [target]),
+  ['relayer 1', 'relayer 2'],
+  // Neither relayer has both of its nodes.
+  ['a1', 'b2'],
+  // The chain halts.
+  ['a1', 'a2'],
+  ['b2', 'b3'],
+];
+/** After this many kills, every entry of TARGETS has had its turn. */
+export const KILLS_PER_ROUND = TARGETS.length;
+
+export function opposite(side: Side): Side {
+  return side === 'a' ? 'b' : 'a';
+}
+
+export function canTimeOut({ timeoutMs }: Transfer): boolean {
+  return timeoutMs < LONG_TIMEOUT_MS;
+}
+
+/** The first transfers, which give every user vouchers to send home. */
+export function planGrants(): Transfer[] {
+  const grant = { token: 'upokt', amount: GRANT_UPOKT, timeoutMs: LONG_TIMEOUT_MS } as const;
+  return SIDES.flatMap((from) =>
+    Array.from({ length: USERS }, (_, user) => ({ ...grant, from, sender: user, receiver: user })),
+  );
+}
+
+/** Token, receiver and timeout are independent, so that all combinations occur. */
+export function planTransfers(count: number, random: Random): Transfer[] {
+  const below = (limit: number): number => Math.floor(random() * limit);
+  const { min, max } = SHORT_TIMEOUT_MS;
+  return Array.from({ length: count }, () => ({
+    from: SIDES[below(2)]!,
+    sender: below(USERS),
+    receiver: random() < 0.15 ? (['malformed', 'pool'] as const)[below(2)]! : below(USERS),
+    token: random() < 0.4 ? 'voucher' : 'upokt',
+    amount: BigInt(1 + below(MAX_AMOUNT)),
+    timeoutMs: random() < 0.25 ? min + below(max - min) : LONG_TIMEOUT_MS,
+  }));
+}
+
+/** Endless rounds through all targets, each in a new order. */
+export function* planKills(random: Random): Generator<Kill, never> {
+  for (;;) {
+    const round = TARGETS.map((targets) => ({ targets, rank: random() })).sort((a, b) => a.rank - b.rank);
+    for (const { targets } of round) yield { targets, downMs: Math.floor(random() * MAX_DOWN_MS) };
+  }
+}

@@ -1,0 +1,107 @@
+import { randomInt } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { denomOf, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
+import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
+import type { LocalnetLayout, LocalnetStatus, Side } from '../../../cli/commands/localnet/files.ts';
+import { type LoadAccount, loadAccounts } from '../../../cli/load/accounts.ts';
+import { toErrorRecord } from '../../../runtime/errors.ts';
+import { PotorooNode, type Receipt } from '../support/potoroo-node.ts';
+import { canTimeOut, opposite, type Transfer, USERS } from './plan.ts';
+
+/** The same at both ends. */
+export const CHANNEL = 'channel-0';
+/** The other side's uPOKT. */
+export const VOUCHER = denomOf(`transfer/${CHANNEL}/${NATIVE_DENOM}`);
+
+const POLL_MS = 1_000;
+/** Covers a halt of the chain, and the restart of its nodes on a busy machine. */
+const PATIENCE_MS = 180_000;
+const MAX_ATTEMPTS = 20;
+/** The result code of a transfer whose timeout passed before it was committed. */
+const IBC_TIMEOUT = 278;
+
+/** One network, as its users see it. */
+export class Users {
+  readonly accounts: readonly LoadAccount[];
+  readonly nodes: readonly PotorooNode[];
+
+  constructor(layout: LocalnetLayout, status: LocalnetStatus) {
+    this.accounts = loadAccounts(Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex')).slice(0, USERS);
+    this.nodes = status.nodes.map((node) => new PotorooNode(node.rpc_url));
+  }
+
+  address(user: number): string {
+    return toHex(this.accounts[user]!.address);
+  }
+
+  /** Tries random nodes until one gives a result other than undefined. */
+  async ask<T>(what: string, request: (node: PotorooNode) => Promise<T | undefined>): Promise<T> {
+    let lastError = 'none';
+    for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs; await sleep(POLL_MS)) {
+      try {
+        const result = await request(this.nodes[randomInt(this.nodes.length)]!);
+        if (result !== undefined) return result;
+      } catch (error) {
+        lastError = toErrorRecord(error).message;
+      }
+    }
+    throw new Error(`not within ${PATIENCE_MS} ms: ${what}. Last error: ${lastError}`);
+  }
+
+  balances(): Promise<Map<string, bigint>[]> {
+    return Promise.all(
+      this.accounts.map((_, user) => this.ask('balances', (node) => node.balances(this.address(user)))),
+    );
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.nodes.map((node) => node.close()));
+  }
+}
+
+export type UsersBySide = Readonly<Record<Side, Users>>;
+
+/** A transfer that has become a packet. */
+export interface SentTransfer extends Transfer {
+  readonly sequence: bigint;
+  /** Of all attempts. */
+  readonly fees: bigint;
+  readonly attempts: number;
+}
+
+/** Repeats a transfer until it is a packet. An attempt may expire, or be committed after its timeout, but never be lost track of. */
+export async function send(users: UsersBySide, transfer: Transfer): Promise<SentTransfer> {
+  let fees = 0n;
+  for (let attempts = 1; attempts <= MAX_ATTEMPTS; attempts++) {
+    const receipt = await attempt(users, transfer);
+    if (receipt === null) continue;
+    fees += receipt.fee;
+    if (receipt.code === 0)
+      return { ...transfer, sequence: BigInt(receipt.created[0]!.split('/')[1]!), fees, attempts };
+    if (receipt.code !== IBC_TIMEOUT || !canTimeOut(transfer)) throw new Error(`a transfer failed: ${receipt.error}`);
+  }
+  throw new Error(`a transfer with a timeout of ${transfer.timeoutMs} ms failed ${MAX_ATTEMPTS} times`);
+}
+
+async function attempt(users: UsersBySide, transfer: Transfer): Promise<Receipt | null> {
+  const { from, sender, receiver, token, amount, timeoutMs } = transfer;
+  const { address, seed } = users[from].accounts[sender]!;
+  const badReceivers = { malformed: 'not an address', pool: toHex(POOL_IBC_ESCROW) };
+  const message = {
+    type: 'utility.MessageTransfer' as const,
+    from: address,
+    channel: CHANNEL,
+    denom: token === 'upokt' ? NATIVE_DENOM : VOUCHER,
+    amount,
+    receiver: typeof receiver === 'number' ? users[opposite(from)].address(receiver) : badReceivers[receiver],
+    memo: '',
+  };
+  const signed = await users[from].ask('signing', (node) =>
+    node.sign({ ...message, timeoutNs: BigInt(Date.now() + timeoutMs) * NS_PER_MS }, seed),
+  );
+  await users[from].ask('a submission', (node) => node.submit(signed).then(() => true));
+  return users[from].ask('a receipt', (node) => node.receipt(signed));
+}
