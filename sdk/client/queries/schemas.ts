@@ -90,6 +90,7 @@ export const actor: z.ZodType<types.Actor> = object({
   unstaking_height: heightOrNull,
   output_addr: hex,
   missed_blocks: z.int(),
+  punished_height: integer,
   gateways: z.array(hex).default([]),
   geo_zone: text.default(''),
   revenue_shares: z.array(object({ address: hex, basis_points: z.int() })).default([]),

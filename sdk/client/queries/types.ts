@@ -87,6 +87,8 @@ export interface Actor {
   readonly outputAddr: string;
   /** Consecutive blocks that a validator did not sign. */
   readonly missedBlocks: number;
+  /** The height of the last double-signing for which a validator was slashed, or 0. */
+  readonly punishedHeight: bigint;
   /** The gateways that may sign the relays of an application. */
   readonly gateways: readonly string[];
   readonly geoZone: string;
