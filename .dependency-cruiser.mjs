@@ -5,6 +5,7 @@ const LAYERS = [
   '^(bench|test)/',
   '^scripts/',
   '^cli/',
+  '^operator/',
   '^web/',
   '^sdk/',
   '^actors/nodes/',
@@ -26,6 +27,8 @@ const NODE_AND_THREADS =
 
 /** The npm packages that chain formats may use. */
 const PURE_PACKAGES = 'node_modules/(@bufbuild/protobuf|@noble/(curves|hashes)|zod)/';
+
+const KUBERNETES_CLIENT = '@kubernetes/client-node';
 
 const rules = [
   ...LAYERS.slice(1).map((layer, index) => ({
@@ -76,7 +79,13 @@ const rules = [
   {
     name: 'no-unresolved',
     from: {},
-    to: { couldNotResolve: true, pathNot: '^comlink/dist/esm/node-adapter\\.mjs$' },
+    // The operator's package need not be installed.
+    to: { couldNotResolve: true, pathNot: ['^comlink/dist/esm/node-adapter\\.mjs$', KUBERNETES_CLIENT] },
+  },
+  {
+    name: 'only-the-operator-uses-the-kubernetes-client',
+    from: { pathNot: '^operator/io/' },
+    to: { path: KUBERNETES_CLIENT },
   },
 ];
 

@@ -8,7 +8,7 @@ import { FOLDERS } from './sources.mjs';
 const LEAST_MODULES = 80;
 
 const { output } = await cruise(
-  FOLDERS,
+  [...FOLDERS, 'operator/main.ts'],
   { ...configuration.options, ruleSet: { forbidden: configuration.forbidden }, validate: true },
   undefined,
   { tsConfig: extractTSConfig('tsconfig.json') },

@@ -4,7 +4,12 @@
  */
 import { readFileSync } from 'node:fs';
 
-const FILES = ['package-lock.json', 'bench/peers/package-lock.json', 'test/relays/clients/package-lock.json'];
+const FILES = [
+  'package-lock.json',
+  'operator/package-lock.json',
+  'bench/peers/package-lock.json',
+  'test/relays/clients/package-lock.json',
+];
 
 const faults = FILES.flatMap((file) => {
   const { packages } = JSON.parse(readFileSync(new URL(`../${file}`, import.meta.url), 'utf8'));
