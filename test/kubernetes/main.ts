@@ -4,11 +4,13 @@ import { join } from 'node:path';
 import { type Cluster, findMissingPrograms, startCluster } from './harness/cluster.ts';
 import { step } from './harness/step.ts';
 import { chartScenario } from './scenarios/chart.ts';
+import { operatorScenario } from './scenarios/operator.ts';
 
 /** `npm run test:kubernetes [-- SCENARIO…]`: see README.md. */
 
 const SCENARIOS: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
   chart: chartScenario,
+  operator: operatorScenario,
 };
 
 const INSTALL = `Install them from conda-forge:
