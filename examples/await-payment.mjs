@@ -10,8 +10,8 @@ if (!/^\d+$/.test(amount) || !/^\d+$/.test(height)) {
 const filter = { recipient: address, type: 'MessageSend', from: BigInt(height) };
 let received = 0n;
 for await (const transfer of new Client(url).subscribe({ events: ['transaction'], ...filter })) {
-  // A failed transfer is in its block too. The amount is null for an IBC voucher.
-  if (transfer.code !== 0 || transfer.amount === null) continue;
+  // A failed transfer is in its block too.
+  if (transfer.code !== 0) continue;
   received += transfer.amount;
   console.log(`Block ${transfer.height}: ${transfer.amount} uPOKT from ${transfer.sender}`);
   if (received >= BigInt(amount)) break;

@@ -9,7 +9,7 @@ if (address === undefined) {
 
 console.log('height,hash,type,from,to,amount,denom,fee,code');
 for await (const tx of new Client(url).history(address)) {
-  const { amount, denom } = tx.message;
+  const { amount, denom } = tx.message.voucher ?? tx.message;
   const row = [
     tx.height,
     tx.hash,

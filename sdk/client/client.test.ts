@@ -75,7 +75,7 @@ describe('messages', () => {
 
   it('are shown with every field', () => {
     assert.deepEqual(sdk.toTransactionFile(unsigned(built.send())).message, {
-      ...{ type: 'utility.MessageSend', from: signer, to: 'ab'.repeat(20) },
+      ...{ type: 'utility.MessageVoucherSend', from: signer, to: 'ab'.repeat(20) },
       ...{ amount: String(2n ** 100n), denom: VOUCHER },
     });
     assert.deepEqual(sdk.toTransactionFile(unsigned(built.stake())).message, {

@@ -49,7 +49,8 @@ function buildChain(): IbcChain {
     ]),
   );
   assert.deepEqual(codes, ['ok', 'ok', 'IBC_HEIGHT_UNKNOWN']);
-  assert.deepEqual(chain.do({ ...send, to: ALICE.address, denom: denomOf(`${pathPrefix(a)}upokt`) }), ['ok']);
+  const voucher = { to: ALICE.address, denom: denomOf(`${pathPrefix(a)}upokt`) };
+  assert.deepEqual(chain.do({ ...send, ...voucher, type: 'utility.MessageVoucherSend' }), ['ok']);
   return chain;
 }
 

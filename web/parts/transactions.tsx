@@ -60,8 +60,9 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
 
 function Sum({ transaction, of }: { transaction: Transaction; of: string | undefined }) {
   const { message } = transaction.tx.txMsg;
-  if (!('amount' in message)) return <span class="soft">{UNKNOWN}</span>;
-  const amount = <Amount value={message.amount} denom={'denom' in message ? message.denom : undefined} />;
+  const tokens = 'voucher' in message ? message.voucher : message;
+  if (!('amount' in tokens)) return <span class="soft">{UNKNOWN}</span>;
+  const amount = <Amount value={tokens.amount} denom={'denom' in tokens ? tokens.denom : undefined} />;
   if (transaction.result_code !== 0) return <s>{amount}</s>;
   const isReceived = of !== undefined && transaction.recipient_addr === of && transaction.signer_addr !== of;
   return (

@@ -21,6 +21,7 @@ const NAMES: Readonly<Record<string, string>> = {
   Feature: 'Feature switch',
   DaoTreasury: 'DAO treasury',
   Transfer: 'IBC transfer',
+  VoucherSend: 'Voucher transfer',
   Ibc: 'IBC messages',
 };
 

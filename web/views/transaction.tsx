@@ -27,10 +27,11 @@ export function Transaction({ id }: Route) {
 function Contents({ transaction }: { transaction: TransactionAnswer }) {
   const { height, index, result_code, error, created, tx } = transaction;
   const { fee, message, nonce, signature, valid_until_height } = tx.txMsg;
-  const denom = 'denom' in message ? message.denom : undefined;
+  const shown = 'voucher' in message ? { ...message, ...message.voucher } : message;
+  const denom = 'denom' in shown ? shown.denom : undefined;
   // An amount is shown with its unit, but the name of a voucher is shortened there.
-  const fields = Object.entries(message).filter(
-    ([field]) => field !== 'messages' && (field !== 'denom' || denom !== 'upokt'),
+  const fields = Object.entries(shown).filter(
+    ([field]) => field !== 'messages' && field !== 'voucher' && (field !== 'denom' || denom !== 'upokt'),
   );
   return (
     <>

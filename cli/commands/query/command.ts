@@ -17,6 +17,7 @@ import { print, printJsonText } from '../../terminal/terminal.ts';
 import { formatGovernance, governanceSchema } from '../governance/state.ts';
 import { balancesCommand } from './balances-command.ts';
 import { historyCommands } from './history-commands.ts';
+import { messageAmount } from './message-amount.ts';
 
 interface Flags extends TargetFlags {
   height?: string;
@@ -211,7 +212,7 @@ function showTransaction(answer: unknown): [string, string][] {
       message_type: z.string(),
       tx: z.object({
         hash: z.string(),
-        txMsg: z.object({ message: z.object({ amount: z.string().optional() }), nonce: z.string() }),
+        txMsg: z.object({ message: messageAmount, nonce: z.string() }),
       }),
     })
     .parse(answer);
@@ -223,7 +224,7 @@ function showTransaction(answer: unknown): [string, string][] {
     ['type', tx.message_type],
     ['from', tx.signer_addr],
     ['to', tx.recipient_addr],
-    ['amount', tx.tx.txMsg.message.amount ?? ''],
+    ['amount', tx.tx.txMsg.message ?? ''],
     ['nonce', tx.tx.txMsg.nonce],
   ];
 }

@@ -6,6 +6,7 @@ import { NodeClient } from '../../client/node-client.ts';
 import { parseAddressArgument, resolveNodeUrl, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
+import { messageAmount } from './message-amount.ts';
 
 /** The largest page size that a node allows. */
 const MAX_LIMIT = 1_000;
@@ -35,7 +36,7 @@ const transaction = z
     signer_addr: z.string(),
     recipient_addr: z.string(),
     message_type: z.string(),
-    tx: z.object({ hash: z.string(), txMsg: z.object({ message: z.object({ amount: z.string().optional() }) }) }),
+    tx: z.object({ hash: z.string(), txMsg: z.object({ message: messageAmount }) }),
   })
   .transform(({ tx, ...row }) => [
     row.height,
@@ -43,7 +44,7 @@ const transaction = z
     row.result_code,
     row.signer_addr || '-',
     row.recipient_addr || '-',
-    tx.txMsg.message.amount ?? '-',
+    tx.txMsg.message ?? '-',
     row.message_type,
   ]);
 

@@ -65,7 +65,10 @@ export const block: z.ZodType<types.Block> = z
   .object({ block: z.object({ block_header: header, transactions: z.array(text) }) })
   .transform(({ block: { block_header, transactions } }) => ({ ...block_header, transactions }));
 
-const message = z.looseObject({ amount: amount.exactOptional(), denom: text.exactOptional() }).transform(camelKeys);
+const voucher = object({ denom: text, amount });
+const message = z
+  .looseObject({ amount: amount.exactOptional(), denom: text.exactOptional(), voucher: voucher.exactOptional() })
+  .transform(camelKeys);
 
 export const transaction: z.ZodType<types.CommittedTransaction> = object({
   height: integer,
@@ -151,7 +154,7 @@ export const event: z.ZodType<types.ChainEvent> = z.discriminatedUnion('event', 
     sender: hex,
     recipient: hex,
     amount: amount.nullable(),
-    voucher: object({ denom: text, amount }).nullable().default(null),
+    voucher: voucher.nullable().default(null),
     code: z.int(),
     error: text,
   }),

@@ -45,7 +45,13 @@ export interface CommittedTransaction {
   /** The full protobuf name, such as `utility.MessageSend`. */
   readonly messageType: string;
   /** The fields that the API lists for this message type. */
-  readonly message: { readonly amount?: bigint; readonly denom?: string; readonly [field: string]: unknown };
+  readonly message: {
+    readonly amount?: bigint;
+    readonly denom?: string;
+    /** What a MessageVoucherSend moves. It has no `amount`. */
+    readonly voucher?: { readonly denom: string; readonly amount: bigint };
+    readonly [field: string]: unknown;
+  };
   readonly nonce: string;
   /** The IBC IDs that it created, or `channel-0/7` for the packet that it sent. */
   readonly created: readonly string[];

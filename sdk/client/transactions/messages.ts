@@ -60,16 +60,12 @@ interface OnReport extends OnSession {
   readonly fisherman: Hex;
 }
 
-/** Transfers funds between two accounts. `denom` is `upokt`, the default, or the name of an IBC voucher. */
+/** Transfers funds between two accounts. `denom` is `upokt`, the default, or the name of an IBC voucher, which makes it a MessageVoucherSend. */
 export function send(fields: { from: Hex; to: Hex; amount: bigint; denom?: string }): Message {
   const denom = normalizeDenom(fields.denom);
-  return checked({
-    type: 'utility.MessageSend',
-    from: address(fields.from),
-    to: address(fields.to),
-    amount: big('amount', fields.amount),
-    ...(denom === NATIVE_DENOM ? {} : { denom }),
-  });
+  const terms = { from: address(fields.from), to: address(fields.to), amount: big('amount', fields.amount) };
+  if (denom === NATIVE_DENOM) return checked({ type: 'utility.MessageSend', ...terms });
+  return checked({ type: 'utility.MessageVoucherSend', ...terms, denom });
 }
 
 /** Sends uPOKT or a voucher to another chain. They are refunded unless that chain receives them before the timeout. */

@@ -5,6 +5,7 @@ import * as client from 'cosmjs-types/ibc/core/client/v1/tx';
 import * as connection from 'cosmjs-types/ibc/core/connection/v1/tx';
 import { encodeBody, splitBody } from '../blocks/body.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../encoding/sizes.ts';
+import { decodeMessage, encodeMessage } from '../transactions/message-codecs.ts';
 import type { Message } from '../transactions/messages.ts';
 import { decodeTransaction, signTransaction } from '../transactions/transaction.ts';
 import { checkIbcMessageForm } from './message-form.ts';
@@ -121,13 +122,15 @@ test('transactions keep the limits on messages, denoms, receivers, memos and tim
   };
   const transfer = { type: 'utility.MessageTransfer', from: address, ...terms } as const;
   const send = {
-    type: 'utility.MessageSend',
+    type: 'utility.MessageVoucherSend',
     from: address,
     to: address,
     amount: 1n,
     denom: `ibc/${'A'.repeat(64)}`,
   } as const;
   for (const message of [transfer, send]) assert.deepEqual(decodeTransaction(sign(message)).message, message);
+  // A decoder that ignores the type URL must not find a payment in uPOKT.
+  assert.throws(() => decodeMessage('utility.MessageSend', encodeMessage(send)));
   const changes = [
     { channel: '' },
     { denom: 'uatom' },

@@ -1,12 +1,12 @@
 import { formatAmount } from '../encoding/amounts.ts';
 import { isUint64 } from '../encoding/canonical.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../encoding/sizes.ts';
-import { MessageIbcSchema, MessageTransferSchema } from '../gen/ibc/transfer_pb.ts';
+import { MessageIbcSchema, MessageTransferSchema, MessageVoucherSendSchema } from '../gen/ibc/transfer_pb.ts';
 import { checkIbcMessageForm, checkId, ensureForm } from '../ibc/message-form.ts';
 import { packIbcMessage, unpackIbcMessage } from '../ibc/messages.ts';
 import { NATIVE_DENOM, VOUCHER_DENOM } from '../ibc/packet.ts';
 import { checkAddress, checkAmount, codec, readAmount } from './codec.ts';
-import { MAX_IBC_MESSAGES, type MessageIbc, type MessageTransfer } from './ibc-messages.ts';
+import { MAX_IBC_MESSAGES, type MessageIbc, type MessageTransfer, type MessageVoucherSend } from './ibc-messages.ts';
 
 /** ibc-go's limit. */
 const MAX_RECEIVER_BYTES = 2_048;
@@ -49,10 +49,28 @@ const transfer = codec<MessageTransfer, typeof MessageTransferSchema>(
   },
 );
 
-export const IBC_CODECS = { 'utility.MessageIbc': ibc, 'utility.MessageTransfer': transfer };
+const voucherSend = codec<MessageVoucherSend, typeof MessageVoucherSendSchema>(
+  'utility.MessageVoucherSend',
+  MessageVoucherSendSchema,
+  {
+    wire: ({ from, to, denom, amount }) => ({ from, to, denom, amount: formatAmount(amount) }),
+    read: ({ from, to, denom, amount }) => ({ from, to, denom, amount: readAmount(amount) }),
+    check({ from, to, denom, amount }) {
+      checkAddress('from', from);
+      checkAddress('to', to);
+      checkVoucher(denom);
+      checkAmount(amount);
+    },
+  },
+);
 
-/** @throws TX_IBC_INVALID */
-export function checkVoucher(denom: string): void {
+export const IBC_CODECS = {
+  'utility.MessageIbc': ibc,
+  'utility.MessageTransfer': transfer,
+  'utility.MessageVoucherSend': voucherSend,
+};
+
+function checkVoucher(denom: string): void {
   ensureForm(VOUCHER_DENOM.test(denom), 'the denom of a voucher must be ibc/ and 64 upper-case hex digits');
 }
 

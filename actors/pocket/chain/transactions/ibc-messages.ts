@@ -28,3 +28,19 @@ export interface MessageTransfer {
   timeoutNs: bigint;
   memo: string;
 }
+
+/** Moves a voucher between accounts. It is no MessageSend, because programs take every MessageSend for a payment in uPOKT. */
+export interface MessageVoucherSend {
+  type: 'utility.MessageVoucherSend';
+  /** 20 bytes. */
+  from: Uint8Array;
+  /** 20 bytes. */
+  to: Uint8Array;
+  /** The name of the voucher. */
+  denom: string;
+  /** At least 1. */
+  amount: bigint;
+}
+
+/** The messages that need the feature `ibc`. */
+export type IbcTransactionMessage = MessageIbc | MessageTransfer | MessageVoucherSend;

@@ -24,7 +24,7 @@ import { CLAIM_ROOT_BYTES } from '../state/claim.ts';
 import { type Codec, check, checkAddress, checkAmount, checkChain, checkOnClaim, codec, readAmount } from './codec.ts';
 import { findEvidenceProblem, type Statement } from './evidence.ts';
 import { GOVERNANCE_CODECS } from './governance-codecs.ts';
-import { checkVoucher, IBC_CODECS } from './ibc-codecs.ts';
+import { IBC_CODECS } from './ibc-codecs.ts';
 import type {
   Message,
   MessageClaim,
@@ -69,21 +69,12 @@ const onGateway = {
 
 const CODECS: { readonly [T in Message['type']]: Codec<Extract<Message, { type: T }>> } = {
   'utility.MessageSend': codec<MessageSend, typeof MessageSendSchema>('utility.MessageSend', MessageSendSchema, {
-    wire: ({ from, to, amount, denom = '' }) => ({
-      fromAddress: from,
-      toAddress: to,
-      amount: formatAmount(amount),
-      denom,
-    }),
-    read({ fromAddress, toAddress, amount, denom }) {
-      const send = { from: fromAddress, to: toAddress, amount: readAmount(amount) };
-      return denom === '' ? send : { ...send, denom };
-    },
+    wire: ({ from, to, amount }) => ({ fromAddress: from, toAddress: to, amount: formatAmount(amount) }),
+    read: ({ fromAddress, toAddress, amount }) => ({ from: fromAddress, to: toAddress, amount: readAmount(amount) }),
     check(message) {
       checkAddress('from', message.from);
       checkAddress('to', message.to);
       checkAmount(message.amount);
-      if (message.denom !== undefined) checkVoucher(message.denom);
     },
   }),
   'utility.MessageStake': codec<MessageStake, typeof MessageStakeSchema>('utility.MessageStake', MessageStakeSchema, {

@@ -3,20 +3,18 @@ import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { ClaimId } from '../state/claim.ts';
 import type { Evidence } from './evidence.ts';
 import type { GovernanceMessage } from './governance-messages.ts';
-import type { MessageIbc, MessageTransfer } from './ibc-messages.ts';
+import type { IbcTransactionMessage, MessageIbc, MessageTransfer } from './ibc-messages.ts';
 import type { MessageReport, MessageReportProof, ServiceMessage } from './service-messages.ts';
 
-/** Moves uPOKT or a voucher between accounts. */
+/** Moves uPOKT. */
 export interface MessageSend {
   type: 'utility.MessageSend';
   /** 20 bytes. */
   from: Uint8Array;
   /** 20 bytes. */
   to: Uint8Array;
-  /** At least 1. */
+  /** uPOKT, at least 1. */
   amount: bigint;
-  /** The name of an IBC voucher. Absent for uPOKT. */
-  denom?: string;
 }
 
 /** Stakes a new actor. Its address, the operator address, is derived from the public key. */
@@ -141,8 +139,7 @@ export type Message =
   | MessageProof
   | ServiceMessage
   | GovernanceMessage
-  | MessageIbc
-  | MessageTransfer
+  | IbcTransactionMessage
   | EvidenceMessage;
 
 export function isEvidence(message: Message): message is EvidenceMessage {
@@ -155,7 +152,7 @@ export function offenceOf(evidence: EvidenceMessage): Offence {
 
 /** The 20-byte address that signs and pays. Null for evidence. */
 export function signerOf(message: Message): Uint8Array | null {
-  if (message.type === 'utility.MessageSend' || message.type === 'utility.MessageTransfer') return message.from;
+  if ('from' in message) return message.from;
   return isEvidence(message) ? null : message.signer;
 }
 
@@ -169,28 +166,25 @@ export function isReportOrProof(message: Message): message is MessageReport | Me
   return message.type === 'utility.MessageReport' || message.type === 'utility.MessageReportProof';
 }
 
-/** The messages that need the feature `ibc`. */
-export type IbcTransactionMessage = MessageIbc | MessageTransfer | (MessageSend & { denom: string });
-
 /** True for the message types that pay for their size, and share `ibc_bytes_per_block`. */
 export function isMeteredBySize(message: Message): message is MessageIbc | MessageTransfer {
   return message.type === 'utility.MessageIbc' || message.type === 'utility.MessageTransfer';
 }
 
 export function needsIbc(message: Message): message is IbcTransactionMessage {
-  return message.type === 'utility.MessageSend' ? message.denom !== undefined : isMeteredBySize(message);
+  return message.type === 'utility.MessageVoucherSend' || isMeteredBySize(message);
 }
 
 /** The voucher that a message moves. Null if its amount, if any, is in uPOKT. */
 export function voucherOf(message: Message): { denom: string; amount: bigint } | null {
-  if (message.type !== 'utility.MessageSend' && message.type !== 'utility.MessageTransfer') return null;
-  const { denom = NATIVE_DENOM, amount } = message;
+  if (message.type !== 'utility.MessageVoucherSend' && message.type !== 'utility.MessageTransfer') return null;
+  const { denom, amount } = message;
   return denom === NATIVE_DENOM ? null : { denom, amount };
 }
 
 /** The second address that a transaction is indexed by: the recipient, or the offender. */
 export function recipientOf(message: Message): Uint8Array {
-  if (message.type === 'utility.MessageSend' || message.type === 'utility.MessageDaoTreasury') return message.to;
+  if ('to' in message) return message.to;
   return isEvidence(message) ? offenceOf(message).address : new Uint8Array();
 }
 
@@ -201,7 +195,7 @@ export const SEND_FEE_PARAM = 'message_send_fee';
 
 /** The name of the parameter that holds the message's fee. Null if it is free. */
 export function feeParam(message: Message): string | null {
-  if (message.type === 'utility.MessageSend') return SEND_FEE_PARAM;
+  if (message.type === 'utility.MessageSend' || message.type === 'utility.MessageVoucherSend') return SEND_FEE_PARAM;
   if (isEvidence(message)) return null;
   const verbs = {
     'utility.MessageStake': 'stake',

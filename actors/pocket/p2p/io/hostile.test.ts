@@ -300,7 +300,7 @@ describe('gossip', () => {
     return peer;
   }
 
-  it('keeps large IBC transactions and voucher transfers from a peer without IBC', async () => {
+  it('keeps large IBC transactions from a peer without IBC', async () => {
     const victim = await node({ index: 0 });
     const current = await node({ index: 1, peers: [victim.address] });
     const earlier = await gossiper(victim);
@@ -315,15 +315,14 @@ describe('gossip', () => {
         messages: [create(MsgConnectionOpenConfirmSchema, { connectionId: 'c', proofAck })],
         signer: from,
       },
-      { ...send, denom: `ibc/${'A'.repeat(64)}` },
       send,
     ];
     const transactions = messages.map(
       (message) => signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight: 1n }, seedOf(0)).bytes,
     );
     victim.network.gossip(joinByteList(transactions));
-    await until(() => current.batches.length === 3 && heard.length > 0, 'the transactions');
-    assert.deepEqual(heard, [Uint8Array.from(joinByteList(transactions.slice(2)))]);
+    await until(() => current.batches.length === 2 && heard.length > 0, 'the transactions');
+    assert.deepEqual(heard, [Uint8Array.from(joinByteList(transactions.slice(1)))]);
   });
 
   it('continues with a peer that requests several batches at once', async () => {

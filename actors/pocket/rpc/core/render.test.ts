@@ -75,8 +75,8 @@ test('evidence is rendered with the double-signer and its messages, and has no f
 
 test('IBC transactions are rendered with their denom, their fee by size, and the IDs that they created', () => {
   const [from, denom] = [bytesOf(20, 0x33), `ibc/${hex(32, 'AB')}`];
-  const send = rendered(signed({ type: 'utility.MessageSend', from, to: from, amount: 5n, denom }));
-  assert.deepEqual(send.message, { from_addr: hex(20, '33'), to_addr: hex(20, '33'), amount: '5', denom });
+  const send = rendered(signed({ type: 'utility.MessageVoucherSend', from, to: from, amount: 5n, denom }));
+  assert.deepEqual(send.message, { from_addr: hex(20, '33'), to_addr: hex(20, '33'), voucher: { denom, amount: '5' } });
   const terms = { channel: 'channel-0', denom, receiver: 'r', memo: '' };
   const transfer = signed({ type: 'utility.MessageTransfer', from, amount: 5n, timeoutNs: 2n ** 63n, ...terms });
   const { error, created, tx } = indexed(transfer, { error: 'channel-0/7' });

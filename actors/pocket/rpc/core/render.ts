@@ -97,14 +97,10 @@ function renderMessage(message: Message): MessageResponse {
   if (isGovernanceMessage(message)) return renderGovernanceMessage(message);
   switch (message.type) {
     case 'utility.MessageSend':
-      return {
-        from_addr: toHex(message.from),
-        to_addr: toHex(message.to),
-        amount: String(message.amount),
-        denom: message.denom ?? 'upokt',
-      };
+      return { from_addr: toHex(message.from), to_addr: toHex(message.to), ...upokt(message.amount) };
     case 'utility.MessageIbc':
     case 'utility.MessageTransfer':
+    case 'utility.MessageVoucherSend':
       return renderIbcMessage(message);
     case 'utility.MessageStake':
       return { public_key: toHex(message.publicKey), output_address: toHex(message.output), ...renderStake(message) };

@@ -257,12 +257,7 @@ export const balancesResponse = z
 
 const actorType = z.string().describe('application, servicer, fisherman, validator or gateway.');
 const chains = z.array(z.string()).describe('Relay chain IDs.');
-const ofSend = z.strictObject({
-  from_addr: hex('Sender.'),
-  to_addr: hex('Recipient.'),
-  amount,
-  denom: z.string().describe('upokt, or the name of an IBC voucher.'),
-});
+const ofSend = z.strictObject({ from_addr: hex('Sender.'), to_addr: hex('Recipient.'), ...coin.shape });
 const stakeFields = {
   actor_type: actorType,
   chains,
@@ -340,7 +335,7 @@ const message = z
     ...ibcMessages,
   ])
   .describe(
-    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer.',
+    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer; MessageVoucherSend.',
   );
 
 const transaction = z.strictObject({

@@ -6,7 +6,7 @@ import type { Actor } from '../../chain/state/actor.ts';
 import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import type { Report } from '../../chain/state/report.ts';
-import type { MessageIbc, MessageTransfer } from '../../chain/transactions/ibc-messages.ts';
+import type { IbcTransactionMessage } from '../../chain/transactions/ibc-messages.ts';
 import {
   isEvidence,
   type Message,
@@ -207,7 +207,7 @@ export class BlockLedger {
  * The message handlers, apart from those of claims and IBC. A handler throws only before it writes, and its error code becomes the transaction's result.
  */
 const HANDLERS: {
-  readonly [T in Exclude<Message, ClaimId | MessageIbc | MessageTransfer>['type']]: (
+  readonly [T in Exclude<Message, ClaimId | IbcTransactionMessage>['type']]: (
     state: BlockState,
     message: Extract<Message, { type: T }>,
   ) => void;
@@ -264,7 +264,6 @@ export function costOf(prepared: PreparedTransaction, rules: LedgerRules): bigin
 }
 
 function spentBy(message: Message): bigint {
-  if (message.type === 'utility.MessageStake') return message.amount;
-  if (message.type !== 'utility.MessageSend' && message.type !== 'utility.MessageTransfer') return 0n;
-  return voucherOf(message) === null ? message.amount : 0n;
+  if (message.type === 'utility.MessageSend' || message.type === 'utility.MessageStake') return message.amount;
+  return message.type === 'utility.MessageTransfer' && voucherOf(message) === null ? message.amount : 0n;
 }

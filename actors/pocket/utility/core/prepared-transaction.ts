@@ -154,6 +154,7 @@ function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: Le
       if ('to' in message && message.action === 'send') requireNoPool(message.to, rules, height);
       return;
     case 'utility.MessageSend':
+    case 'utility.MessageVoucherSend':
       requireNoPool(message.to, rules, height);
       return;
     case 'utility.MessageDelegate':

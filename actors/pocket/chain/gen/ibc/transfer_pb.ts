@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file ibc/transfer.proto.
  */
 export const file_ibc_transfer: GenFile = /*@__PURE__*/
-  fileDesc("ChJpYmMvdHJhbnNmZXIucHJvdG8SB3V0aWxpdHkiRAoKTWVzc2FnZUliYxImCghtZXNzYWdlcxgBIAMoCzIULmdvb2dsZS5wcm90b2J1Zi5BbnkSDgoGc2lnbmVyGAIgASgMIoMBCg9NZXNzYWdlVHJhbnNmZXISDAoEZnJvbRgBIAEoDBIPCgdjaGFubmVsGAIgASgJEg0KBWRlbm9tGAMgASgJEg4KBmFtb3VudBgEIAEoCRIQCghyZWNlaXZlchgFIAEoCRISCgp0aW1lb3V0X25zGAYgASgEEgwKBG1lbW8YByABKAkiJQoFRGVub20SDAoEcGF0aBgBIAEoCRIOCgZzdXBwbHkYAiABKAliBnByb3RvMw", [file_google_protobuf_any]);
+  fileDesc("ChJpYmMvdHJhbnNmZXIucHJvdG8SB3V0aWxpdHkiRAoKTWVzc2FnZUliYxImCghtZXNzYWdlcxgBIAMoCzIULmdvb2dsZS5wcm90b2J1Zi5BbnkSDgoGc2lnbmVyGAIgASgMIoMBCg9NZXNzYWdlVHJhbnNmZXISDAoEZnJvbRgBIAEoDBIPCgdjaGFubmVsGAIgASgJEg0KBWRlbm9tGAMgASgJEg4KBmFtb3VudBgEIAEoCRIQCghyZWNlaXZlchgFIAEoCRISCgp0aW1lb3V0X25zGAYgASgEEgwKBG1lbW8YByABKAkiTQoSTWVzc2FnZVZvdWNoZXJTZW5kEgwKBGZyb20YASABKAwSCgoCdG8YAiABKAwSDQoFZGVub20YAyABKAkSDgoGYW1vdW50GAQgASgJIiUKBURlbm9tEgwKBHBhdGgYASABKAkSDgoGc3VwcGx5GAIgASgJYgZwcm90bzM", [file_google_protobuf_any]);
 
 /**
  * Carries 1 to 64 of ibc-go's client, connection and channel messages. They all succeed, or none does.
@@ -96,6 +96,42 @@ export const MessageTransferSchema: GenMessage<MessageTransfer> = /*@__PURE__*/
   messageDesc(file_ibc_transfer, 1);
 
 /**
+ * Moves a voucher between accounts. The amount is not field 3, so that no decoder can read this as a MessageSend.
+ *
+ * @generated from message utility.MessageVoucherSend
+ */
+export type MessageVoucherSend = Message<"utility.MessageVoucherSend"> & {
+  /**
+   * @generated from field: bytes from = 1;
+   */
+  from: Uint8Array;
+
+  /**
+   * @generated from field: bytes to = 2;
+   */
+  to: Uint8Array;
+
+  /**
+   * @generated from field: string denom = 3;
+   */
+  denom: string;
+
+  /**
+   * Base 10.
+   *
+   * @generated from field: string amount = 4;
+   */
+  amount: string;
+};
+
+/**
+ * Describes the message utility.MessageVoucherSend.
+ * Use `create(MessageVoucherSendSchema)` to create a new message.
+ */
+export const MessageVoucherSendSchema: GenMessage<MessageVoucherSend> = /*@__PURE__*/
+  messageDesc(file_ibc_transfer, 2);
+
+/**
  * A voucher's entry in the trie `token`.
  *
  * @generated from message utility.Denom
@@ -119,5 +155,5 @@ export type Denom = Message<"utility.Denom"> & {
  * Use `create(DenomSchema)` to create a new message.
  */
 export const DenomSchema: GenMessage<Denom> = /*@__PURE__*/
-  messageDesc(file_ibc_transfer, 2);
+  messageDesc(file_ibc_transfer, 3);
 

@@ -12,7 +12,7 @@ import { GOSSIP_BUFFER_BYTES, type Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 import { BatchPublisher } from './batch-publisher.ts';
 import { limitGossipsub } from './gossipsub-limits.ts';
-import { gossipTopic, ibcGossipTopic, needsIbcTopic } from './topics.ts';
+import { gossipTopic, ibcGossipTopic } from './topics.ts';
 
 /**
  * Gossip rate limit per peer: about 16,000 transactions a second, several times what blocks can take. The burst covers a
@@ -130,7 +130,7 @@ export class Gossip {
         this.#metrics.dropped.inc({ what: 'gossip_out_size' });
         continue;
       }
-      const publisher = needsIbcTopic(transactions, start, end) ? this.#ibcPublisher : this.#publisher;
+      const publisher = end - start > MAX_TRANSACTION_BYTES ? this.#ibcPublisher : this.#publisher;
       publisher.add(transactions, start - LENGTH_BYTES, end, nowMs);
     }
     for (const publisher of [this.#publisher, this.#ibcPublisher]) publisher.scheduleFlush();

@@ -3,7 +3,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
 import { type IbcMessage, packIbcMessage } from '../../../chain/ibc/messages.ts';
 import { parseTransferData } from '../../../chain/ibc/packet.ts';
-import type { MessageIbc, MessageTransfer } from '../../../chain/transactions/ibc-messages.ts';
+import type { IbcTransactionMessage } from '../../../chain/transactions/ibc-messages.ts';
 
 /** The schemas and rendering of the IBC messages in transactions. */
 
@@ -35,11 +35,22 @@ export const ibcMessages = [
     timeout_ns: z.string().describe('Nanoseconds since 1970.'),
     memo: z.string(),
   }),
+  z.strictObject({
+    from_addr: z.string(),
+    to_addr: z.string(),
+    voucher: z
+      .strictObject({ denom: z.string(), amount: z.string() })
+      .describe('The message has no `amount` of its own, so that it cannot be mistaken for a payment in uPOKT.'),
+  }),
 ] as const;
 
-export function renderIbcMessage(message: MessageIbc | MessageTransfer): z.infer<(typeof ibcMessages)[number]> {
+export function renderIbcMessage(message: IbcTransactionMessage): z.infer<(typeof ibcMessages)[number]> {
   if (message.type === 'utility.MessageIbc') {
     return { messages: message.messages.map(renderInner), signer: toHex(message.signer) };
+  }
+  if (message.type === 'utility.MessageVoucherSend') {
+    const { from, to, denom, amount } = message;
+    return { from_addr: toHex(from), to_addr: toHex(to), voucher: { denom, amount: String(amount) } };
   }
   const { from, channel, amount, denom, receiver, timeoutNs, memo } = message;
   return {

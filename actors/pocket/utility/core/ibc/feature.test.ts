@@ -22,7 +22,8 @@ const [a] = withChannel();
 const WITHOUT_IBC = { features: [], params: { ...SHORT_SESSIONS, acl_owner: OWNER.hex } };
 const VOUCHER = denomOf('transfer/channel-0/uatom');
 const SEND = { type: 'utility.MessageSend', from: ALICE.address, to: BOB.address, amount: 60n } as const;
-const MESSAGES = [ibcOf([createClientOf(a.seen)]), a.transferOf(), { ...SEND, denom: VOUCHER }];
+const VOUCHER_SEND = { ...SEND, type: 'utility.MessageVoucherSend', denom: VOUCHER } as const;
+const MESSAGES = [ibcOf([createClientOf(a.seen)]), a.transferOf(), VOUCHER_SEND];
 const LIMITS = {
   bytes: 2_000_000,
   overheadBytes: 0,

@@ -1,7 +1,6 @@
 import type { IbcMessage } from '../../../chain/ibc/messages.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
-import type { MessageIbc } from '../../../chain/transactions/ibc-messages.ts';
-import type { IbcTransactionMessage } from '../../../chain/transactions/messages.ts';
+import type { IbcTransactionMessage, MessageIbc } from '../../../chain/transactions/ibc-messages.ts';
 import type { BlockState } from '../block-state.ts';
 import { channelOpenAck, channelOpenConfirm, channelOpenInit, channelOpenTry } from './channels.ts';
 import { createClient, recoverClient, updateClient } from './clients.ts';

@@ -76,7 +76,7 @@ test('uPOKT goes to another chain, changes hands there and comes back', () => {
   assert.equal(deliver(a, packet), null);
 
   const sendOf = (amount: bigint): Message => ({
-    type: 'utility.MessageSend',
+    type: 'utility.MessageVoucherSend',
     from: BOB.address,
     to: ALICE.address,
     amount,

@@ -17,7 +17,7 @@ import {
   TRANSFER_PORT,
 } from '../../../chain/ibc/paths.ts';
 import type { IbcHeight } from '../../../chain/ibc/tendermint/height.ts';
-import type { IbcTransactionMessage } from '../../../chain/transactions/messages.ts';
+import type { IbcTransactionMessage } from '../../../chain/transactions/ibc-messages.ts';
 import { incomingMovement, type Movement, outgoingMovement } from './tokens.ts';
 
 /** The state that one message names. Its handler reads only this, and what a channel, connection or client leads to. */
@@ -43,7 +43,7 @@ export function reachOf(message: IbcTransactionMessage, canRecover: boolean): Re
     return message.messages.flatMap((inner) => reachOfInner(inner, canRecover));
   const { denom } = message;
   const account = toHex(message.from);
-  if (message.type === 'utility.MessageSend') {
+  if (message.type === 'utility.MessageVoucherSend') {
     return [{ keys: tokenKeys([balanceKey(account, denom), balanceKey(toHex(message.to), denom)]) }];
   }
   const own = { portId: TRANSFER_PORT, channelId: message.channel };

@@ -16,8 +16,7 @@ import {
 import { balanceKey, type ChannelEnd, denomKey, escrowKey } from '../../../chain/ibc/paths.ts';
 import { decodeDenom, decodeTokenAmount, encodeDenom, encodeTokenAmount } from '../../../chain/ibc/values.ts';
 import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
-import type { MessageTransfer } from '../../../chain/transactions/ibc-messages.ts';
-import type { MessageSend } from '../../../chain/transactions/messages.ts';
+import type { MessageTransfer, MessageVoucherSend } from '../../../chain/transactions/ibc-messages.ts';
 import { isPool } from '../rules.ts';
 import type { IbcContext } from './context.ts';
 
@@ -101,8 +100,8 @@ export function refundTokens(context: IbcContext, packet: Packet): void {
   addBalance(context, account, denom, amount);
 }
 
-/** A Send with a denom. @throws INSUFFICIENT_FUNDS */
-export function sendVoucher(context: IbcContext, { from, to, amount, denom }: MessageSend & { denom: string }): void {
+/** @throws INSUFFICIENT_FUNDS */
+export function sendVoucher(context: IbcContext, { from, to, amount, denom }: MessageVoucherSend): void {
   debit(context, toHex(from), denom, amount);
   addBalance(context, toHex(to), denom, amount);
 }

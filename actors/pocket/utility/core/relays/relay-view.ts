@@ -96,6 +96,7 @@ function actorsOf(message: Message): ActorKey[] {
     case 'utility.MessageSend':
     case 'utility.MessageIbc':
     case 'utility.MessageTransfer':
+    case 'utility.MessageVoucherSend':
     case 'utility.MessageFalseCheckpoint':
     case 'utility.MessageDoubleSign':
     case 'utility.MessageService':

@@ -11,10 +11,10 @@ import type { ClaimId } from '../../../chain/state/claim.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import {
   type EvidenceMessage,
-  isMeteredBySize,
   type Message,
   type MessageDoubleSign,
   type MessageStake,
+  needsIbc,
 } from '../../../chain/transactions/messages.ts';
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';
 import type { TestKey } from '../fixtures.ts';
@@ -128,7 +128,7 @@ export class PlainLedger {
   #execute(message: Exclude<Message, ClaimId | EvidenceMessage>, signer: string): boolean {
     const { state } = this;
     if (isGovernanceMessage(message)) return this.#governance.apply(message);
-    if (isMeteredBySize(message)) throw new Error('The model has no IBC.');
+    if (needsIbc(message)) throw new Error('The model has no IBC.');
     if (message.type === 'utility.MessageSend') return state.move(signer, toHex(message.to), message.amount);
     if (message.type === 'utility.MessageStake') return this.#stake(message, signer);
     if (message.type === 'utility.MessageService') return this.#putService(message, signer);
