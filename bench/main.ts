@@ -17,6 +17,7 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
   siege: ['effect of flooding one validator on block intervals and memory', () => import('./siege.ts')],
   broadcast: ['bytes, copies and time of a broadcast to 4 to 1,000 validators', () => import('./broadcast.ts')],
   journal: ['cost of the consensus journal per block', () => import('./journal.ts')],
+  checkpoints: ['CPU time that IBC checkpoints add to a block', () => import('./checkpoints.ts')],
   byron: ['validation speed of stored Byron blocks, compared with gouroboros', () => import('./byron.ts')],
   kernels: ['WebAssembly hashes, signatures and tries, compared with other libraries', () => import('./kernels.ts')],
 };

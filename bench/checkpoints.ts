@@ -1,0 +1,107 @@
+/** Measures the CPU time that IBC checkpoints add to a block on four real validators, beside that of a full block. */
+import { parseArgs } from 'node:util';
+import { withNetwork } from './cluster/network.ts';
+import { type LoadMetrics, measureUnderLoad } from './cluster/under-load.ts';
+import { potoroo } from './cluster/validator.ts';
+import { prepareWorkload } from './cluster/workload.ts';
+import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
+
+const VALIDATORS = 4;
+const LIMIT_PERCENT = 5;
+/** Empty blocks come as often as blocks under load. */
+const INTERVALS = { block_interval_ms: 500, empty_block_interval_ms: 500 };
+
+const { values: flags } = parseArgs({
+  options: {
+    seconds: { type: 'string', default: '60' },
+    'warm-up': { type: 'string', default: '60' },
+    accounts: { type: 'string', default: '100000' },
+    pending: { type: 'string', default: '8000' },
+    most: { type: 'string', default: '7000' },
+    cache: { type: 'string' },
+    out: { type: 'string', default: RESULTS },
+  },
+});
+
+function count(name: 'seconds' | 'warm-up' | 'accounts' | 'pending' | 'most'): number {
+  if (/^[1-9]\d{0,7}$/.test(flags[name])) return Number(flags[name]);
+  throw new Error(`--${name} takes a whole number above 0; not ${flags[name]}`);
+}
+
+interface Row extends LoadMetrics {
+  readonly blocks: 'empty' | 'full';
+  readonly ibc: 'off' | 'on';
+  /** Of one validator and its database. */
+  readonly cpu_ms_per_block: number;
+  /** The blocks above the newest complete checkpoint at the end. Null without checkpoints. */
+  readonly lag: number | null;
+}
+
+/** Runs a new chain. */
+async function measure(blocks: Row['blocks'], ibc: Row['ibc']): Promise<Row> {
+  process.stderr.write(`${blocks} blocks, ibc ${ibc}\n`);
+  let row!: Row;
+  await withNetwork(workload, { ...INTERVALS, features: ibc === 'on' ? ['ibc'] : [] }, async (network, signer) => {
+    const validators = potoroo(network);
+    try {
+      const load = { rate: blocks === 'full' ? 'max' : 0, others: 0 } as const;
+      const windows = [{ from: warmUp, to: warmUp + seconds }];
+      const metrics = (
+        await measureUnderLoad(validators, load, { signer, workload, pending: count('pending'), windows })
+      )[0]!;
+      const lag = await readLag(validators[0]!.url);
+      if ((lag === null) !== (ibc === 'off')) throw new Error(`with ibc ${ibc}, the checkpoint lag is ${lag}`);
+      row = { blocks, ibc, ...metrics, cpu_ms_per_block: perBlockMs(metrics.cores, metrics), lag };
+    } finally {
+      await Promise.all(validators.map((validator) => validator.stop()));
+    }
+  });
+  return row;
+}
+
+async function readLag(url: string): Promise<number | null> {
+  const heightOf = async (path: string): Promise<number | undefined> => {
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
+    return ((await (await fetch(url + path, request)).json()) as { height?: number }).height;
+  };
+  const checkpoint = await heightOf('/v1/ibc/checkpoint');
+  return checkpoint === undefined ? null : (await heightOf('/v1/query/height'))! - checkpoint;
+}
+
+function perBlockMs(cores: number, { blocks_per_s }: LoadMetrics): number {
+  return (1_000 * cores) / blocks_per_s / VALIDATORS;
+}
+
+function formatRow(row: Row): string {
+  const { blocks, ibc, blocks_per_s, payments_per_s = 0, cpu_ms_per_block, threads, lag } = row;
+  const own = threads.checkpointer === undefined ? 'no thread' : perBlockMs(threads.checkpointer, row).toFixed(1);
+  const rates = [blocks_per_s.toFixed(2), (payments_per_s / blocks_per_s).toFixed(0), payments_per_s.toFixed(0)];
+  return `| ${[blocks, ibc, ...rates, cpu_ms_per_block.toFixed(1), own, lag ?? ''].join(' | ')} |`;
+}
+
+const [seconds, warmUp] = [count('seconds'), count('warm-up')];
+const workload = await prepareWorkload(count('accounts'), count('most') * (warmUp + seconds), flags.cache);
+const began = machine();
+const rows = [
+  await measure('empty', 'off'),
+  await measure('empty', 'on'),
+  await measure('full', 'off'),
+  await measure('full', 'on'),
+] as const;
+const addedMs = rows[1].cpu_ms_per_block - rows[0].cpu_ms_per_block;
+const fullMs = rows[2].cpu_ms_per_block;
+const percent = (100 * addedMs) / fullMs;
+const text = `# Checkpoints
+
+\`npm run bench -- checkpoints\`: four validators on one machine: ${describeMachine(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${warmUp} s of warm-up.
+
+Checkpoints add **${addedMs.toFixed(1)} ms** of CPU time per block and validator. That is **${percent.toFixed(1)} %** of the ${fullMs.toFixed(0)} ms of a full block (limit: ${LIMIT_PERCENT} %).
+
+| Blocks | \`ibc\` | Blocks/s | Transfers/block | Transfers/s | CPU ms/block | Of that in the checkpointer | Checkpoint lag |
+| --- | --- | --: | --: | --: | --: | --: | --: |
+${rows.map(formatRow).join('\n')}
+
+CPU time is that of one validator and its database. The added time is the difference between the two rows of empty blocks. A full block is one of the saturated network with \`ibc\` off.
+`;
+writeResult(flags.out, 'checkpoints', { date: today(), machine: began, added_ms: addedMs, percent, rows }, text);
+if (percent > LIMIT_PERCENT) process.exitCode = 1;
