@@ -50,6 +50,8 @@ export const CLI_ERRORS = {
   DEVNET_INCOMPLETE: 'The genesis of a DevNet exists, but the Secret of one of its keys was deleted.',
   PEERS_UNKNOWN: 'No node of the network announces an address that this machine can reach.',
   SERVICE_URL_UNKNOWN: 'The configuration of the node contains no address that other machines can reach.',
+  EVIDENCE_FILE_INVALID: 'The file given to `ibc evidence` is not a JSON object with `signed_header` in hex.',
+  EVIDENCE_REFUSED: 'The node accepted none of the reported signatures. The output gives the reason for each.',
 } as const;
 
 export type CliErrorCode = keyof typeof CLI_ERRORS;

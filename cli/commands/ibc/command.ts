@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { addChainCommand } from './add-chain-command.ts';
+import { evidenceCommand } from './evidence-command.ts';
 import { keyCommand } from './key-command.ts';
 import { createClientCommand, linkCommand } from './link-commands.ts';
 import { relayCommand } from './relay-command.ts';
@@ -25,5 +26,6 @@ Examples:
     .addCommand(linkCommand())
     .addCommand(relayCommand())
     .addCommand(createClientCommand())
+    .addCommand(evidenceCommand())
     .addCommand(recoverCommand());
 }
