@@ -6,6 +6,7 @@ import { genesisValidators } from '../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import {
   addressOfValidator,
+  pause,
   seedOf,
   type TestNode,
   testGenesis,
@@ -107,6 +108,45 @@ describe('four validators that dial each other simultaneously', () => {
     await until(() => nodes[3]!.network.gossipPeers === 3, 'the subscriptions');
     nodes[3]!.network.gossip(joinByteList([bytes('back')]));
     await until(() => nodes[0]!.batches.at(-1)?.transactions.length === 1, 'the gossip');
+  });
+});
+
+describe('checkpoint votes', () => {
+  it('are forwarded only after a verdict, and neither sent to nor requested from a peer that does not follow them', async (t) => {
+    const seen: { id: number; text: string }[][] = [[], [], [], []];
+    const nodes: TestNode[] = [];
+    t.after(() => Promise.all(nodes.map((node) => node.stop())));
+    // A star around the first node.
+    for (const [index, votes] of seen.entries()) {
+      const onCheckpointVote = (id: number, vote: Uint8Array) =>
+        votes.push({ id, text: new TextDecoder().decode(vote) });
+      const peers = nodes.slice(0, 1).map(({ address }) => address);
+      nodes.push(
+        await testNode({ index, peers, discover: false, onCheckpointVote, checkpointVotes: [bytes(`of ${index}`)] }),
+      );
+    }
+    const [hub, author, reader, outsider] = nodes.map(({ network }) => network);
+    hub!.checkpoints.follow(true);
+    await until(() => hub!.gossipPeers === 3 && outsider!.checkpoints.peers.length === 1, 'the star');
+    await assert.rejects(hub!.requestCheckpointVotes(1n), { code: 'PEER_UNREACHABLE' });
+    for (const network of [author!, reader!]) network.checkpoints.follow(true);
+    assert.deepEqual(await author!.requestCheckpointVotes(1n), { peerId: hub!.peerId, votes: [bytes('of 0')] });
+
+    // The mesh forms at a heartbeat. Until then, the hub forwards nothing.
+    for (let n = 0; seen[2]!.length === 0; n++) {
+      const verdicts = ['reject', 'ignore', 'accept'] as const;
+      for (const verdict of verdicts) author!.checkpoints.publish(bytes(`${verdict} ${n}`));
+      await pause(100);
+      for (const { id, text } of seen[0]!.splice(0))
+        hub!.checkpoints.settle(id, verdicts.find((one) => text.startsWith(one))!);
+      assert.ok(n < 600, 'no vote was forwarded');
+    }
+    assert.ok(seen[2]!.every(({ text }) => text.startsWith('accept')));
+    assert.deepEqual(seen[3], []);
+    assert.equal(await nodes[3]!.metric('potoroo_p2p_violations_total'), 0);
+
+    for (let n = 0; n < 5; n++) author!.checkpoints.publish(new Uint8Array(1_000).fill(n));
+    await until(async () => (await nodes[0]!.metric('potoroo_p2p_bans_total')) > 0, 'the ban for oversized votes');
   });
 });
 

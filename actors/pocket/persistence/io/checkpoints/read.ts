@@ -44,12 +44,20 @@ export async function readVotersAt(sql: Sql, height: bigint, rules: ValidatorRul
   throw new CodedError('HEIGHT_PRUNED', message, { height, earliest: stateFrom });
 }
 
-/** CometBFT's ValidatorSet of a height. Stored checkpoints keep theirs after pruning. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
+/**
+ * CometBFT's ValidatorSet of a height. Where the state is pruned, it is known if a stored checkpoint names it, or if those on both
+ * sides name the same.
+ * @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED
+ */
 export async function readCheckpointSet(sql: Sql, height: bigint, rules: ValidatorRules): Promise<Uint8Array> {
   const [stored] = await sql<{ validators: Uint8Array }[]>`
     select validators from ibc_validator_set where hash = coalesce(
       (select validators_hash from ibc_checkpoint where height = ${height}),
-      (select next_validators_hash from ibc_checkpoint where height = ${height - 1n}))`;
+      (select next_validators_hash from ibc_checkpoint where height = ${height - 1n}),
+      (select hash from (
+          (select next_validators_hash as hash from ibc_checkpoint where height < ${height} order by height desc limit 1)
+          intersect (select validators_hash from ibc_checkpoint where height > ${height} order by height limit 1)) both_sides
+        where ${height} < (select height from beginning)))`;
   return stored?.validators ?? encodeCheckpointSet(checkpointSet(await readVotersAt(sql, height, rules)));
 }
 

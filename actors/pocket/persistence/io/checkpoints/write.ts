@@ -25,7 +25,9 @@ export async function writeIbcCheckpoint(
   if (height % TRIM_EVERY === 0n) await deleteIbcCheckpoints(sql, height - KEPT_HEIGHTS);
 }
 
-/** Deletes the checkpoints up to a height, except those that change the validator set. */
+/** Deletes the checkpoints up to a height, except those that change the validator set, and the first, which names the first set. */
 export async function deleteIbcCheckpoints(sql: Sql, height: bigint): Promise<void> {
-  await sql`delete from ibc_checkpoint where height <= ${height} and validators_hash = next_validators_hash`;
+  await sql`
+    delete from ibc_checkpoint where height <= ${height} and validators_hash = next_validators_hash
+      and height > (select min(height) from ibc_checkpoint)`;
 }
