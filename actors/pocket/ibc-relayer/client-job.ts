@@ -53,7 +53,7 @@ export class ClientJob implements Job {
     if (conflict !== null && (await this.#resolve(view, conflict))) return 'worked';
     this.#client.requireActive(view);
     if (!needsRefresh(view) || newest.header.height <= view.latest.height) return 'idle';
-    await this.#client.host.submit(await this.#client.updatesTo(view, newest));
+    await this.#client.submit(await this.#client.updatesTo(view, newest));
     this.#parts.log.info({ ...this.subject, height: String(newest.header.height) }, 'updated an idle client');
     return 'idle';
   }
@@ -123,10 +123,10 @@ export class ClientJob implements Job {
       throw new CodedError('IBC_CLIENT_CONFLICT', `${problem}, and no true state below it is known to freeze it from.`);
     }
     // A header that the trusted validators did not sign fails here, so a lying endpoint raises no alarm.
-    const update = await this.#client.buildUpdate(view, trusted, truth);
+    const updates = await this.#client.buildUpdates(view, trusted, truth);
     this.#parts.metrics.frozen.set({ chain: host.name, client: this.subject.id }, 1);
     this.#parts.log.error({ ...this.subject, code: 'IBC_CLIENT_CONFLICT' }, `${problem}; freezing it`);
-    await host.submit([update]);
+    await this.#client.submit(updates);
   }
 
   /** Finds the transaction that carried a false header, and submits the header to the chain that it imitates. */

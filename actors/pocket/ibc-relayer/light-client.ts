@@ -7,12 +7,13 @@ import { type IbcMessage, pack } from '../chain/ibc/messages.ts';
 import { COMMITMENT_PREFIX, clientStateKey, consensusStateKey } from '../chain/ibc/paths.ts';
 import { heightOf } from '../chain/ibc/tendermint/height.ts';
 import { verifyUpdate } from '../chain/ibc/tendermint/verify-header.ts';
-import type { Chain, CommittedHeader, Proofs, StoredState } from './core/chain.ts';
+import type { Chain, CommittedHeader, CreatedIds, Proofs, StoredState } from './core/chain.ts';
 import { type ClientView, clientStatus, contradicts } from './core/client.ts';
+import { splitIntoTransactions } from './core/transactions.ts';
 import { decodeStored, invalidResponse, quote } from './core/untrusted.ts';
 
-/** Halving any distance takes at most 64 steps. Updates on the way are kept, so a later call continues from them. */
-const MAX_BISECTION_STEPS = 128;
+/** Enough for a hundred complete changes of the validators between two updates. */
+const MAX_BISECTION_STEPS = 512;
 
 /** A client on the chain `host` that follows the chain `source`. */
 export class LightClient {
@@ -71,13 +72,13 @@ export class LightClient {
   }
 
   /**
-   * The messages, none or one, after which the client has this header.
+   * The messages after which the client has this header.
    * @param view must be read before the header. Then the header is not older, even if another relayer updates the client.
    */
   async updatesTo(view: ClientView, target: CommittedHeader): Promise<IbcMessage[]> {
     const { header } = target;
     this.requireSource(view, header.chainId);
-    if (header.height > view.latest.height) return [await this.buildUpdate(view, view.latest, target)];
+    if (header.height > view.latest.height) return this.buildUpdates(view, view.latest, target);
     if (header.height === view.latest.height && !contradicts(view.latest, header)) return [];
     const where = `height ${view.latest.height} of ${this.source.name}`;
     throw header.height === view.latest.height
@@ -99,10 +100,11 @@ export class LightClient {
   }
 
   /**
-   * Builds an update from a trusted state to a header, and verifies it as the host will. If the validators have changed
-   * too much, it halves the distance, and submits the updates to the headers on the way.
+   * Builds the updates from a trusted state to a header, and verifies them as the host will. Where the validators have
+   * changed too much for one update, it halves the distance.
    */
-  async buildUpdate(view: ClientView, from: StoredState, target: CommittedHeader): Promise<IbcMessage> {
+  async buildUpdates(view: ClientView, from: StoredState, target: CommittedHeader): Promise<IbcMessage[]> {
+    const messages: IbcMessage[] = [];
     const pending = [target];
     let trusted = from;
     for (let step = 0; step < MAX_BISECTION_STEPS; step++) {
@@ -121,14 +123,22 @@ export class LightClient {
         pending.push(await this.#headerBetween(trusted.height, height));
         continue;
       }
-      const message = create(MsgUpdateClientSchema, { clientId: view.id, clientMessage: pack(HeaderSchema, update) });
-      if (pending.pop() === target) return message;
-      await this.host.submit([message]);
+      messages.push(create(MsgUpdateClientSchema, { clientId: view.id, clientMessage: pack(HeaderSchema, update) }));
+      if (pending.pop() === target) return messages;
     }
-    throw new CodedError(
-      'IBC_NOT_ENOUGH_TRUST',
-      `The client reached height ${trusted.height}, and needs more updates.`,
-    );
+    throw new CodedError('IBC_NOT_ENOUGH_TRUST', `Bisection from height ${from.height} got only to ${trusted.height}.`);
+  }
+
+  /** Sends messages to the host in as few transactions as fit. Returns what the last one created. */
+  async submit(messages: readonly IbcMessage[]): Promise<CreatedIds> {
+    let created: CreatedIds = {};
+    for (const items of splitIntoTransactions(
+      messages.map((message) => ({ message })),
+      this.host.limits,
+    )) {
+      created = await this.host.submit(items.map(({ message }) => message));
+    }
+    return created;
   }
 
   async #headerBetween(low: bigint, high: bigint): Promise<CommittedHeader> {

@@ -5,7 +5,6 @@ import type { Link, LinkEnd } from './config.ts';
 import type { Chain, CreatedIds } from './core/chain.ts';
 import { choosePeriods, createClientMessage, type TrustPeriods } from './core/client.ts';
 import { endKey, initMessage, type Layer, nextStep, replyMessage, type Step, stateOfEnd } from './core/handshake.ts';
-import { splitIntoTransactions } from './core/transactions.ts';
 import { invalidResponse } from './core/untrusted.ts';
 import { poll } from './io/poll.ts';
 import { LightClient } from './light-client.ts';
@@ -116,14 +115,7 @@ async function takeStep(
     const reply = replyMessage(layer, step, own, other, { value, proof, proofHeight });
     return [...(await client.updatesTo(view, signedHeader)), reply];
   });
-  let created: CreatedIds = {};
-  for (const transaction of splitIntoTransactions(
-    messages.map((message) => ({ message })),
-    client.host.limits,
-  )) {
-    created = await client.host.submit(transaction.map(({ message }) => message));
-  }
-  return created;
+  return client.submit(messages);
 }
 
 async function waitFor<T>(source: Chain, look: () => Promise<T | undefined>): Promise<T> {
