@@ -280,3 +280,29 @@ groups:
         annotations:
           summary: "The fisherman of {{ $labels.instance }} was fined for a report that it did not prove"
           page: docs/operate/troubleshooting.md#a-fisherman-is-fined
+
+  - name: potoroo-ibc
+    rules:
+      # A relayer updates a client when two thirds of its trusting period are left.
+      - alert: PotorooIbcClientExpiring
+        expr: potoroo_ibc_client_expiry_seconds < potoroo_ibc_client_trusting_period_seconds / 2
+        labels: { severity: critical }
+        annotations:
+          summary: "The IBC client {{ $labels.client }} on {{ $labels.chain }} expires in {{ $value | humanizeDuration }}"
+          page: docs/operate/troubleshooting.md#an-ibc-client-is-about-to-expire
+
+      - alert: PotorooIbcClientFrozen
+        expr: potoroo_ibc_client_frozen == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The IBC client {{ $labels.client }} on {{ $labels.chain }} has seen conflicting headers"
+          page: docs/operate/troubleshooting.md#an-ibc-client-is-frozen
+
+      # This also covers a relayer that has never reached a chain, and so knows no expiry time.
+      - alert: PotorooIbcRelayerFailing
+        expr: sum by (instance, chain, id) (increase(potoroo_ibc_relayer_failures_total[5m])) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The IBC relayer {{ $labels.instance }} keeps failing for {{ $labels.id }} on {{ $labels.chain }}"
+          page: docs/operate/troubleshooting.md#the-ibc-relayer-keeps-failing

@@ -303,3 +303,33 @@ tests:
           - { labels: '{alertname="PotorooRelaysRejected", instance="bad"}', value: 1 }
           - { labels: '{alertname="PotorooEarningsLost", instance="bad"}', value: 1 }
           - { labels: '{alertname="PotorooFishermanFined", instance="bad"}', value: 1 }
+
+  - name: an IBC client that is not updated, one that is frozen, and a relayer that keeps failing
+    interval: 1m
+    input_series:
+      - series: potoroo_ibc_client_trusting_period_seconds{instance="bad", chain="hub", client="07-tendermint-0"}
+        values: 3600x40
+      - series: potoroo_ibc_client_expiry_seconds{instance="bad", chain="hub", client="07-tendermint-0"}
+        values: 3600-60x40
+      - series: potoroo_ibc_client_frozen{instance="bad", chain="pocket", client="07-tendermint-0"}
+        values: 0x30 1x10
+      - series: potoroo_ibc_relayer_failures_total{instance="bad", chain="hub", id="channel-0", code="HTTP_UNREACHABLE"}
+        values: 0x15 1+2x25
+      - series: potoroo_ibc_client_trusting_period_seconds{instance="good", chain="hub", client="07-tendermint-1"}
+        values: 3600x40
+      - series: potoroo_ibc_client_expiry_seconds{instance="good", chain="hub", client="07-tendermint-1"}
+        values: 3600-60x20 3600-60x20
+      - series: potoroo_ibc_client_frozen{instance="good", chain="hub", client="07-tendermint-1"}
+        values: 0x40
+      - series: potoroo_ibc_relayer_failures_total{instance="good", chain="hub", id="channel-1", code="IBC_TX_FAILED"}
+        values: 1x30 3x10
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - { labels: '{alertname="PotorooIbcClientExpiring", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooIbcClientFrozen", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooIbcRelayerFailing", instance="bad"}', value: 1 }

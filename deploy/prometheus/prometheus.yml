@@ -16,3 +16,4 @@ scrape_configs:
           # - "127.0.0.1:9101" # servicer
           # - "127.0.0.1:9102" # gateway
           # - "127.0.0.1:9103" # fisherman
+          # - "127.0.0.1:9104" # IBC relayer: telemetry.port in ibc.json
