@@ -12,7 +12,7 @@ import { NS_PER_MS, NS_PER_SECOND } from '../chain/ibc/tendermint/time.ts';
 import type { MessageTransfer } from '../chain/transactions/ibc-messages.ts';
 import { testKey } from '../utility/testing/fixtures.ts';
 import { updateOf } from '../utility/testing/ibc/endpoint.ts';
-import { ALICE, BOB, type Forgery, ibcOf, OWNER, VALIDATOR } from '../utility/testing/ibc/ibc-chain.ts';
+import { ALICE, BOB, type Forgery, ibcOf, OWNER } from '../utility/testing/ibc/ibc-chain.ts';
 import type { Link } from './config.ts';
 import { choosePeriods, clientStatus } from './core/client.ts';
 import { LightClient } from './light-client.ts';
@@ -139,10 +139,11 @@ test('a running relayer outlives a failing endpoint, and pays for no header that
   const { a, b, relayer } = await linked();
   const running = relayer();
   const [prove, submit] = [a.prove.bind(a), a.submit.bind(a)];
+  const { signers } = a.ledger;
   const faults = [() => assert.fail('a bug'), () => (a.ledger.signers = [testKey(9)])];
   a.prove = async (keys) => {
     faults.shift()?.();
-    return prove(keys).finally(() => (a.ledger.signers = [VALIDATOR]));
+    return prove(keys).finally(() => (a.ledger.signers = signers));
   };
   a.submit = (messages) => submit(messages).finally(() => running.stop());
   send(a, times(1));
