@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { BROKEN, emptyJournal, MUTE } from '../testing/model-cluster.ts';
 import { Simulation } from '../testing/simulation.ts';
+import { plan } from './plan.ts';
 
 const SEED = Number(process.env.SEED ?? 1);
 const RUNS = Number(process.env.RUNS ?? 6);
@@ -220,6 +221,29 @@ describe('the operator planner', () => {
     simulation.untilReason('WaitingForQuorum');
     simulation.until(() => simulation.transactions().includes('unstake 5'));
     assert.deepEqual(simulation.transactions().slice(2), ['unstake 3', 'stake 8', 'unstake 5']);
+  });
+
+  test('counts validators that it does not run in the quorum', () => {
+    const simulation = started(3);
+    const chain = simulation.cluster.chain!;
+    chain.submit({ type: 'stake', id: 0, validUntilHeight: chain.height + 30n }, 'offline');
+    simulation.run(15);
+    simulation.afterTick = () => assert.equal(simulation.cluster.haltedTicks, 0);
+    simulation.cluster.edit({ revision: 'v2' });
+    simulation.untilReason('WaitingForQuorum');
+    // The rollout goes on once the chain has paused that validator.
+    simulation.untilReason(undefined);
+    assert.deepEqual(simulation.transactions(), ['stake 0', ...rollout(3, 2, 1)]);
+  });
+
+  test('does not delete a validator that was added after it read the journal', () => {
+    const simulation = started();
+    const { cluster } = simulation;
+    const { journal, spec: desired } = cluster;
+    change(simulation, { validators: 5 });
+    const seen = { ...cluster.readObjects(journal), isConfigCurrent: true };
+    const { step } = plan({ name: 'net', desired, journal, ...seen, ...cluster.readChain(journal, seen.objects) });
+    assert.equal(step?.action, undefined);
   });
 
   test('never generates a missing key or genesis file again', () => {

@@ -43,6 +43,11 @@ export class ModelChain {
     return activeIn(this.#blocks.at(-1)!.stakes);
   }
 
+  /** The validator set of the latest block. */
+  get lastMembers(): readonly string[] {
+    return this.#blocks.at(-1)!.members;
+  }
+
   get paused(): string[] {
     const stakes = [...this.#blocks.at(-1)!.stakes];
     return stakes.filter(([, one]) => one.pausedHeight !== undefined && !one.payoutHeight).map(([address]) => address);

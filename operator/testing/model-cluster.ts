@@ -188,6 +188,7 @@ export class ModelCluster {
         break;
       case 'deleteWorkload':
         assert.ok(!isActive, 'the StatefulSet of an active validator was deleted');
+        assert.ok(!this.chain?.lastMembers.includes(key?.address ?? ''), 'a validator was stopped before it had left');
         own.workload = undefined;
         break;
       case 'deletePod':

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Client } from '../../../sdk/client.ts';
-import { BIN, until } from '../../support/command.ts';
+import { BIN, potoroo, until } from '../../support/command.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import type { RunningPod } from '../harness/kubelet.ts';
 import { step } from '../harness/step.ts';
@@ -48,6 +48,7 @@ export async function operatorScenario(cluster: Cluster): Promise<void> {
     await withKills(cluster, 'roll out a version', () => rollOut(cluster));
     await step('scale up again, with two operator processes', () => checkOverlap(cluster));
     await step('the chain made blocks throughout, with exactly these transactions', () => checkHistory(cluster));
+    await step('the treasury key in the Secret funds an account', () => checkTreasury(cluster));
     await step('a new resource adopts the keys and volumes of a deleted one', () => checkAdoption(cluster));
   } catch (error) {
     console.error(await kubectl(cluster, 'get', 'potoroonetworks', '-o', 'yaml').catch(String));
@@ -168,6 +169,16 @@ async function checkHistory(cluster: Cluster): Promise<void> {
   }
   console.log(`       ${latest} blocks, at most ${longestMs} ms apart`);
   assert.ok(longestMs < HALT_MS, 'the chain halted');
+}
+
+async function checkTreasury(cluster: Cluster): Promise<void> {
+  const encoded = await kubectl(cluster, 'get', 'secret', `${NAME}-treasury`, '--output=jsonpath={.data.key\\.json}');
+  const file = join(cluster.directory, 'treasury.json');
+  writeFileSync(file, Buffer.from(encoded, 'base64'), { mode: 0o600 });
+  const [node, address] = [client(cluster), 'ab'.repeat(20)];
+  const { code, stderr } = await potoroo('account', 'send', file, address, '1000000', '--node', node.url, '--wait');
+  assert.equal(code, 0, stderr);
+  assert.equal(await node.balance(address), 1_000_000n);
 }
 
 /** The new resource is created at once, while the pods of the old one are still terminating. */
