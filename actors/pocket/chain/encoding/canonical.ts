@@ -7,6 +7,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { isSparse } from './density.ts';
 import { equalBytes } from './hex.ts';
 import { readCanonical } from './wire-reader.ts';
 import { writeCanonical } from './wire-writer.ts';
@@ -40,6 +41,8 @@ export interface Format<D extends DescMessage> {
   prefix: CodePrefix;
   /** Longer input is refused before it is parsed. */
   maxBytes: number;
+  /** Set for large input whose lists have no other limit before it is decoded: see `isSparse`. */
+  mustBeSparse?: boolean;
 }
 
 /** The canonical encoding of a message: fields in numeric order, defaults omitted. */
@@ -68,6 +71,9 @@ export function decodeCanonical<D extends DescMessage>(
       bytes: input.length,
       max_bytes: maxBytes,
     });
+  }
+  if (format.mustBeSparse && !isSparse(schema, input)) {
+    throw new CodedError(`${prefix}_MALFORMED`, `not a ${name}: it is malformed, or has too many entries for its size`);
   }
   // A plain Uint8Array even where the input is a Buffer.
   const bytes = inPlace ? input : new Uint8Array(input);

@@ -62,7 +62,7 @@ export function pack<D extends DescMessage>(schema: D, message: Parameters<typeo
 export function unpack<D extends DescMessage>(schema: D, packed: Packed | undefined): MessageShape<D> | null {
   if (packed?.typeUrl !== typeUrlOf(schema)) return null;
   const format = { schema, name: schema.name, prefix: 'TX' as const, maxBytes: MAX_IBC_TRANSACTION_BYTES };
-  return nullIfInvalid(() => decodeCanonical(format, packed.value, true));
+  return nullIfInvalid(() => decodeCanonical({ ...format, mustBeSparse: true }, packed.value, true));
 }
 
 /** The same encoding serves Potoroo and Cosmos chains. Only the latter need the message's `signer`. */

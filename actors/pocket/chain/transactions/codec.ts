@@ -2,7 +2,7 @@ import type { DescMessage, MessageInitShape, MessageShape } from '@bufbuild/prot
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { MAX_AMOUNT, parseAmount } from '../encoding/amounts.ts';
-import { decodeCanonical, encodeCanonical } from '../encoding/canonical.ts';
+import { decodeCanonical, encodeCanonical, type Format } from '../encoding/canonical.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import type { ChainErrorCode } from '../errors.ts';
 import type { ClaimId } from '../state/claim.ts';
@@ -20,13 +20,13 @@ export function codec<M extends Message, D extends DescMessage>(
   type: M['type'],
   schema: D,
   rest: {
-    maxBytes?: number;
+    limits?: Pick<Format<D>, 'maxBytes' | 'mustBeSparse'>;
     wire(message: M): MessageInitShape<D>;
     read(wire: MessageShape<D>): Omit<M, 'type'>;
     check(message: M): void;
   },
 ): Codec<M> {
-  const format = { schema, name: type, prefix: 'TX' as const, maxBytes: rest.maxBytes ?? MAX_TRANSACTION_BYTES };
+  const format = { schema, name: type, prefix: 'TX' as const, maxBytes: MAX_TRANSACTION_BYTES, ...rest.limits };
   return {
     encode: (message) => encodeCanonical(schema, rest.wire(message)),
     decode(bytes) {

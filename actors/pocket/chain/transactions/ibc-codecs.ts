@@ -14,7 +14,7 @@ const MAX_RECEIVER_BYTES = 2_048;
 const MAX_MEMO_BYTES = 8_192;
 
 const ibc = codec<MessageIbc, typeof MessageIbcSchema>('utility.MessageIbc', MessageIbcSchema, {
-  maxBytes: MAX_IBC_TRANSACTION_BYTES,
+  limits: { maxBytes: MAX_IBC_TRANSACTION_BYTES, mustBeSparse: true },
   wire: ({ messages, signer }) => ({ messages: messages.map(packIbcMessage), signer }),
   read({ messages, signer }) {
     checkCount(messages);

@@ -64,7 +64,8 @@ export function decodeSignBytes(bytes: Uint8Array): UnsignedTransaction {
 
 function decodeFields(bytes: Uint8Array, inPlace: boolean): Transaction {
   const maxBytes = maxTransactionBytes(bytes);
-  const wire = decodeCanonical({ ...TRANSACTION, maxBytes }, bytes, inPlace);
+  const mustBeSparse = maxBytes > MAX_TRANSACTION_BYTES;
+  const wire = decodeCanonical({ ...TRANSACTION, maxBytes, mustBeSparse }, bytes, inPlace);
   const typeUrl = wire.msg?.typeUrl ?? '';
   const type = typeUrl.startsWith(TYPE_URL_PREFIX) ? typeUrl.slice(TYPE_URL_PREFIX.length) : '';
   const message = decodeMessage(type, wire.msg?.value ?? new Uint8Array());

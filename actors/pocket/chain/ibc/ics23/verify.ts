@@ -13,6 +13,7 @@ const MERKLE_PROOF: Format<typeof MerkleProofSchema> = {
   name: 'Merkle proof',
   prefix: 'PROOF',
   maxBytes: Number.POSITIVE_INFINITY,
+  mustBeSparse: true,
 };
 
 /** The name of a store (the commitment prefix), and a key in it. */
