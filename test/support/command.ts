@@ -34,12 +34,14 @@ export interface Outcome {
 
 /** Runs the command line to its end. A signal counts as no exit code. */
 export function potoroo(...parameters: string[]): Promise<Outcome> {
+  return potorooWithin(COMMAND_LIMIT_MS, parameters);
+}
+
+/** The same for a command that may take longer. */
+export function potorooWithin(limitMs: number, parameters: readonly string[]): Promise<Outcome> {
   return new Promise((resolve) => {
-    const child = execFile(
-      process.execPath,
-      [BIN, ...parameters],
-      { timeout: COMMAND_LIMIT_MS },
-      (_error, stdout, stderr) => resolve({ code: child.exitCode, stdout, stderr }),
+    const child = execFile(process.execPath, [BIN, ...parameters], { timeout: limitMs }, (_error, stdout, stderr) =>
+      resolve({ code: child.exitCode, stdout, stderr }),
     );
     child.stdin?.end();
   });

@@ -26,6 +26,8 @@ export interface CosmosTransfer {
 /** A running chain with ibc-go. Its user and the relayers' keys each have 10^12 `stake` and `uatom`. */
 export interface CosmosPeer {
   readonly url: string;
+  /** The release of ibc-go that the program reports. */
+  readonly release: string;
   /** The user's address. */
   readonly address: string;
   /** Signs with the user's key. */
@@ -50,7 +52,7 @@ export async function startCosmosPeer(
   const exited = once(child, 'exit');
   const [line] = await Promise.race([once(createInterface(child.stdout), 'line'), exited]);
   if (typeof line !== 'string') throw new Error(`${program} exited with ${line}`);
-  const { rpc: url } = JSON.parse(line) as { rpc: string };
+  const { rpc: url, ibc_go: release } = JSON.parse(line) as { rpc: string; ibc_go: string };
 
   const chains = { peer: { type: 'cosmos', url, key_file: 'unused', gas_price: '0stake', max_gas: 1e9 } };
   const config = ibcRelayerConfigSchema.parse({ chains }).chains.peer as CosmosChainConfig;
@@ -61,6 +63,7 @@ export async function startCosmosPeer(
   await poll(async () => (await chain.head()).height > 1n || undefined, 120_000);
   return {
     url,
+    release,
     address,
     chain,
     async transfer(...transfers) {

@@ -1,0 +1,63 @@
+/** `npm run test:ibc -- [scenario …]`. See ../README.md. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { step } from '../../kubernetes/harness/step.ts';
+import { buildProgram, findMissing } from './programs.ts';
+import { auditWorld } from './scenarios/audit.ts';
+import { testFalseCheckpoints } from './scenarios/false-checkpoints.ts';
+import { testGeneratedProofs } from './scenarios/proofs.ts';
+import { testRecovery } from './scenarios/recovery.ts';
+import { testThirdChain } from './scenarios/third-chain.ts';
+import { testTransfers } from './scenarios/transfers.ts';
+import { testValidatorChange } from './scenarios/validator-change.ts';
+import { testWrongPackets } from './scenarios/wrong-packets.ts';
+import { type World, withWorld } from './world.ts';
+
+/** They share one set of chains, and run in this order. The last one leaves the links frozen. */
+const SCENARIOS: Record<string, (world: World) => Promise<void>> = {
+  transfers: testTransfers,
+  'wrong-packets': testWrongPackets,
+  'third-chain': testThirdChain,
+  recovery: testRecovery,
+  'validator-change': testValidatorChange,
+  'false-checkpoints': testFalseCheckpoints,
+};
+const NAMES = ['proofs', ...Object.keys(SCENARIOS)];
+
+const chosen = process.argv.length > 2 ? process.argv.slice(2) : NAMES;
+const unknown = chosen.filter((name) => !NAMES.includes(name));
+const problems = [...unknown.map((name) => `${name} is not one of ${NAMES.join(', ')}.`), ...findMissing()];
+if (problems.length > 0) {
+  console.error(['Cannot run the test:', ...problems].join('\n  '));
+  process.exit(2);
+}
+
+const failed: string[] = [];
+/** A failure does not stop the other scenarios. */
+async function attempt(name: string, run: () => Promise<void>): Promise<void> {
+  await run().catch((error: unknown) => {
+    failed.push(name);
+    console.error(error);
+  });
+}
+
+// Exit handlers stop the nodes and the Cosmos chains.
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+
+const checker = buildProgram('ics23check');
+if (chosen.includes('proofs')) await attempt('proofs', () => testGeneratedProofs(checker));
+
+const scenarios = Object.entries(SCENARIOS).filter(([name]) => chosen.includes(name));
+if (scenarios.length > 0) {
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-ibc-cosmos-'));
+  console.log(`The logs are in ${directory}, which is removed if the test passes.`);
+  const runAll = async (world: World): Promise<void> => {
+    for (const [name, run] of scenarios) await attempt(name, () => run(world));
+    await attempt('audit', () => auditWorld(world, checker));
+  };
+  await attempt('setup', () => step('start, run and stop the chains', () => withWorld(directory, runAll)));
+  if (failed.length === 0) rmSync(directory, { recursive: true, force: true });
+}
+console.log(failed.length === 0 ? 'All passed.' : `Failed: ${failed.join(', ')}.`);
+process.exit(failed.length === 0 ? 0 : 1);

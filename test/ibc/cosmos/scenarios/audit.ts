@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { STORE } from '../../../../actors/pocket/chain/ibc/testing/provable-state.ts';
+import { step } from '../../../kubernetes/harness/step.ts';
+import { PotorooNode } from '../../support/potoroo-node.ts';
+import { cli } from '../cli.ts';
+import { assertVerdicts, type Claim, falsify } from '../ics23.ts';
+import { outbound } from '../leg.ts';
+import { stepWithEach, type World } from '../world.ts';
+
+/** A request proves 64 keys, and each present key comes with an absent one. */
+const KEYS_PER_REQUEST = 32;
+
+/** Checks the state that the scenarios have left. */
+export async function auditWorld(world: World, checker: string): Promise<void> {
+  const { localnet, url, layout } = world.network;
+  const node = new PotorooNode(url);
+  const [entries, summary] = await Promise.all([node.entries(''), node.summary()]).finally(() => node.close());
+
+  await step(`ics23/go accepts the node's proofs of its ${entries.size} keys, and of as many absent ones`, async () => {
+    const { links, potoroo } = world.pairs[0]!;
+    const chain = links[0].from(potoroo.user).from.client.host;
+    for (const remaining = [...entries.keys()]; remaining.length > 0; ) {
+      const keys = remaining.splice(0, KEYS_PER_REQUEST).flatMap((key) => [key, `${key}/absent`]);
+      const { signedHeader, values } = await chain.prove(keys);
+      const root = signedHeader.header.appHash;
+      const claims = values.map(
+        ({ value, proof }, i): Claim => ({ root, store: STORE, key: Buffer.from(keys[i]!), value, proof }),
+      );
+      assertVerdicts(checker, claims, true);
+      assertVerdicts(checker, falsify(claims), false);
+    }
+  });
+
+  await stepWithEach(world, 'the escrow of uPOKT equals the vouchers for it', async ({ links, potoroo }) => {
+    for (const link of links) {
+      const { from, to, sent, received } = outbound(link.from(potoroo.user));
+      const escrow = summary.escrows.find((one) => one.channel_id === from.channel && one.denom === sent.denom);
+      assert.equal(BigInt(escrow?.amount ?? 0), await to.user.balance(received.denom));
+    }
+  });
+
+  await step('no packet is open, all nodes agree, none has crashed, and db check passes', async () => {
+    assert.deepEqual(summary.packets, []);
+    const { equal, difference } = await localnet.verify(0, []);
+    assert.ok(equal, String(difference));
+    await localnet.countRestarts();
+    assert.deepEqual([localnet.nodeRestarts, localnet.actorRestarts], [0, 0]);
+    await cli('db', 'check', '--home', layout.home(1));
+  });
+}

@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import { fromBinary } from '@bufbuild/protobuf';
+import { validatorSet } from '../../../../actors/pocket/chain/consensus/validators.ts';
+import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
+import {
+  type Header,
+  SignedHeaderSchema,
+  ValidatorSetSchema,
+} from '../../../../actors/pocket/chain/gen/ibc/cometbft_pb.ts';
+import {
+  checkpointSet,
+  encodeCheckpointSet,
+  encodeSignedHeader,
+} from '../../../../actors/pocket/chain/ibc/checkpoint.ts';
+import { checkpointSignBytes } from '../../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
+import { cometHeaderHash } from '../../../../actors/pocket/chain/ibc/tendermint/hashes.ts';
+import { clientStatus } from '../../../../actors/pocket/ibc-relayer/core/client.ts';
+import type { LoadedKey } from '../../../../actors/pocket/keys/keystore.ts';
+import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { step } from '../../../kubernetes/harness/step.ts';
+import { until } from '../../../support/command.ts';
+import { PATIENCE_MS } from '../cli.ts';
+import { outbound, send } from '../leg.ts';
+import type { Route } from '../link.ts';
+import type { Network } from '../network.ts';
+import { storedHeights, submitUpdate } from '../updates.ts';
+import type { World } from '../world.ts';
+
+const FORGERS = [1, 2];
+const HONEST = 3;
+
+/** One link at a time, because each false checkpoint must cause its own slash. */
+export async function testFalseCheckpoints({ network, pairs }: World): Promise<void> {
+  for (const { name, links, cosmos } of pairs) {
+    await step(`${name}: the relayer freezes a client that took a false checkpoint, and its signers are slashed`, () =>
+      expose(network, links[0].from(cosmos.user), false),
+    );
+    await step(`${name}: a second checkpoint of one height freezes the client, and its signers are slashed`, () =>
+      expose(network, links[1].from(cosmos.user), true),
+    );
+  }
+}
+
+/** @param route from the Cosmos chain @param isTruthFirst whether the client gets the true checkpoint before the false one */
+async function expose(network: Network, route: Route, isTruthFirst: boolean): Promise<void> {
+  const { link, from } = route;
+  const { client } = from;
+  const readStakes = () =>
+    Promise.all([...FORGERS, HONEST].map(async (n) => (await network.validator(n)).stakedAmount));
+  const before = await readStakes();
+  const view = await client.load();
+  const findTruth = async () => {
+    const newest = await client.source.latestHeader();
+    return newest.header.height > view.latest.height + 1n && newest;
+  };
+  const truth = await until('a new checkpoint', findTruth, PATIENCE_MS);
+  if (isTruthFirst) await client.host.submit(await client.updatesTo(view, truth));
+
+  // At the client's first height the forgers had most of the stake, even if they have unstaked since.
+  const [first] = await storedHeights(client);
+  await submitUpdate(
+    client,
+    first!,
+    forge(truth.header, await Promise.all(FORGERS.map((n) => network.validatorKey(n)))),
+  );
+  assert.equal(clientStatus(await client.load()), isTruthFirst ? 'frozen' : 'active');
+
+  await link.withRelayer(async () => {
+    await until('the client is frozen', async () => clientStatus(await client.load()) === 'frozen', PATIENCE_MS);
+    const areSlashed = async () => (await readStakes()).every((stake, i) => i >= FORGERS.length || stake < before[i]!);
+    await until('the signers are slashed', areSlashed, PATIENCE_MS);
+  });
+  const percent = BigInt((await network.client.params()).get('double_sign_burn_percentage')!);
+  const expected = before.map((stake, i) => (i < FORGERS.length ? stake - (stake * percent) / 100n : stake));
+  assert.deepEqual(await readStakes(), expected);
+  assert.equal(await link.clientStatus(from), 'frozen');
+  await assert.rejects(send(outbound(route), 1n), /Frozen/);
+}
+
+/** A checkpoint with another state hash, in which the signers are the only validators. */
+function forge(truth: Header, signers: readonly LoadedKey[]) {
+  const members = signers.map(({ address, seed }) => ({
+    address: fromHex(address),
+    publicKey: publicKeyOf(seed),
+    power: 1n,
+    serviceUrl: '',
+  }));
+  const validators = checkpointSet(validatorSet(members));
+  const header = {
+    ...truth,
+    appHash: sha256(truth.appHash),
+    validatorsHash: validators.hash,
+    nextValidatorsHash: validators.hash,
+  };
+  const { seconds, nanos } = truth.time!;
+  const blockId = { headerHash: cometHeaderHash(header), partCount: 1, partsHash: truth.dataHash };
+  const content = { height: truth.height, round: 0, ...blockId, seconds, nanos };
+  const signBytes = checkpointSignBytes(truth.chainId, content);
+  const signatures = new Map(signers.map(({ address, seed }) => [address, sign(seed, signBytes)]));
+  const signed = encodeSignedHeader({ header, content, signBytes, validators, nextValidators: validators }, signatures);
+  return {
+    signedHeader: fromBinary(SignedHeaderSchema, signed),
+    validatorSet: fromBinary(ValidatorSetSchema, encodeCheckpointSet(validators)),
+  };
+}

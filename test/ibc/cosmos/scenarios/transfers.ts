@@ -1,0 +1,35 @@
+import { deliver, homebound, type Leg, outbound, SHORT_TIMEOUT_MS, send, watchBalances } from '../leg.ts';
+import { type Pair, stepWithEach, type World } from '../world.ts';
+
+/** Go escapes some of these characters in JSON, and JavaScript does not. */
+const MEMO = '{"note":"<a> & \\"b\\" ü \u2028 🦘"}';
+
+export async function testTransfers(world: World): Promise<void> {
+  await stepWithEach(world, 'uPOKT and uatom arrive as vouchers', async (pair) => {
+    for (const leg of legsOf(pair)) await deliver(leg, 1_000n, { memo: MEMO });
+  });
+  await stepWithEach(world, 'errors and timeouts refund tokens and vouchers, in both directions', async (pair) => {
+    for (const leg of legsOf(pair)) await refund([leg, homebound(leg)]);
+  });
+  await stepWithEach(world, 'the vouchers return as uPOKT and uatom', async (pair) => {
+    for (const leg of legsOf(pair)) await deliver(homebound(leg), 1_000n);
+  });
+}
+
+/** Each token uses one of the two links, so both links carry packets in both directions. */
+function legsOf({ links, potoroo, cosmos }: Pair): Leg[] {
+  return [outbound(links[0].from(potoroo.user)), outbound(links[1].from(cosmos.user))];
+}
+
+/** @param legs both directions of one link */
+async function refund(legs: readonly [Leg, Leg]): Promise<void> {
+  // Each leg watches the same two balances, so one of them is enough.
+  const assertChanges = await watchBalances(legs[0]);
+  for (const leg of legs) {
+    await send(leg, 30n, { receiver: 'not an address' });
+    await send(leg, 4n, { timeoutMs: SHORT_TIMEOUT_MS });
+  }
+  await assertChanges(-34n, -34n);
+  await legs[0].link.relay({ received: 2, acknowledged: 2, timed_out: 2 });
+  await assertChanges(0n, 0n);
+}

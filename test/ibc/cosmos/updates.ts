@@ -1,0 +1,23 @@
+import { create, type MessageInitShape } from '@bufbuild/protobuf';
+import { MsgUpdateClientSchema } from '../../../actors/pocket/chain/gen/ibc/client_pb.ts';
+import { HeaderSchema } from '../../../actors/pocket/chain/gen/ibc/tendermint_pb.ts';
+import { pack } from '../../../actors/pocket/chain/ibc/messages.ts';
+import { heightOf } from '../../../actors/pocket/chain/ibc/tendermint/height.ts';
+import type { LightClient } from '../../../actors/pocket/ibc-relayer/light-client.ts';
+
+/** The heights that the client has stored, in ascending order. */
+export async function storedHeights({ host, id }: LightClient): Promise<bigint[]> {
+  const { items } = await host.consensusStates(id, null, 1_000);
+  return items.map(({ height }) => height).sort((a, b) => Number(a - b));
+}
+
+/** Submits one update without the relayer's own checks, so that only the host chain validates it. */
+export async function submitUpdate(
+  { host, source, id }: LightClient,
+  trusted: bigint,
+  header: Pick<MessageInitShape<typeof HeaderSchema>, 'signedHeader' | 'validatorSet'>,
+): Promise<void> {
+  const trustedHeight = heightOf((await source.head()).chainId, trusted);
+  const update = { ...header, trustedHeight, trustedValidators: await source.validators(trusted + 1n) };
+  await host.submit([create(MsgUpdateClientSchema, { clientId: id, clientMessage: pack(HeaderSchema, update) })]);
+}

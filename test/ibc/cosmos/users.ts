@@ -1,0 +1,43 @@
+import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import type { CosmosPeer, CosmosTransfer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import type { Network } from './network.ts';
+
+/** An account on either kind of chain. */
+export interface User {
+  readonly kind: 'potoroo' | 'cosmos';
+  /** The name of its chain in ibc.json. */
+  readonly chain: string;
+  readonly address: string;
+  /** The chain's own token. */
+  readonly token: string;
+  /** Includes the fees that the user has paid, so that only moved tokens change it. */
+  balance(denom: string): Promise<bigint>;
+  /** Resolves when the user's chain has committed the transfer. */
+  transfer(transfer: CosmosTransfer): Promise<void>;
+}
+
+export function potorooUser(network: Network, { address, path }: KeyInfo): User {
+  let fees = 0n;
+  return {
+    kind: 'potoroo',
+    chain: 'potoroo',
+    address,
+    token: NATIVE_DENOM,
+    async balance(denom) {
+      const balances = await network.client.tokenBalances(address);
+      return (balances.find((one) => one.denom === denom)?.amount ?? 0n) + (denom === NATIVE_DENOM ? fees : 0n);
+    },
+    async transfer({ channel, receiver, denom, amount, timeoutMs, memo }) {
+      const options = ['--denom', denom];
+      if (timeoutMs !== undefined) options.push('--timeout', `${timeoutMs / 1_000}s`);
+      if (memo !== undefined) options.push('--memo', memo);
+      const { fee } = await network.submit('ibc', 'transfer', path, channel, receiver, String(amount), ...options);
+      fees += BigInt(fee);
+    },
+  };
+}
+
+export function cosmosUser({ chain, address, balance, transfer }: CosmosPeer): User {
+  return { kind: 'cosmos', chain: chain.name, address, token: 'uatom', balance, transfer };
+}
