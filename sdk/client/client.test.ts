@@ -156,6 +156,10 @@ describe('requests', () => {
     await assert.rejects(history({ '': first, a: first }), { message: /same page/ });
     await assert.rejects(history({ '': { ...last, total_pages: 2 } }), { message: /no cursor/ });
     await assert.rejects(history({ '': { txs: [{}] } }), { code: 'NODE_ANSWER' });
+    const large = scriptedNode((_, { per_page }) =>
+      Number(per_page) > 30 ? { code: 'PAGE_TOO_LARGE', message: '' } : last,
+    );
+    assert.equal((await collect(large.history(other))).length, 1);
   });
 
   it('deliver each event of a subscription once, across a broken connection', async () => {

@@ -20,7 +20,7 @@ export const RPC_ERRORS = {
   SERVICE_UNKNOWN: 'Nobody has added a service with this ID, and no relays were paid for it recently (404).',
   PARAM_NOT_FOUND: 'The network has no governance parameter of this name (404).',
   PAGE_NOT_FOUND: 'The page number is past the last page (404).',
-  PAGE_TOO_LARGE: 'The transactions on the page exceed 32 MiB (400). Lower per_page.',
+  PAGE_TOO_LARGE: 'The IBC transactions on the page exceed 8 MB (400). A per_page of 30 always fits.',
   BODY_TOO_LARGE: 'The body exceeds the limit of the route (413). Send fewer transactions at once.',
   UNSUPPORTED_MEDIA_TYPE:
     'The content type is not application/json (415). Send the header content-type: application/json.',

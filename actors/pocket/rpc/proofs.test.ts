@@ -304,17 +304,28 @@ function paddedTransaction(size: number): Uint8Array {
   return build(size - (build(20_000).length - 20_000));
 }
 
-test('transactions of up to 262,144 bytes survive a restart while staged, and are read back by peers, SQL and the API', async () => {
-  const sizes = [32_766, MAX_IBC_TRANSACTION_BYTES, 32_767, 65_536];
-  const block = draft(await persistence.ask.tip({}), { payments: [{ to: address(2), balance: 1n, validUntil: 9n }] });
-  const large = sizes.map(paddedTransaction);
+/** Stages a block of these transactions and one transfer. */
+async function stageWith(large: Uint8Array[], outcomes: object[] = []) {
+  const tip = await persistence.ask.tip({});
+  const block = draft(tip, { payments: [{ to: address(2), balance: tip.height, validUntil: tip.height + 2n }] });
   const transactions = [...large, ...block.transactions];
   const { blockHash } = await persistence.ask.stage({
     ...block,
     header: encodeHeader({ ...decodeHeader(block.header), bodyRoot: bodyRoot(transactions) }),
     transactions,
-    receipts: [...large.map((bytes) => ({ ...indexEntry(bytes), code: 261, error: 'no client' })), ...block.receipts],
+    receipts: [
+      ...large.map((bytes, index) => ({ ...indexEntry(bytes), code: 0, error: '', ...outcomes[index] })),
+      ...block.receipts,
+    ],
   });
+  return { blockHash, transactions };
+}
+
+test('transactions of up to 262,144 bytes survive a restart while staged, and are read back by peers, SQL and the API', async () => {
+  const sizes = [32_766, MAX_IBC_TRANSACTION_BYTES, 32_767, 65_536];
+  const large = sizes.map(paddedTransaction);
+  const outcomes = [{ error: '07-tendermint-0 connection-0' }, { code: 261, error: 'no client' }];
+  const { blockHash, transactions } = await stageWith(large, outcomes);
   await persistence.stop();
   persistence = await startActor(server.url, { genesis, proofHeights: KEPT });
   await persistence.ask.commit({ blockHash, commitQc: qcOf(blockHash, HEIGHT + 1n) });
@@ -328,12 +339,33 @@ test('transactions of up to 262,144 bytes survive a restart while staged, and ar
   for (const found of [served, rows.map(({ bytes }) => bytes)]) {
     assert.deepEqual(
       found.map(({ length }) => length),
-      [...sizes, block.transactions[0]!.length],
+      [...sizes, transactions.at(-1)!.length],
     );
     assert.equal(toHex(bodyRoot(found)), toHex(bodyRoot(transactions)));
   }
-  assert.equal(rows[1]!.error, 'no client');
-  const { body } = await (await start()).post('/v1/query/tx', { hash: toHex(indexEntry(large[1]!).hash) });
+  assert.deepEqual(
+    rows.map(({ error }) => error),
+    ['', 'no client', '', '', ''],
+  );
+  const node = await start();
+  const { txs } = (await node.post('/v1/query/txs', { per_page: 5 })).body;
+  assert.deepEqual(txs.map(({ created }: { created?: string[] }) => created).reverse(), [
+    ['07-tendermint-0', 'connection-0'],
+    ...Array(4).fill(undefined),
+  ]);
+  const { body } = await node.post('/v1/query/tx', { hash: toHex(indexEntry(large[1]!).hash) });
   assert.deepEqual([body.index, body.result_code, body.signer_addr], [1, 261, someone]);
   assert.ok(toHex(large[1]!).includes(body.tx.txMsg.message.messages[0].value));
+});
+
+test('a page with more than 8 MB of IBC transactions is refused, and one of the default size never is', async () => {
+  const large = Array.from({ length: 30 }, (_, index) => paddedTransaction(MAX_IBC_TRANSACTION_BYTES - index - 1));
+  const { blockHash } = await stageWith(large);
+  await persistence.ask.commit({ blockHash, commitQc: qcOf(blockHash, HEIGHT + 2n) });
+  const node = await start();
+  const { status, body } = await node.post('/v1/query/txs', { per_page: 1_000 });
+  assert.deepEqual([status, body.code], [400, 'PAGE_TOO_LARGE']);
+  // The item after this page is the first one beyond the limit.
+  assert.equal((await node.post('/v1/query/txs', { per_page: 34 })).body.txs.length, 34);
+  assert.equal((await node.post('/v1/query/txs', { per_page: 35 })).body.code, 'PAGE_TOO_LARGE');
 });

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
+import { create } from '@bufbuild/protobuf';
 import { bodyRoot, decodeBlock, encodeBlock } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import { MsgUpdateClientSchema } from '../chain/gen/ibc/client_pb.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
-import { decodeTransaction, transactionHash } from '../chain/transactions/transaction.ts';
+import { decodeTransaction, signTransaction, transactionHash } from '../chain/transactions/transaction.ts';
 import { doubleSign } from './testing/chain.ts';
-import { genesisText, send, signedAgain, testKey } from './testing/fixtures.ts';
+import { genesisText, NETWORK, send, signedAgain, testKey } from './testing/fixtures.ts';
 import { World } from './testing/world.ts';
 
 const [alice, bob, carol, leader] = [1, 2, 3, 4].map(testKey) as [
@@ -603,5 +605,20 @@ test('out-of-range requests give coded errors', async () => {
     message: /certificate/,
   });
   await assert.rejects(w.submit(...Array.from({ length: 4_001 }, () => new Uint8Array())), { code: 'SUBMIT_TOO_MANY' });
+  await w.host.stop();
+});
+
+test('a page of the mempool holds at most 8 MB of IBC transactions', async () => {
+  const settings = { max_block_bytes: 2_000_000, protocol_version: 3, features: ['ibc'] };
+  const w = await world({}, genesisText([leader], [[alice, 10n ** 12n]], settings));
+  const clientMessage = { typeUrl: '/padding', value: new Uint8Array(260_000) };
+  const messages = [create(MsgUpdateClientSchema, { clientId: '07-tendermint-0', clientMessage })];
+  const message = { type: 'utility.MessageIbc' as const, messages, signer: alice.address };
+  for (let nonce = 0; nonce < 31; nonce++) {
+    const unsigned = { message, nonce: String(nonce), networkId: NETWORK, validUntilHeight: 9n };
+    assert.deepEqual(await w.submit(signTransaction(unsigned, alice.seed).bytes), [0]);
+  }
+  await assert.rejects(w.settle(w.utility.ask('pending', { page: 1, perPage: 31 })), { code: 'PAGE_TOO_LARGE' });
+  assert.equal((await w.settle(w.utility.ask('pending', { page: 1, perPage: 30 }))).transactions.length, 30);
   await w.host.stop();
 });

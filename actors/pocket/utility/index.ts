@@ -3,11 +3,13 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { toArrays } from '../../../wasm/slices.ts';
 import { splitByteList } from '../chain/encoding/byte-list.ts';
 import { hexHashes } from '../chain/encoding/hash-list.ts';
+import { checkPageSize } from '../chain/transactions/page-limit.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { type PersistenceProtocol, persistenceProtocol } from '../persistence/protocol.ts';
 import { BatchAdmitter } from './batch-admitter.ts';
 import { BlockExecutor } from './block-executor.ts';
 import type { UtilityStart } from './config.ts';
+import { ibcBytesOf } from './core/prepared-transaction.ts';
 import { ledgerRules } from './core/rules.ts';
 import { GossipIntake } from './gossip-intake.ts';
 import { Intake } from './intake.ts';
@@ -60,6 +62,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
             );
           }
           const entries = mempool.page((page - 1) * perPage, perPage);
+          checkPageSize(entries.reduce((sum, entry) => sum + ibcBytesOf(mempool.store.other(entry)), 0));
           const hashes = hexHashes(mempool.store.hashesOf(entries));
           const transactions = toArrays(splitByteList(mempool.store.toList(entries))).map(
             (bytes, index): PendingTransaction => ({ hash: hashes[index]!, bytes }),

@@ -122,6 +122,7 @@ test('every query of docs/operate/sql.md gives the right answer to the reader', 
   assert.deepEqual(answers, {
     'Which vouchers does an account hold?': [],
     'How many packets are open on each channel, and when does its client expire?': [],
+    'Which clients, channels or packets did a transaction create?': [],
     'How fast is the chain?': [`${BLOCKS} 0.50 0.50`],
     'Which block was the latest at a given time?': [`7 ${blockHashes[7]}`],
     'Who proposed the last 1,000 blocks?': [`${VALIDATOR.hex} ${BLOCKS}`],

@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { readCursorPage } from '../../../sdk/client/queries/paging.ts';
 import { NodeClient } from '../../client/node-client.ts';
 import { parseAddressArgument, resolveNodeUrl, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
@@ -113,7 +114,7 @@ async function list({ path, columns, rows }: History, address: string, flags: Fl
   let { cursor } = flags;
   try {
     do {
-      const page = await client.requestJson(path, { address, per_page: perPage, cursor }, pageSchema);
+      const page = await readCursorPage(client, path, { address, per_page: perPage, cursor }, pageSchema);
       const table = rows.safeParse(page).data;
       if (table === undefined || (cursor !== undefined && page.next_cursor === cursor)) {
         throw new CodedError('NODE_ANSWER', `${client.url}${path} returned an unexpected response`);

@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { CodedError } from '../../../runtime/errors.ts';
+import { SAFE_PAGE_ITEMS } from '../../../actors/pocket/chain/transactions/page-limit.ts';
+import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import type { Connection, RequestOptions } from '../http/connection.ts';
 import type { HistoryOptions } from './options.ts';
 
@@ -45,12 +46,28 @@ export async function* followCursor<T>(
 ): AsyncGenerator<T, void> {
   const schema = cursorPageSchema.and(z.object({ [field]: z.array(item) }));
   for (let cursor: string | undefined; ; ) {
-    const page = await node.requestJson(path, { ...body, cursor }, schema, options);
+    const page = await readCursorPage(node, path, { ...body, cursor }, schema, options);
     yield* page[field] as T[];
     if (page.next_cursor === undefined) return checkComplete(node, page, cursor === undefined, options);
     if (page.next_cursor === cursor)
       throw new CodedError('NODE_ANSWER', `${node.url}${path} returned the same page again`);
     cursor = page.next_cursor;
+  }
+}
+
+/** Reads one page of a list that is paged by cursor. It is shorter than requested if its transactions are very large. */
+export async function readCursorPage<T>(
+  node: Connection,
+  path: string,
+  body: object,
+  schema: z.ZodType<T>,
+  options?: RequestOptions,
+): Promise<T> {
+  try {
+    return await node.requestJson(path, body, schema, options);
+  } catch (error) {
+    if (!hasCode(error, 'PAGE_TOO_LARGE')) throw error;
+    return node.requestJson(path, { ...body, per_page: SAFE_PAGE_ITEMS }, schema, options);
   }
 }
 

@@ -13,7 +13,7 @@ export interface ReceiptRow {
   validUntilHeight: bigint;
   /** 0, or the code of the failed handler (the fee was kept). */
   code: number;
-  /** If `code` is 0, the IBC IDs that the transaction created, or else empty. Read it with `outcomeOf`. */
+  /** If `code` is 0, the IBC IDs that the transaction created, or else empty. The SQL interface separates the two. */
   error: string;
   signer: Uint8Array;
   /** Empty where the message has no recipient. */
@@ -47,11 +47,6 @@ const TRANSFER = 'utility.MessageSend';
 /** What a successful receipt has in place of an error. */
 export function formatCreated(ids: readonly string[]): string {
   return ids.join(' ');
-}
-
-/** A receipt's error and created IDs. They share a field, because a transaction never has both. */
-export function outcomeOf({ code, error }: Pick<ReceiptRow, 'code' | 'error'>): { error: string; created?: string[] } {
-  return code === 0 && error !== '' ? { error: '', created: error.split(' ') } : { error };
 }
 
 export function receiptCount({ hashes }: PackedReceipts): number {

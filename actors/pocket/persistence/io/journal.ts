@@ -6,6 +6,8 @@ import { byteaArray } from './sql/bytea.ts';
 
 /** The largest page of `journaled`. */
 const MAX_PAGE = 5_000;
+/** A page ends with the transaction that reaches this size. */
+const PAGE_BYTES = 8_000_000;
 
 export async function readJournal(
   sql: Sql,
@@ -13,7 +15,10 @@ export async function readJournal(
   limit: number,
 ): Promise<{ transactions: Uint8Array[]; last: bigint }> {
   const rows = await sql<{ id: bigint; bytes: Uint8Array }[]>`
-    select id, bytes from journal where id > ${after} order by id limit ${Math.min(limit, MAX_PAGE)}`;
+    select id, bytes from (
+      select id, bytes, sum(length(bytes)) over (order by id) - length(bytes) as bytes_before
+      from journal where id > ${after} order by id limit ${Math.min(limit, MAX_PAGE)}) page
+    where bytes_before < ${PAGE_BYTES} order by id`;
   return { transactions: rows.map(({ bytes }) => bytes), last: rows.at(-1)?.id ?? after };
 }
 

@@ -79,7 +79,7 @@ test('IBC transactions are rendered with their denom, their fee by size, and the
   assert.deepEqual(send.message, { from_addr: hex(20, '33'), to_addr: hex(20, '33'), voucher: { denom, amount: '5' } });
   const terms = { channel: 'channel-0', denom, receiver: 'r', memo: '' };
   const transfer = signed({ type: 'utility.MessageTransfer', from, amount: 5n, timeoutNs: 2n ** 63n, ...terms });
-  const { error, created, tx } = indexed(transfer, { error: 'channel-0/7' });
+  const { error, created, tx } = indexed(transfer, { created: ['channel-0/7'] });
   assert.deepEqual(
     [error, created, indexed(transfer, { code: 261, error: 'IBC_UNKNOWN: no' }).created],
     ['', ['channel-0/7'], undefined],

@@ -11,7 +11,6 @@ import type { Evidence, Statement } from '../../chain/transactions/evidence.ts';
 import { transactionFee } from '../../chain/transactions/fees.ts';
 import { isGovernanceMessage } from '../../chain/transactions/governance-messages.ts';
 import type { Message, MessageEditStake, MessageStake } from '../../chain/transactions/messages.ts';
-import { outcomeOf } from '../../chain/transactions/receipts.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
 import { renderGovernanceMessage } from './governance.ts';
 import { renderIbcMessage } from './ibc/messages.ts';
@@ -34,6 +33,8 @@ export interface IndexedTransaction {
   readonly bytes: Uint8Array;
   readonly code: number;
   readonly error: string;
+  /** The IBC IDs that it created, if any. */
+  readonly created?: string[];
   readonly signer: Uint8Array;
   readonly recipient: Uint8Array;
   readonly messageType: string;
@@ -219,7 +220,8 @@ export function renderIndexed(row: IndexedTransaction, fees: Fees): TxResponse {
     signer_addr: toHex(row.signer),
     recipient_addr: toHex(row.recipient),
     message_type: row.messageType,
-    ...outcomeOf(row),
+    error: row.error,
+    ...(row.created && { created: row.created }),
     tx: renderTransaction(row.bytes, { hash: toHex(row.hash), height: row.height, index: row.index }, fees),
   };
 }

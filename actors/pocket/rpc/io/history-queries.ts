@@ -1,12 +1,12 @@
-import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { checkPageSize, MAX_PAGE_IBC_BYTES } from '../../chain/transactions/page-limit.ts';
 import type { Position } from '../core/cursor.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
 import type { BalanceResponse, BlockLineResponse } from '../core/responses.ts';
 import { summarizeSigners } from '../core/signers.ts';
 import type { Database, Sql } from './database.ts';
-import { type TransactionRow, toIndexedTransaction, transactionColumns } from './transaction-queries.ts';
+import { isIbcRow, type TransactionRow, toIndexedTransaction, transactionColumns } from './transaction-queries.ts';
 
 /**
  * SQL for paginated history. It uses only the views and functions that persistence declares stable, as
@@ -15,8 +15,6 @@ import { type TransactionRow, toIndexedTransaction, transactionColumns } from '.
 
 /** Numbered pages stop after this many items. A cursor goes on. */
 const MAX_HISTORY = 10_000;
-/** The transactions on a page. Only a page of large IBC transactions can reach it, and could otherwise take 256 MiB. */
-const MAX_PAGE_BYTES = 32 * 1024 * 1024;
 const ANY_HEIGHT = 2n ** 63n - 1n;
 
 interface Page {
@@ -72,23 +70,28 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       return order === 'asc' ? lines : lines.reverse();
     },
 
-    /** A page of the latest transactions: those that an address sent or received, or all. */
+    /**
+     * A page of the latest transactions: those that an address sent or received, or all. It stops reading at the limit of bytes.
+     * @param page its last item only shows that more follow, and does not count towards that limit
+     * @throws PAGE_TOO_LARGE
+     */
     async transactions(address: string | null, page: Page): Promise<IndexedTransaction[]> {
       const rows = await database.query(
         'latest_txs',
-        (sql) => sql<TransactionRow[]>`
-        select ${transactionColumns(sql)} from (
-          select t.*, sum(length(t.bytes)) over (order by t.height desc, t.index desc) - length(t.bytes) as bytes_before
-          from (select * from ${latestPositions(sql, address, page)} offset ${page.offset}) l
-          cross join lateral (select ${transactionColumns(sql)} from transaction_at(l.height, l.index) offset 0) t) page
-        where bytes_before <= ${MAX_PAGE_BYTES} order by height desc, index desc`,
+        (sql) => sql<(TransactionRow & { ibc_bytes: number })[]>`
+        with recursive wanted as materialized (
+          select array_agg(height order by height desc, index desc) as heights,
+            array_agg(index order by height desc, index desc) as indexes
+          from (select * from ${latestPositions(sql, address, page)} offset ${page.offset}) l),
+        walk (n, ibc_bytes, found) as (
+          select 0, 0, null::v_transactions
+          union all
+          select n + 1, ibc_bytes + case when ${isIbcRow(sql)} then length(t.bytes) else 0 end, t::v_transactions
+          from walk, wanted, lateral (select * from transaction_at(heights[n + 1], indexes[n + 1]) offset 0) t
+          where n < cardinality(heights) and ibc_bytes <= ${MAX_PAGE_IBC_BYTES})
+        select ${transactionColumns(sql)}, ibc_bytes from (select n, ibc_bytes, (found).* from walk where n > 0) t order by n`,
       );
-      if (rows.reduce((sum, { bytes }) => sum + bytes.length, 0) > MAX_PAGE_BYTES) {
-        throw new CodedError(
-          'PAGE_TOO_LARGE',
-          `The transactions on this page exceed 32 MiB. Set per_page below ${rows.length - 1}.`,
-        );
-      }
+      checkPageSize(rows.slice(0, page.limit - 1).at(-1)?.ibc_bytes ?? 0);
       return rows.map(toIndexedTransaction);
     },
 

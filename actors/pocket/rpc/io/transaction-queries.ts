@@ -14,6 +14,8 @@ export interface TransactionRow {
   hash: string;
   code: number;
   error: string;
+  /** IDs separated by spaces. */
+  created: string | null;
   signer: string;
   recipient: string;
   message_type: string;
@@ -101,8 +103,15 @@ export function transactionQueries(database: Database, { prunedBelow }: HeightQu
   };
 }
 
+/** The condition that a transaction can be large, and can create IDs. */
+export function isIbcRow(sql: Sql) {
+  return sql`message_type in ('utility.MessageIbc', 'utility.MessageTransfer')`;
+}
+
 export function transactionColumns(sql: Sql) {
-  return sql`height, index, hash, code, error, signer, recipient, message_type, bytes`;
+  return sql`height, index, hash, code, error, signer, recipient, message_type, bytes,
+    case when ${isIbcRow(sql)}
+      then nullif(array_to_string(created_ids(height, index), ' '), '') end as created`;
 }
 
 export function toIndexedTransaction(row: TransactionRow): IndexedTransaction {
@@ -113,6 +122,7 @@ export function toIndexedTransaction(row: TransactionRow): IndexedTransaction {
     bytes: row.bytes,
     code: row.code,
     error: row.error,
+    ...(row.created !== null && { created: row.created.split(' ') }),
     signer: fromHex(row.signer),
     recipient: fromHex(row.recipient),
     messageType: row.message_type,

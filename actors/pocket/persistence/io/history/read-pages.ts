@@ -12,8 +12,8 @@ import type { Sql } from '../pool.ts';
 import type { Runner } from '../sql/statement.ts';
 import { BALANCE_PAGE, TRANSACTION_PAGE } from './write-pages.ts';
 
-/** Pages per query: usually one or two megabytes. */
-const BATCH_PAGES = 64;
+/** Pages per query: usually one or two megabytes. A page of IBC transactions can be as large as its block. */
+export const BATCH_PAGES = 64;
 const REMEMBERED_ROWS = 10_000;
 
 export interface StoredPage extends Page {

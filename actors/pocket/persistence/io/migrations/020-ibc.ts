@@ -5,6 +5,14 @@ import type { Migration } from './migration.ts';
 const SIZE = `case when n.place & 32767 < 32767 then n.place & 32767
       else integer_at(d.data, (n.place >> 16)::integer - 4, 4) end`;
 
+/** The columns of `v_transactions`. In a page, a successful transaction has its created IDs in place of an error. */
+const COLUMNS = `p.height, t.index, t.hash, t.code, case when t.code = 0 then '' else t.error end as error, t.signer, t.recipient,
+    t.message_type, t.valid_until_height, t.bytes`;
+
+/** The transaction `t` at the position that a function is given. */
+const AT_POSITION = `committed_page p cross join lateral (${transactionsIn('(select block_index % 128 as i) one', SIZE)}) t
+  where p.height = block_height and p.kind = 0 and p.page = block_index / 128 and block_index >= 0 and require_block(block_height)`;
+
 /** The condition that a key has a prefix, as a range of the index. No key has a character above `~`. */
 const startsWith = (key: string, prefix: string) => `${key} >= ${prefix} and ${key} < ${prefix} || chr(127)`;
 
@@ -157,13 +165,16 @@ create or replace function fees_at(at bigint) returns table (name text, value te
 end;
 
 create or replace view v_transactions as
-  select p.height, t.* from committed_page p cross join lateral (${transactionsIn('generate_series(0, 127) i', SIZE)}) t
+  select ${COLUMNS} from committed_page p cross join lateral (${transactionsIn('generate_series(0, 127) i', SIZE)}) t
   where p.kind = 0;
 
 create or replace function transaction_at(block_height bigint, block_index integer) returns setof v_transactions
   language sql stable begin atomic
-  select p.height, t.* from committed_page p cross join lateral (${transactionsIn('(select block_index % 128 as i) one', SIZE)}) t
-  where p.height = block_height and p.kind = 0 and p.page = block_index / 128 and block_index >= 0 and require_block(block_height);
+  select ${COLUMNS} from ${AT_POSITION};
+end;
+
+create function created_ids(block_height bigint, block_index integer) returns text[] language sql stable begin atomic
+  select string_to_array(case when t.code = 0 then t.error else '' end, ' ') from ${AT_POSITION};
 end;
 
 create or replace function latest_unaddressed(most bigint) returns table (height bigint, index integer)

@@ -7,6 +7,7 @@ import { type BlockRow, findBlockFaults, isIndexed, type StoredHeader, tryDecode
 import type { StateTries } from '../../core/tries.ts';
 import { findIbcCheckpointFaults } from '../checkpoints/check.ts';
 import type { Transaction } from '../database.ts';
+import { BATCH_PAGES } from '../history/read-pages.ts';
 import { hasSoundIbcKeys } from '../ibc/ibc-rows.ts';
 import { readExtent } from '../read-chain.ts';
 import { decodeBlockPages, findCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
@@ -66,6 +67,7 @@ export async function checkChain(
     tx,
     'block_page',
     `select height, kind, page, items, data from committed_page where height > ${stateFrom} order by height, kind, page`,
+    BATCH_PAGES,
   );
   const index = new IndexCheck(stateFrom, latest);
   const state = await StateReplay.open(tx, stateFrom);

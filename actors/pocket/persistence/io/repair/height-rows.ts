@@ -7,12 +7,14 @@ const SLICE_ROWS = 500;
 export class HeightRows<Row extends { readonly height: bigint }> {
   readonly #tx: Transaction;
   readonly #cursor: string;
+  readonly #sliceRows: number;
   #rows: readonly Row[] = [];
   #at = 0;
 
-  private constructor(tx: Transaction, cursor: string) {
+  private constructor(tx: Transaction, cursor: string, sliceRows: number) {
     this.#tx = tx;
     this.#cursor = cursor;
+    this.#sliceRows = sliceRows;
   }
 
   /** @param query ordered by height; the cursor is named after the table */
@@ -20,16 +22,17 @@ export class HeightRows<Row extends { readonly height: bigint }> {
     tx: Transaction,
     table: string,
     query: string,
+    sliceRows = SLICE_ROWS,
   ): Promise<HeightRows<Row>> {
     const cursor = `by_height_${table}`;
     await tx().unsafe(`declare ${cursor} no scroll cursor for ${query}`);
-    return new HeightRows(tx, cursor);
+    return new HeightRows(tx, cursor, sliceRows);
   }
 
   /** Height of the next row; null at the end. */
   async next(): Promise<bigint | null> {
     if (this.#at === this.#rows.length) {
-      this.#rows = await this.#tx().unsafe<Row[]>(`fetch ${SLICE_ROWS} from ${this.#cursor}`);
+      this.#rows = await this.#tx().unsafe<Row[]>(`fetch ${this.#sliceRows} from ${this.#cursor}`);
       this.#at = 0;
     }
     return this.#rows[this.#at]?.height ?? null;

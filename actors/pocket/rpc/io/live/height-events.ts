@@ -1,7 +1,6 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { voucherOf } from '../../../chain/transactions/messages.ts';
-import { outcomeOf } from '../../../chain/transactions/receipts.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { cached } from '../../core/cached.ts';
 import type { BlockEvent, LiveEvent, TransactionEvent, ValidatorsEvent } from '../../core/live/events.ts';
@@ -103,6 +102,7 @@ function transactionEvent(row: IndexedTransaction): TransactionEvent {
     amount: 'amount' in message && voucher === null ? message.amount.toString() : null,
     ...(voucher && { voucher: { denom: voucher.denom, amount: voucher.amount.toString() } }),
     code: row.code,
-    ...outcomeOf(row),
+    error: row.error,
+    ...(row.created && { created: row.created }),
   };
 }

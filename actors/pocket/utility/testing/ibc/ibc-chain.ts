@@ -14,7 +14,6 @@ import { provableState } from '../../../chain/ibc/testing/provable-state.ts';
 import { decodeTokenAmount } from '../../../chain/ibc/values.ts';
 import { testHeader } from '../../../chain/testing/fixtures.ts';
 import { type Message, signerOf } from '../../../chain/transactions/messages.ts';
-import { outcomeOf } from '../../../chain/transactions/receipts.ts';
 import { IbcState } from '../../../persistence/core/ibc/ibc-state.ts';
 import type { ChangeSet, IbcRequest } from '../../../persistence/protocol.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
@@ -111,11 +110,11 @@ export class IbcChain extends TestChain {
   do(...messages: Message[]): string[] {
     const transactions = messages.map((message) => this.signed(message));
     this.timestamp_ms = this.clock.nowMs;
-    const outcomes = this.next({ transactions }).map(outcomeOf);
+    const receipts = this.next({ transactions });
     this.clock.nowMs = this.timestamp_ms;
     this.blocks.push({ timestamp_ms: this.timestamp_ms, transactions: transactions.map(({ bytes }) => bytes) });
-    this.created = outcomes.flatMap(({ created = [] }) => created);
-    return outcomes.map(({ error }) => error.split(':')[0] || 'ok');
+    this.created = receipts.flatMap(({ code, error }) => (code === 0 && error !== '' ? error.split(' ') : []));
+    return receipts.map(({ code, error }) => (code === 0 ? 'ok' : error.split(':')[0]!));
   }
 
   /** Commits one MessageIbc of RELAYER. */
