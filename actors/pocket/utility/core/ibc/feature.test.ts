@@ -51,7 +51,7 @@ function assertOff(chain: IbcChain): void {
 /** Submits messages of accounts that hold 100 vouchers. Returns the mempool, and `ok` or the error code of each. */
 function admit(chain: IbcChain, messages: Message[], balance = FUNDS) {
   const { rules, height } = chain;
-  const mempool = new Mempool({ max_transactions: 99, max_bytes: 9_000_000, max_per_sender: 99 }, rules.networkId);
+  const mempool = new Mempool({ max_transactions: 99, max_bytes: 2_400_000, max_per_sender: 99 }, rules.networkId);
   const admission = new Admission(
     batchOf(
       messages.map((one) => chain.signed(one)),
@@ -140,13 +140,16 @@ test('a genesis file has the IBC parameters only with the feature, and an export
   }
 });
 
-test('IBC transactions above ibc_bytes_per_block make a block invalid, and wait for the next proposal', () => {
+test('IBC transactions above ibc_bytes_per_block make a block invalid, and wait in a part of the mempool', () => {
   const large = ibcOf([{ ...a.connectionConfirm(), proofAck: new Uint8Array(200_000) }]);
   const transactions = [large, large, large].map((message) => a.chain.signed(message));
   assert.throws(() => a.chain.execute({ transactions }), { code: 'BLOCK_TOO_LARGE' });
   assert.equal(a.chain.execute({ transactions: transactions.slice(1) }).result.receipts.length, 2);
-  const { mempool } = admit(a.chain, [large, large, large, SEND, a.transferOf()]);
-  assert.deepEqual(mempool.candidates(LIMITS), [0, 1, 3, 4]);
+  const { mempool, codes } = admit(a.chain, [large, large, a.transferOf(), large, large, SEND]);
+  assert.deepEqual(codes, ['ok', 'ok', 'ok', 'ok', 'MEMPOOL_FULL', 'ok']);
+  assert.deepEqual(mempool.candidates(LIMITS), [0, 1, 2, 4]);
+  mempool.drop(mempool.page(0, 1));
+  mempool.checkRoom(batchOf([transactions[0]!], a.chain.rules.networkId), 0);
 });
 
 test('the mempool counts what pending transfers spend, in uPOKT and in vouchers', () => {

@@ -8,7 +8,7 @@ import { AMOUNT_BYTES, amountAt, setAmount } from '../../../chain/state/balance-
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import { type BlockLimits, BlockSpace } from '../block-space.ts';
-import { getFalseVote, type PreparedTransaction } from '../prepared-transaction.ts';
+import { getFalseVote, ibcBytesOf, type PreparedTransaction } from '../prepared-transaction.ts';
 import { type FilledSlots, hasSlot } from '../slots.ts';
 import { type Entry, EntryStore } from './entry-store.ts';
 import { PendingVouchers } from './pending-vouchers.ts';
@@ -25,6 +25,9 @@ export interface MempoolLimits {
 /** Above CROWDED, unfunded transactions are evicted until the mempool is down to ROOMY. */
 const CROWDED = 0.9;
 const ROOMY = 0.75;
+
+/** IBC transactions leave slowly, because blocks have little room for them. A backlog must not keep out other transactions. */
+const IBC_SHARE = 0.25;
 
 /** One error serves all refusals, because an overloaded node makes thousands a second. */
 const FULL = new CodedError('MEMPOOL_FULL', 'The mempool is full. Retry in a few seconds.');
@@ -43,6 +46,8 @@ export class Mempool {
   readonly #senders = new Senders();
   readonly #slots = new SlotIndex();
   readonly #vouchers = new PendingVouchers();
+  /** The size of the transactions that count against `ibc_bytes_per_block`. */
+  #ibcBytes = 0;
   /** ABSENT for evidence. */
   #senderOf = new Int32Array();
   /** Amount plus fee, as an AmountList. */
@@ -127,6 +132,7 @@ export class Mempool {
     }
     const { max_transactions, max_bytes, max_per_sender } = this.#limits;
     if (this.#sharedCount >= max_transactions || this.#sharedBytes + batch.lengthOf(index) > max_bytes) throw FULL;
+    if (ibcBytesOf(other) > 0 && this.#ibcBytes >= IBC_SHARE * max_bytes) throw FULL;
     const sender = this.#senders.find(batch.parties, index * PARTIES_BYTES);
     if (this.#senders.countOf(sender) >= max_per_sender) throw senderLimit(batch.decode(index).sender, max_per_sender);
   }
@@ -148,6 +154,7 @@ export class Mempool {
     }
     if (other !== null && hasSlot(other)) this.#slots.add(other, entry);
     if (other !== null) this.#vouchers.count(other, 1n);
+    this.#ibcBytes += ibcBytesOf(other);
     const lastHeight = batch.lastHeights[index]!;
     if (lastHeight > 0) this.#firstExpiry = Math.min(this.#firstExpiry, lastHeight);
     this.#senderOf[entry] = sender;
@@ -321,6 +328,7 @@ export class Mempool {
     if (sender !== ABSENT) this.#senders.remove(sender, amountAt(this.#costs, entry * AMOUNT_BYTES), isClaim(other));
     if (other !== null && hasSlot(other)) this.#slots.remove(other);
     if (other !== null) this.#vouchers.count(other, -1n);
+    this.#ibcBytes -= ibcBytesOf(other);
     if (this.isJournaled(entry)) this.#journaledCount--;
     this.#store.remove(entry);
   }
