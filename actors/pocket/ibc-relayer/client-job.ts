@@ -15,6 +15,9 @@ const MAX_LOOKUPS = 3;
 /** A block cannot hold more large updates. */
 const MAX_SUSPECTS = 8;
 
+/** An endpoint that hides the updates of an idle client gets at most this many paid for in a trusting period. */
+const MAX_REFRESHES = 30n;
+
 interface Conflict {
   readonly stored: StoredState;
   /** The true header that contradicts it. */
@@ -29,6 +32,7 @@ export class ClientJob implements Job {
   /** The client that the fields below describe. A recovery replaces it. */
   #id = '';
   #cursor: string | null = null;
+  #nextRefreshMs = 0;
   /** By height: `true` if the state matches the true header, else the number of failed lookups. */
   readonly #compared = new Map<bigint, true | number>();
   /** The false heights, and `frozen`, for which evidence was submitted. */
@@ -52,14 +56,17 @@ export class ClientJob implements Job {
     const conflict = await this.#findConflict(view, newest);
     if (conflict !== null && (await this.#resolve(view, conflict))) return 'worked';
     this.#client.requireActive(view);
-    if (!needsRefresh(view) || newest.header.height <= view.latest.height) return 'idle';
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (!needsRefresh(view) || newest.header.height <= view.latest.height || nowMs < this.#nextRefreshMs) return 'idle';
     await this.#client.submit(await this.#client.updatesTo(view, newest));
+    this.#nextRefreshMs = nowMs + Number(toNs(view.state.trustingPeriod) / MAX_REFRESHES / NS_PER_MS);
     this.#parts.log.info({ ...this.subject, height: String(newest.header.height) }, 'updated an idle client');
     return 'idle';
   }
 
   #reset(id: string): void {
     this.#id = id;
+    this.#nextRefreshMs = 0;
     this.#cursor = null;
     this.#compared.clear();
     this.#reported.clear();

@@ -39,6 +39,7 @@ export async function completeLink(start: Link, chains: ChainSource, options: Li
   const lacking = (['a', 'b'] as const).filter((side) => link[side].client === undefined);
   const periods = await Promise.all(lacking.map((side) => periodsFor(hosts[opposite(side)], options.trustingPeriodNs)));
   for (const [i, side] of lacking.entries()) {
+    options.report(`creating a client of ${hosts[opposite(side)].name} on ${hosts[side].name}`);
     record(side, 'client', await createClient(hosts[side], hosts[opposite(side)], periods[i]!));
   }
 

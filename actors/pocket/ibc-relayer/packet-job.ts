@@ -14,10 +14,12 @@ import { splitIntoTransactions } from './core/transactions.ts';
 import { type Job, type JobParts, type Outcome, reportFailure } from './job.ts';
 import type { LightClient } from './light-client.ts';
 
-/** The open packets that one round looks at. The next round takes the next page, so none is starved. */
-const PAGE = 500;
-/** On a Cosmos chain each lookup is a request. Two full batches. */
-const LOOKUPS_PER_ROUND = 126;
+/** The open packets that one round looks at: two full batches. The next round takes the next page, so none is starved. */
+const PAGE = 126;
+/** On a Cosmos chain each lookup is a search. Beyond this, the oldest packet is forgotten and looked up again. */
+const MAX_CACHED_PACKETS = 1_000;
+/** One packet can cause these for its whole batch. */
+const PROOF_FAILURES = ['IBC_PROOF_INVALID', 'HTTP_TOO_LARGE'];
 /** Every ICS-20 chain writes this for a success, which saves a search. */
 const SUCCESS = encodeAck(null);
 
@@ -41,8 +43,7 @@ export class PacketJob implements Job {
   readonly #parts: JobParts;
   readonly #isBacklogOnly: boolean;
   readonly #failures = new Failures();
-  /** The packets of the latest page. */
-  #packets = new Map<bigint, Packet>();
+  readonly #packets = new Map<bigint, Packet>();
   #cursor: string | null = null;
   /** What the pages of the current pass have shown so far. */
   #pass = { open: 0, stuck: 0, newest: 0n };
@@ -112,29 +113,34 @@ export class PacketJob implements Job {
   /** The packets behind the commitments. One that cannot be found, or does not match, is looked up again later. */
   async #findPackets(commitments: readonly Commitment[]): Promise<Packet[]> {
     const nowMs = this.#parts.clock.monotonicMs();
-    const hashes = new Map(commitments.map(({ sequence, hash }) => [sequence, hash]));
-    const unknown = [...hashes.keys()].filter((sequence) => !this.#packets.has(sequence));
-    const due = unknown.filter((sequence) => this.#failures.isDue(`find/${sequence}`, nowMs));
-    this.#pass.stuck += unknown.filter((sequence) => this.#failures.isStuck(`find/${sequence}`)).length;
-    const wanted = due.sort((a, b) => Number(a - b)).slice(0, LOOKUPS_PER_ROUND);
-    const found = wanted.length === 0 ? [] : await this.#from.client.host.packets(this.#from.channel, wanted);
-
-    const kept = [...this.#packets.values(), ...found].filter((packet) => {
-      const hash = hashes.get(packet.sequence);
-      return hash !== undefined && this.#hasOwnEnds(packet) && equalBytes(hash, packetCommitment(packet));
-    });
-    this.#packets = new Map(kept.map((packet) => [packet.sequence, packet]));
-    this.#postponeLookups(
-      wanted.filter((sequence) => !this.#packets.has(sequence)),
-      nowMs,
-    );
-    return [...this.#packets.values()];
+    const cached = ({ sequence, hash }: Commitment): Packet[] => {
+      const packet = this.#packets.get(sequence);
+      return packet !== undefined && equalBytes(hash, packetCommitment(packet)) ? [packet] : [];
+    };
+    const unknown = commitments.filter((commitment) => cached(commitment).length === 0);
+    this.#pass.stuck += unknown.filter(({ sequence }) => this.#failures.isStuck(lookupKey(sequence))).length;
+    const wanted = unknown.filter(({ sequence }) => this.#failures.isDue(lookupKey(sequence), nowMs));
+    if (wanted.length > 0) {
+      const found = await this.#from.client.host.packets(
+        this.#from.channel,
+        wanted.map(({ sequence }) => sequence),
+      );
+      for (const packet of found) if (this.#hasOwnEnds(packet)) this.#packets.set(packet.sequence, packet);
+      const missing = wanted.filter((commitment) => cached(commitment).length === 0);
+      this.#postponeLookups(
+        missing.map(({ sequence }) => sequence),
+        nowMs,
+      );
+    }
+    const packets = commitments.flatMap(cached);
+    for (const sequence of [...this.#packets.keys()].slice(0, -MAX_CACHED_PACKETS)) this.#packets.delete(sequence);
+    return packets;
   }
 
   #postponeLookups(sequences: readonly bigint[], nowMs: number): void {
-    for (const sequence of sequences) this.#failures.record([`find/${sequence}`], nowMs);
+    for (const sequence of sequences) this.#failures.record([lookupKey(sequence)], nowMs);
     // A first miss is normal: a node indexes a block after it commits it, and another relayer may have finished the packet.
-    const missing = sequences.filter((sequence) => this.#failures.isStuck(`find/${sequence}`));
+    const missing = sequences.filter((sequence) => this.#failures.isStuck(lookupKey(sequence)));
     if (missing.length === 0) return;
     const error = new CodedError('IBC_PACKET_UNAVAILABLE', `The node of ${this.subject.chain} lacks these packets.`);
     reportFailure(this.#parts, this, error, toLogFields(missing.map(String)));
@@ -155,7 +161,12 @@ export class PacketJob implements Job {
   /** Proves a batch at the latest header, and sends it to the client's host behind the update to that header. */
   async #deliver(client: LightClient, batch: readonly Task[]): Promise<boolean> {
     const view = await client.loadActive();
-    const { signedHeader, values } = await client.prove(batch.map(keyToProve));
+    const proofs = await client.prove(batch.map(keyToProve)).catch((error: unknown) => {
+      if (!PROOF_FAILURES.some((code) => hasCode(error, code))) throw error;
+      this.#fail(batch, error);
+    });
+    if (proofs === undefined) return false;
+    const { signedHeader, values } = proofs;
     const items: Item[] = [];
     for (const [i, task] of batch.entries()) {
       const message = await this.#toMessage(task, values[i]!, signedHeader.header);
@@ -175,7 +186,7 @@ export class PacketJob implements Job {
         // The remaining transactions may depend on an update in this one.
         return hasWorked;
       }
-      this.#count(tasks);
+      this.#finish(tasks);
       hasWorked ||= tasks.length > 0;
     }
     return hasWorked;
@@ -207,12 +218,18 @@ export class PacketJob implements Job {
     reportFailure(this.#parts, this, error, toLogFields(tasks.map(taskKey)));
   }
 
-  #count(tasks: readonly Task[]): void {
+  #finish(tasks: readonly Task[]): void {
     if (tasks.length === 0) return;
+    // If an endpoint keeps showing these tasks as undone, each repeat costs a fee. So a repeat backs off like a failure.
+    for (const task of tasks) this.#failures.record([taskKey(task)], this.#parts.clock.monotonicMs());
     const labels = { chain: this.subject.chain, channel: this.subject.id };
     for (const { action } of tasks) this.#parts.metrics.packets.inc({ ...labels, action });
     this.#parts.log.info({ ...labels, ...toLogFields(tasks.map(taskKey)) }, 'relayed');
   }
+}
+
+function lookupKey(sequence: bigint): string {
+  return `find/${sequence}`;
 }
 
 function toLogFields(packets: readonly string[]): object {

@@ -114,7 +114,7 @@ test('two relayers deliver each transfer once, and refund errors and timeouts', 
   assert.doesNotMatch(await metrics(), /failures_total\{/);
 });
 
-test('a packet that always fails, and one that the endpoint alters, hold up no other', async () => {
+test('packets that always fail, are altered or cannot be proven hold up no other', async () => {
   const { a, b, relayer, metrics } = await linked();
   const [submit, packets] = [b.submit.bind(b), a.packets.bind(a)];
   b.submit = async (messages) => {
@@ -125,14 +125,24 @@ test('a packet that always fails, and one that the endpoint alters, hold up no o
     (await packets(...request)).map((packet) =>
       packet.sequence === 3n ? { ...packet, timeoutTimestamp: 1n } : packet,
     );
-  send(a, times(6));
+  const prove = a.prove.bind(a);
+  a.prove = (keys) => prove(keys.map((key) => key.replace(/\/4$/, '/1')));
+  send(a, times(7));
   assert.deepEqual(await relayer().runOnce(), [{ chain: 'a-1', id: 'channel-0' }]);
   assert.deepEqual(
     (await a.commitments('channel-0', null, 9)).items.map(({ sequence }) => sequence),
-    [2n, 3n],
+    [2n, 3n, 4n],
   );
   assert.equal(b.ledger.vouchers(BOB, VOUCHER), 4n);
   assert.match(await metrics(), /code="IBC_PACKET_UNAVAILABLE"/);
+});
+
+test('an endpoint that hides receipts cannot make the relayer pay without end', async () => {
+  const { a, b, relayer } = await linked();
+  b.received = async () => new Set();
+  send(a, times(1));
+  assert.deepEqual(await relayer().runOnce(), [{ chain: 'a-1', id: 'channel-0' }]);
+  assert.equal(b.sent.length, 3);
 });
 
 test('a running relayer outlives a failing endpoint, and pays for no header that the validators did not sign', async () => {

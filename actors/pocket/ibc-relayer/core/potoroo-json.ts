@@ -1,6 +1,8 @@
 /** Schemas for the parts of a Potoroo node's responses that the relayer reads. */
 import * as z from 'zod';
+import { MAX_IBC_TRANSACTION_BYTES } from '../../chain/encoding/sizes.ts';
 import { SignedHeaderSchema } from '../../chain/gen/ibc/cometbft_pb.ts';
+import { IBC_KEY } from '../../chain/ibc/entries.ts';
 import { ID_FORMATS } from '../config.ts';
 import type { CommittedHeader, CreatedIds, Proofs } from './chain.ts';
 import { decodeResponse, hexBytes, invalidResponse, parsedWith, uint64 } from './untrusted.ts';
@@ -31,7 +33,8 @@ export const proofs = z
   .object({ checkpoint, proofs: z.array(z.object({ value: hexBytes.nullable(), proof: hexBytes })) })
   .transform((response): Proofs => ({ signedHeader: response.checkpoint, values: response.proofs }));
 
-const entry = z.object({ key: z.string(), value: hexBytes, height: z.int() });
+const storedValue = hexBytes.refine(({ length }) => length <= MAX_IBC_TRANSACTION_BYTES);
+const entry = z.object({ key: z.string().regex(IBC_KEY), value: storedValue, height: z.int() });
 export type Entry = z.infer<typeof entry>;
 
 export const statePage = z.object({ entries: z.array(entry), next_cursor: z.string().nullish() });

@@ -12,6 +12,8 @@ import { invalidResponse, quote } from '../core/untrusted.ts';
 
 /** A transaction of 1 MB has events of several times its size. */
 const MAX_RESPONSE_BYTES = 16 * 2 ** 20;
+/** A proof has a few KB, and those of a whole batch are in memory together. */
+const MAX_PROOF_BYTES = 2 ** 20;
 const CONNECTIONS = 4;
 /** Includes the wait for a connection behind the 63 proofs of a batch. */
 const TIMEOUT_MS = 30_000;
@@ -31,13 +33,14 @@ export class CometRpc {
     this.#http = new HttpClient(url, { connections: CONNECTIONS, maxBytes: MAX_RESPONSE_BYTES });
   }
 
-  async call<T>(method: string, params: object, schema: z.ZodType<T>): Promise<T> {
+  async call<T>(method: string, params: object, schema: z.ZodType<T>, maxBytes = MAX_RESPONSE_BYTES): Promise<T> {
     const { status, body } = await this.#http.call({
       method: 'POST',
       path: '/',
       headers: ['content-type', 'application/json'],
       body: Buffer.from(JSON.stringify({ jsonrpc: '2.0', id: 1, method, params })),
       timeoutMs: TIMEOUT_MS,
+      maxBytes,
     });
     const { result, error } = parseEnvelope(body) ?? {};
     if (error !== undefined) {
@@ -52,8 +55,14 @@ export class CometRpc {
 
   /** @param provenAt asks for a proof in the state after this height. Without it, the latest state is read. */
   query(path: string, data: Uint8Array, provenAt?: bigint): Promise<AbciResponse> {
-    const proof = provenAt === undefined ? {} : { height: String(provenAt), prove: true };
-    return this.call('abci_query', { path, data: toHex(data), ...proof }, abciQueryResult);
+    const params = { path, data: toHex(data) };
+    if (provenAt === undefined) return this.call('abci_query', params, abciQueryResult);
+    return this.call(
+      'abci_query',
+      { ...params, height: String(provenAt), prove: true },
+      abciQueryResult,
+      MAX_PROOF_BYTES,
+    );
   }
 
   /** The oldest transactions that meet all conditions. The values must contain no quotes. */

@@ -158,7 +158,10 @@ export class CosmosChain implements Chain {
         if (hasCode(error, 'HTTP_TOO_LARGE')) return [];
         throw error;
       });
-      const packets = transactions.flatMap(({ events }) => sentPackets(events, channel));
+      // A larger packet would not fit into the transaction that acknowledges it.
+      const packets = transactions
+        .flatMap(({ events }) => sentPackets(events, channel))
+        .filter(({ data }) => data.length <= this.limits.maxBytes);
       for (const packet of packets) if (sequences.includes(packet.sequence)) found.set(packet.sequence, packet);
     }
     return [...found.values()];
