@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError } from 'commander';
-import { NATIVE_DENOM, VOUCHER_DENOM } from '../../actors/pocket/chain/ibc/packet.ts';
+import { NATIVE_DENOM, normalizeDenom, VOUCHER_DENOM } from '../../actors/pocket/chain/ibc/packet.ts';
 
 /** Adds --denom, which accepts a token's name in any letter case. */
 export function withDenom(command: Command): Command {
@@ -8,8 +8,7 @@ export function withDenom(command: Command): Command {
 }
 
 function parseDenom(text: string): string {
-  if (text.toLowerCase() === NATIVE_DENOM) return NATIVE_DENOM;
-  const voucher = text.toUpperCase().replace(/^IBC\//, 'ibc/');
-  if (VOUCHER_DENOM.test(voucher)) return voucher;
+  const denom = normalizeDenom(text);
+  if (denom === NATIVE_DENOM || VOUCHER_DENOM.test(denom)) return denom;
   throw new InvalidArgumentError('Expected upokt, or ibc/ and 64 hex digits.');
 }

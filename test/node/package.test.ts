@@ -267,7 +267,11 @@ potoroo() { if [ "$2" = sign ]; then command potoroo "$@" --yes --dir localnet 2
       const at = { height: last!.height };
       const amount = await client.balance(address, at);
       assert.deepEqual((await client.balanceHistory(address).next()).value, { ...at, amount });
-      assert.deepEqual(await client.tokenBalances(address, at), [{ denom: 'upokt', path: 'upokt', amount }]);
+      assert.deepEqual((await client.tokenBalances(address, at).next()).value, {
+        denom: 'upokt',
+        path: 'upokt',
+        amount,
+      });
       assert.deepEqual((await client.blockTransactions(at))[last!.index], last);
       const { message } = decodeTransaction((await client.block(at)).transactions[last!.index]!);
       assert.equal(await client.fee(message), last!.fee);

@@ -1,7 +1,8 @@
 import { Command } from 'commander';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { withDenom } from '../../client/denom.ts';
 import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
@@ -33,16 +34,11 @@ Examples:
 }
 
 async function send(from: string, to: string, amount: string, flags: SubmitFlags & { denom?: string }): Promise<void> {
-  const [recipient, tokens] = [parseAddressArgument(to), parseAmount(amount)];
-  const { denom = NATIVE_DENOM } = flags;
-  await submitMessage(from, flags, (key) => {
-    const fields = { from: fromHex(key.address), to: recipient, amount: tokens };
-    const parties = { from: key.address, to: toHex(recipient) };
-    return denom === NATIVE_DENOM
-      ? { message: { type: 'utility.MessageSend', ...fields }, shown: { ...parties, amount: tokens } }
-      : {
-          message: { type: 'utility.MessageVoucherSend', ...fields, denom },
-          shown: { ...parties, amount: tokens, denom },
-        };
-  });
+  const recipient = parseAddressArgument(to);
+  const isVoucher = flags.denom !== undefined && flags.denom !== NATIVE_DENOM;
+  const tokens = { amount: parseAmount(amount), ...(isVoucher && { denom: flags.denom }) };
+  await submitMessage(from, flags, (key) => ({
+    message: messages.send({ from: key.address, to: recipient, ...tokens }),
+    shown: { from: key.address, to: toHex(recipient), ...tokens },
+  }));
 }

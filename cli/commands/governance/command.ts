@@ -1,10 +1,11 @@
 import { Argument, Command } from 'commander';
 import * as z from 'zod';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { sessionStartFrom } from '../../../actors/pocket/chain/governance/conditions.ts';
 import { normalizeParamValue } from '../../../actors/pocket/chain/governance/param-value.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
+import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
@@ -44,7 +45,7 @@ function changeParameterCommand(): Command {
     .action((wanted: string, name: string, text: string, flags: SubmitFlags) => {
       const value = normalizeParamValue(name, text.trim());
       return submitMessage(wanted, flags, (key) => ({
-        message: { type: 'utility.MessageChangeParameter', name, value, signer: fromHex(key.address) },
+        message: messages.changeParameter({ name, value, signer: key.address }),
         shown: { name, value },
       }));
     });
@@ -66,7 +67,7 @@ function upgradeCommand(): Command {
           note(`This node lacks protocol version ${version}. Every node that does will stop before block ${height}.`);
         }
         return {
-          message: { type: 'utility.MessageUpgrade', version, height, signer: fromHex(key.address) },
+          message: messages.upgrade({ version, height, signer: key.address }),
           shown: { version, activation_height: height },
         };
       });
@@ -89,7 +90,7 @@ function featureCommand(): Command {
           note(`This release lacks the feature ${name}. Every node that does will stop before block ${height}.`);
         }
         return {
-          message: { type: 'utility.MessageFeature', name, enabled, height, signer: fromHex(key.address) },
+          message: messages.feature({ name, enabled, height, signer: key.address }),
           shown: { name, enabled, activation_height: height },
         };
       });
@@ -143,8 +144,9 @@ function spend(
   flags: SubmitFlags,
   order: { action: 'send' | 'burn'; to: Uint8Array; amount: bigint },
 ): Promise<void> {
+  const build = order.action === 'send' ? messages.daoSend : messages.daoBurn;
   return submitMessage(wanted, flags, (key) => ({
-    message: { type: 'utility.MessageDaoTreasury', ...order, signer: fromHex(key.address) },
+    message: build({ ...order, signer: key.address }),
     shown: { ...order, to: toHex(order.to) },
   }));
 }

@@ -6,15 +6,14 @@ import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { MsgRecoverClientSchema } from '../../../actors/pocket/chain/gen/ibc/client_pb.ts';
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
+import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { withDenom } from '../../client/denom.ts';
 import { queryNode } from '../../client/query-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { parseDuration } from '../peer/duration.ts';
 import { parseChannelId, parseClientId } from './options.ts';
-
-/** Long enough for a relayer's restart, and short enough to wait for a refund. */
-const DEFAULT_TIMEOUT_MS = 600_000;
 
 interface TransferFlags extends SubmitFlags {
   denom?: string;
@@ -47,13 +46,13 @@ Examples:
 `,
     )
     .action(async (from: string, channel: string, receiver: string, amountText: string, flags: TransferFlags) => {
-      const { denom = NATIVE_DENOM, timeout = DEFAULT_TIMEOUT_MS, memo = '' } = flags;
+      const { denom = NATIVE_DENOM, timeout = DEFAULT_TRANSFER_TIMEOUT_MS, memo = '' } = flags;
       const fields = { channel, receiver, denom, amount: parseAmount(amountText) };
       await submitMessage(from, flags, ({ address }) => {
-        const timeoutNs = BigInt(Date.now() + timeout) * NS_PER_MS;
+        const timeoutMs = Date.now() + timeout;
         return {
-          message: { type: 'utility.MessageTransfer', from: fromHex(address), ...fields, timeoutNs, memo },
-          shown: { from: address, ...fields, timeout_ns: String(timeoutNs) },
+          message: messages.ibcTransfer({ from: address, ...fields, timeout: new Date(timeoutMs), memo }),
+          shown: { from: address, ...fields, timeout_ns: String(BigInt(timeoutMs) * NS_PER_MS) },
         };
       });
     });

@@ -1,11 +1,11 @@
 import { Command } from 'commander';
 import * as z from 'zod';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { findPricesProblem } from '../../../actors/pocket/chain/relays/price.ts';
 import { MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/relays/relay.ts';
 import { type PricesJson, parsePricesJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { isServiceName, SERVICE_NAME_FIX } from '../../../actors/pocket/chain/state/service.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
@@ -146,12 +146,6 @@ function checkOffer(offer: Offer): Offer {
 
 function buildMessage(offer: Offer, owner: string) {
   const { id, name } = offer;
-  const message = {
-    type: 'utility.MessageService',
-    id,
-    name,
-    ...parsePricesJson(offer),
-    signer: fromHex(owner),
-  } as const;
+  const message = messages.service({ id, name, ...parsePricesJson(offer), signer: owner });
   return { message, shown: { ...offer, owner } };
 }

@@ -1,11 +1,20 @@
 import { Command } from 'commander';
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
-import { actorOptions, GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
+import { GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
+import { addressOfKey } from '../../../sdk/client/signer.ts';
+import {
+  stake as buildStake,
+  delegate,
+  editStake,
+  pause,
+  undelegate,
+  unpause,
+  unstake,
+} from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { hasDefaultHome, parseAddressArgument } from '../../client/resolve-node.ts';
 import type { Sender } from '../../client/sender.ts';
@@ -156,7 +165,7 @@ Examples:
 }
 
 async function stake(
-  { name, type, reached }: ActorType,
+  { name, reached }: ActorType,
   wanted: string,
   { amount, chains, url }: { amount: string; chains: string[]; url: string | undefined },
   flags: StakeFlags,
@@ -173,16 +182,13 @@ async function stake(
   const isOfHome = name === VALIDATOR.name && operator === null && (url === undefined || flags.home !== undefined);
   const own = isOfHome ? await readHomeValidatorKey(flags.home) : null;
   await submitMessage(wanted, flags, (key) => {
-    const signer = fromHex(key.address);
-    const publicKey = fromHex(operator ?? (own ?? key).publicKey);
-    const message: Message = {
-      type: 'utility.MessageStake',
-      ...{ actorType: type, publicKey, chains, amount: staked, serviceUrl, signer },
-      output: output ?? signer,
-      ...actorOptions({ geoZone }),
+    const signer = key.address;
+    const publicKey = operator ?? (own ?? key).publicKey;
+    const fields = { signer, output: output === null ? signer : toHex(output), amount: staked };
+    return {
+      message: buildStake({ actorType: name, publicKey, chains, serviceUrl, geoZone, ...fields }),
+      shown: { [name]: addressOfKey(publicKey), ...fields },
     };
-    const shown = { [name]: toHex(addressOf(publicKey)), signer: key.address };
-    return { message, shown: { ...shown, output: toHex(message.output), amount: staked } };
   });
 }
 
@@ -209,7 +215,7 @@ async function actorMeant(
 }
 
 function editCommand(kind: ActorType): Command {
-  const { name, type, hasChains, reached } = kind;
+  const { name, hasChains, reached } = kind;
   const [chains, url] = examplesOf(kind);
   const replaced = [...(hasChains ? ['chains'] : []), ...(reached === null ? [] : ['URL'])].join(' and ');
   const command = withActor(kind, new Command('edit'))
@@ -231,23 +237,21 @@ function editCommand(kind: ActorType): Command {
       const newZone = parseGeoZone(flags.geoZone);
       await order(kind, wanted!, flags, async (address, signer, client) => {
         const geoZone = newZone ?? (hasChains ? (await client.actor(name, address))?.geoZone : undefined);
-        return {
-          type: 'utility.MessageEditStake',
-          ...{ actorType: type, address, chains: served, amount: staked, serviceUrl, signer },
-          ...actorOptions({ geoZone }),
-        };
+        return editStake({
+          actorType: name,
+          address,
+          chains: served,
+          amount: staked,
+          serviceUrl,
+          signer,
+          geoZone,
+        });
       });
     });
 }
 
-const ORDERS = {
-  unstake: 'utility.MessageUnstake',
-  pause: 'utility.MessagePause',
-  unpause: 'utility.MessageUnpause',
-} as const;
-
-function orderCommand(kind: ActorType, verb: keyof typeof ORDERS, description: string): Command {
-  const { name, type } = kind;
+function orderCommand(kind: ActorType, verb: 'unstake' | 'pause' | 'unpause', description: string): Command {
+  const { name } = kind;
   return withActor(kind, new Command(verb))
     .description(description)
     .argument('<key>', KEY)
@@ -260,7 +264,9 @@ Examples:
 `,
     )
     .action((wanted: string, flags: OrderFlags) =>
-      order(kind, wanted, flags, (address, signer) => ({ type: ORDERS[verb], actorType: type, address, signer })),
+      order(kind, wanted, flags, (address, signer) =>
+        ({ unstake, pause, unpause })[verb]({ actorType: name, address, signer }),
+      ),
     );
 }
 
@@ -272,8 +278,9 @@ function gatewayCommand(verb: 'delegate' | 'undelegate', description: string): C
     .addHelpText('after', `\nExample:\n  $ potoroo application ${verb} alice ${EXAMPLE_ADDRESS} --wait\n`)
     .action((wanted: string, given: string, flags: OrderFlags) => {
       const gateway = parseAddressArgument(given);
-      const type = verb === 'delegate' ? 'utility.MessageDelegate' : 'utility.MessageUndelegate';
-      return order(APPLICATION, wanted, flags, (application, signer) => ({ type, application, gateway, signer }));
+      return order(APPLICATION, wanted, flags, (application, signer) =>
+        ({ delegate, undelegate })[verb]({ application, gateway, signer }),
+      );
     });
 }
 

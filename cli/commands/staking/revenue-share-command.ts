@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { findSharesProblem, type RevenueShare, sharesJson } from '../../../actors/pocket/chain/state/actor-options.ts';
+import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { usageError } from '../../terminal/terminal.ts';
@@ -39,7 +40,7 @@ Examples:
         const signer = fromHex(key.address);
         const servicer = named ?? signer;
         const shown = { servicer: toHex(servicer), signer: key.address, revenue_shares: sharesJson(shares) };
-        return { message: { type: 'utility.MessageRevenueShare', servicer, shares, signer }, shown };
+        return { message: messages.revenueShare({ servicer, shares, signer }), shown };
       });
     });
 }

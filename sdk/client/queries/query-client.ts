@@ -74,13 +74,11 @@ export class QueryClient extends Connection {
     return this.requestJson('/v1/query/account', body, schemas.balance, options);
   }
 
-  /** The balance in uPOKT, followed by those of the account's IBC vouchers. */
-  async tokenBalances(address: Hex, options?: QueryOptions): Promise<TokenBalance[]> {
+  /** The balance in uPOKT, followed by those of the account's IBC vouchers. Anyone can send it any number of kinds. */
+  async *tokenBalances(address: Hex, options?: QueryOptions): AsyncGenerator<TokenBalance, void> {
     const body = { address: toAddress(address), height: await this.#fixedHeight(options) };
     const route = { path: '/v1/query/token_balances', body, field: 'balances', item: schemas.tokenBalance };
-    const balances: TokenBalance[] = [];
-    for await (const balance of followCursor(this, route, options)) balances.push(balance);
-    return balances;
+    yield* followCursor(this, route, options);
   }
 
   /** Every transaction that an address signed or received, newest first. */

@@ -1,7 +1,9 @@
 import { unpackIbcMessage } from '../../../actors/pocket/chain/ibc/messages.ts';
-import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import { NATIVE_DENOM, normalizeDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
+import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import type { MethodUnits } from '../../../actors/pocket/chain/relays/price.ts';
 import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
+import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';
 import {
   checkMessage,
   decodeMessage,
@@ -17,9 +19,6 @@ import type { ActorType } from '../queries/types.ts';
  * Builders of messages. They take addresses as hex or bytes, and amounts as bigint in uPOKT. They run the checks that need no state,
  * and throw ARGUMENT_INVALID, ADDRESS_INVALID or the TX_* code that a node would return.
  */
-
-/** Time for a relayer to restart. */
-const IBC_TIMEOUT_MS = 600_000;
 
 interface Signed {
   /** The address that signs the transaction and pays its fee. */
@@ -62,7 +61,7 @@ interface OnReport extends OnSession {
 
 /** Transfers funds between two accounts. `denom` is `upokt`, the default, or the name of an IBC voucher, which makes it a MessageVoucherSend. */
 export function send(fields: { from: Hex; to: Hex; amount: bigint; denom?: string }): Message {
-  const denom = normalizeDenom(fields.denom);
+  const denom = normalizeDenom(String(fields.denom ?? NATIVE_DENOM));
   const terms = { from: address(fields.from), to: address(fields.to), amount: big('amount', fields.amount) };
   if (denom === NATIVE_DENOM) return checked({ type: 'utility.MessageSend', ...terms });
   return checked({ type: 'utility.MessageVoucherSend', ...terms, denom });
@@ -81,7 +80,7 @@ export function ibcTransfer(fields: {
   timeout?: Date;
   memo?: string;
 }): Message {
-  const { channel, receiver, memo = '', timeout = new Date(Date.now() + IBC_TIMEOUT_MS) } = fields;
+  const { channel, receiver, memo = '', timeout = new Date(Date.now() + DEFAULT_TRANSFER_TIMEOUT_MS) } = fields;
   checkArgument(timeout instanceof Date && timeout.getTime() > 0, 'timeout', 'a Date');
   return checked({
     type: 'utility.MessageTransfer',
@@ -89,8 +88,8 @@ export function ibcTransfer(fields: {
     channel,
     receiver,
     amount: big('amount', fields.amount),
-    denom: normalizeDenom(fields.denom),
-    timeoutNs: BigInt(timeout.getTime()) * 1_000_000n,
+    denom: normalizeDenom(String(fields.denom ?? NATIVE_DENOM)),
+    timeoutNs: BigInt(timeout.getTime()) * NS_PER_MS,
     memo,
   });
 }
@@ -288,12 +287,6 @@ function sessionFields({ servicer, application, service, sessionHeight, signer }
     service,
     sessionHeight: big('sessionHeight', sessionHeight),
   };
-}
-
-/** Accepts any letter case. */
-function normalizeDenom(denom = NATIVE_DENOM): string {
-  const lower = String(denom).toLowerCase();
-  return lower.startsWith('ibc/') ? `ibc/${lower.slice('ibc/'.length).toUpperCase()}` : lower;
 }
 
 function typeNumber(type: ActorType): number {

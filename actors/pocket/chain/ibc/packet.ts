@@ -15,6 +15,11 @@ export const ICS20_VERSION = 'ics20-1';
 export const NATIVE_DENOM = 'upokt';
 /** The name of every other token. */
 export const VOUCHER_DENOM = /^ibc\/[0-9A-F]{64}$/;
+
+/** Corrects the letter case of a token's name. It does not check the name. */
+export function normalizeDenom(text: string): string {
+  return text.toLowerCase() === NATIVE_DENOM ? NATIVE_DENOM : text.toUpperCase().replace(/^IBC\//, 'ibc/');
+}
 /** About 40 hops. */
 const MAX_PATH_BYTES = 1_024;
 

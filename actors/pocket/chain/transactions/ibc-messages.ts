@@ -1,6 +1,8 @@
 import type { IbcMessage } from '../ibc/messages.ts';
 
 export const MAX_IBC_MESSAGES = 64;
+/** Long enough for a relayer's restart, and short enough to wait for a refund. */
+export const DEFAULT_TRANSFER_TIMEOUT_MS = 600_000;
 
 /** Carries ibc-go's client, connection and channel messages. They all succeed, or none does. */
 export interface MessageIbc {
