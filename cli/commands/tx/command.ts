@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { readParsed } from '../../../runtime/files/file.ts';
+import { readText } from '../../../runtime/files/file.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
 import {
   checkSigner,
@@ -93,7 +93,7 @@ async function sign(file: string, given: string | undefined, flags: SignFlags): 
 /** @throws TX_FILE_INVALID, FILE_UNUSABLE */
 function readTransaction(name: string): UnsignedTransaction | SignedTransaction {
   const file = { name, code: 'TX_FILE_INVALID', maxBytes: MAX_FILE_BYTES };
-  return readParsed(file, (text) => parseTransactionFile(parseJson(text, { ...file, name: 'the file' })));
+  return parseTransactionFile(parseJson(readText(file), file));
 }
 
 /** Every signed field, decoded from the bytes that are signed. */
