@@ -2,16 +2,6 @@ import { NodeApi } from '../../actors/pocket/node-api/node-api.ts';
 import { fetchSession, type Session } from '../../actors/pocket/node-api/session-api.ts';
 import { usageError } from '../terminal/terminal.ts';
 
-/** Runs `use` with a client of the node at `url`, and closes the client afterwards. */
-export async function withNodeApi<T>(url: string, use: (api: NodeApi) => Promise<T>): Promise<T> {
-  const api = new NodeApi({ url, address_file: '' });
-  try {
-    return await use(api);
-  } finally {
-    await api.close();
-  }
-}
-
 /** @throws USAGE */
 export function checkServiceId(service: string): void {
   if (!/^[0-9A-Za-z]{4}$/.test(service))
@@ -21,5 +11,10 @@ export function checkServiceId(service: string): void {
 /** @param height 0 selects the current session. @throws USAGE, and the node's errors */
 export async function querySession(url: string, application: string, service: string, height = 0n): Promise<Session> {
   checkServiceId(service);
-  return withNodeApi(url, (api) => fetchSession(api, application, service, height));
+  const api = new NodeApi({ url, address_file: '' });
+  try {
+    return await fetchSession(api, application, service, height);
+  } finally {
+    await api.close();
+  }
 }

@@ -10,7 +10,7 @@ import type { Build, KernelExports, KernelName } from '../../wasm/kernel.ts';
 declare const KERNELS: Readonly<Record<KernelName, string>>;
 
 export const vectorBuild = (): Build => 'plain';
-export const bestBuild = vectorBuild;
+export const bestBuild = (): Build => 'plain';
 
 export function instantiateKernel<Exports extends KernelExports>(name: KernelName): Exports {
   return instantiateSync<Exports>(new WebAssembly.Module(Buffer.from(KERNELS[name], 'base64')), {}).exports;
