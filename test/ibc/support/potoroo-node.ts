@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
 import { type SignedSubmission, Submitter } from '../../../actors/pocket/node-api/submitter.ts';
@@ -10,6 +11,7 @@ import {
   summaryResponse,
   tokenBalancesResponse,
 } from '../../../actors/pocket/rpc/core/ibc/state.ts';
+import { supplyResponse } from '../../../actors/pocket/rpc/core/responses.ts';
 import { orNull } from '../../../runtime/errors.ts';
 
 /** The longest list that a node accepts or returns. */
@@ -68,6 +70,13 @@ export class PotorooNode {
     const request = { address, limit: LIMIT };
     const { balances } = await this.#api.ask('/v1/query/token_balances', request, tokenBalancesResponse);
     return new Map(balances.map(({ denom, amount }) => [denom, BigInt(amount)]));
+  }
+
+  /** The uPOKT in the pool `IbcEscrow`, and in all pools and accounts together. */
+  async supply(): Promise<{ escrowed: bigint; total: bigint }> {
+    const { pools, total, accounts } = await this.#api.ask('/v1/query/supply', {}, supplyResponse);
+    const escrow = pools.find(({ address }) => address === toHex(POOL_IBC_ESCROW));
+    return { escrowed: BigInt(escrow?.amount ?? 0), total: BigInt(total.amount) + BigInt(accounts.amount) };
   }
 
   /** Clients, channels, open packets, escrows and the supply of each voucher. */

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { encodeAck, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { ackKey, TRANSFER_PORT } from '../../../actors/pocket/chain/ibc/paths.ts';
-import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
 import { SIDES, type Side } from '../../../cli/commands/localnet/files.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { canTimeOut, opposite } from './plan.ts';
@@ -17,6 +16,11 @@ const ACKS = { delivered: encodeAck(null), refused: encodeAck('IBC_RECEIVER_INVA
 
 export async function readBalances(users: UsersBySide): Promise<Balances> {
   return { a: await users.a.balances(), b: await users.b.balances() };
+}
+
+/** All uPOKT of each side. Nothing in a run mints any, and only a slash would burn some. */
+export function readSupplies(users: UsersBySide): Promise<bigint[]> {
+  return Promise.all(SIDES.map((side) => users[side].ask('the supply', async (node) => (await node.supply()).total)));
 }
 
 /** The plan decides each outcome, except that a short timeout may win its race. The receiving chain must agree. */
@@ -66,7 +70,7 @@ export async function auditEscrow(users: UsersBySide, side: Side, balances: Bala
     const { escrows, packets, clients } = await node.summary();
     const locked = escrows.map(({ channel_id, denom, amount }) => [channel_id, denom, BigInt(amount)]);
     assert.deepEqual(locked, [[CHANNEL, NATIVE_DENOM, held]], `escrows on ${side}`);
-    assert.equal((await node.balances(toHex(POOL_IBC_ESCROW))).get(NATIVE_DENOM), held, `the pool on ${side}`);
+    assert.equal((await node.supply()).escrowed, held, `the pool on ${side}`);
     assert.deepEqual(packets, [], `open packets on ${side}`);
     assert.deepEqual(
       clients.map(({ status }) => status),

@@ -14,7 +14,14 @@ import { numbersFrom } from '../../killsweep/random.ts';
 import { step } from '../../kubernetes/harness/step.ts';
 import { BIN, order } from '../../support/command.ts';
 import { activateAsDocumented } from './activation.ts';
-import { auditEscrow, expectedBalances, findOutcomes, readBalances, type SettledTransfer } from './audit.ts';
+import {
+  auditEscrow,
+  expectedBalances,
+  findOutcomes,
+  readBalances,
+  readSupplies,
+  type SettledTransfer,
+} from './audit.ts';
 import { KILLS_PER_ROUND, planGrants, planKills, planTransfers } from './plan.ts';
 import { countRelayed, createRelayers } from './relayers.ts';
 import { type SentTransfer, send, Users, type UsersBySide } from './users.ts';
@@ -107,6 +114,7 @@ async function auditNodes(networks: NetworkPair): Promise<void> {
 
 async function runTransfers(networks: NetworkPair, users: UsersBySide, relayers: readonly LocalNode[]): Promise<void> {
   const initial = await readBalances(users);
+  const supplies = await readSupplies(users);
   const grants = await step('give every user vouchers', async () => {
     const sent = await Promise.all(planGrants().map((grant) => send(users, grant)));
     // Twice, because the second pass waits for the blocks in which the vouchers arrived.
@@ -130,6 +138,7 @@ async function runTransfers(networks: NetworkPair, users: UsersBySide, relayers:
     const balances = await readBalances(users);
     assert.deepEqual(balances, expectedBalances(initial, transfers));
     for (const side of SIDES) console.log(`escrow on ${side}: ${await auditEscrow(users, side, balances)} uPOKT`);
+    assert.deepEqual(await readSupplies(users), supplies);
     reportOutcomes(transfers);
   });
   for (const [i, { status }] of relayers.entries()) {
