@@ -24,6 +24,7 @@ import {
 } from './audit.ts';
 import { KILLS_PER_ROUND, planGrants, planKills, planTransfers } from './plan.ts';
 import { countRelayed, createRelayers } from './relayers.ts';
+import { interruptAndResume } from './resume.ts';
 import { type SentTransfer, send, Users, type UsersBySide } from './users.ts';
 
 const VALIDATORS = 4;
@@ -167,8 +168,11 @@ async function run(networks: NetworkPair): Promise<void> {
 
 console.log(`seed ${seed}, in ${layout.directory}`);
 try {
+  await step('transfers under kills', () =>
+    withNetworkPair(layout, { validators: VALIDATORS, databaseUrl: undefined }, host, run),
+  );
   await step('turn IBC on in a running network', () => activateAsDocumented(join(layout.directory, 'activation')));
-  await step('all', () => withNetworkPair(layout, { validators: VALIDATORS, databaseUrl: undefined }, host, run));
+  await step('interrupt and resume localnet --ibc', () => interruptAndResume(join(layout.directory, 'resume')));
   rmSync(layout.directory, { recursive: true, force: true });
 } catch (error) {
   console.error(error, `\nThe logs are in ${layout.directory}. To repeat the run: --seed ${seed} --transfers ${count}`);
