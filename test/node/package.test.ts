@@ -55,7 +55,7 @@ const PRODUCT = [
   /^examples\/(README\.md|[\w-]+\.mjs)$/,
   /^docs\/(operate|relays|byron|ibc|reference|develop)\/[\w.-]+\.(md|json)$/,
   /^docs\/(concepts\.md|images\/page\.png)$/,
-  /^deploy\/(systemd\/potoroo(-\w+)?\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
+  /^deploy\/(systemd\/potoroo(-\w+)*\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
   /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards)\/[\w-]+\.(yaml|tpl|txt|json))$/,
 ];
 /** Beyond this something is in it that was not meant to be. */

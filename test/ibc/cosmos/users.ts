@@ -25,8 +25,10 @@ export function potorooUser(network: Network, { address, path }: KeyInfo): User 
     address,
     token: NATIVE_DENOM,
     async balance(denom) {
-      const balances = await network.client.tokenBalances(address);
-      return (balances.find((one) => one.denom === denom)?.amount ?? 0n) + (denom === NATIVE_DENOM ? fees : 0n);
+      for await (const one of network.client.tokenBalances(address)) {
+        if (one.denom === denom) return one.amount + (denom === NATIVE_DENOM ? fees : 0n);
+      }
+      return 0n;
     },
     async transfer({ channel, receiver, denom, amount, timeoutMs, memo }) {
       const options = ['--denom', denom];
