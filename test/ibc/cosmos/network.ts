@@ -13,8 +13,8 @@ import { cli, PATIENCE_MS } from './cli.ts';
 
 /** Validator 1 gets most of the stake and later unstakes. It signs false checkpoints with 2. Validator 3 stays honest. */
 const VALIDATORS = 3;
-/** Two weeks. */
-const GENESIS = { params: { validator_unstaking_blocks: '2419200' } };
+/** Unstaking takes two weeks. */
+const GENESIS = { vote_weight: 'stake', params: { validator_unstaking_blocks: '2419200' } };
 
 /** A running Potoroo network that begins without IBC. All requests go to its last node. */
 export class Network {
