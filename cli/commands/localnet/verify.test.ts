@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { BlockHashes } from '../../client/block-hashes.ts';
-import type { NodeClient } from '../../client/node-client.ts';
+import { NodeClient } from '../../client/node-client.ts';
 import { formatSummary, formatTable } from './display/table.ts';
 import { sumMetric } from './node-observer.ts';
 import { brokenGuarantees, buildReport, percentile, type ReportParts } from './report.ts';
@@ -9,12 +9,13 @@ import { verifyChain, verifyNodes } from './verify.ts';
 
 /** A client of a node with this chain that answers three heights at a time. */
 function clientOf(chain: BlockHashes[]): NodeClient {
-  const getJson = async (path: string): Promise<unknown> => {
-    const query = new URL(path, 'http://x').searchParams;
+  const client = new NodeClient('http://127.0.0.1');
+  client.get = async (path) => {
+    const query = new URL(path, client.url).searchParams;
     const [from, to] = [Number(query.get('from')), Number(query.get('to'))];
-    return chain.filter(({ height }) => height >= from && height <= to).slice(0, 3);
+    return JSON.stringify(chain.filter(({ height }) => height >= from && height <= to).slice(0, 3));
   };
-  return { url: 'http://node', getJson } as unknown as NodeClient;
+  return client;
 }
 
 function chainOf(bodies: string[][]): BlockHashes[] {
