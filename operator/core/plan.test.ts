@@ -47,6 +47,15 @@ describe('the operator planner', () => {
     assert.notEqual(simulation.cluster.addressOf(5), simulation.cluster.addressOf(6));
   });
 
+  test('keeps an unstaked validator running until recent blocks were made without it', () => {
+    const simulation = started(5);
+    const { cluster } = simulation;
+    cluster.edit({ validators: 4 });
+    simulation.until(() => cluster.journal.members.length === 4);
+    const chain = cluster.chain!;
+    assert.equal(chain.stateAt(chain.height, undefined).recentMembers.has(cluster.addressOf(5)), false);
+  });
+
   test('sends the same transactions if it is killed once in every step, at any of its requests', () => {
     for (const offset of [1, 2, 3, 4]) {
       const simulation = watched(started(4, SEED + offset));
