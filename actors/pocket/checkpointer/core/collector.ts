@@ -41,7 +41,7 @@ export interface OpenHeight {
 }
 
 /** `dropped`: for a height that is too far away, or beyond the limits of held votes. */
-export type Outcome = VoteResult | 'dropped';
+type Outcome = VoteResult | 'dropped';
 
 export type Effect =
   /** The fate of a vote. `verdict` is for the gossip that delivered it, and `reject` also penalizes the peer. */
