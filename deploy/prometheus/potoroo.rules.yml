@@ -283,6 +283,14 @@ groups:
 
   - name: potoroo-ibc
     rules:
+      - alert: PotorooCheckpointsBehind
+        expr: potoroo_checkpoint_lag_blocks > 64
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The newest IBC checkpoint of {{ $labels.instance }} is {{ $value }} blocks old"
+          page: docs/operate/troubleshooting.md#checkpoints-are-behind
+
       # A relayer updates a client when two thirds of its trusting period are left.
       - alert: PotorooIbcClientExpiring
         expr: potoroo_ibc_client_expiry_seconds < potoroo_ibc_client_trusting_period_seconds / 2

@@ -304,6 +304,19 @@ tests:
           - { labels: '{alertname="PotorooEarningsLost", instance="bad"}', value: 1 }
           - { labels: '{alertname="PotorooFishermanFined", instance="bad"}', value: 1 }
 
+  - name: checkpoints that stay behind, and ones that catch up
+    interval: 1m
+    input_series:
+      - series: potoroo_checkpoint_lag_blocks{instance="bad"}
+        values: 1+120x10
+      - series: potoroo_checkpoint_lag_blocks{instance="good"}
+        values: 1x6 120 240 1x2
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="PotorooCheckpointsBehind", instance="bad"}', value: 1 }
+
   - name: an IBC client that is not updated, one that is frozen, and a relayer that keeps failing
     interval: 1m
     input_series:
