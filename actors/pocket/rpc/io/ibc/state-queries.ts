@@ -7,6 +7,8 @@ const PAGE_BYTES = 1_000_000;
 /** Sorts `channel-9` before `channel-10`. */
 const byId = (column: string): string => `length(${column}), ${column} collate "C"`;
 
+const OLDEST_PACKETS = `order by height, ${byId('channel_id')}, p.sequence`;
+
 /** The query for each list of the summary. PostgreSQL builds the JSON, so the columns have the types that the API declares. */
 const SUMMARY_LISTS = {
   clients: `select client_id, chain_id, status, substitute, latest_revision::text, latest_height::text, trusting_period_ms,
@@ -15,8 +17,11 @@ const SUMMARY_LISTS = {
     from v_ibc_connections order by ${byId('connection_id')}`,
   channels: `select channel_id, state, connection_id, client_id, chain_id, counterparty_port_id, counterparty_channel_id,
     open_packets from v_ibc_channels order by ${byId('channel_id')}`,
+  // The packets are chosen first, because decoding a backlog with long memos takes seconds.
   packets: `select channel_id, sequence::text, sender, receiver, denom, path, amount::text, timeout_ns::text, height
-    from v_ibc_packets p order by height, ${byId('channel_id')}, p.sequence`,
+    from v_ibc_packets p where (channel_id, p.sequence) in (
+      select channel_id, p.sequence from v_ibc_packets p ${OLDEST_PACKETS} limit $1::int + 1)
+    ${OLDEST_PACKETS}`,
   escrows: `select channel_id, denom, path, amount::text from v_ibc_escrows order by ${byId('channel_id')}, denom collate "C"`,
   denoms: `select denom, path, supply::text from v_denoms order by denom collate "C"`,
 };
