@@ -13,7 +13,7 @@ const MARGIN_BLOCKS = 2n;
 const BATCHES_PER_ROUND = 2;
 
 /** `receive` goes to the packet's destination, and the other two to its source. */
-export type Action = 'receive' | 'acknowledge' | 'timeout';
+type Action = 'receive' | 'acknowledge' | 'timeout';
 
 export interface Task {
   readonly action: Action;

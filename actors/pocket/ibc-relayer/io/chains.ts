@@ -54,7 +54,7 @@ export class Chains {
 }
 
 /** The 32 secret bytes of a key file: an Ed25519 seed on Potoroo, and a secp256k1 key on a Cosmos chain. */
-export async function readKey({
+async function readKey({
   key_file,
   password_file,
 }: Pick<ChainConfig, 'key_file' | 'password_file'>): Promise<Uint8Array> {
