@@ -8,6 +8,7 @@ import { auditWorld } from './scenarios/audit.ts';
 import { testFalseCheckpoints } from './scenarios/false-checkpoints.ts';
 import { testGeneratedProofs } from './scenarios/proofs.ts';
 import { testRecovery } from './scenarios/recovery.ts';
+import { testRelayerManual } from './scenarios/relayer-manual.ts';
 import { testThirdChain } from './scenarios/third-chain.ts';
 import { testTransfers } from './scenarios/transfers.ts';
 import { testValidatorChange } from './scenarios/validator-change.ts';
@@ -20,6 +21,8 @@ const SCENARIOS: Record<string, (world: World) => Promise<void>> = {
   'wrong-packets': testWrongPackets,
   'third-chain': testThirdChain,
   recovery: testRecovery,
+  'relayer-manual': ({ network }) =>
+    step('follow docs/ibc/relayer.md', () => testRelayerManual(network, buildProgram('chain10'))),
   'validator-change': testValidatorChange,
   'false-checkpoints': testFalseCheckpoints,
 };
