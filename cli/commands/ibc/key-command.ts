@@ -1,10 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { Command } from 'commander';
 import { cosmosAddress } from '../../../actors/pocket/ibc-relayer/core/cosmos/address.ts';
+import { cosmosKeyOfMnemonic } from '../../../actors/pocket/ibc-relayer/core/cosmos/mnemonic.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { type LoadedKey, loadKey, readKeyInfo, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
 import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
+import { readMnemonic } from '../keys/mnemonic-commands.ts';
 import { parsePrefix } from './options.ts';
 
 interface Flags extends PasswordFlags {
@@ -31,19 +33,24 @@ function createCommand(): Command {
   return withKeyOptions(new Command('create'))
     .description('Create a key file. Prompts for a password to encrypt it')
     .argument('<file>', 'key file to write')
+    .option('--mnemonic-file <file>', "import the first account (m/44'/118'/0'/0/0) of a Cosmos wallet's mnemonic")
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
     .addHelpText(
       'after',
       `
 Examples:
   $ potoroo ibc key create hub.json --password-file ./secret
+  $ potoroo ibc key create hub.json --mnemonic-file ./words.txt --password-file ./secret
 `,
     )
-    .action(async (path: string, flags: Flags) => {
+    .action(async (path: string, flags: Flags & { mnemonicFile?: string }) => {
       if (flags.unencrypted && flags.passwordFile !== undefined) {
         throw usageError('--unencrypted and --password-file cannot be used together');
       }
-      const seed = Uint8Array.from(randomBytes(32));
+      const seed =
+        flags.mnemonicFile === undefined
+          ? Uint8Array.from(randomBytes(32))
+          : cosmosKeyOfMnemonic(await readMnemonic(flags.mnemonicFile));
       await writeSecretFile(path, await encodeKeyFile(seed, await chooseProtection(flags)));
       show({ ...(await readKeyInfo(path)), seed }, flags);
     });

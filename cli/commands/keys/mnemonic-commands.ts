@@ -98,7 +98,7 @@ async function recover(flags: RecoverFlags): Promise<void> {
   await addKey(seed, flags, undefined);
 }
 
-async function readMnemonic(file: string | undefined): Promise<string> {
+export async function readMnemonic(file: string | undefined): Promise<string> {
   if (file !== undefined) return readSecret(file);
   if (!process.stdin.isTTY) throw usageError('there is no terminal to prompt for the mnemonic. Pass --mnemonic-file');
   return promptPassword('mnemonic, on one line (not shown): ');
