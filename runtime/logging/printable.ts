@@ -9,6 +9,6 @@ export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (character) => character.split('').map(escapeCodeUnit).join(''));
 }
 
-function escapeCodeUnit(unit: string): string {
+export function escapeCodeUnit(unit: string): string {
   return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }

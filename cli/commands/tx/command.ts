@@ -9,16 +9,12 @@ import {
   signerAddress,
   signTransaction,
 } from '../../../sdk/client/transactions/sign.ts';
-import {
-  isSigned,
-  type Json,
-  parseTransactionFile,
-  toTransactionFile,
-} from '../../../sdk/client/transactions/transaction-file.ts';
+import { isSigned, parseTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
 import { openKey, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
 import { type BroadcastFlags, printTransactionFile, submitSigned, withBroadcast } from '../../client/submit.ts';
 import { confirm, note } from '../../terminal/terminal.ts';
+import { describeTransaction } from './describe.ts';
 
 /** The largest transaction twice in hex, as UTF-16, with room to spare. */
 const MAX_FILE_BYTES = 16 * 2 ** 20;
@@ -83,7 +79,7 @@ async function sign(file: string, given: string | undefined, flags: SignFlags): 
     );
   const wanted = given ?? signerAddress(transaction);
   checkSigner(transaction, (await findSender(wanted, flags)).address);
-  note(describe(transaction));
+  note(describeTransaction(transaction));
   const key = await openKey(wanted, flags);
   if (!flags.yes && !(await confirm('Sign this transaction?')))
     throw new CodedError('INTERRUPTED', 'nothing was signed');
@@ -94,19 +90,6 @@ async function sign(file: string, given: string | undefined, flags: SignFlags): 
 function readTransaction(name: string): UnsignedTransaction | SignedTransaction {
   const file = { name, code: 'TX_FILE_INVALID', maxBytes: MAX_FILE_BYTES };
   return parseTransactionFile(parseJson(readText(file), file));
-}
-
-/** Every signed field, decoded from the bytes that are signed. */
-function describe(transaction: UnsignedTransaction): string[] {
-  const { network_id, valid_until_height, nonce, signer, message } = toTransactionFile(transaction);
-  const rows = Object.entries<Json>({ network_id, valid_until_height, nonce, signer, ...message });
-  const width = Math.max(...rows.map(([name]) => name.length));
-  return [
-    ...rows.map(
-      ([name, value]) => `${name.padEnd(width)}  ${typeof value === 'string' ? value : JSON.stringify(value)}`,
-    ),
-    "Amounts are in uPOKT (1 POKT = 1,000,000 uPOKT) unless a denom is shown. The signer also pays the network's fee.",
-  ];
 }
 
 function invalidFile(message: string): CodedError {
