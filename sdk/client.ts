@@ -23,8 +23,7 @@ export {
   signerFromKey,
   signerFromMnemonic,
 } from './client/signer.ts';
-export type { CommitOptions } from './client/transactions/await-commit.ts';
-export type { PendingTransaction } from './client/transactions/broadcast.ts';
+export type { CommitOptions, PendingTransaction } from './client/transactions/await-commit.ts';
 export * as messages from './client/transactions/messages.ts';
 export type { PrepareOptions } from './client/transactions/prepare.ts';
 export type { ReadinessOptions } from './client/transactions/readiness.ts';

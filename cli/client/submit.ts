@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import type { Message, MessageEditStake, MessageStake } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 import type { CommittedTransaction } from '../../sdk/client/queries/types.ts';
 import { awaitCommit, checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
 import { broadcastTransaction } from '../../sdk/client/transactions/broadcast.ts';
@@ -23,6 +23,7 @@ const START_MS = 60_000;
 /** With --wait, give up on a syncing node that makes no progress for this long. */
 const STANDSTILL_MS = 60_000;
 const NOTE_EVERY_MS = 5_000;
+const CHECK_FIRST = 'Check with `potoroo query tx` after that height before you send it again.';
 
 export interface BroadcastFlags extends TargetFlags {
   wait: boolean;
@@ -142,7 +143,7 @@ function withCommandAdvice(error: unknown, wait: boolean): unknown {
   const fixes: Record<string, string> = {
     NODE_SYNCING: `Send this to another node with --node <url>${wait ? '' : ', or repeat it with --wait'}`,
     NETWORK_UNKNOWN: 'Pass --network-id',
-    TX_NOT_COMMITTED: 'Check with `potoroo query tx` after that height before you send it again.',
+    TX_NOT_COMMITTED: CHECK_FIRST,
   };
   const { code, data } = error;
   return code in fixes ? new CodedError(code, `${data.problem} ${fixes[code]}`, data) : error;
@@ -159,10 +160,19 @@ async function broadcast(
   { shown, fee, isNew }: { shown: object; fee: bigint; isNew: boolean },
   { wait, json }: BroadcastFlags,
 ): Promise<void> {
-  const pending = await broadcastTransaction(client, transaction, {}, isNew);
-  const committed = wait ? await awaitCommit(client, pending) : null;
-  show({ hash: transaction.hash, ...shown, fee: committed?.fee ?? fee, node: client.url }, committed, json);
-  if (committed !== null) checkSucceeded(committed);
+  try {
+    const pending = await broadcastTransaction(client, transaction, {}, isNew);
+    const committed = wait ? await awaitCommit(client, pending) : null;
+    show({ hash: pending.hash, ...shown, fee: committed?.fee ?? fee, node: client.url }, committed, json);
+    if (committed !== null) checkSucceeded(committed);
+  } catch (error) {
+    // The other errors are about the connection, and say nothing about the transaction.
+    if (!toErrorRecord(error).code.startsWith('TX_'))
+      note(
+        `Transaction ${transaction.hash} may still be committed up to height ${transaction.validUntilHeight}. ${CHECK_FIRST}`,
+      );
+    throw error;
+  }
 }
 
 function show(

@@ -14,8 +14,13 @@ import { QueryClient } from './queries/query-client.ts';
 import type { CommittedTransaction } from './queries/types.ts';
 import { type RelayOptions, type RelayRequest, type RelayResponse, sendRelay } from './relay.ts';
 import type { Signer } from './signer.ts';
-import { awaitCommit, type CommitOptions, checkSucceeded } from './transactions/await-commit.ts';
-import { broadcastTransaction, type PendingTransaction } from './transactions/broadcast.ts';
+import {
+  awaitCommit,
+  type CommitOptions,
+  checkSucceeded,
+  type PendingTransaction,
+} from './transactions/await-commit.ts';
+import { broadcastTransaction } from './transactions/broadcast.ts';
 import { feeOf, fetchNetworkId, type PrepareOptions, prepareTransaction } from './transactions/prepare.ts';
 import { type ReadinessOptions, waitUntilReady } from './transactions/readiness.ts';
 import { type SignedTransaction, signTransaction } from './transactions/sign.ts';
@@ -84,7 +89,7 @@ export class Client extends QueryClient {
     return prepareTransaction(this, message, { ...options, networkId });
   }
 
-  /** Resolves once the node has stored the transaction. It is safe to repeat. @throws TX_REFUSED */
+  /** Resolves once the node has stored the transaction. It is safe to repeat. @throws TX_REFUSED, TX_NOT_COMMITTED */
   broadcast(transaction: SignedTransaction, options?: RequestOptions): Promise<PendingTransaction> {
     return broadcastTransaction(this, transaction, options);
   }

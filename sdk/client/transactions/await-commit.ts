@@ -6,10 +6,18 @@ import { sleep } from '../http/abort.ts';
 import type { Connection, RequestOptions } from '../http/connection.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
-import type { PendingTransaction } from './broadcast.ts';
 
 const STALL_MS = 60_000;
 const POLL_MS = 200;
+
+/** A submitted transaction, and the heights at which it can be committed. */
+export interface PendingTransaction {
+  readonly hash: string;
+  readonly firstHeight: bigint;
+  readonly lastHeight: bigint;
+  /** True if the node has reported that an earlier block contains it. */
+  readonly isCommitted?: boolean;
+}
 
 export interface CommitOptions extends RequestOptions {
   /** The wait ends when the node commits no block, or does not respond, for this long. Default: 60 s. */
@@ -65,6 +73,11 @@ async function expiryError(
   options: RequestOptions,
 ): Promise<CodedError> {
   const { hash, firstHeight, lastHeight } = pending;
+  if (pending.isCommitted)
+    return unknownOutcome(
+      pending,
+      `${node.url} says that it is committed, in a pruned block or under another signature`,
+    );
   // A node that pruned the blocks, or skipped them with a snapshot, cannot tell what they contained.
   if (!(await hasBlock(node, firstHeight, options)))
     return unknownOutcome(pending, `${node.url} does not have block ${firstHeight}`);
@@ -72,7 +85,7 @@ async function expiryError(
   return new CodedError('TX_EXPIRED', message, { hash });
 }
 
-function unknownOutcome({ hash, lastHeight }: PendingTransaction, cause: string): CodedError {
+export function unknownOutcome({ hash, lastHeight }: PendingTransaction, cause: string): CodedError {
   const problem = `The outcome of transaction ${hash} is unknown: ${cause}. It is valid up to height ${lastHeight}.`;
   const fix = 'Look it up by its hash after that height before you send it again.';
   return errorWithFix('TX_NOT_COMMITTED', problem, fix, { hash, lastHeight });

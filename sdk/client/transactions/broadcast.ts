@@ -1,10 +1,11 @@
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { isTransient } from '../errors.ts';
 import { sleep } from '../http/abort.ts';
 import type { RequestOptions } from '../http/connection.ts';
 import type { QueryClient } from '../queries/query-client.ts';
+import { hasBlock, type PendingTransaction, unknownOutcome } from './await-commit.ts';
 import type { SignedTransaction } from './sign.ts';
 
 /** Retries send the same bytes, so the node recognises duplicates. */
@@ -17,19 +18,12 @@ const IN_MEMPOOL = 35;
 const COMMITTED = 95;
 const EXPIRED = 202;
 
-const submitSchema = z.object({ code: z.int(), message: z.string() });
-
-/** A submitted transaction, and the heights at which it can be committed. */
-export interface PendingTransaction {
-  readonly hash: string;
-  readonly firstHeight: bigint;
-  readonly lastHeight: bigint;
-}
+const submitSchema = z.object({ code: z.int(), message: z.string(), hash: z.string().optional() });
 
 /**
  * Resolves once the node has stored the transaction. Sending one again is harmless, also after it was committed.
  * @param isNew true if nobody can have sent it before
- * @throws TX_REFUSED, and the errors of Connection. After those, the node may have the transaction.
+ * @throws TX_REFUSED, TX_NOT_COMMITTED, and the errors of Connection. After all but the first, a node may have the transaction.
  */
 export async function broadcastTransaction(
   node: QueryClient,
@@ -38,28 +32,42 @@ export async function broadcastTransaction(
   isNew = false,
 ): Promise<PendingTransaction> {
   const pending = { hash, firstHeight: (await node.height(options)) + 1n, lastHeight: validUntilHeight };
-  const { answer, tries } = await submit(node, bytes, options);
-  if (answer.code === ACCEPTED || answer.code === IN_MEMPOOL) return pending;
-  const isFirstAttempt = isNew && tries === 1;
-  const mayBeCommitted = answer.code === EXPIRED && !isFirstAttempt;
-  // Any earlier block may contain it.
-  if (answer.code === COMMITTED || (mayBeCommitted && (await node.transaction(hash, options)) !== null))
-    return { ...pending, firstHeight: 1n };
-  const hint = answer.code === EXPIRED && isFirstAttempt ? ' It expired, and is safe to send again.' : '';
-  throw new CodedError('TX_REFUSED', `code ${answer.code}, ${answer.message}${hint}`, { ...answer, hash });
+  const { answer, lostResponse } = await submit(node, bytes, options);
+  const { code, message } = answer;
+  if (code === ACCEPTED) return pending;
+  // The node may keep the same transaction under another signature, and so under another hash.
+  if (code === IN_MEMPOOL) return { ...pending, hash: answer.hash || hash };
+  if (code === COMMITTED) return { ...pending, isCommitted: true };
+  const refusal = `code ${code}, ${message}`;
+  const isFirstAttempt = isNew && !lostResponse;
+  if (code === EXPIRED && !isFirstAttempt) {
+    const earlier = isNew ? pending : { ...pending, firstHeight: 1n };
+    if ((await node.transaction(hash, options)) !== null) return earlier;
+    if (!(await hasBlock(node, earlier.firstHeight, options)))
+      throw unknownOutcome(pending, `it has expired, and ${node.url} does not have every block that could contain it`);
+  } else if (lostResponse) {
+    // Behind a load balancer, another node may have accepted the earlier attempt.
+    throw unknownOutcome(pending, `one attempt got no response, and the next was rejected (${refusal})`);
+  }
+  const hint = code === EXPIRED && isFirstAttempt ? ' It expired, and is safe to send again.' : '';
+  throw new CodedError('TX_REFUSED', refusal + hint, { code, message, hash });
 }
 
+/** `lostResponse` is true if a node may have accepted an earlier attempt. */
 async function submit(
   node: QueryClient,
   bytes: Uint8Array,
   options: RequestOptions,
-): Promise<{ answer: z.infer<typeof submitSchema>; tries: number }> {
+): Promise<{ answer: z.infer<typeof submitSchema>; lostResponse: boolean }> {
   const body = { raw_hex_bytes: toHex(bytes) };
+  let lostResponse = false;
   for (let tries = 1; ; tries++) {
     try {
-      return { answer: await node.requestJson('/v1/client/broadcast_tx_sync', body, submitSchema, options), tries };
+      const answer = await node.requestJson('/v1/client/broadcast_tx_sync', body, submitSchema, options);
+      return { answer, lostResponse };
     } catch (error) {
       if (!isTransient(error) || tries === SUBMIT_TRIES) throw error;
+      lostResponse ||= !hasCode(error, 'RPC_BUSY');
       await sleep(SUBMIT_PAUSE_MS, options.signal);
     }
   }

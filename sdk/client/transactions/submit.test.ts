@@ -24,11 +24,12 @@ async function nodeWith(context: TestContext, state: (well: { sync: object }) =>
 }
 
 /** A ready node at height 7 that gives these responses to submissions, and records what it is sent. */
-function acceptingNode(submissions: Scripted[], transaction: Scripted, sent: unknown[] = []): Client {
+function acceptingNode(submissions: Scripted[], transaction: Scripted, sent: unknown[] = [], blocks = [{}]): Client {
   return scriptedNode((path, body) => {
     if (path === '/v1/health') return { ready: true, reasons: [], height: 7 };
     if (path === '/v1/query/height') return { height: 7 };
     if (path === '/v1/query/tx') return transaction;
+    if (path === '/v1/query/tx_hashes') return blocks;
     sent.push(body.raw_hex_bytes);
     return submissions.shift();
   });
@@ -117,4 +118,29 @@ test('an expired transaction is called safe to repeat only if it cannot have bee
   await assert.rejects(fresh, { message: /safe to send again/ });
   await assert.rejects(acceptingNode([expired], NOT_FOUND).broadcast(signed), { message: 'code 202, Expired.' });
   assert.equal((await acceptingNode([expired], transactionJson(2)).broadcast(signed)).hash, signed.hash);
+  await assert.rejects(acceptingNode([expired], NOT_FOUND, [], []).broadcast(signed), { code: 'TX_NOT_COMMITTED' });
+});
+
+test('a rejection does not settle the outcome of an attempt whose response was lost', async () => {
+  const responses = [
+    { code: 'DEADLINE_EXCEEDED', message: '', status: 504 },
+    { code: 212, message: 'MEMPOOL_FULL' },
+  ];
+  await assert.rejects(acceptingNode(responses, NOT_FOUND).send(signer, message, { networkId: 'test' }), {
+    code: 'TX_NOT_COMMITTED',
+    message: /MEMPOOL_FULL/,
+  });
+});
+
+test('a transaction that the node has under another signature is not reported as expired', async () => {
+  const signed = await signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight: 7n }, signer);
+  const client = acceptingNode(
+    [
+      { code: 35, message: '', hash: 'ef' },
+      { code: 95, message: '' },
+    ],
+    NOT_FOUND,
+  );
+  assert.equal((await client.broadcast(signed)).hash, 'ef');
+  await assert.rejects(client.waitForCommit(await client.broadcast(signed)), { code: 'TX_NOT_COMMITTED' });
 });
