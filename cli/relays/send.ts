@@ -58,6 +58,7 @@ export async function relayOnce(key: LoadedKey, service: string, options: SendRe
       servicer,
       transport,
       allowPrivate: true,
+      maxComputeUnits: Number.POSITIVE_INFINITY,
     });
     return {
       ...{ servicer: response.servicer, session_height: response.sessionHeight, status: response.status },

@@ -217,6 +217,17 @@ describe('a relay', () => {
     await assert.rejects(relayTo(url, 'true', relay.ANSWER.BUSY), { message: /RELAY_BUSY/ });
   });
 
+  it('is not signed at a price above the limit', async () => {
+    const session = {
+      ...sessionAt('https://servicer.example.org:443'),
+      service: { computeUnits: 10_001n, methods: [] },
+    };
+    const wallet = { publicKey: key.publicKey, sign: () => assert.fail('signed') };
+    await assert.rejects(scriptedNode(() => undefined).relay(wallet, { service: '0001' }, { session }), {
+      code: 'RELAY_PRICE_TOO_HIGH',
+    });
+  });
+
   it('is not sent to a private address on a public network', async () => {
     for (const url of ['127.0.0.1:8900', '0x7f.1:8900', 'http://localhost:8900', 'http://[::1]:8900']) {
       await assert.rejects(relayTo(url, 'true'), { message: /HTTP_ADDRESS_BLOCKED/ }, url);

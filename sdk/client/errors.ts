@@ -19,6 +19,7 @@ export const CLIENT_ERRORS = {
   TX_NOT_COMMITTED:
     'The transaction was accepted, but its outcome is unknown. Check it after its last valid height before you send it again.',
   RELAY_SERVICER_UNKNOWN: 'The named servicer is not in the session. The message lists the servicers that are.',
+  RELAY_PRICE_TOO_HIGH: 'The relay costs more compute units than `maxComputeUnits` allows. Nothing was signed.',
   RELAY_REFUSED: 'A servicer did not serve the relay. The message gives its reason.',
 } as const;
 

@@ -30,6 +30,7 @@ import { addressOfKey, type Signer } from './signer.ts';
 /** The limits that a gateway has by default. */
 export const RELAY_TIMEOUT_MS = 30_000;
 export const MAX_ANSWER_BYTES = 64 * 2 ** 20;
+const MAX_COMPUTE_UNITS = 10_000;
 /** Each request carries one batch. */
 const BATCH_ID = 1n;
 
@@ -55,6 +56,8 @@ export interface RelayOptions extends Abortable {
   readonly session?: Session | undefined;
   /** The time for the servicer's response. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
+  /** The most that the request may cost. A service's owner sets its prices, and the node reports them. Default: 10,000. */
+  readonly maxComputeUnits?: bigint | number | undefined;
   /** Allows a servicer at a private IP address or `localhost`. Default: only if the node has such an address. */
   readonly allowPrivate?: boolean | undefined;
   /** Sends the request to the servicer. Default: `fetch`. */
@@ -75,7 +78,7 @@ export interface RelayResponse {
 
 /**
  * Sends one relay to a servicer and verifies its signature. It never retries, because the backend may have executed the request.
- * @throws RELAY_REFUSED, whose `data.reason` is the code of the cause; RELAY_SERVICER_UNKNOWN; the errors of `session`
+ * @throws RELAY_REFUSED, whose `data.reason` is the code of the cause; RELAY_SERVICER_UNKNOWN; RELAY_PRICE_TOO_HIGH; the errors of `session`
  */
 export async function sendRelay(
   node: QueryClient,
@@ -88,7 +91,8 @@ export async function sendRelay(
   const application = options.application ?? addressOfKey(signer.publicKey);
   const session = options.session ?? (await node.session(application, service, { signal: options.signal }));
   const servicer = chooseServicer(session, options.servicer);
-  const { batch, meta } = await signRelay(signer, { session, service, servicer }, request);
+  const computeUnits = priceOf(request, session, options.maxComputeUnits);
+  const { batch, meta } = await signRelay(signer, { session, service, servicer }, request, computeUnits);
   try {
     const url = targetOf(servicer, options.allowPrivate ?? isPrivate(new URL(node.url)));
     const { status, headers, body } = verifyAnswer(await post(url, batch, timeoutMs, options), meta, servicer);
@@ -129,14 +133,21 @@ function chooseServicer({ servicers }: Session, wanted: Hex | undefined): Actor 
   throw new CodedError('RELAY_SERVICER_UNKNOWN', `That servicer is not in the session. Use one of: ${known}`);
 }
 
+function priceOf({ body }: HttpRequest, { service }: Session, limit: bigint | number = MAX_COMPUTE_UNITS): bigint {
+  const computeUnits = countComputeUnits(body, service);
+  if (computeUnits <= limit) return computeUnits;
+  const message = `The relay costs ${computeUnits} compute units, and the limit is ${limit}. To pay that, raise maxComputeUnits.`;
+  throw new CodedError('RELAY_PRICE_TOO_HIGH', message, { computeUnits });
+}
+
 /** Returns the encoded RelayBatch, and the RelayMeta that its signature covers. */
 async function signRelay(
   signer: Signer,
   { session, service, servicer }: { session: Session; service: string; servicer: Actor },
   request: HttpRequest,
+  computeUnits: bigint,
 ): Promise<{ batch: Uint8Array; meta: Uint8Array }> {
   const payload = encodeHttpRequest(request);
-  const computeUnits = countComputeUnits(request.body, session.service);
   const nonce = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
   const parties = { servicer: fromHex(servicer.address), signer: signer.publicKey };
   const sessionId = fromHex(session.sessionId);
@@ -203,5 +214,10 @@ function verifyAnswer(bytes: Uint8Array, meta: Uint8Array, { publicKey }: Actor)
     throw new CodedError('RELAY_ANSWER_INVALID', 'The servicer did not sign this response.');
   if (code === ANSWER.SERVED) return decodeHttpResponse(payload);
   const [name = 'REFUSED'] = Object.entries(ANSWER).find(([, known]) => known === code) ?? [];
-  throw new CodedError(`RELAY_${name}`, 'The servicer did not serve it.');
+  throw new CodedError(
+    `RELAY_${name}`,
+    code === ANSWER.BACKEND_TIMEOUT || code === ANSWER.ANSWER_TOO_LARGE
+      ? "The response exceeded the servicer's limits. The backend may have executed the request."
+      : 'The servicer did not serve it.',
+  );
 }
