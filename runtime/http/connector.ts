@@ -6,7 +6,7 @@ import { CodedError } from '../errors.ts';
 import { hostOf, portOf, proxyFor } from './proxy/settings.ts';
 import { openTunnel } from './proxy/tunnel.ts';
 
-export const CONNECT_TIMEOUT_MS = 3_000;
+const CONNECT_TIMEOUT_MS = 3_000;
 
 /** Decides whether a connection to an IP address may be opened. */
 export type AddressGuard = (address: string, port: number) => Promise<boolean>;

@@ -18,7 +18,7 @@ import { SMT_SPEC } from './specs.ts';
 const LEFT = 0;
 const RIGHT = 1;
 
-export interface TracedLeaf {
+interface TracedLeaf {
   /** SHA-256 of the leaf's key. */
   readonly keyHash: Uint8Array;
   /** From the leaf up to the root, including empty subtrees. */
