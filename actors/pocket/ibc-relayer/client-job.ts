@@ -3,6 +3,7 @@ import { heightOf } from '../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS, toNs } from '../chain/ibc/tendermint/time.ts';
 import type { CommittedHeader, StoredState } from './core/chain.ts';
 import { type ClientView, clientStatus, contradicts, expiryNs, needsRefresh } from './core/client.ts';
+import { Failures } from './core/failures.ts';
 import type { Job, JobParts, Outcome } from './job.ts';
 import type { LightClient } from './light-client.ts';
 
@@ -12,9 +13,6 @@ const PAGE = 50;
 const MAX_REMEMBERED = 200_000;
 /** A missing header is asked for this often: a Potoroo node fetches it from its peers after the first request. */
 const MAX_LOOKUPS = 3;
-/** A block cannot hold more large updates. */
-const MAX_SUSPECTS = 8;
-
 /** An endpoint that hides the updates of an idle client gets at most this many paid for in a trusting period. */
 const MAX_REFRESHES = 30n;
 
@@ -33,10 +31,15 @@ export class ClientJob implements Job {
   #id = '';
   #cursor: string | null = null;
   #nextRefreshMs = 0;
-  /** By height: `true` if the state matches the true header, else the number of failed lookups. */
-  readonly #compared = new Map<bigint, true | number>();
-  /** The false heights, and `frozen`, for which evidence was submitted. */
-  readonly #reported = new Set<bigint | 'frozen'>();
+  /** True once a pass over the stored states has ended. */
+  #hasSeenAll = false;
+  /**
+   * By height: `true` if the state matches the true header, else the number of failed lookups. A state that was added after the
+   * first pass and has no header is a `suspect`: a forger can choose a height whose header is no longer kept.
+   */
+  readonly #compared = new Map<bigint, true | 'suspect' | number>();
+  /** Spaces out the repeats of each report, and of `freeze`. */
+  readonly #repeats = new Failures();
 
   constructor(client: LightClient, parts: JobParts) {
     this.subject = { chain: client.host.name, id: client.id };
@@ -54,7 +57,13 @@ export class ClientJob implements Job {
     if (status === 'frozen') await this.#reportEvidence(view, 'frozen');
 
     const conflict = await this.#findConflict(view, newest);
-    if (conflict !== null && (await this.#resolve(view, conflict))) return 'worked';
+    if (conflict !== null) {
+      try {
+        if (status === 'active') return await this.#freezeIfDue(view, conflict);
+      } finally {
+        await this.#reportEvidence(view, conflict.stored.height);
+      }
+    }
     this.#client.requireActive(view);
     const nowMs = this.#parts.clock.monotonicMs();
     if (!needsRefresh(view) || newest.header.height <= view.latest.height || nowMs < this.#nextRefreshMs) return 'idle';
@@ -68,8 +77,8 @@ export class ClientJob implements Job {
     this.#id = id;
     this.#nextRefreshMs = 0;
     this.#cursor = null;
+    this.#hasSeenAll = false;
     this.#compared.clear();
-    this.#reported.clear();
   }
 
   #publish(view: ClientView): void {
@@ -90,7 +99,9 @@ export class ClientJob implements Job {
     for (const stored of [...items, view.latest].sort((a, b) => Number(a.height - b.height))) {
       const truth = await this.#findContradiction(stored, newest);
       if (truth !== null) conflict ??= { stored, truth };
+      else if (this.#compared.get(stored.height) === 'suspect') await this.#reportEvidence(view, stored.height);
     }
+    this.#hasSeenAll ||= next === null;
     return conflict;
   }
 
@@ -99,24 +110,24 @@ export class ClientJob implements Job {
     if (known === true || stored.height === 0n) return null;
     // This also exposes a false state at a height that the chain has not reached, as soon as the chain passes its time.
     if (contradicts(stored, newest.header)) return newest;
-    if (stored.height > newest.header.height || known >= MAX_LOOKUPS) return null;
+    if (stored.height > newest.header.height || (known !== 'suspect' && known >= MAX_LOOKUPS)) return null;
     const truth = stored.height === newest.header.height ? newest : await this.#client.source.header(stored.height);
     const isFound = truth?.header.height === stored.height;
     if (isFound && contradicts(stored, truth.header)) return truth;
-    this.#compared.set(stored.height, isFound || known + 1);
+    const isSuspect = known === 'suspect' || (known === 0 && this.#hasSeenAll);
+    this.#compared.set(stored.height, isFound || (isSuspect ? 'suspect' : known + 1));
     if (this.#compared.size > MAX_REMEMBERED) this.#compared.delete(this.#compared.keys().next().value!);
     return null;
   }
 
-  /** Freezes the client with the true header, and reports the false one. Returns true if it froze the client. */
-  async #resolve(view: ClientView, conflict: Conflict): Promise<boolean> {
-    const isActive = clientStatus(view) === 'active';
-    try {
-      if (isActive) await this.#freeze(view, conflict);
-    } finally {
-      await this.#reportEvidence(view, conflict.stored.height);
-    }
-    return isActive;
+  /** An endpoint that makes up a false state would otherwise have the relayer pay for an update in every block. */
+  async #freezeIfDue(view: ClientView, conflict: Conflict): Promise<Outcome> {
+    const { clock } = this.#parts;
+    if (!this.#repeats.isDue('freeze', clock.monotonicMs()))
+      return this.#repeats.isStuck('freeze') ? 'stuck' : 'waiting';
+    await this.#freeze(view, conflict);
+    this.#repeats.record(['freeze'], clock.monotonicMs());
+    return 'worked';
   }
 
   async #freeze(view: ClientView, { stored, truth }: Conflict): Promise<void> {
@@ -136,16 +147,22 @@ export class ClientJob implements Job {
     await this.#client.submit(updates);
   }
 
-  /** Finds the transaction that carried a false header, and submits the header to the chain that it imitates. */
+  /**
+   * Finds the transaction that carried a false header, and submits the header to the chain that it imitates. It repeats that with
+   * backoff, because the host may not have indexed the transaction yet, and a mempool can lose evidence.
+   */
   async #reportEvidence(view: ClientView, at: bigint | 'frozen'): Promise<void> {
     const { host, source } = this.#client;
-    if (source.submitEvidence === undefined || this.#reported.has(at) || this.#reported.size >= PAGE) return;
+    const key = `report/${view.id}/${at}`;
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (source.submitEvidence === undefined || !this.#repeats.isDue(key, nowMs)) return;
+    this.#repeats.record([key], nowMs);
     const updates = await host.suspectUpdates(view.id, at === 'frozen' ? undefined : heightOf(view.state.chainId, at));
-    for (const update of updates.slice(0, MAX_SUSPECTS)) {
+    // Any limit on their number would let a forger hide behind harmless updates. The size of a block bounds them.
+    for (const update of updates) {
       // The chain itself decides whether the header is false.
       const validators = await source.submitEvidence(update);
       if (validators > 0) this.#parts.log.error({ chain: source.name, validators }, 'reported a false checkpoint');
     }
-    this.#reported.add(at);
   }
 }

@@ -13,6 +13,7 @@ import type { MessageTransfer } from '../chain/transactions/ibc-messages.ts';
 import { testKey } from '../utility/testing/fixtures.ts';
 import { updateOf } from '../utility/testing/ibc/endpoint.ts';
 import { ALICE, BOB, type Forgery, ibcOf, OWNER } from '../utility/testing/ibc/ibc-chain.ts';
+import { ClientJob } from './client-job.ts';
 import type { Link } from './config.ts';
 import { choosePeriods, clientStatus } from './core/client.ts';
 import { LightClient } from './light-client.ts';
@@ -54,6 +55,7 @@ async function linked() {
   const relayer = () => new Relayer({ links, poll_interval_ms: 1_000 }, chains, parts());
   return {
     ...chains,
+    parts,
     relayer,
     metrics: () => registry.metrics(),
     clientOnB: new LightClient(chains.b, chains.a, CLIENT),
@@ -202,6 +204,54 @@ for (const [where, forge] of Object.entries(FORGERIES)) {
     assert.match(await metrics(), /client_frozen\{chain="b",client="07-tendermint-0"\} 1/);
   });
 }
+
+test('a false header is reported although it hides behind other updates, and is indexed late', async () => {
+  const { a, b, relayer, clientOnB } = await linked();
+  const trusted = a.snapshot();
+  await b.submit(await clientOnB.updatesTo(await clientOnB.load(), (await a.header(trusted.height.revisionHeight))!));
+  const imitated = a.snapshot();
+  const forged = a.ledger.snapshot({ height: imitated.height.revisionHeight, values: { forged: Uint8Array.of(1) } });
+  await b.submit([updateOf(CLIENT, trusted, forged)]);
+  const suspects = [...times(20).map(() => imitated.header), forged.header];
+  let searches = 0;
+  b.suspectUpdates = async (_, height) => (height !== undefined && searches++ > 0 ? suspects : []);
+  await relayer().runOnce();
+  assert.ok(a.evidence.includes(forged.header));
+});
+
+test('a false state at a height whose header is gone is reported, and freezes the client when the header is back', async () => {
+  const { a, b, parts, clientOnB } = await linked();
+  const job = new ClientJob(clientOnB, parts());
+  const trusted = a.snapshot();
+  await b.submit(await clientOnB.updatesTo(await clientOnB.load(), (await a.header(trusted.height.revisionHeight))!));
+  await job.runRound();
+  const height = a.snapshot().height.revisionHeight;
+  const forged = a.ledger.snapshot({ height, timeMs: a.ledger.timestamp_ms, values: { forged: Uint8Array.of(1) } });
+  await b.submit([updateOf(CLIENT, trusted, forged)]);
+  const header = a.header.bind(a);
+  a.header = async () => null;
+  for (const _ of times(4)) await job.runRound();
+  assert.deepEqual(
+    a.evidence.map(({ signedHeader }) => signedHeader),
+    [forged.header.signedHeader],
+  );
+  a.header = header;
+  await job.runRound();
+  assert.equal(clientStatus(await clientOnB.load()), 'frozen');
+});
+
+test('an endpoint that makes up a false state cannot make the relayer pay without end', async () => {
+  const { a, b, clock, relayer } = await linked();
+  const consensusStates = b.consensusStates.bind(b);
+  const madeUp = { height: 10n ** 6n, state: a.snapshot().consensusState };
+  b.consensusStates = async (...request) => ({
+    items: [...(await consensusStates(...request)).items, madeUp],
+    next: null,
+  });
+  clock.nowMs += 1_000n;
+  assert.deepEqual(await relayer().runOnce(), [{ chain: 'b', id: CLIENT }]);
+  assert.equal(b.sent.length, 3);
+});
 
 test('refunds go on while the other client is expired, and transfers resume after its recovery', async () => {
   const { a, b, clock, relayer } = await linked();

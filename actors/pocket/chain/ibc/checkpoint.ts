@@ -23,7 +23,7 @@ import { POWER_LIMIT } from './tendermint/verify-header.ts';
  */
 
 /** Go's zero time, which CometBFT requires in an absent vote. */
-const ZERO_TIME = { seconds: -62_135_596_800n };
+export const ZERO_TIME = { seconds: -62_135_596_800n };
 
 /** A validator set in CometBFT's form. */
 export interface CheckpointSet {

@@ -6,6 +6,7 @@ import { hex } from '@scure/base';
 import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { isUint64 } from '../../chain/encoding/canonical.ts';
+import { nullIfInvalid } from '../../chain/encoding/invalid-data.ts';
 import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
 import { type Header, HeaderSchema } from '../../chain/gen/ibc/tendermint_pb.ts';
 import type { Packed } from '../../chain/ibc/messages.ts';
@@ -56,14 +57,15 @@ export function decodeStored<Schema extends DescMessage>(schema: Schema, bytes: 
   return decodeResponse(schema, decodeResponse(AnySchema, bytes).value);
 }
 
-/** The headers with which these messages update the client. */
+/** The headers with which these messages update the client. A block can also have failed updates with malformed headers. */
 export function updatesIn(messages: readonly Packed[], clientId: string): Header[] {
   const hasType = (packed: Packed | undefined, { typeName }: DescMessage): packed is Packed =>
     packed?.typeUrl === `/${typeName}`;
   return messages
     .filter((message) => hasType(message, MsgUpdateClientSchema))
     .map(({ value }) => decodeResponse(MsgUpdateClientSchema, value))
-    .flatMap(({ clientId: id, clientMessage }) =>
-      id === clientId && hasType(clientMessage, HeaderSchema) ? decodeResponse(HeaderSchema, clientMessage.value) : [],
-    );
+    .flatMap(({ clientId: id, clientMessage }) => {
+      if (id !== clientId || !hasType(clientMessage, HeaderSchema)) return [];
+      return nullIfInvalid(() => decodeResponse(HeaderSchema, clientMessage.value)) ?? [];
+    });
 }

@@ -30,6 +30,7 @@ import { NodeApi } from '../../node-api/node-api.ts';
 import { Submitter } from '../../node-api/submitter.ts';
 import { ID_FORMATS } from '../config.ts';
 import type { Chain, Commitment, CommittedHeader, CreatedIds, Head, Page, Proofs, StoredState } from '../core/chain.ts';
+import { reduceToEvidence } from '../core/evidence.ts';
 import * as json from '../core/potoroo-json.ts';
 import { decodeResponse, decodeStored, invalidResponse, quote, updatesIn } from '../core/untrusted.ts';
 import { poll } from './poll.ts';
@@ -209,12 +210,10 @@ export class PotorooChain implements Chain {
     return found ?? (height >= lastHeight ? null : undefined);
   }
 
-  async submitEvidence({ signedHeader, validatorSet }: ClientUpdate): Promise<number> {
-    if (signedHeader === undefined) return 0;
-    const request = {
-      signed_header: toHex(toBinary(SignedHeaderSchema, signedHeader)),
-      validator_set: validatorSet && toHex(toBinary(ValidatorSetSchema, validatorSet)),
-    };
+  async submitEvidence(update: ClientUpdate): Promise<number> {
+    const evidence = reduceToEvidence(update);
+    if (evidence === null) return 0;
+    const request = { signed_header: toHex(toBinary(SignedHeaderSchema, evidence)) };
     return (await orNull(this.#api.ask('/v1/ibc/evidence', request, json.acceptedEvidence), 'INVALID_REQUEST')) ?? 0;
   }
 

@@ -139,4 +139,5 @@ test('fees are exact, and a sequence error yields the expected sequence', () => 
   assert.deepEqual(feeCoins(10n ** 7n, '25000000000.1aevmos'), [{ denom: 'aevmos', amount: '250000000001000000' }]);
   assert.equal(expectedSequence('account sequence mismatch, expected 12, got 11: incorrect account sequence'), 12n);
   assert.equal(expectedSequence('out of gas'), null);
+  assert.equal(expectedSequence('failed to execute message; memo: account sequence mismatch, expected 1'), null);
 });

@@ -53,6 +53,8 @@ export function signCosmosTransaction(transaction: CosmosTransaction, secretKey:
 
 /** The sequence that a node asks for in its error, or null if the error is about something else. */
 export function expectedSequence(log: string): bigint | null {
+  // The error of a message can quote a packet, whose sender could otherwise stall its whole batch.
+  if (log.includes('failed to execute message')) return null;
   const found = /account sequence mismatch, expected (\d{1,19})\b/.exec(log);
   return found === null ? null : BigInt(found[1]!);
 }

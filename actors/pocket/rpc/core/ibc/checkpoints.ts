@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
 import { addressOf } from '../../../chain/encoding/address.ts';
-import { fromHex, normalizeHex, toHex } from '../../../chain/encoding/hex.ts';
+import { equalBytes, fromHex, normalizeHex, toHex } from '../../../chain/encoding/hex.ts';
 import { SignedHeaderSchema, ValidatorSetSchema } from '../../../chain/gen/ibc/cometbft_pb.ts';
 import { decodeCheckpointSet, decodeSignedHeader } from '../../../chain/ibc/checkpoint.ts';
 import { type CheckpointVote, findVoteProblem, votesOfCommit } from '../../../chain/ibc/checkpoint-vote.ts';
@@ -84,7 +84,7 @@ export const evidenceResponse = z.strictObject({
         message: z.string().describe('Why it was refused. Empty for code 0.'),
       }),
     )
-    .describe('One for each vote in the commit.'),
+    .describe('One for each vote in the commit; two if the commit and the validator set name different signers.'),
 });
 
 export function checkpointJson(signedHeader: Uint8Array): z.infer<typeof checkpointResponse> {
@@ -130,7 +130,12 @@ export function accusedVotes(request: z.infer<typeof evidenceRequest>, networkId
     throw invalid(`signed_header: must have a commit of at most ${MAX_VALIDATORS} validators`);
   }
   const addresses = set.validators.map(({ pubKey }) => addressOf(pubKey?.ed25519 ?? new Uint8Array()));
-  const votes = votesOfCommit(commit, addresses).filter((vote) => findVoteProblem(vote) === null);
+  const byAddress = votesOfCommit(commit);
+  // Clients identify a signer by its position or by its address, and a forger can make the two differ.
+  const byPosition = votesOfCommit(commit, addresses).filter(
+    ({ address }, index) => !equalBytes(address, byAddress[index]!.address),
+  );
+  const votes = [...byPosition, ...byAddress].filter((vote) => findVoteProblem(vote) === null);
   if (votes.length === 0) throw invalid('signed_header: its commit has no well-formed vote for a block');
   return votes;
 }
