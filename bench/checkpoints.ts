@@ -60,12 +60,11 @@ async function measure(blocks: Row['blocks'], ibc: Row['ibc']): Promise<Row> {
 }
 
 async function readLag(url: string): Promise<number | null> {
-  const heightOf = async (path: string): Promise<number | undefined> => {
-    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
-    return ((await (await fetch(url + path, request)).json()) as { height?: number }).height;
-  };
-  const checkpoint = await heightOf('/v1/ibc/checkpoint');
-  return checkpoint === undefined ? null : (await heightOf('/v1/query/height'))! - checkpoint;
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
+  const checkpoint = await fetch(`${url}/v1/ibc/checkpoint`, request);
+  if (checkpoint.status === 404) return null;
+  const heightIn = async (response: Response) => ((await response.json()) as { height: number }).height;
+  return (await heightIn(await fetch(`${url}/v1/query/height`))) - (await heightIn(checkpoint));
 }
 
 function perBlockMs(cores: number, { blocks_per_s }: LoadMetrics): number {
