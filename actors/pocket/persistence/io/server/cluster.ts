@@ -94,6 +94,8 @@ async function copy(context: ServerContext, from: string, to: string): Promise<v
 
 async function initialise(context: ServerContext, data: string): Promise<void> {
   const options = ['-D', data, '-U', DATABASE_USER, '-E', 'UTF8', '--locale=C', '--auth=trust', '--no-instructions'];
+  // initdb starts servers of its own (see settings.ts). It takes settings from version 16 on.
+  if (context.binaries.version >= 16) options.push('-c', 'huge_pages=off');
   const create = `create database ${DATABASE_NAME};\n`;
   await withUserName(context, data, async (named) => {
     await runProgram(named, context.binaries.initdb, options);

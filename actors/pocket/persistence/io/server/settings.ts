@@ -6,6 +6,8 @@ const SETTINGS: Readonly<Record<string, string>> = {
   unix_socket_permissions: '0700',
   max_connections: '40',
   shared_buffers: '32MB',
+  // Kubernetes kills a process with SIGBUS if it touches a huge page that its pod has not requested.
+  huge_pages: 'off',
   // Zeroing a new WAL segment stalls commits (p99 57 ms instead of 3-4).
   wal_init_zero: 'off',
   max_wal_size: '128MB',
