@@ -19,7 +19,7 @@ const blocksSchema = z.object({
     .min(1),
 });
 
-/** A network's chain during one pass. Nodes are reached by the addresses of their pods, so an answer is known to be that pod's. */
+/** A network's chain during one pass. Nodes are reached by the addresses of their pods, because a Service would hide which one answers. */
 export class Chain {
   readonly #network: Network;
   readonly #objects: Observation['objects'];
@@ -52,6 +52,7 @@ export class Chain {
     );
     if (this.#treasurySeed === undefined) return { nodes, chain: undefined };
     for (const { client } of sources.sort((a, b) => Number(b.height - a.height)).slice(0, MAX_SOURCES)) {
+      if (!(await hasGenesis(client.url, journal.genesisHash))) continue;
       const chain = await this.#readState(client).catch(ignoreNodeError);
       if (chain === undefined || chain.height < journal.height) continue;
       this.#source = client;
@@ -112,6 +113,16 @@ export class Chain {
     const networkId = chainIdOf(this.#network);
     return signTransaction({ message, networkId, validUntilHeight, nonce: 'operator' }, treasury);
   }
+}
+
+/**
+ * After a machine restarts, the address in a pod's status may belong to a node of another network for a moment. Its height would
+ * enter the journal, and this network's nodes would count as lagging from then on.
+ */
+async function hasGenesis(url: string, hash: string | undefined): Promise<boolean> {
+  const request = { method: 'HEAD', redirect: 'error', signal: AbortSignal.timeout(NODE_TIMEOUT_MS) } as const;
+  const response = await fetch(new URL('/v1/genesis', url), request).catch(() => undefined);
+  return response?.headers.get('etag') === `"${hash}"`;
 }
 
 function ignoreNodeError(error: unknown): undefined {
