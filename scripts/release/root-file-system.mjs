@@ -1,7 +1,7 @@
 /** Completes an image that has no base: the system libraries and programs come from the machine that builds it. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 export const USER = '1000:1000';
 export const HOME = '/var/lib/potoroo';
@@ -10,12 +10,18 @@ export const HOME = '/var/lib/potoroo';
 const DATABASE_PROGRAMS = ['/bin/sh', '/bin/rm', '/bin/true'];
 /** Without it, a database outlives a killed node until the next start. */
 const OPTIONAL_PROGRAMS = ['/usr/bin/setpriv'];
+/** Before version 2.34, glibc loads these to look up users and host names. ldd does not list them. */
+const NAME_SERVICE_MODULES = ['libnss_files.so.2', 'libnss_dns.so.2'];
 
 /** @param files a directory that holds the application */
 export function createRootFileSystem(files, { hasDatabase }) {
   const programs = hasDatabase ? [...DATABASE_PROGRAMS, ...OPTIONAL_PROGRAMS.filter(existsSync)] : [];
   const libraries = [...binariesIn(files), ...programs].flatMap(librariesOf).filter((path) => !path.startsWith(files));
-  const copied = [...new Set([...programs, ...libraries])];
+  const modules = libraries
+    .filter((path) => basename(path) === 'libc.so.6')
+    .flatMap((libc) => NAME_SERVICE_MODULES.map((name) => join(dirname(libc), name)))
+    .filter(existsSync);
+  const copied = [...new Set([...programs, ...libraries, ...modules, ...modules.flatMap(librariesOf)])];
   for (const path of copied) cpSync(realpathSync(path), join(files, path));
 
   mkdirSync(join(files, 'etc'), { recursive: true });
