@@ -44,6 +44,7 @@ export const CLI_ERRORS = {
   ROLLBACK_SOLE_VALIDATOR: 'The only validator of a network cannot be rolled back.',
   SIGNER_ELSEWHERE: 'This node uses a remote signer. Run the command on the home of the signer.',
   HOME_MISMATCH: 'The volume of this pod has another genesis file or key than the one that is mounted.',
+  POD_DUPLICATE: 'The StatefulSet of a validator or servicer was scaled beyond one pod. Scale it back.',
   KUBERNETES_NOT_IN_POD: 'The command must run in a Kubernetes pod that has a service account token.',
   KUBERNETES_UNREACHABLE: 'The Kubernetes API server could not be reached, or its certificate is not trusted.',
   KUBERNETES_REFUSED: "The Kubernetes API server refused a request. After a 403, check the service account's Role.",

@@ -56,6 +56,7 @@ function prepareHomeCommand(): Command {
     .option('--validator-key <file>', 'key file of a validator (default: a new key, for a full node)')
     .option('--servicer-key <file>', 'key file of a servicer')
     .option('--gateway-key <file>', 'key file of a gateway; it pays for relays unless gateway.applications is set')
+    .option('--pod <name>', 'name of this pod; fail unless it is the first of its StatefulSet')
     .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
@@ -73,7 +74,7 @@ Example:
       if ((sources.genesis ?? sources.genesisFrom ?? sources.servicerKey ?? sources.gatewayKey) === undefined) {
         throw usageError('pass --genesis or --genesis-from for a node, or --servicer-key or --gateway-key');
       }
-      const prepared = await prepareHome(homeLayout(home), sources);
+      const prepared = await prepareHome(homeLayout(home), sources, process.env);
       if (json) printJson(prepared);
       else print(Object.entries(prepared).map(([name, value]) => `${name.padEnd(14)}  ${value}`));
     });

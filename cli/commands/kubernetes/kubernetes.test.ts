@@ -126,6 +126,25 @@ test("a validator's home takes a new configuration, but no other key or genesis"
   assert.equal(readFileSync(layout.genesis, 'utf8'), readFileSync(sources.genesis, 'utf8'));
 });
 
+test('only the first pod of a StatefulSet gets the key', async (t) => {
+  const { layout, mount, mountKey, mountGenesis } = setUp(t);
+  const sources = { config: mount('{}'), genesis: mountGenesis('a'), validatorKey: await mountKey() };
+  for (const pod of ['alice-1', 'alice-10', 'alice-0-1']) {
+    await assert.rejects(prepareHome(layout, { ...sources, pod }), { code: 'POD_DUPLICATE' });
+  }
+  assert.ok(!existsSync(layout.home));
+  await prepareHome(layout, { ...sources, pod: 'alice-1-0' });
+});
+
+test('the configuration is checked together with the environment, whose secrets are not copied', async (t) => {
+  const { layout, mount, mountGenesis } = setUp(t);
+  const config = { database: { read_url: 'postgresql://standby/potoroo' } };
+  const sources = { config: mount(JSON.stringify(config)), genesis: mountGenesis('a') };
+  await assert.rejects(prepareHome(layout, sources), { code: 'CONFIG_INVALID' });
+  await prepareHome(layout, sources, { POTOROO_DATABASE__URL__FILE: mount('postgresql://me:secret@primary/potoroo') });
+  assert.deepEqual(JSON.parse(readFileSync(layout.config, 'utf8')), config);
+});
+
 test('a full node keeps the key that it was given first, and needs no other node to restart', async (t) => {
   const { layout, mount, mountGenesis } = setUp(t);
   const config = mount('{}');

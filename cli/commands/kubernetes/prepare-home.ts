@@ -2,9 +2,10 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { createKey, listKeys, readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { applyEnvironment, type Environment } from '../../../config/environment.ts';
 import { writeConfig } from '../../../config/home.ts';
-import { parseConfig, readConfigText } from '../../../config/load.ts';
-import type { NodeConfigInput } from '../../../config/schema.ts';
+import { checkConfig, parseConfigText, readConfigText } from '../../../config/load.ts';
+import { type NodeConfigInput, nodeConfigSchema } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { readText } from '../../../runtime/files/file.ts';
@@ -25,6 +26,8 @@ export interface HomeSources {
   readonly validatorKey?: string;
   readonly servicerKey?: string;
   readonly gatewayKey?: string;
+  /** The name of this pod, if its StatefulSet must have only one. */
+  readonly pod?: string;
 }
 
 export interface PreparedHome {
@@ -44,11 +47,18 @@ interface MountedKey {
 
 /**
  * Creates or updates a home. It runs before every start of a pod, and changes nothing unless all sources are valid.
- * @throws HOME_MISMATCH, CONFIG_*, GENESIS_*, KEY_FILE_*, and the errors of the node at `genesisFrom`
+ * @param environment that of the main container, because the configuration may be valid only with its variables
+ * @throws POD_DUPLICATE, HOME_MISMATCH, CONFIG_*, GENESIS_*, KEY_FILE_*, and the errors of the node at `genesisFrom`
  */
-export async function prepareHome(layout: HomeLayout, sources: HomeSources): Promise<PreparedHome> {
+export async function prepareHome(
+  layout: HomeLayout,
+  sources: HomeSources,
+  environment: Environment = {},
+): Promise<PreparedHome> {
+  if (sources.pod !== undefined) requireFirstPod(sources.pod);
   const configText = readConfigText(sources.config);
-  parseConfig(configText, sources.config);
+  const parsed = parseConfigText(configText, sources.config);
+  checkConfig(nodeConfigSchema, parsed, sources.config, applyEnvironment(parsed.value, environment));
   const [validator, servicer, gateway] = [sources.validatorKey, sources.servicerKey, sources.gatewayKey].map(readKey);
   const genesis = await loadGenesis(layout, sources);
   const hasValidatorKey = existsSync(layout.validatorKey);
@@ -77,6 +87,16 @@ export async function prepareHome(layout: HomeLayout, sources: HomeSources): Pro
     ...(servicer && { servicer: servicer.address }),
     ...(gateway && { gateway: gateway.address }),
   };
+}
+
+/** Each further pod of a StatefulSet gets the same key and an empty volume, so no lock or safety record would stop it. */
+function requireFirstPod(pod: string): void {
+  if (pod.endsWith('-0')) return;
+  throw new CodedError(
+    'POD_DUPLICATE',
+    `pod ${pod} would sign with the same key as the first pod of its StatefulSet. Scale the StatefulSet to 1 replica`,
+    { pod },
+  );
 }
 
 /** Null for a servicer or gateway. A genesis file is downloaded only once, so that a restart does not depend on another node. */

@@ -140,6 +140,7 @@ persistence:
   # Use ReadWriteOnce only if the storage class lacks ReadWriteOncePod.
   accessMode: ReadWriteOncePod
 
+# The embedded database needs a user that the image knows. Another runAsUser needs databaseSecret.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000

@@ -44,6 +44,7 @@ export async function chartScenario(cluster: Cluster): Promise<void> {
   await step('a killed validator is restarted, and signs again', () => checkRestart(cluster));
   await step('an upgrade keeps the keys and the chain', () => checkUpgrade(cluster));
   await step('a second release joins with its own key and an external database', () => checkJoin(cluster));
+  await step('a second pod of a validator does not start', () => checkSecondPod(cluster));
   await cluster.deleteNamespace(DEVNET);
   await step('a new installation continues the chain of an uninstalled one', () => checkReinstall(cluster));
 }
@@ -185,6 +186,17 @@ async function checkJoin(cluster: Cluster): Promise<void> {
     await sql.end();
     await database.stop();
   }
+}
+
+async function checkSecondPod({ kubectl, kubelet }: Cluster): Promise<void> {
+  const name = 'potoroo-validator-1-1';
+  let hasPod = false;
+  const stopListening = kubelet.onStart((started) => {
+    hasPod ||= started.name === name;
+  });
+  await kubectl(['scale', 'statefulset/potoroo-validator-1', '-n', DEVNET, '--replicas=2']);
+  await until('the refusal', () => hasPod && kubelet.logs(DEVNET, name).includes('POD_DUPLICATE'), WAIT_MS);
+  stopListening();
 }
 
 async function checkReinstall(cluster: Cluster): Promise<void> {

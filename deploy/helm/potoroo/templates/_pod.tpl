@@ -40,7 +40,7 @@ spec:
   automountServiceAccountToken: false
   # The pause container becomes the init process, which reaps the database's processes.
   shareProcessNamespace: true
-  terminationGracePeriodSeconds: {{ div (dig .role "drain_timeout_ms" ($isNode | ternary 0 30000) (fromJson $config) | int) 1000 | add 30 }}
+  terminationGracePeriodSeconds: {{ div (dig .role "drain_timeout_ms" ($isNode | ternary 0 30000) (fromJson $config) | int) 1000 | add 35 }}
   {{- with $values.nodeSelector }}
   nodeSelector: {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -65,7 +65,6 @@ spec:
       args:
         - kubernetes
         - prepare-home
-        - --home=/var/lib/potoroo
         - --config=/etc/potoroo/config/config.json
         {{- if $genesis }}
         - --genesis=/etc/potoroo/genesis/genesis.json
@@ -78,13 +77,17 @@ spec:
         {{- if .secret }}
         - --{{ .role }}-key=/etc/potoroo/key/key.json
         {{- end }}
-      {{- with $values.env }}
-      env: {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- if and .secret (ne .role "gateway") }}
+        - --pod=$(POD_NAME)
+        {{- end }}
+      env:
+        - name: POD_NAME
+          valueFrom:
+            fieldRef: { fieldPath: metadata.name }
+        {{- include "potoroo.env" . | trim | nindent 8 }}
       resources: {{- toYaml $values.resources | nindent 8 }}
       volumeMounts:
-        - { name: home, mountPath: /var/lib/potoroo }
-        - { name: tmp, mountPath: /tmp }
+        {{- include "potoroo.volumeMounts" . | trim | nindent 8 }}
         - { name: config, mountPath: /etc/potoroo/config, readOnly: true }
         {{- if $genesis }}
         - { name: genesis, mountPath: /etc/potoroo/genesis, readOnly: true }
@@ -96,31 +99,19 @@ spec:
     - name: potoroo
       {{- include "potoroo.containerSettings" $root | nindent 6 }}
       args: {{ $isNode | ternary (list "start") (list .role "start") | toJson }}
-      env:
-        - { name: POTOROO_HOME, value: /var/lib/potoroo }
-        {{- with .announce }}
-        - { name: POTOROO_P2P__ANNOUNCE, value: {{ list (include "potoroo.multiaddr" .) | toJson | quote }} }
-        {{- end }}
-        {{- if .encrypted }}
-        - { name: POTOROO_{{ $isNode | ternary "SIGNER" (upper .role) }}__PASSWORD_FILE, value: /etc/potoroo/password/password }
-        {{- end }}
-        {{- if $values.databaseSecret }}
-        - name: POD_INDEX
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
-        - { name: POTOROO_DATABASE__SCHEMA, value: "{{ include "potoroo.databaseSchema" . }}_$(POD_INDEX)" }
-        - { name: POTOROO_DATABASE__URL__FILE, value: /etc/potoroo/database/url }
-        {{- end }}
-        {{- with $values.env }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      env: {{- include "potoroo.env" . | trim | nindent 8 }}
       ports:
         - { name: http, containerPort: {{ include "potoroo.httpPort" . }} }
         - { name: metrics, containerPort: 9100 }
         {{- if $isNode }}
         - { name: p2p, containerPort: 42069 }
         {{- end }}
+      {{- if and (has .role (list "full-node" "gateway")) (semverCompare ">=1.30.0-0" $root.Capabilities.KubeVersion.Version) }}
+      # A Service sends new connections to a terminating pod until every machine has updated its rules.
+      lifecycle:
+        preStop:
+          sleep: { seconds: 5 }
+      {{- end }}
       # An hour, because a new version may have to convert a large database.
       startupProbe:
         httpGet: { path: /v1/health, port: http }
@@ -139,18 +130,7 @@ spec:
         timeoutSeconds: 5
         failureThreshold: 3
       resources: {{- toYaml $values.resources | nindent 8 }}
-      volumeMounts:
-        - { name: home, mountPath: /var/lib/potoroo }
-        - { name: tmp, mountPath: /tmp }
-        {{- if .encrypted }}
-        - { name: password, mountPath: /etc/potoroo/password, readOnly: true }
-        {{- end }}
-        {{- if $values.databaseSecret }}
-        - { name: database, mountPath: /etc/potoroo/database, readOnly: true }
-        {{- end }}
-        {{- with $values.extraVolumeMounts }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      volumeMounts: {{- include "potoroo.volumeMounts" . | trim | nindent 8 }}
   volumes:
     {{- if eq .role "gateway" }}
     - { name: home, emptyDir: {} }
@@ -174,6 +154,44 @@ spec:
     {{- with $values.extraVolumes }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
+{{- end }}
+
+{{/* The init container checks the configuration, so it has the same variables and files as the main one. */}}
+{{- define "potoroo.env" -}}
+{{- $values := get .root.Values (include "potoroo.valuesKey" .) }}
+- { name: POTOROO_HOME, value: /var/lib/potoroo }
+{{- with .announce }}
+- { name: POTOROO_P2P__ANNOUNCE, value: {{ list (include "potoroo.multiaddr" .) | toJson | quote }} }
+{{- end }}
+{{- if .encrypted }}
+- { name: POTOROO_{{ eq .role "validator" | ternary "SIGNER" (upper .role) }}__PASSWORD_FILE, value: /etc/potoroo/password/password }
+{{- end }}
+{{- if $values.databaseSecret }}
+- name: POD_INDEX
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+- { name: POTOROO_DATABASE__SCHEMA, value: "{{ include "potoroo.databaseSchema" . }}_$(POD_INDEX)" }
+- { name: POTOROO_DATABASE__URL__FILE, value: /etc/potoroo/database/url }
+{{- end }}
+{{- with $values.env }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{- define "potoroo.volumeMounts" -}}
+{{- $values := get .root.Values (include "potoroo.valuesKey" .) }}
+- { name: home, mountPath: /var/lib/potoroo }
+- { name: tmp, mountPath: /tmp }
+{{- if .encrypted }}
+- { name: password, mountPath: /etc/potoroo/password, readOnly: true }
+{{- end }}
+{{- if $values.databaseSecret }}
+- { name: database, mountPath: /etc/potoroo/database, readOnly: true }
+{{- end }}
+{{- with $values.extraVolumeMounts }}
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{/* /v1/ready needs every service, so with several of them one dead backend would stop the others. */}}

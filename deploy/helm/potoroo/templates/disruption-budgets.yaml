@@ -8,6 +8,8 @@ metadata:
   labels: {{- include "potoroo.labels" $ | nindent 4 }}
 spec:
   maxUnavailable: 1
+  # Otherwise pods that are not ready would block every drain, for example while the chain is halted.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "potoroo.selector" (dict "root" $ "role" $role) | nindent 6 }}
 {{- end }}

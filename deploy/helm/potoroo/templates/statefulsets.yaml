@@ -13,7 +13,7 @@ metadata:
     app.kubernetes.io/component: {{ $role }}
 spec:
   {{- if .secret }}
-  # Never scale this: a second pod would sign with the same key.
+  # The init container of a second pod would fail, because it has the same key.
   replicas: 1
   {{- else }}
   replicas: {{ $values.replicas }}
