@@ -9,7 +9,7 @@ import { BASE_TARGET, encodeTarget } from '../../actors/pocket/chain/relays/rela
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, until } from '../../test/support/command.ts';
-import { StandInNode, testKey } from '../../test/support/relay-node.ts';
+import { StandInNode, testKey } from '../../test/support/relays/relay-node.ts';
 
 export type Role = 'proxy' | 'servicer' | 'gateway';
 

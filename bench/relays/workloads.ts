@@ -10,7 +10,7 @@ import {
 } from '../../actors/pocket/chain/relays/frames.ts';
 import { ANSWER, decodeRelayAnswers, encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
 import { HttpClient } from '../../runtime/http/client.ts';
-import { signedBatchOf } from '../../test/support/relay-transport.ts';
+import { signedBatchOf } from '../../test/support/relays/relay-transport.ts';
 import { type Deployment, MINED_SERVICE, type Role, SERVICER_KEY } from './deployment.ts';
 
 /** Concurrent requests or batches, typical of a moderately loaded gateway. */

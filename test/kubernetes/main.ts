@@ -1,8 +1,8 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { step } from '../support/step.ts';
 import { type Cluster, findMissingPrograms, startCluster } from './harness/cluster.ts';
-import { step } from './harness/step.ts';
 import { chartScenario } from './scenarios/chart.ts';
 import { operatorScenario } from './scenarios/operator.ts';
 

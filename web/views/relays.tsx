@@ -2,10 +2,10 @@ import { useQuery } from '../data/api.ts';
 import type { Actor, RelayStatus } from '../data/api-types.ts';
 import { nowMs } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Claims } from '../parts/claims.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
-import { Gateway, Servicer } from '../parts/relay-roles.tsx';
-import { Session } from '../parts/session.tsx';
+import { Claims } from '../parts/relays/claims.tsx';
+import { Gateway, Servicer } from '../parts/relays/relay-roles.tsx';
+import { Session } from '../parts/relays/session.tsx';
 import { Title } from '../parts/title.tsx';
 import { Address } from '../parts/values.tsx';
 

@@ -1,5 +1,5 @@
 import type { Route } from '../data/route.ts';
-import { OpenReports, ReportCards } from '../parts/reports.tsx';
+import { OpenReports, ReportCards } from '../parts/relays/reports.tsx';
 import { Title } from '../parts/title.tsx';
 
 /** How fishermen have scored the servicers. */

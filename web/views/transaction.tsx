@@ -4,7 +4,7 @@ import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { Facts } from '../parts/facts.tsx';
 import { Field } from '../parts/field.tsx';
-import { IbcMessages } from '../parts/ibc-messages.tsx';
+import { IbcMessages } from '../parts/ibc/ibc-messages.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
 import { Amount, ChainText, Height, Hex } from '../parts/values.tsx';

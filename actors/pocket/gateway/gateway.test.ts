@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { RequestListener } from 'node:http';
 import { after, before, test } from 'node:test';
 import { until } from '../../../test/support/command.ts';
-import { RelayWorld, type TestServicer } from '../../../test/support/relay-world.ts';
+import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 
 const API_KEY = 'a-key-of-sixteen-characters';

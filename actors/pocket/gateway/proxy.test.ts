@@ -6,7 +6,7 @@ import { after, before, beforeEach, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { NO_VALKEY, ValkeyServer } from '../../../runtime/valkey/testing/server.ts';
-import type { TestGateway } from '../../../test/support/relay-world.ts';
+import type { TestGateway } from '../../../test/support/relays/relay-world.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { decodeCountedRelay } from '../chain/relays/counted-relay.ts';
 import { decodeRelayMeta } from '../chain/relays/relay.ts';

@@ -3,8 +3,8 @@ import { get, type IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { testKey } from '../../../test/support/relay-node.ts';
-import { RelayWorld } from '../../../test/support/relay-world.ts';
+import { testKey } from '../../../test/support/relays/relay-node.ts';
+import { RelayWorld } from '../../../test/support/relays/relay-world.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { signBatch } from '../chain/relays/batch-signature.ts';
 import {

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { Registry } from 'prom-client';
 import type * as z from 'zod';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
-import { recordsOf } from '../../../test/support/relay-records.ts';
+import { recordsOf } from '../../../test/support/relays/relay-records.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { NodeApi } from '../node-api/node-api.ts';
 import { silent, testServer } from '../persistence/testing/harness.ts';

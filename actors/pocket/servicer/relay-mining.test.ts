@@ -5,8 +5,13 @@ import { type TestContext, test } from 'node:test';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
 import { NO_VALKEY, ValkeyServer } from '../../../runtime/valkey/testing/server.ts';
 import { until } from '../../../test/support/command.ts';
-import { requestOf, signedBatchOf, startSender, startSocketServer } from '../../../test/support/relay-transport.ts';
-import { RelayWorld, type TestServicer } from '../../../test/support/relay-world.ts';
+import {
+  requestOf,
+  signedBatchOf,
+  startSender,
+  startSocketServer,
+} from '../../../test/support/relays/relay-transport.ts';
+import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { compareBytes, toHex } from '../chain/encoding/hex.ts';
 import { decodeCountedRelay, relayDigest } from '../chain/relays/counted-relay.ts';

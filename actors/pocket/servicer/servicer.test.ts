@@ -4,8 +4,8 @@ import { readdirSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { type TestKey, testKey } from '../../../test/support/relay-node.ts';
-import { RelayWorld, type TestServicer } from '../../../test/support/relay-world.ts';
+import { type TestKey, testKey } from '../../../test/support/relays/relay-node.ts';
+import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { signBatch } from '../chain/relays/batch-signature.ts';
 import {

@@ -4,8 +4,8 @@ import { type TestContext, test } from 'node:test';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
 import { NO_VALKEY, ValkeyServer } from '../../../runtime/valkey/testing/server.ts';
 import { until } from '../../../test/support/command.ts';
-import { countLoggedRelays, requestOf, signedBatchOf } from '../../../test/support/relay-transport.ts';
-import { RelayWorld, type TestServicer } from '../../../test/support/relay-world.ts';
+import { countLoggedRelays, requestOf, signedBatchOf } from '../../../test/support/relays/relay-transport.ts';
+import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
 import { ANSWER, decodeRelayAnswers } from '../chain/relays/relay.ts';
 
 /** The session of height 20 is claimed from this height on. */

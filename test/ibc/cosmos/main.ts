@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { step } from '../../kubernetes/harness/step.ts';
+import { step } from '../../support/step.ts';
 import { buildProgram, findMissing } from './programs.ts';
 import { auditWorld } from './scenarios/audit.ts';
 import { testFalseCheckpoints } from './scenarios/false-checkpoints.ts';

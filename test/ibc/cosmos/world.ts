@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type CosmosPeer, startCosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
 import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
-import { step } from '../../kubernetes/harness/step.ts';
+import { step } from '../../support/step.ts';
 import { cli } from './cli.ts';
 import { Link, type Party } from './link.ts';
 import { type Network, withNetwork } from './network.ts';

@@ -11,8 +11,8 @@ import { type NetworkPair, withNetworkPair } from '../../../cli/commands/localne
 import { linkNetworks, writeRelayerConfig } from '../../../cli/commands/localnet/ibc/relayer.ts';
 import type { LocalNode } from '../../../cli/commands/localnet/local-node.ts';
 import { numbersFrom } from '../../killsweep/random.ts';
-import { step } from '../../kubernetes/harness/step.ts';
 import { BIN, order } from '../../support/command.ts';
+import { step } from '../../support/step.ts';
 import { activateAsDocumented } from './activation.ts';
 import {
   auditEscrow,

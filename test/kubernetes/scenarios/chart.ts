@@ -8,9 +8,9 @@ import { hashGenesisText } from '../../../cli/commands/init/genesis.ts';
 import { KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
 import { newDevnetKey } from '../../../config/devnet.ts';
 import { order, until } from '../../support/command.ts';
+import { step } from '../../support/step.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import type { List, Metadata, Pod } from '../harness/objects.ts';
-import { step } from '../harness/step.ts';
 import { CHART, checkInvalidValues, checkValidValues, valuesOption } from './chart-values.ts';
 
 const DEVNET = 'devnet';

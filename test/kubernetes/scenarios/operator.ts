@@ -6,9 +6,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Client } from '../../../sdk/client.ts';
 import { BIN, potoroo, until } from '../../support/command.ts';
+import { step } from '../../support/step.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import type { RunningPod } from '../harness/kubelet.ts';
-import { step } from '../harness/step.ts';
 import { checkInvalidResources } from './operator-resources.ts';
 
 const ROOT = join(BIN, '../..');

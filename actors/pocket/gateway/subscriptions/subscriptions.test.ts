@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { after, before, type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
 import { until } from '../../../../test/support/command.ts';
-import { RelayWorld, type TestServicer } from '../../../../test/support/relay-world.ts';
+import { RelayWorld, type TestServicer } from '../../../../test/support/relays/relay-world.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { gatewayConfigSchema } from '../config.ts';
 import { EthereumBackend, headerAt, logsAt } from './testing/ethereum-backend.ts';

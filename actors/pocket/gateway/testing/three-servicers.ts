@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { RelayWorld, type TestServicer } from '../../../../test/support/relay-world.ts';
+import { RelayWorld, type TestServicer } from '../../../../test/support/relays/relay-world.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { LogChain, type TestCall } from './log-chain.ts';
 

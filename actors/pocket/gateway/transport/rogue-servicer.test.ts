@@ -4,9 +4,14 @@ import { request as httpRequest, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
-import { testKey } from '../../../../test/support/relay-node.ts';
-import { FramePeer, requestOf, startSender, startSocketServer } from '../../../../test/support/relay-transport.ts';
-import { RelayWorld } from '../../../../test/support/relay-world.ts';
+import { testKey } from '../../../../test/support/relays/relay-node.ts';
+import {
+  FramePeer,
+  requestOf,
+  startSender,
+  startSocketServer,
+} from '../../../../test/support/relays/relay-transport.ts';
+import { RelayWorld } from '../../../../test/support/relays/relay-world.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { signBatch } from '../../chain/relays/batch-signature.ts';
 import {

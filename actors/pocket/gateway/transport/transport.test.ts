@@ -11,8 +11,8 @@ import {
   requestOf,
   startSender,
   startSocketServer,
-} from '../../../../test/support/relay-transport.ts';
-import { RelayWorld } from '../../../../test/support/relay-world.ts';
+} from '../../../../test/support/relays/relay-transport.ts';
+import { RelayWorld } from '../../../../test/support/relays/relay-world.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { verifyRecord } from '../../chain/relays/counted-relay.ts';
 import type { RelayFailure, RelayOutcome, RelaySuccess, SendOptions, SocketMessage } from './types.ts';

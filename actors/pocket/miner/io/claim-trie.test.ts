@@ -3,7 +3,7 @@ import { appendFileSync, mkdtempSync, rmSync, statSync, truncateSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { GATEWAY, recordsOf, SERVICER, SESSION_ID } from '../../../../test/support/relay-records.ts';
+import { GATEWAY, recordsOf, SERVICER, SESSION_ID } from '../../../../test/support/relays/relay-records.ts';
 import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { SparseMerkleTrie } from '../../../../wasm/trie/trie.ts';

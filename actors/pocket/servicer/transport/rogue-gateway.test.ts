@@ -5,8 +5,13 @@ import { type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
 import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
 import { until } from '../../../../test/support/command.ts';
-import { countLoggedRelays, FramePeer, requestOf, signedBatchOf } from '../../../../test/support/relay-transport.ts';
-import { RelayWorld } from '../../../../test/support/relay-world.ts';
+import {
+  countLoggedRelays,
+  FramePeer,
+  requestOf,
+  signedBatchOf,
+} from '../../../../test/support/relays/relay-transport.ts';
+import { RelayWorld } from '../../../../test/support/relays/relay-world.ts';
 import {
   decodeAnswers,
   encodeFrame,

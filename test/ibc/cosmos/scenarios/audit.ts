@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { STORE } from '../../../../actors/pocket/chain/ibc/testing/provable-state.ts';
-import { step } from '../../../kubernetes/harness/step.ts';
+import { step } from '../../../support/step.ts';
 import { PotorooNode } from '../../support/potoroo-node.ts';
 import { cli } from '../cli.ts';
 import { assertVerdicts, type Claim, falsify } from '../ics23.ts';

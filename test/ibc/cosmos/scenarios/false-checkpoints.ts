@@ -18,8 +18,8 @@ import { clientStatus } from '../../../../actors/pocket/ibc-relayer/core/client.
 import type { LoadedKey } from '../../../../actors/pocket/keys/keystore.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { step } from '../../../kubernetes/harness/step.ts';
 import { until } from '../../../support/command.ts';
+import { step } from '../../../support/step.ts';
 import { PATIENCE_MS } from '../cli.ts';
 import { outbound, send } from '../leg.ts';
 import type { Route } from '../link.ts';

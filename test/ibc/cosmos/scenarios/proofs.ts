@@ -6,7 +6,7 @@ import { CommitmentProofSchema } from '../../../../actors/pocket/chain/gen/ibc/i
 import { mutations } from '../../../../actors/pocket/chain/ibc/testing/mutations.ts';
 import { provableState, STORE } from '../../../../actors/pocket/chain/ibc/testing/provable-state.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { step } from '../../../kubernetes/harness/step.ts';
+import { step } from '../../../support/step.ts';
 import { assertVerdicts, type Claim, falsify } from '../ics23.ts';
 
 const SEED = Number(process.env.SEED ?? 1);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import type { Chain } from '../../../../actors/pocket/ibc-relayer/core/chain.ts';
-import { step } from '../../../kubernetes/harness/step.ts';
 import { until } from '../../../support/command.ts';
+import { step } from '../../../support/step.ts';
 import { PATIENCE_MS } from '../cli.ts';
 import { deliver, outbound } from '../leg.ts';
 import type { Network } from '../network.ts';

@@ -1,9 +1,9 @@
-import { useQuery } from '../data/api.ts';
-import type { Session as Answer } from '../data/api-types.ts';
-import { blocks, refreshCount } from '../data/live.ts';
-import { formatNumber } from '../text/format.ts';
-import { QueryResult } from './query-result.tsx';
-import { Address, ChainText } from './values.tsx';
+import { useQuery } from '../../data/api.ts';
+import type { Session as Answer } from '../../data/api-types.ts';
+import { blocks, refreshCount } from '../../data/live.ts';
+import { formatNumber } from '../../text/format.ts';
+import { QueryResult } from '../query-result.tsx';
+import { Address, ChainText } from '../values.tsx';
 
 /** An application's current servicers, and the progress of its session. */
 export function Session({ application, chain }: { application: string; chain: string }) {

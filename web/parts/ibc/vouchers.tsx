@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
-import { useQuery } from '../data/api.ts';
-import type { TokenBalances } from '../data/api-types.ts';
-import { refreshCount } from '../data/live.ts';
-import { Table } from './table.tsx';
-import { Amount, ChainText, Hex } from './values.tsx';
+import { useQuery } from '../../data/api.ts';
+import type { TokenBalances } from '../../data/api-types.ts';
+import { refreshCount } from '../../data/live.ts';
+import { Table } from '../table.tsx';
+import { Amount, ChainText, Hex } from '../values.tsx';
 
 const LINES = 25;
 

@@ -1,7 +1,7 @@
-import type { Transaction } from '../data/api-types.ts';
-import { formatNumber } from '../text/format.ts';
-import { Facts } from './facts.tsx';
-import { ChainText } from './values.tsx';
+import type { Transaction } from '../../data/api-types.ts';
+import { formatNumber } from '../../text/format.ts';
+import { Facts } from '../facts.tsx';
+import { ChainText } from '../values.tsx';
 
 type Messages = Extract<Transaction['tx']['txMsg']['message'], { readonly messages: unknown }>['messages'];
 

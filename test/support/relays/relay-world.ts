@@ -3,18 +3,18 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type * as z from 'zod';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { gatewayConfigSchema } from '../../actors/pocket/gateway/config.ts';
-import gateway from '../../actors/pocket/gateway/index.ts';
-import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import miner from '../../actors/pocket/miner/index.ts';
-import { servicerConfigSchema } from '../../actors/pocket/servicer/config.ts';
-import servicer from '../../actors/pocket/servicer/index.ts';
-import type { Behaviour } from '../../runtime/actor/actor.ts';
-import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
-import type { Protocol } from '../../runtime/messaging/protocol.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { gatewayConfigSchema } from '../../../actors/pocket/gateway/config.ts';
+import gateway from '../../../actors/pocket/gateway/index.ts';
+import { createKey } from '../../../actors/pocket/keys/keystore.ts';
+import miner from '../../../actors/pocket/miner/index.ts';
+import { servicerConfigSchema } from '../../../actors/pocket/servicer/config.ts';
+import servicer from '../../../actors/pocket/servicer/index.ts';
+import type { Behaviour } from '../../../runtime/actor/actor.ts';
+import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+import type { Protocol } from '../../../runtime/messaging/protocol.ts';
+import { startActor } from '../start-actor.ts';
 import { StandInNode, type TestKey, testKey } from './relay-node.ts';
-import { startActor } from './start-actor.ts';
 
 /** A servicer with all that it consists of, and what it has written. */
 export interface TestServicer {

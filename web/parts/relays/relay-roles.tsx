@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
-import type { GatewayStatus, ServicerStatus } from '../data/api-types.ts';
-import { formatNumber, UNKNOWN } from '../text/format.ts';
-import { ProblemList } from './problems.tsx';
-import { Address, Amount, ChainText, Height } from './values.tsx';
+import type { GatewayStatus, ServicerStatus } from '../../data/api-types.ts';
+import { formatNumber, UNKNOWN } from '../../text/format.ts';
+import { ProblemList } from '../problems.tsx';
+import { Address, Amount, ChainText, Height } from '../values.tsx';
 
 type RoleStatus = GatewayStatus | ServicerStatus;
 

@@ -1,10 +1,10 @@
-import { useQuery } from '../data/api.ts';
-import type { Claim } from '../data/api-types.ts';
-import { refreshCount } from '../data/live.ts';
-import { formatNumber } from '../text/format.ts';
-import { Pager } from './pager.tsx';
-import { Empty, QueryResult } from './query-result.tsx';
-import { Address, Amount, ChainText, Height } from './values.tsx';
+import { useQuery } from '../../data/api.ts';
+import type { Claim } from '../../data/api-types.ts';
+import { refreshCount } from '../../data/live.ts';
+import { formatNumber } from '../../text/format.ts';
+import { Pager } from '../pager.tsx';
+import { Empty, QueryResult } from '../query-result.tsx';
+import { Address, Amount, ChainText, Height } from '../values.tsx';
 
 const LINES = 25;
 

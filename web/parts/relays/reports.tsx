@@ -1,10 +1,10 @@
-import { useQuery } from '../data/api.ts';
-import type { Report, ReportCard } from '../data/api-types.ts';
-import { refreshCount } from '../data/live.ts';
-import { formatNumber, formatShare } from '../text/format.ts';
-import { Pager } from './pager.tsx';
-import { Empty, QueryResult } from './query-result.tsx';
-import { Address, ChainText } from './values.tsx';
+import { useQuery } from '../../data/api.ts';
+import type { Report, ReportCard } from '../../data/api-types.ts';
+import { refreshCount } from '../../data/live.ts';
+import { formatNumber, formatShare } from '../../text/format.ts';
+import { Pager } from '../pager.tsx';
+import { Empty, QueryResult } from '../query-result.tsx';
+import { Address, ChainText } from '../values.tsx';
 
 const LINES = 25;
 const MILLION = 1_000_000;
