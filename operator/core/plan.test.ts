@@ -105,7 +105,7 @@ describe('the operator planner', () => {
         simulation.tick();
       }
       cluster.down.clear();
-      // No operator can restart a chain that has lost a third of its set for good.
+      // No operator can restart a chain that has permanently lost a third of its set.
       const { active } = cluster.chain!;
       const lost = [...cluster.objects.values()].some(
         ({ key, volume }) => !volume && active.includes(key?.address ?? ''),

@@ -56,7 +56,7 @@ describe('votes', () => {
     );
   });
 
-  it('that are malformed, forged or by a stranger are rejected, and do not keep out the real one', () => {
+  it('that are malformed, forged or by a non-validator are rejected, and do not keep out the real one', () => {
     const collector = collectorAt(5n);
     for (const bytes of [Uint8Array.of(0xff), forged(0, 5n), forged(0, 5n, { round: 1 }), vote(4, 5n)]) {
       assert.equal(gossip(collector, bytes), 'invalid:reject');

@@ -12,7 +12,7 @@ import { checkpointKeys } from './record.ts';
 
 const STAKE = 15_000_000_000n;
 const UNSTAKING = 100n;
-const [alice, bob, carol, stranger] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
+const [alice, bob, carol, outsider] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
 
 function trueContent(height: bigint): VoteContent {
   const headerHash = sha256(new TextEncoder().encode(String(height)));
@@ -128,7 +128,7 @@ describe('evidence of a false checkpoint', () => {
 
   it('needs a staked offender, and a last valid height within the transaction window', () => {
     const ledger = new RecordingChain().advanceTo(3n);
-    ledger.refuse('EVIDENCE_OFFENDER_UNKNOWN', ledger.evidence(2n, { round: 1 }, stranger));
+    ledger.refuse('EVIDENCE_OFFENDER_UNKNOWN', ledger.evidence(2n, { round: 1 }, outsider));
     const vote = getFalseVote(ledger.evidence(2n))!;
     ledger.refuse('TX_TOO_FAR', prepareTransaction(falseCheckpointTransaction(vote, NETWORK, 1_000n)));
     ledger.refuse('TX_WRONG_NETWORK', prepareTransaction(falseCheckpointTransaction(vote, 'other', 5n)));
