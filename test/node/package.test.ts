@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -60,6 +60,9 @@ const PRODUCT = [
 ];
 /** Beyond this something is in it that was not meant to be. */
 const MAX_PACKED_BYTES = 11_500_000;
+
+/** Large directories. Of the compiled sources, `dist/cli` stays to show that they are not packed. */
+const NOT_COPIED = /^(\.git|localnet|release|(.*\/)?node_modules|dist\/(actors|test|threads\/compiled))$/;
 
 /** What people have in a checkout: keys, homes and networks. */
 const PRIVATE = ['home/keys/validator.json', 'keys/node.key', 'localnet/node-1/signer/record', 'docs/operate/me.key'];
@@ -109,8 +112,7 @@ describe('the package', () => {
   let tarball = '';
 
   before(async () => {
-    const left = ['.git', 'node_modules', 'localnet'].map((name) => join(ROOT, name));
-    cpSync(ROOT, checkout, { recursive: true, filter: (path) => !left.includes(path) });
+    cpSync(ROOT, checkout, { recursive: true, filter: (path) => !NOT_COPIED.test(relative(ROOT, path)) });
     for (const path of PRIVATE) {
       mkdirSync(join(checkout, path, '..'), { recursive: true });
       writeFileSync(join(checkout, path), 'secret');
