@@ -42,7 +42,8 @@ export function verifyHeader(
 ): VerifiedHeader {
   const next = trustHeader(header);
   requireSuccession(trusted, header);
-  requireDecided(next, commitQc, validators, trusted.header.nextValSetHash, verify);
+  requireCommitted(next, commitQc, validators, trusted.header.nextValSetHash, verify);
+  requireBeacon(header, validators);
   return next;
 }
 
@@ -61,16 +62,28 @@ export function verifyDecided(
   commitQc: Uint8Array,
   validators: ValidatorSet,
 ): VerifiedHeader {
+  const next = verifyCommitted(trusted, header, commitQc, validators);
+  requireBeacon(header, validators);
+  return next;
+}
+
+/** Like verifyDecided, for a caller that does not use the beacon. Its proof costs as much to verify as a small QC. */
+export function verifyCommitted(
+  trusted: { readonly networkId: string; readonly validatorsHash: Uint8Array },
+  header: Header,
+  commitQc: Uint8Array,
+  validators: ValidatorSet,
+): VerifiedHeader {
   const next = trustHeader(header);
   if (header.networkId !== trusted.networkId) {
     throw refuse('LIGHT_HEADER_INVALID', header, `it belongs to network ${header.networkId}, not ${trusted.networkId}`);
   }
-  requireDecided(next, commitQc, validators, trusted.validatorsHash, verifyQc);
+  requireCommitted(next, commitQc, validators, trusted.validatorsHash, verifyQc);
   return next;
 }
 
-/** Checks that this is the trusted set, that it is the header's set, that it committed the header, and the beacon proof. */
-function requireDecided(
+/** Checks that this is the trusted set, that it is the header's set, and that it committed the header. */
+function requireCommitted(
   { header, hash }: VerifiedHeader,
   commitQc: Uint8Array,
   validators: ValidatorSet,
@@ -89,6 +102,9 @@ function requireDecided(
     throw refuse('LIGHT_QC_FOREIGN', header, 'its certificate is for another block or another step');
   }
   verify(qc, validators, header.networkId);
+}
+
+function requireBeacon(header: Header, validators: ValidatorSet): void {
   if (!hasValidBeaconProof(header, validators)) {
     throw refuse('LIGHT_HEADER_INVALID', header, "its beacon proof is not its proposer's");
   }

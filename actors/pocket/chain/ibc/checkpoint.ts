@@ -1,7 +1,9 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
+import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { blockHash, type Header } from '../blocks/block.ts';
 import type { ValidatorSet } from '../consensus/validators.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
+import { readCanonical } from '../encoding/wire-reader.ts';
 import {
   BlockIDFlag,
   type Header as CometHeader,
@@ -127,6 +129,14 @@ export function encodeSignedHeader(
   const blockId = { hash: content.headerHash, partSetHeader: { total: content.partCount, hash: content.partsHash } };
   const commit = { height: content.height, blockId, signatures: votes };
   return toBinary(SignedHeaderSchema, create(SignedHeaderSchema, { header, commit }));
+}
+
+/** The first field of bytes that `encodeSignedHeader` made. Unlike the commit, the fast reader can decode it. */
+export function headerOfSigned(bytes: Uint8Array): CometHeader {
+  const reader = new BinaryReader(bytes);
+  reader.tag();
+  const header = reader.bytes();
+  return readCanonical(CometHeaderSchema, header) ?? fromBinary(CometHeaderSchema, header);
 }
 
 /** Only for bytes that `encodeSignedHeader` made. */

@@ -1,3 +1,4 @@
+import { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { type Checkpoint, encodeSignedHeader, isCheckpointQuorum } from '../../chain/ibc/checkpoint.ts';
 import {
@@ -41,7 +42,7 @@ export class Tally {
       return 'false';
     }
     if (this.#isComplete || this.#signatures.has(address)) return 'unneeded';
-    if (!verifyCheckpointVote(vote, key, header.chainId)) return 'invalid';
+    if (!verify(key, signBytes, vote.signature)) return 'invalid';
     this.#signatures.set(address, vote.signature);
     this.#isComplete = isCheckpointQuorum(validators, this.#signatures.keys());
     return 'counted';

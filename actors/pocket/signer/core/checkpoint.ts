@@ -1,5 +1,5 @@
 import { decodeHeader } from '../../chain/blocks/block.ts';
-import { verifyDecided } from '../../chain/blocks/light-client.ts';
+import { verifyCommitted } from '../../chain/blocks/light-client.ts';
 import { validatorSetHash } from '../../chain/consensus/validators.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { type Checkpoint, checkpointOf, checkpointSet } from '../../chain/ibc/checkpoint.ts';
@@ -13,7 +13,7 @@ import { nextSet, type Voters, votersOf } from './voters.ts';
 export function decidedCheckpoint(voters: Voters, networkId: string, shown: ShownHeader): Checkpoint {
   const header = decodeHeader(shown.header);
   const set = votersOf(voters, header.height);
-  verifyDecided({ networkId, validatorsHash: validatorSetHash(set) }, header, shown.commitQc, set);
+  verifyCommitted({ networkId, validatorsHash: validatorSetHash(set) }, header, shown.commitQc, set);
   const next = equalBytes(header.valSetHash, header.nextValSetHash) ? set : nextSet(header, shown.validators);
   return checkpointOf(header, checkpointSet(set), checkpointSet(next));
 }

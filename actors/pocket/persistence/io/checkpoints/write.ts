@@ -1,4 +1,4 @@
-import { decodeCheckpointSet, decodeSignedHeader } from '../../../chain/ibc/checkpoint.ts';
+import { decodeCheckpointSet, headerOfSigned } from '../../../chain/ibc/checkpoint.ts';
 import type { Sql } from '../pool.ts';
 
 /** About 14 hours of blocks. Older checkpoints stay only if they change the validator set, which is all that a client needs. */
@@ -15,7 +15,7 @@ export async function writeIbcCheckpoint(
   signedHeader: Uint8Array,
   sets: readonly Uint8Array[],
 ): Promise<void> {
-  const { height, dataHash, validatorsHash, nextValidatorsHash } = decodeSignedHeader(signedHeader).header;
+  const { height, dataHash, validatorsHash, nextValidatorsHash } = headerOfSigned(signedHeader);
   for (const set of sets) {
     await sql`insert into ibc_validator_set values (${decodeCheckpointSet(set).hash}, ${set}) on conflict do nothing`;
   }
