@@ -209,7 +209,8 @@ async function checkReinstall(cluster: Cluster): Promise<void> {
   const before = await awaitHeader(cluster, namespace, pod, 2);
   assert.equal(before.network_id, devnet.chainId);
   await cluster.helm(['uninstall', 'potoroo', '-n', namespace, '--wait', '--cascade=foreground']);
-  assert.ok(cluster.kubelet.running().every((one) => one.namespace !== namespace));
+  // Helm can return while the pod is still terminating.
+  await until('the pod has ended', () => cluster.kubelet.running().every((one) => one.namespace !== namespace));
   await install(cluster, namespace, values);
   assert.deepEqual(await awaitHeader(cluster, namespace, pod, 2), before);
   await awaitHeader(cluster, namespace, pod, (await heightOf(cluster, namespace, pod)) + 2);
