@@ -2,7 +2,7 @@
 import { CodedError, toErrorRecord } from '../runtime/errors.ts';
 import { readText } from '../runtime/files/file.ts';
 import { parseJson } from '../runtime/files/text.ts';
-import { configJsonSchema } from './schema.ts';
+import { configJsonSchema, type JsonSchema } from './schema.ts';
 
 const PREFIX = 'POTOROO_';
 /** Keys contain single underscores, so two separate the levels. */
@@ -18,7 +18,7 @@ const MAX_FILE_BYTES = 1_000_000;
 const TOP_LEVEL_KEYS = ['GENESIS_FILE', 'RELAYS_FROM_HEIGHT', 'HALT_HEIGHT'];
 
 export type Environment = Readonly<Record<string, string | undefined>>;
-type Path = readonly (string | number)[];
+export type Path = readonly (string | number)[];
 
 /** A key that a variable has set. */
 export interface Override {
@@ -26,15 +26,6 @@ export interface Override {
   readonly path: Path;
   /** The value was read from a file, and is taken to be a secret. */
   readonly isFromFile: boolean;
-}
-
-interface JsonSchema {
-  type?: string;
-  properties?: Record<string, JsonSchema>;
-  additionalProperties?: JsonSchema | boolean;
-  items?: JsonSchema;
-  anyOf?: JsonSchema[];
-  oneOf?: JsonSchema[];
 }
 
 type Container = Record<string | number, unknown>;
@@ -48,7 +39,7 @@ export function applyEnvironment(config: unknown, environment: Environment): Ove
   const variables = Object.keys(environment).filter(isSetting);
   if (variables.length === 0 || !isContainer(config)) return [];
   variables.sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  const root = configJsonSchema() as JsonSchema;
+  const root = configJsonSchema();
   return variables.map((variable) => {
     if (`${variable}${SEPARATOR}${FROM_FILE}` in environment)
       throw invalid(variable, 'is also set from a file: unset one');
@@ -62,8 +53,9 @@ export function applyEnvironment(config: unknown, environment: Environment): Ove
 /** A warning for each variable that would set a key if its levels were separated by two underscores. */
 export function environmentWarnings(environment: Environment): string[] {
   const candidates = Object.keys(environment).filter((name) => name.startsWith(PREFIX) && !isSetting(name));
+  // Nearly every process has only this variable, and need not build the schema.
   if (candidates.every((name) => name === 'POTOROO_HOME')) return [];
-  return Object.entries((configJsonSchema() as JsonSchema).properties!)
+  return Object.entries(configJsonSchema().properties!)
     .flatMap(([section, { properties = {} }]) => Object.keys(properties).map((key) => [section, key]))
     .map((path) => ['_', SEPARATOR].map((separator) => PREFIX + path.join(separator).toUpperCase()))
     .filter(([written]) => candidates.includes(written!))
@@ -138,7 +130,7 @@ function parseValue(text: string, schema: JsonSchema, variable: string): unknown
   return /^-?\d+(?:\.\d+)?$/.test(trimmed) ? Number(trimmed) : text;
 }
 
-function isContainer(value: unknown): value is Container {
+export function isContainer(value: unknown): value is Container {
   return typeof value === 'object' && value !== null;
 }
 

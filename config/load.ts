@@ -6,7 +6,7 @@ import { homeLayout } from '../runtime/files/home-layout.ts';
 import { lineOf, type ParsedText, parseJson } from '../runtime/files/text.ts';
 import { shownValue } from '../runtime/logging/secrets.ts';
 import { applyEnvironment, type Environment, type Override } from './environment.ts';
-import { type NodeConfig, nodeConfigSchema } from './schema.ts';
+import { type JsonSchema, type NodeConfig, nodeConfigSchema } from './schema.ts';
 
 /** A configuration with a few hundred peers is about 10 kB. */
 const CONFIG_BYTES_MAX = 1_000_000;
@@ -155,13 +155,8 @@ function invalid(
   });
 }
 
-interface Described {
-  description?: string;
-  properties?: Record<string, Described>;
-}
-
-function schemaAt(schema: z.ZodType, path: readonly PropertyKey[]): Described | undefined {
-  let described: Described | undefined = z.toJSONSchema(schema, { io: 'input' }) as Described;
+function schemaAt(schema: z.ZodType, path: readonly PropertyKey[]): JsonSchema | undefined {
+  let described: JsonSchema | undefined = z.toJSONSchema(schema, { io: 'input' }) as JsonSchema;
   for (const step of path) described = described?.properties?.[String(step)];
   return described;
 }

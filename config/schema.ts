@@ -172,7 +172,24 @@ function checkRelations(config: Related, context: z.RefinementCtx): void {
   }
 }
 
+/** The keywords that zod generates for the configuration. */
+export type JsonSchema = {
+  type?: string;
+  description?: string;
+  default?: unknown;
+  minimum?: number;
+  maximum?: number;
+  enum?: unknown[];
+  const?: unknown;
+  properties?: Record<string, JsonSchema>;
+  required?: string[];
+  items?: JsonSchema;
+  additionalProperties?: JsonSchema | boolean;
+  anyOf?: JsonSchema[];
+  oneOf?: JsonSchema[];
+};
+
 /** JSON Schema (draft 2020-12) of config.json, for editors and the documentation. */
-export function configJsonSchema(): Record<string, unknown> {
-  return z.toJSONSchema(nodeConfigSchema, { io: 'input' }) as Record<string, unknown>;
+export function configJsonSchema(): JsonSchema {
+  return z.toJSONSchema(nodeConfigSchema, { io: 'input' }) as JsonSchema;
 }

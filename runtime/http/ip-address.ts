@@ -48,6 +48,11 @@ export function isCoveredByRule(text: string, port: number, rule: AddressRule): 
   return (rule.port === null || rule.port === port) && address.match(rule.range);
 }
 
+/** A URL's host name or address, without the brackets of IPv6. */
+export function hostOf({ hostname }: URL): string {
+  return hostname.replace(/^\[|\]$/g, '');
+}
+
 /** An IPv4-mapped or NAT64 address stands for the IPv4 address inside it. */
 function parseAddress(text: string): Address | null {
   if (!ipaddr.isValid(text)) return null;

@@ -1,27 +1,11 @@
-import { configJsonSchema } from '../../config/schema.ts';
+import { configJsonSchema, type JsonSchema } from '../../config/schema.ts';
 import { GENERATED, markdownTable } from './modules.ts';
 
 const HEAD = ['key', 'type', 'default', 'meaning'];
 
-type JsonSchema = {
-  type?: string;
-  description?: string;
-  default?: unknown;
-  minimum?: number;
-  maximum?: number;
-  enum?: unknown[];
-  const?: unknown;
-  properties?: Record<string, JsonSchema>;
-  required?: string[];
-  items?: JsonSchema;
-  additionalProperties?: JsonSchema | boolean;
-  anyOf?: JsonSchema[];
-  oneOf?: JsonSchema[];
-};
-
 /** Lists every configuration key, from the schema that validates the file. */
 export async function configReference(): Promise<string> {
-  const schema = nodeSchema();
+  const schema = configJsonSchema();
   const sections: string[] = [];
   const single: string[][] = [];
   for (const [name, part] of Object.entries(schema.properties ?? {})) {
@@ -40,11 +24,7 @@ ${sections.join('\n')}`;
 
 /** JSON Schema of the configuration file, for editors. */
 export async function configSchemaReference(): Promise<string> {
-  return `${JSON.stringify(nodeSchema(), null, 2)}\n`;
-}
-
-function nodeSchema(): JsonSchema {
-  return configJsonSchema() as JsonSchema;
+  return `${JSON.stringify(configJsonSchema(), null, 2)}\n`;
 }
 
 /** The rows for a key and everything below it. A plain section gets no row of its own. */

@@ -1,7 +1,6 @@
+import { isContainer, type Path } from '../../../config/environment.ts';
 import { isSecret, overrideAt, type TracedConfig, valueAt } from '../../../config/load.ts';
 import { HIDDEN, withoutPassword } from '../../../runtime/logging/secrets.ts';
-
-type Path = readonly (string | number)[];
 
 export interface Setting {
   readonly key: string;
@@ -14,7 +13,7 @@ export interface Setting {
 export function redactedConfig({ config, overrides }: TracedConfig): unknown {
   const redact = (value: unknown, path: Path): unknown => {
     if (Array.isArray(value)) return value.map((item, index) => redact(item, [...path, index]));
-    if (isObject(value)) {
+    if (isContainer(value)) {
       return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, redact(inner, [...path, key])]));
     }
     if (typeof value !== 'string' || value === '') return value;
@@ -26,15 +25,11 @@ export function redactedConfig({ config, overrides }: TracedConfig): unknown {
 /** Every key with its redacted value and its source. Each entry of a list has its own row. */
 export function listSettings(traced: TracedConfig): Setting[] {
   const list = (value: unknown, path: Path): Setting[] => {
-    const entries = Array.isArray(value) ? [...value.entries()] : isObject(value) ? Object.entries(value) : [];
+    const entries = Array.isArray(value) ? [...value.entries()] : isContainer(value) ? Object.entries(value) : [];
     if (entries.length > 0) return entries.flatMap(([step, inner]) => list(inner, [...path, step]));
     const isGiven = valueAt(traced.given, path) !== undefined;
     const source = isGiven ? (overrideAt(path, traced.overrides)?.variable ?? 'config.json') : 'default';
     return [{ key: path.join('.'), value, source }];
   };
   return list(redactedConfig(traced), []);
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null;
 }

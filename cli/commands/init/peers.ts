@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import * as z from 'zod';
 import { CodedError } from '../../../runtime/errors.ts';
+import { hostOf } from '../../../runtime/http/ip-address.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
@@ -26,7 +27,7 @@ export async function fetchPeerAddresses(client: NodeClient): Promise<string[]> 
 
 /** Keeps the addresses that this machine can dial. @param url of the reporting node; loopback counts only if it is local */
 export function filterDialable(told: readonly string[], url: string): string[] {
-  const isHere = OWN.test(new URL(url).hostname.replace(/^\[|\]$/g, ''));
+  const isHere = OWN.test(hostOf(new URL(url)));
   const plain = told.flatMap((address) => DIALABLE.exec(address)?.[0] ?? []);
   return [...new Set(plain)].filter((address) => isHere || !isLocalAddress(address)).slice(0, MAX_PEERS);
 }

@@ -1,6 +1,6 @@
 /** Which proxy an outgoing connection uses, by the usual HTTP_PROXY, HTTPS_PROXY and NO_PROXY variables. */
 import { CodedError } from '../../errors.ts';
-import { isCoveredByRule, parseAddressRule } from '../ip-address.ts';
+import { hostOf, isCoveredByRule, parseAddressRule } from '../ip-address.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -23,11 +23,6 @@ export function checkProxySettings(environment: Environment = process.env): void
 
 export function isSecure({ protocol }: URL): boolean {
   return protocol === 'https:' || protocol === 'wss:';
-}
-
-/** The host name or address, without the brackets of IPv6. */
-export function hostOf({ hostname }: URL): string {
-  return hostname.replace(/^\[|\]$/g, '');
 }
 
 export function portOf(url: URL): number {

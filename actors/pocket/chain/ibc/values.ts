@@ -95,3 +95,6 @@ export function encodeTokenAmount(amount: bigint): Uint8Array | null {
 export function decodeTokenAmount(bytes: Uint8Array | null): bigint {
   return bytes === null ? 0n : parseAmount(new TextDecoder().decode(bytes));
 }
+
+/** The value of every packet receipt. */
+export const RECEIPT = Uint8Array.of(1);

@@ -118,7 +118,7 @@ export interface MessageFalseCheckpoint {
 
 export type EvidenceMessage = MessageDoubleSign | MessageFalseCheckpoint;
 
-/** Who is accused, and of an offence at which height. */
+/** The accused validator, and the height of its offence. */
 export interface Offence {
   /** 20 bytes. */
   readonly address: Uint8Array;

@@ -1,11 +1,11 @@
 import { type IbcChange, type IbcEntry, type IbcKey, type IbcTree, ibcTrieKey } from '../../../chain/ibc/entries.ts';
+import { RECEIPT } from '../../../chain/ibc/values.ts';
 import type { IbcRequest, IbcSeries } from '../../protocol.ts';
 import type { StateTries } from '../tries.ts';
 
 /** Receipts and acknowledgements stay for ever, so only the trie and the database hold them. */
 const RECEIPTS = 'receipts/';
 const ACKS = 'acks/';
-const RECEIPT = Uint8Array.of(1);
 /** The key of a consensus state: the prefix of its series, and its height. */
 const SERIES_KEY = /^(clients\/[^/]+\/consensusStates\/\d+-)(\d+)$/;
 

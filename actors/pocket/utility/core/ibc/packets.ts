@@ -30,7 +30,7 @@ import {
 } from '../../../chain/ibc/paths.ts';
 import { heightOf } from '../../../chain/ibc/tendermint/height.ts';
 import { toNs } from '../../../chain/ibc/tendermint/time.ts';
-import { decodeUint64, encodePacket, encodeUint64 } from '../../../chain/ibc/values.ts';
+import { decodeUint64, encodePacket, encodeUint64, RECEIPT } from '../../../chain/ibc/values.ts';
 import type { MessageTransfer } from '../../../chain/transactions/ibc-messages.ts';
 import { openChannel } from './channels.ts';
 import { activeClient } from './clients.ts';
@@ -39,8 +39,6 @@ import { counterpartyAt } from './counterparty.ts';
 import { confirmTokens, receiveTokens, refundTokens, sendTokens } from './tokens.ts';
 
 /** The life of a packet (ICS-04). A repeated message does nothing and is no error, so several relayers can work at once. */
-
-const RECEIPT = Uint8Array.of(1);
 
 export function sendPacket(context: IbcContext, transfer: MessageTransfer): void {
   const { ibc, token } = context.store;
