@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import type { NodeOptions, RunningNode } from '../../actors/nodes/pocket.ts';
 import { environmentWarnings } from '../../config/environment.ts';
-import { loadConfig, readConfigText } from '../../config/load.ts';
+import { loadConfig, parseConfigText, readConfigText, valueAt } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { protectSecret } from '../../runtime/files/secret-access.ts';
@@ -42,8 +42,9 @@ function withAddressFiles(config: NodeConfig, layout: HomeLayout): NodeConfig {
 function warnIfExposed({ home, config, log }: NodeOptions): void {
   const { url } = config.database;
   const file = homeLayout(home).config;
+  if (withoutPassword(url) === url) return;
   // A password from the environment is not in the file.
-  if (withoutPassword(url) === url || !readConfigText(file).includes(url)) return;
+  if (valueAt(parseConfigText(readConfigText(file), file).value, ['database', 'url']) !== url) return;
   const fd = openSync(file, 'r');
   try {
     if (protectSecret(fd, file) === null) return;
