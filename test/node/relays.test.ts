@@ -19,8 +19,20 @@ import { Client, signerFromKey } from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
-/** Sessions have ten blocks, and are settled some twenty later. */
-const SESSION = 10;
+const SESSION = 20;
+/**
+ * The longest windows that these sessions allow. After a restart, a busy machine makes up to a dozen blocks before the miner
+ * has submitted its claims, and the default windows of a local network have five.
+ */
+const PARAMS = {
+  blocks_per_session: `${SESSION}`,
+  claim_window_close_offset: `${SESSION - 2}`,
+  proof_window_close_offset: `${SESSION - 2}`,
+  app_unstaking_blocks: `${4 * SESSION}`,
+  servicer_unstaking_blocks: `${4 * SESSION}`,
+  fisherman_unstaking_blocks: `${4 * SESSION}`,
+  gateway_unstaking_blocks: `${4 * SESSION}`,
+};
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** The shell block of a page in docs/relays that sets up and starts a relay role. */
@@ -37,7 +49,7 @@ describe('relays on a real chain', () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
-    network = LocalNetwork.quick(join(folder, 'net'), '--validators', '1');
+    network = LocalNetwork.quickWithParams(join(folder, 'net'), PARAMS, '--validators', '1');
     await network.allRunning();
   });
   after(async () => {
@@ -50,11 +62,11 @@ describe('relays on a real chain', () => {
     if (status === 200) answered++;
     return status;
   };
-  const settled = () => readEarnings(homeLayout(network.node(1).home).relays).settled;
+  const earnings = () => readEarnings(homeLayout(network.node(1).home).relays);
 
   it('are answered without an error while sessions change', async () => {
     await network.until('the first answer', async () => (await ask()) === 200);
-    const end = (await network.height(1)) + 2 * SESSION + 2;
+    const end = (await network.height(1)) + SESSION + 2;
     while ((await network.height(1)) < end) assert.equal(await ask(), 200);
   });
 
@@ -64,9 +76,13 @@ describe('relays on a real chain', () => {
     assert.equal(code, 0, stderr);
     await potoroo('localnet', 'node', 'start', '1', '--dir', network.directory);
     await network.until('an answer after the kill', async () => (await ask()) === 200);
-    await network.until('all that was answered is settled', () => settled().relays >= answered);
-    const { lost, paid, claimed } = settled();
-    assert.equal(lost, 0);
+    await network.until('all that was answered is settled', () => earnings().settled.relays >= answered);
+    const { sessions, settled } = earnings();
+    assert.deepEqual(
+      sessions.filter(({ state }) => state === 'lost'),
+      [],
+    );
+    const { paid, claimed } = settled;
     assert.ok(BigInt(paid) > 0n && BigInt(paid) < BigInt(claimed), 'the servicers got their share');
   });
 

@@ -37,8 +37,13 @@ export class LocalNetwork {
 
   /** A new network with quick blocks. */
   static quick(directory: string, ...options: string[]): LocalNetwork {
+    return LocalNetwork.quickWithParams(directory, {}, ...options);
+  }
+
+  /** A new network with quick blocks, and these chain parameters in place of the local defaults. */
+  static quickWithParams(directory: string, params: Record<string, string>, ...options: string[]): LocalNetwork {
     const genesis = `${directory}.genesis.json`;
-    writeFileSync(genesis, JSON.stringify(QUICK));
+    writeFileSync(genesis, JSON.stringify({ ...QUICK, params }));
     const network = new LocalNetwork(directory, '--genesis', genesis, ...options);
     void network.exit.then(() => rmSync(genesis, { force: true }));
     return network;
