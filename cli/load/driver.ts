@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { isAccepted } from '../../actors/pocket/chain/transactions/submission-codes.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { NodeClient } from '../client/node-client.ts';
@@ -31,8 +32,6 @@ const SIGN_SLICE = 50;
 const BACKOFF_MS = 50;
 const BACKOFF_CAP_MS = 2_000;
 
-/** Result codes that mean the node has the transaction. */
-const ACCEPTED = new Set([0, 35, 95]);
 /** Result codes that mean "retry later" (MEMPOOL_FULL, SENDER_LIMIT). */
 const LATER = new Set([212, 213]);
 
@@ -237,7 +236,7 @@ export class LoadDriver {
     for (const [index, transaction] of batch.entries()) {
       const result = results[index];
       if (result === undefined) this.#again.push(transaction);
-      else if (ACCEPTED.has(result.code)) this.#ledger.accepted(transaction.hash, target.index);
+      else if (isAccepted(result.code)) this.#ledger.accepted(transaction.hash, target.index);
       else if (LATER.has(result.code)) {
         full = true;
         this.#refusedForNow(transaction, result.message);

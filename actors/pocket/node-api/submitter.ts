@@ -2,11 +2,9 @@ import * as z from 'zod';
 import { orNull } from '../../../runtime/errors.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { Message } from '../chain/transactions/messages.ts';
+import { isAccepted } from '../chain/transactions/submission-codes.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import type { NodeApi } from './node-api.ts';
-
-/** Accepted now, already pending, or already committed. */
-const ACCEPTED: ReadonlySet<number> = new Set([0, 35, 95]);
 
 const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string() }) }) });
 const hashSchema = z.string().regex(/^[0-9a-f]{64}$/);
@@ -55,6 +53,6 @@ export class Submitter {
   async submit(transaction: Uint8Array): Promise<{ code: number; message: string } | null> {
     const request = { raw_hex_bytes: toHex(transaction) };
     const answer = await this.#api.ask('/v1/client/broadcast_tx_sync', request, submitSchema);
-    return ACCEPTED.has(answer.code) ? null : answer;
+    return isAccepted(answer.code) ? null : answer;
   }
 }

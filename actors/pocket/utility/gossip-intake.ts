@@ -1,9 +1,10 @@
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { countItems } from '../chain/encoding/byte-list.ts';
+import { RESULT_DUPLICATE, RESULT_OK } from '../chain/transactions/submission-codes.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
 import { DEFER_MS, type Gossip, type TakenGossip } from './core/mempool/gossip-queue.ts';
-import { isAlwaysInvalid, RESULT_DUPLICATE, RESULT_OK } from './core/result-codes.ts';
+import { isAlwaysInvalid } from './core/result-codes.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
 

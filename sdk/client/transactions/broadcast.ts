@@ -1,5 +1,10 @@
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import {
+  RESULT_COMMITTED,
+  RESULT_DUPLICATE,
+  RESULT_OK,
+} from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { isTransient } from '../errors.ts';
 import { sleep } from '../http/abort.ts';
@@ -12,11 +17,7 @@ import type { SignedTransaction } from './sign.ts';
 const SUBMIT_TRIES = 5;
 const SUBMIT_PAUSE_MS = 500;
 
-/** Result codes of a submission. */
-const ACCEPTED = 0;
-const IN_MEMPOOL = 35;
-const COMMITTED = 95;
-const EXPIRED = 202;
+const RESULT_EXPIRED = 202;
 
 const submitSchema = z.object({ code: z.int(), message: z.string(), hash: z.string().optional() });
 
@@ -34,13 +35,13 @@ export async function broadcastTransaction(
   const pending = { hash, firstHeight: (await node.height(options)) + 1n, lastHeight: validUntilHeight };
   const { answer, lostResponse } = await submit(node, bytes, options);
   const { code, message } = answer;
-  if (code === ACCEPTED) return pending;
+  if (code === RESULT_OK) return pending;
   // The node may keep the same transaction under another signature, and so under another hash.
-  if (code === IN_MEMPOOL) return { ...pending, hash: answer.hash || hash };
-  if (code === COMMITTED) return { ...pending, isCommitted: true };
+  if (code === RESULT_DUPLICATE) return { ...pending, hash: answer.hash || hash };
+  if (code === RESULT_COMMITTED) return { ...pending, isCommitted: true };
   const refusal = `code ${code}, ${message}`;
   const isFirstAttempt = isNew && !lostResponse;
-  if (code === EXPIRED && !isFirstAttempt) {
+  if (code === RESULT_EXPIRED && !isFirstAttempt) {
     const earlier = isNew ? pending : { ...pending, firstHeight: 1n };
     if ((await node.transaction(hash, options)) !== null) return earlier;
     if (!(await hasBlock(node, earlier.firstHeight, options)))
@@ -49,7 +50,7 @@ export async function broadcastTransaction(
     // Behind a load balancer, another node may have accepted the earlier attempt.
     throw unknownOutcome(pending, `one attempt got no response, and the next was rejected (${refusal})`);
   }
-  const hint = code === EXPIRED && isFirstAttempt ? ' It expired, and is safe to send again.' : '';
+  const hint = code === RESULT_EXPIRED && isFirstAttempt ? ' It expired, and is safe to send again.' : '';
   throw new CodedError('TX_REFUSED', refusal + hint, { code, message, hash });
 }
 

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isAccepted } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { getHttpStatus } from '../../../actors/pocket/rpc/errors.ts';
 import { NodeClient } from '../../../cli/client/node-client.ts';
 import type { SignedTransaction, TransactionSource } from '../../../cli/load/transactions.ts';
@@ -6,9 +7,6 @@ import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 
 /** What is refused for the moment is tried again after this. */
 const PAUSE_MS = 25;
-
-/** Results of a submission that mean: the transaction is durable here. */
-const ACCEPTED = new Set([0, 35, 95]);
 
 /** Clients of one node's API that do what its documentation says: what may be repeated is repeated, byte for byte. */
 export class PatientClients {
@@ -44,7 +42,7 @@ export class PatientClients {
     const body = { raw_hex_bytes: bytes };
     const answer = await this.#patiently(() => this.#client.postJson('/v1/client/broadcast_tx_sync', body));
     const { code } = answer as { code: number };
-    if (ACCEPTED.has(code)) this.accepted.push(hash);
+    if (isAccepted(code)) this.accepted.push(hash);
     else this.unexpected.push(`result ${code}`);
     await sleep(PAUSE_MS);
   }

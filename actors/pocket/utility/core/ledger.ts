@@ -17,6 +17,7 @@ import {
   voucherOf,
 } from '../../chain/transactions/messages.ts';
 import { formatCreated } from '../../chain/transactions/receipts.ts';
+import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
 import { ActorOverlay } from './actor-overlay.ts';
 import { Balances, type Funds } from './balances.ts';
@@ -33,7 +34,7 @@ import { setRevenueShares } from './relays/revenue-shares.ts';
 import { putService, retargetServices } from './relays/services.ts';
 import { rewardProposer, settleDue } from './relays/settlement.ts';
 import { applySubmission, validateSubmission } from './relays/submissions.ts';
-import { RESULT_OK, toResult } from './result-codes.ts';
+import { toResult } from './result-codes.ts';
 import { feeOf, type LedgerRules, relaysAt } from './rules.ts';
 import { countMissedBlocks, requireSlashable, slash } from './slashing.ts';
 import { editStake, pause, payOutStakes, stake, unpause, unstake, unstakeLongPaused } from './staking.ts';

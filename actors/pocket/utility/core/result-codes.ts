@@ -1,7 +1,5 @@
 import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
-
-export const RESULT_OK = 0;
-export const RESULT_DUPLICATE = 35;
+import { RESULT_COMMITTED, RESULT_DUPLICATE, RESULT_OK } from '../../chain/transactions/submission-codes.ts';
 
 /**
  * The result code that clients see for each error. Codes below 200 come from the earlier implementation, and those from
@@ -31,7 +29,7 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   TX_SERVICE_URL_INVALID: 70,
   ACTOR_UNKNOWN: 71,
   PARAM_UNKNOWN: 85,
-  TX_COMMITTED: 95,
+  TX_COMMITTED: RESULT_COMMITTED,
   STAKE_LOWERED: 128,
   TX_ACTOR_TYPE: 130,
   TX_UNKNOWN_MESSAGE: 131,

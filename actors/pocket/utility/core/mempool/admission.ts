@@ -6,6 +6,7 @@ import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { findIbcObstacle } from '../../../chain/governance/ibc-feature.ts';
 import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
+import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
 import type { Refusal, SubmitReply } from '../../protocol.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
@@ -20,7 +21,7 @@ import {
 } from '../prepared-transaction.ts';
 import type { RelayOverlay } from '../relays/relay-overlay.ts';
 import { validateSubmission } from '../relays/submissions.ts';
-import { RESULT_OK, toResult } from '../result-codes.ts';
+import { toResult } from '../result-codes.ts';
 import { type LedgerRules, transferFee } from '../rules.ts';
 import { hasSlot, requireOpenSlot } from '../slots.ts';
 import type { StateView } from '../state-view.ts';

@@ -1,0 +1,11 @@
+/** The result codes of a submission that are not rejections. The ledger defines the others. */
+
+export const RESULT_OK = 0;
+/** The mempool already has the transaction. */
+export const RESULT_DUPLICATE = 35;
+export const RESULT_COMMITTED = 95;
+
+/** True if the node has stored the transaction, now or earlier. */
+export function isAccepted(code: number): boolean {
+  return code === RESULT_OK || code === RESULT_DUPLICATE || code === RESULT_COMMITTED;
+}
