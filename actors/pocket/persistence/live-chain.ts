@@ -1,15 +1,17 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { beaconOf } from '../chain/blocks/beacon.ts';
-import { hasFeatureAt } from '../chain/governance/protocol-state.ts';
+import { type IbcNetwork, isIbcEnabledAt } from '../chain/governance/ibc-feature.ts';
 import type { ChainState } from './core/chain-state.ts';
 import type { Tip } from './protocol.ts';
 
 /** The chain in memory. Restoring a snapshot replaces it. */
 export class LiveChain {
+  readonly #network: IbcNetwork;
   #state: ChainState;
   #isRestoring = false;
 
-  constructor(state: ChainState) {
+  constructor(state: ChainState, network: IbcNetwork) {
+    this.#network = network;
     this.#state = state;
   }
 
@@ -32,7 +34,7 @@ export class LiveChain {
       voters: [...voters.list],
       validators: [...validators.active.list],
       beacon: header.beacon && beaconOf(header),
-      hasIbc: hasFeatureAt(params, 'ibc', header.height + 1n),
+      hasIbc: isIbcEnabledAt(params, this.#network, header.height + 1n),
     };
   }
 

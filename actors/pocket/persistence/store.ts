@@ -72,6 +72,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const proofs = { heights: settings.proof_heights, memoryBytes: settings.proof_memory_mb * 2 ** 20 };
     const chain = new LiveChain(
       await openChain(database, { genesis, genesisSource, relays, schedule: config, proofs, deadlineMs, log }),
+      genesis,
     );
     const { height } = chain.tip;
     const facts = { height, staged: chain.state.stagedBlocks };

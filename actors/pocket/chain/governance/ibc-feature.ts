@@ -1,17 +1,17 @@
 import { MAX_CHAIN_ID_BYTES } from '../ibc/tendermint/client-state.ts';
-import { hasFeature, type Params } from './protocol-state.ts';
+import { hasFeature, hasFeatureAt, type Params } from './protocol-state.ts';
 
 /** Room for the largest IBC transaction beside a header and other transactions. */
 const MIN_BLOCK_BYTES = 1_048_576;
 
 /** The settings of the genesis file that IBC depends on. */
-interface Network {
+export interface IbcNetwork {
   readonly networkId: string;
   readonly maxBlockBytes: number;
 }
 
 /** Why this network cannot have the feature `ibc`; null if it can. */
-export function findIbcObstacle({ networkId, maxBlockBytes }: Network): string | null {
+export function findIbcObstacle({ networkId, maxBlockBytes }: IbcNetwork): string | null {
   if (networkId.length > MAX_CHAIN_ID_BYTES) return `IBC needs a chain_id of at most ${MAX_CHAIN_ID_BYTES} bytes`;
   return maxBlockBytes < MIN_BLOCK_BYTES ? `IBC needs a max_block_bytes of at least ${MIN_BLOCK_BYTES}` : null;
 }
@@ -20,6 +20,11 @@ export function findIbcObstacle({ networkId, maxBlockBytes }: Network): string |
  * True if blocks with these parameters can have IBC transactions. Earlier releases commit the activation of any feature,
  * so the ledger cannot refuse it on an unsuitable network. It has no effect there.
  */
-export function isIbcEnabled(params: Params, network: Network): boolean {
+export function isIbcEnabled(params: Params, network: IbcNetwork): boolean {
   return hasFeature(params, 'ibc') && findIbcObstacle(network) === null;
+}
+
+/** Like `isIbcEnabled`, for the block of a height. @param parent the parameters in the state before the block */
+export function isIbcEnabledAt(parent: Params, network: IbcNetwork, height: bigint): boolean {
+  return hasFeatureAt(parent, 'ibc', height) && findIbcObstacle(network) === null;
 }
