@@ -102,10 +102,11 @@ describe('configuration from the environment', () => {
     for (const [environment, message] of cases) assert.throws(() => trace(environment), { message });
   });
 
-  it('ignores the variables of other programs, and warns about a missing separator', () => {
+  it('ignores the variables of other programs, and warns about a whole section or a missing separator', () => {
     const environment = { POTOROO_HOME: '/x', POTOROO_VERSION: '9', POTOROO_RPC: 'x', POTOROO_DATABASE_URL: 'x' };
     assert.deepEqual(trace(environment).overrides, []);
     assert.deepEqual(environmentWarnings(environment), [
+      'POTOROO_RPC is ignored. Set each key of the section separately, as POTOROO_RPC__KEY',
       'POTOROO_DATABASE_URL is ignored. To set that key, use POTOROO_DATABASE__URL',
     ]);
   });

@@ -50,16 +50,21 @@ export function applyEnvironment(config: unknown, environment: Environment): Ove
   });
 }
 
-/** A warning for each variable that would set a key if its levels were separated by two underscores. */
+/** A warning for each variable that names a whole section, or a key whose levels are not separated by two underscores. */
 export function environmentWarnings(environment: Environment): string[] {
   const candidates = Object.keys(environment).filter((name) => name.startsWith(PREFIX) && !isSetting(name));
   // Nearly every process has only this variable, and need not build the schema.
   if (candidates.every((name) => name === 'POTOROO_HOME')) return [];
-  return Object.entries(configJsonSchema().properties!)
-    .flatMap(([section, { properties = {} }]) => Object.keys(properties).map((key) => [section, key]))
-    .map((path) => ['_', SEPARATOR].map((separator) => PREFIX + path.join(separator).toUpperCase()))
-    .filter(([written]) => candidates.includes(written!))
-    .map(([written, meant]) => `${written} is ignored. To set that key, use ${meant}`);
+  const warnings = new Map<string, string>();
+  for (const [name, { properties }] of Object.entries(configJsonSchema().properties!)) {
+    if (properties === undefined) continue;
+    const section = PREFIX + name.toUpperCase();
+    warnings.set(section, `Set each key of the section separately, as ${section}${SEPARATOR}KEY`);
+    for (const key of Object.keys(properties).map((one) => one.toUpperCase())) {
+      warnings.set(`${section}_${key}`, `To set that key, use ${section}${SEPARATOR}${key}`);
+    }
+  }
+  return candidates.filter((name) => warnings.has(name)).map((name) => `${name} is ignored. ${warnings.get(name)}`);
 }
 
 function isSetting(name: string): boolean {

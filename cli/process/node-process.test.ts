@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -21,8 +21,8 @@ before(() => {
 after(() => rmSync(directory, { recursive: true, force: true }));
 
 /** A node as a process of its own, with what it has written. */
-function startNode(home: string, ...parameters: string[]) {
-  const node = spawn(process.execPath, [BIN, 'start', '--home', home, ...parameters]);
+function startNode(home: string, variables: Record<string, string> = {}) {
+  const node = spawn(process.execPath, [BIN, 'start', '--home', home], { env: { ...process.env, ...variables } });
   const said = { output: '' };
   for (const stream of [node.stdout, node.stderr]) {
     stream.on('data', (chunk) => {
@@ -47,6 +47,24 @@ describe('the node process', () => {
     node.kill('SIGINT');
     assert.deepEqual(await ended, [0, null], said.output);
     assert.match(said.output, /stopped while it was starting/);
+  });
+
+  it('warns at startup about an invalid proxy and about a password that others can read, and logs neither secret', async (t) => {
+    const databaseUrl = NO_DATABASE.replace('nobody', 'nobody:hunter2');
+    const network = await prepareNetwork(localnetLayout(join(directory, 'warnings')), { validators: 1, databaseUrl });
+    const home = homeLayout(network.nodes[0]!.home);
+    // Some JSON encoders escape slashes.
+    writeFileSync(home.config, readFileSync(home.config, 'utf8').replaceAll('/', '\\/'));
+    chmodSync(home.config, 0o644);
+    const { node, said, says, ended } = startNode(home.home, { https_proxy: 'socks5://user:hunter2@127.0.0.1:1' });
+    t.after(async () => {
+      node.kill();
+      await ended;
+    });
+    await says(/the database does not answer/);
+    assert.match(said.output, /database.url contains a password/);
+    assert.match(said.output, /PROXY_INVALID.*HTTPS_PROXY/);
+    assert.doesNotMatch(said.output, /hunter2/);
   });
 
   it('opens a new log file after SIGHUP, and reloads the log level and the peers', async () => {

@@ -1,12 +1,12 @@
 import { closeSync, openSync } from 'node:fs';
 import type { NodeOptions, RunningNode } from '../../actors/nodes/pocket.ts';
-import { environmentWarnings } from '../../config/environment.ts';
 import { loadConfig, parseConfigText, readConfigText, valueAt } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { protectSecret } from '../../runtime/files/secret-access.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
 import { programName } from '../terminal/terminal.ts';
+import { warnAboutEnvironment } from './environment-warnings.ts';
 import type { NodeKind } from './node-process.ts';
 import { type Endpoints, readPublishedUrl } from './run-files.ts';
 
@@ -23,7 +23,7 @@ export function pocketNode(
     load: (layout) => withAddressFiles({ ...loadConfig(layout.home), ...overrides }, layout),
     start(parts) {
       warnIfExposed(parts);
-      for (const warning of environmentWarnings(process.env)) parts.log.warn(warning);
+      warnAboutEnvironment(parts.log);
       return start(parts);
     },
     places: placesOf,

@@ -1,9 +1,9 @@
 import { type RelayRole, startRelayRole } from '../../actors/nodes/relays.ts';
-import { environmentWarnings } from '../../config/environment.ts';
 import { loadConfig } from '../../config/load.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { openNodeLog } from '../log/node-log.ts';
+import { warnAboutEnvironment } from '../process/environment-warnings.ts';
 import { onHangup } from '../process/hangup.ts';
 import { acquireLock } from '../process/lock.ts';
 import { createReloader } from '../process/reload.ts';
@@ -22,7 +22,7 @@ export async function serveRelays(part: RelayRole, home: string): Promise<never>
     const release = acquireLock(layout.partLock(part), `the ${part} of ${layout.home}`);
     const nodeLog = openNodeLog(config.log);
     const { log, relay, close } = nodeLog;
-    for (const warning of environmentWarnings(process.env)) log.warn(warning);
+    warnAboutEnvironment(log);
     const interrupted = new Promise<undefined>((resolve) => {
       const signals = new StopSignals({ stop: () => resolve(undefined), force: () => process.exit(EXIT_FAILED) });
       signals.attach(['SIGINT', 'SIGTERM']);
