@@ -11,7 +11,7 @@ export interface Observation {
   /** Whether the nodes' ConfigMap lists exactly the members as peers. */
   readonly isConfigCurrent: boolean;
   readonly hasRpcService: boolean;
-  readonly hasDisruptionBudget: boolean;
+  readonly budget: DisruptionBudget | undefined;
   /** By validator ID, including validators that have been retired. */
   readonly objects: ReadonlyMap<number, ValidatorObjects>;
   /** The nodes that answered a health request, by validator ID. */
@@ -45,6 +45,12 @@ export interface Workload {
   readonly replicas: number;
   /** Whether its controller has seen the latest template. Until then it would recreate the pod from the previous one. */
   readonly isObserved: boolean;
+}
+
+export interface DisruptionBudget {
+  readonly resourceVersion: string;
+  /** False if it lets a drain evict no validator. */
+  readonly allowsEviction: boolean;
 }
 
 export interface Pod {

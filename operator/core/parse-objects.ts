@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { REVISION_ANNOTATION, VALIDATOR_LABEL } from './names.ts';
-import type { Pod, Workload } from './observation.ts';
+import type { DisruptionBudget, Pod, Workload } from './observation.ts';
 
 /** Reads the fields that the planner needs from Kubernetes objects. */
 
@@ -39,6 +39,13 @@ export function parseWorkload(object: KubernetesObject): Workload {
     replicas: spec.replicas,
     isObserved: status.observedGeneration >= object.metadata.generation,
   };
+}
+
+const budgetSchema = z.object({ spec: z.object({ maxUnavailable: z.unknown().optional() }) });
+
+export function parseBudget(object: KubernetesObject): DisruptionBudget {
+  const { spec } = budgetSchema.parse(object);
+  return { resourceVersion: object.metadata.resourceVersion, allowsEviction: spec.maxUnavailable !== 0 };
 }
 
 const containerStatuses = z

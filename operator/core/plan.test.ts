@@ -20,6 +20,7 @@ function assertUndisturbed({ cluster }: Simulation): void {
   assert.equal(cluster.haltedTicks, 0, 'the chain missed a block');
   assert.deepEqual(cluster.interrupted, [], 'a validator was stopped while it was in the set');
   assert.ok(chain.paused.length <= 1, 'two validators are paused');
+  assert.ok(chain.paused.length === 0 || !cluster.budget?.allowsEviction, 'a drain could evict a second validator');
   assert.equal(chain.slashed.length, 0);
   assert.equal(chain.committed.at(-1)?.error ?? '', '');
   const broken = cluster.podsWith((revision) => revision.startsWith(BROKEN)).map((id) => cluster.addressOf(id));
@@ -108,7 +109,7 @@ describe('the operator planner', () => {
       // No operator can restart a chain that has permanently lost a third of its set.
       const { active } = cluster.chain!;
       const lost = [...cluster.objects.values()].some(
-        ({ key, volume }) => !volume && active.includes(key?.address ?? ''),
+        ({ key, volume }) => (!volume || volume.isTerminating) && active.includes(key?.address ?? ''),
       );
       if (!lost || active.length > 3) change(simulation, { revision: 'v4' });
     }

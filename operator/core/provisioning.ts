@@ -15,6 +15,7 @@ export function planProvisioning(observation: Observation, validators: readonly 
     firstStep(validators, (validator) => planKey(observation, validator)) ??
     planGenesis(observation) ??
     planShared(observation) ??
+    planBudget(observation, validators) ??
     firstStep(validators, (validator) => planWorkload(observation, validator)) ??
     planCleanup(observation)
   );
@@ -96,11 +97,29 @@ function genesisMissing(name: string): Step {
   );
 }
 
-function planShared({ isConfigCurrent, hasRpcService, hasDisruptionBudget }: Observation): Step | undefined {
+function planShared({ isConfigCurrent, hasRpcService }: Observation): Step | undefined {
   if (!isConfigCurrent) return act('Creating', 'Writing the list of peers', { kind: 'writeConfig' });
-  if (!hasRpcService) return act('Creating', 'Creating the API Service', { kind: 'createRpcService' });
-  if (hasDisruptionBudget) return undefined;
-  return act('Creating', 'Creating the PodDisruptionBudget', { kind: 'createDisruptionBudget' });
+  return hasRpcService ? undefined : act('Creating', 'Creating the API Service', { kind: 'createRpcService' });
+}
+
+/**
+ * Kubernetes counts a paused validator with a ready pod as available, and would let a drain evict another one. So evictions
+ * are forbidden from before the first pause of a rollout until after its last unpause.
+ */
+function planBudget({ budget, chain, journal }: Observation, validators: readonly Validator[]): Step | undefined {
+  if (budget === undefined) {
+    return act('Creating', 'Creating the PodDisruptionBudget', { kind: 'createDisruptionBudget' });
+  }
+  // Without the chain, it is not known which validators are paused.
+  if (chain === undefined) return undefined;
+  const isUpdating = validators.some(
+    ({ isLeaving, isOutdated, stake }) => !isLeaving && (isOutdated || stake?.pausedHeight !== undefined),
+  );
+  const allowsEviction = !isUpdating && journal.transaction?.type !== 'pause';
+  if (allowsEviction === budget.allowsEviction) return undefined;
+  const message = allowsEviction ? 'Allowing evictions again' : 'Forbidding evictions until every validator is active';
+  const { resourceVersion } = budget;
+  return act('Replacing', message, { kind: 'updateDisruptionBudget', allowsEviction, resourceVersion });
 }
 
 function planWorkload(observation: Observation, validator: Validator): Step | undefined {

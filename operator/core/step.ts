@@ -7,6 +7,7 @@ import type { Journal, PlannedTransaction } from './resource.ts';
 export type Action =
   | { readonly kind: 'createTreasury' | 'createGenesis' | 'createRpcService' | 'createDisruptionBudget' }
   | { readonly kind: 'writeConfig' }
+  | { readonly kind: 'updateDisruptionBudget'; readonly allowsEviction: boolean; readonly resourceVersion: string }
   | { readonly kind: 'createKey' | 'createVolume' | 'createService' | 'createWorkload'; readonly id: number }
   | { readonly kind: 'updateWorkload'; readonly id: number; readonly resourceVersion: string }
   | { readonly kind: 'resetReplicas' | 'deleteWorkload' | 'deleteService'; readonly id: number }

@@ -13,7 +13,7 @@ import {
 } from '../core/names.ts';
 import { nodeConfig } from '../core/objects.ts';
 import type { Observation, ValidatorObjects } from '../core/observation.ts';
-import { type KubernetesObject, parsePod, parseWorkload, validatorId } from '../core/parse-objects.ts';
+import { type KubernetesObject, parseBudget, parsePod, parseWorkload, validatorId } from '../core/parse-objects.ts';
 import { hashOf, podRevision } from '../core/pod-template.ts';
 import type { Network } from '../core/resource.ts';
 import { Chain } from './chain.ts';
@@ -61,10 +61,11 @@ export async function observe(cluster: Cluster, network: Network): Promise<Snaps
 
   const find = (list: KubernetesObject[], part: Parameters<typeof sharedName>[1]): KubernetesObject | undefined =>
     list.find((object) => object.metadata.name === sharedName(name, part));
-  const [treasury, genesis, config] = [
+  const [treasury, genesis, config, budget] = [
     find(secrets, 'treasury'),
     find(configMaps, 'genesis'),
     find(configMaps, 'config'),
+    find(budgets, 'validators'),
   ];
   const treasuryKey = treasury && readKey(treasury);
   const chain = new Chain(network, objects, treasuryKey?.seed);
@@ -82,7 +83,7 @@ export async function observe(cluster: Cluster, network: Network): Promise<Snaps
     genesis: genesis && readGenesis(genesis),
     isConfigCurrent: config?.data[CONFIG_ENTRY] === nodeConfig(network),
     hasRpcService: find(services, 'rpc') !== undefined,
-    hasDisruptionBudget: find(budgets, 'validators') !== undefined,
+    budget: budget && parseBudget(budget),
     objects,
     ...(await chain.observe()),
   };

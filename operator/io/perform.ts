@@ -1,7 +1,7 @@
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { renderGenesis } from '../core/genesis.ts';
-import { podName, validatorName } from '../core/names.ts';
+import { podName, sharedName, validatorName } from '../core/names.ts';
 import * as objects from '../core/objects.ts';
 import { podTemplate } from '../core/pod-template.ts';
 import type { Network } from '../core/resource.ts';
@@ -35,6 +35,11 @@ export async function perform(cluster: Cluster, network: Network, snapshot: Snap
       return cluster.create(objects.rpcService(network));
     case 'createDisruptionBudget':
       return cluster.create(objects.disruptionBudget(network));
+    case 'updateDisruptionBudget':
+      return cluster.replaceFields('PodDisruptionBudget', sharedName(name, 'validators'), {
+        '/metadata/resourceVersion': action.resourceVersion,
+        '/spec/maxUnavailable': action.allowsEviction ? 1 : 0,
+      });
     case 'createVolume':
       return cluster.create(objects.volumeClaim(network, action.id));
     case 'createService':

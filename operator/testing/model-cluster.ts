@@ -30,6 +30,7 @@ export class ModelCluster {
   resourceVersion = 0;
   treasury: string | undefined;
   genesis: Observation['genesis'];
+  budget: Observation['budget'];
   chain: ModelChain | undefined;
   readonly objects = new Map<number, ModelObjects>();
   /** The validators whose machines are down. */
@@ -39,7 +40,7 @@ export class ModelCluster {
   /** The validators that the operator stopped while they were in the set. */
   readonly interrupted: number[] = [];
   #peers: string | undefined;
-  readonly #shared = new Set<string>();
+  #hasRpcService = false;
   /** The volume on which each key has run. */
   readonly #homes = new Map<string, string>();
   readonly #keyIds = new Set<number>();
@@ -118,8 +119,8 @@ export class ModelCluster {
       treasury: this.treasury,
       genesis: this.genesis,
       isConfigCurrent: this.#peers === peersOf(journal),
-      hasRpcService: this.#shared.has('createRpcService'),
-      hasDisruptionBudget: this.#shared.has('createDisruptionBudget'),
+      hasRpcService: this.#hasRpcService,
+      budget: this.budget,
       objects: new Map([...this.objects].map(([id, own]) => [id, { ...own }])),
     };
   }
@@ -148,8 +149,13 @@ export class ModelCluster {
     } else if (action.kind === 'createTreasury') {
       assert.ok(this.treasury !== undefined || this.chain === undefined, 'the treasury key was generated again');
       this.treasury ??= this.#uid();
-    } else if (action.kind !== 'createGenesis') {
-      this.#shared.add(action.kind);
+    } else if (action.kind === 'createRpcService') {
+      this.#hasRpcService = true;
+    } else if (action.kind === 'createDisruptionBudget') {
+      this.budget ??= { resourceVersion: this.#uid(), allowsEviction: true };
+    } else if (action.kind === 'updateDisruptionBudget') {
+      if (this.budget?.resourceVersion !== action.resourceVersion) return;
+      this.budget = { resourceVersion: this.#uid(), allowsEviction: action.allowsEviction };
     } else if (this.genesis === undefined) {
       assert.equal(this.chain, undefined, 'the genesis file was generated again');
       this.genesis = { hash: this.#uid(), revision: desired.genesisRevision, treasury: treasury! };

@@ -95,6 +95,7 @@ export class Simulation {
     assert.deepEqual(running.map((id) => cluster.addressOf(id)).sort(), cluster.chain!.active.sort());
     assert.equal(running.length, cluster.spec.validators);
     assert.deepEqual(cluster.chain!.paused, []);
+    assert.ok(cluster.budget?.allowsEviction, 'drains stay blocked');
   }
 
   /** The transactions that were committed, such as `pause 4`. */

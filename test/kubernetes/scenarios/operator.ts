@@ -126,8 +126,11 @@ async function rollOut(cluster: Cluster): Promise<void> {
   const { validators } = (await readNetwork(cluster)).status!;
   const image = 'potoroo:next';
   const pausedAtStart = new Map<string, Promise<string[]>>();
+  const budgetsAtStart: Promise<string>[] = [];
+  const readBudget = () => kubectl(cluster, 'get', 'pdb', '-o', 'jsonpath={.items[0].spec.maxUnavailable}');
   const stopWatching = cluster.kubelet.onStart((started) => {
     if (started.image !== image || pausedAtStart.has(started.name)) return;
+    budgetsAtStart.push(readBudget().catch(String));
     const paused = client(cluster, started.name)
       .actors('validator')
       .then((all) => all.filter(({ pausedHeight }) => pausedHeight !== null).map(({ address }) => address));
@@ -139,6 +142,8 @@ async function rollOut(cluster: Cluster): Promise<void> {
   await patch(cluster, { image, env: { POTOROO_RPC__PAGE: 'false' } });
   await awaitReady(cluster, [1, 2, 3, 4]).finally(stopWatching);
   for (const { name, address } of validators) assert.deepEqual(await pausedAtStart.get(`${name}-0`), [address]);
+  assert.deepEqual(await Promise.all(budgetsAtStart), ['0', '0', '0', '0'], 'a drain could evict a second validator');
+  assert.equal(await readBudget(), '1');
   assert.deepEqual(new Set(validatorPods(cluster).map((pod) => pod.image)), new Set([image]));
   await assert.rejects(client(cluster).get('/v1/node/actors'), 'spec.env did not reach the node');
 }
