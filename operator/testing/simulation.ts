@@ -95,7 +95,8 @@ export class Simulation {
     assert.deepEqual(running.map((id) => cluster.addressOf(id)).sort(), cluster.chain!.active.sort());
     assert.equal(running.length, cluster.spec.validators);
     assert.deepEqual(cluster.chain!.paused, []);
-    assert.ok(cluster.budget?.allowsEviction, 'drains stay blocked');
+    // A second process may just have forbidden evictions for a spec that was reverted since.
+    this.until(() => cluster.budget?.allowsEviction === true);
   }
 
   /** The transactions that were committed, such as `pause 4`. */
