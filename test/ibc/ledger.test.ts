@@ -92,16 +92,3 @@ test('a chain passes the activation height, and proposals, runs and replays on t
   const replayer = await start('proposer');
   for (const block of blocks.slice(8)) await replayer.follow(block);
 });
-
-test('consensus does not apply the time rule of IBC on a network where the feature has no effect', async () => {
-  const params = { ...SHORT_SESSIONS, acl_owner: OWNER.hex };
-  const chain = new IbcChain(ibcGenesis('n'.repeat(51), { features: [], params }));
-  chain.do({ type: 'utility.MessageFeature', name: 'ibc', enabled: true, height: 10n, signer: OWNER.address });
-  while (chain.height < 10n) chain.do();
-  const ledger = await RealLedger.start(server.url, { schema: 'unsuitable', genesis: chain.genesis });
-  ledgers.push(ledger);
-  for (const { transactions, timestamp_ms } of chain.blocks) {
-    await ledger.advance(transactions, [], timestamp_ms);
-    assert.equal((await ledger.persistence.ask.tip({})).hasIbc, false);
-  }
-});

@@ -4,6 +4,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { exportGenesis } from '../../../chain/genesis/export-genesis.ts';
 import { genesisJson } from '../../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
+import { isIbcEnabledAt } from '../../../chain/governance/ibc-feature.ts';
 import { hasFeatureAt } from '../../../chain/governance/protocol-state.ts';
 import { denomOf } from '../../../chain/ibc/packet.ts';
 import { balanceKey } from '../../../chain/ibc/paths.ts';
@@ -122,6 +123,7 @@ test('a network with a long ID or small blocks cannot have IBC', () => {
     assert.deepEqual(chain.do(switchOf(true, 10n)), ['ok']);
     while (chain.height < 10n) chain.do();
     assertOff(chain);
+    assert.equal(isIbcEnabledAt(chain.params, parseGenesis(chain.genesis), 11n), false);
   }
 });
 
