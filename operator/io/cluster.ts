@@ -6,6 +6,7 @@ import {
   createConfiguration,
   KubeConfig,
   KubernetesObjectApi,
+  PolicyV1Api,
   ServerConfiguration,
 } from '@kubernetes/client-node';
 import * as z from 'zod';
@@ -26,6 +27,7 @@ export class Cluster {
   readonly #objects: KubernetesObjectApi;
   readonly #core: CoreV1Api;
   readonly #apps: AppsV1Api;
+  readonly #policy: PolicyV1Api;
   readonly #networks: CustomObjectsApi;
   readonly #resource: { group: string; version: string; plural: string; namespace: string };
 
@@ -54,6 +56,7 @@ export class Cluster {
     this.#objects = new KubernetesObjectApi(configuration);
     this.#core = new CoreV1Api(configuration);
     this.#apps = new AppsV1Api(configuration);
+    this.#policy = new PolicyV1Api(configuration);
     this.#networks = new CustomObjectsApi(configuration);
     this.#resource = { group: GROUP, version: VERSION, plural: PLURAL, namespace: this.namespace };
   }
@@ -98,14 +101,19 @@ export class Cluster {
   }
 
   /** Replaces whole fields. @param fields by JSON pointer. `/metadata/resourceVersion` acts as a precondition. */
-  async replaceFields(kind: 'StatefulSet' | 'ConfigMap', name: string, fields: Record<string, unknown>): Promise<void> {
+  async replaceFields(
+    kind: 'StatefulSet' | 'ConfigMap' | 'PodDisruptionBudget',
+    name: string,
+    fields: Record<string, unknown>,
+  ): Promise<void> {
     const body = Object.entries(fields).map(([path, value]) => ({ op: 'add', path, value }));
     const target = { namespace: this.namespace, name, body };
-    const patch =
-      kind === 'StatefulSet'
-        ? this.#apps.patchNamespacedStatefulSet(target)
-        : this.#core.patchNamespacedConfigMap(target);
-    await request<unknown>(`update ${kind} ${name}`, patch);
+    const patches = {
+      StatefulSet: () => this.#apps.patchNamespacedStatefulSet(target),
+      ConfigMap: () => this.#core.patchNamespacedConfigMap(target),
+      PodDisruptionBudget: () => this.#policy.patchNamespacedPodDisruptionBudget(target),
+    };
+    await request<unknown>(`update ${kind} ${name}`, patches[kind]());
   }
 
   /** Lets a pod shut down gracefully. @param uid if given, another object with the same name is not deleted */
