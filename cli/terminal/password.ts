@@ -58,6 +58,13 @@ export async function chooseProtection(flags: PasswordFlags, typed?: string): Pr
   return { password: file === undefined ? (typed ?? (await promptNewPassword())) : newPasswordFromFile(file) };
 }
 
+/** For commands that read no existing key, where --password-file can only be meant for the new one. @throws USAGE */
+export function checkNewKeyFlags({ unencrypted, passwordFile }: PasswordFlags): void {
+  if (unencrypted && passwordFile !== undefined) {
+    throw usageError('--unencrypted and --password-file cannot be used together');
+  }
+}
+
 /** The password for a new key. @throws USAGE, KEY_PASSWORD_UNREADABLE */
 export function newPasswordFromFile(path: string): string {
   return parseNewPassword(passwordFile(path), path);

@@ -4,8 +4,8 @@ import { cosmosAddress } from '../../../actors/pocket/ibc-relayer/core/cosmos/ad
 import { cosmosKeyOfMnemonic } from '../../../actors/pocket/ibc-relayer/core/cosmos/mnemonic.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { type LoadedKey, loadKey, readKeyInfo, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
-import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
-import { print, printJson, usageError } from '../../terminal/terminal.ts';
+import { checkNewKeyFlags, chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
 import { readMnemonic } from '../keys/mnemonic-commands.ts';
 import { parsePrefix } from './options.ts';
 
@@ -44,9 +44,7 @@ Examples:
 `,
     )
     .action(async (path: string, flags: Flags & { mnemonicFile?: string }) => {
-      if (flags.unencrypted && flags.passwordFile !== undefined) {
-        throw usageError('--unencrypted and --password-file cannot be used together');
-      }
+      checkNewKeyFlags(flags);
       const seed =
         flags.mnemonicFile === undefined
           ? Uint8Array.from(randomBytes(32))

@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { createKey, listKeys } from '../../../actors/pocket/keys/keystore.ts';
 import { findKey, keysDirectory, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
-import { chooseProtection } from '../../terminal/password.ts';
-import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
+import { checkNewKeyFlags, chooseProtection } from '../../terminal/password.ts';
+import { note, print, printJson } from '../../terminal/terminal.ts';
 import { deleteCommand, passwdCommand, renameCommand } from './change-commands.ts';
 import { checkMnemonicFlags, createKeyWithMnemonic, type MnemonicFlags, recoverCommand } from './mnemonic-commands.ts';
 import { keyToJson, showKey } from './show.ts';
@@ -57,9 +57,7 @@ Examples:
 `,
     )
     .action(async (flags: CreateFlags) => {
-      if (flags.unencrypted && flags.passwordFile !== undefined) {
-        throw usageError('--unencrypted and --password-file cannot be used together');
-      }
+      checkNewKeyFlags(flags);
       checkMnemonicFlags(flags);
       const protection = await chooseProtection(flags);
       const named = flags.name === undefined ? {} : { name: flags.name };

@@ -11,7 +11,7 @@ import {
 import { createMnemonic, seedOfMnemonic } from '../../../actors/pocket/keys/mnemonic.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import { type TargetFlags, withKeys } from '../../client/resolve-node.ts';
-import { type PasswordFlags, promptPassword } from '../../terminal/password.ts';
+import { checkNewKeyFlags, type PasswordFlags, promptPassword } from '../../terminal/password.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { addKey, parseIndex } from './transfer-commands.ts';
 
@@ -89,8 +89,7 @@ Examples:
 
 async function recover(flags: RecoverFlags): Promise<void> {
   const index = parseIndex('--index', flags.index);
-  if (flags.unencrypted && flags.passwordFile !== undefined)
-    throw usageError('--unencrypted and --password-file cannot be used together');
+  checkNewKeyFlags(flags);
   const { passphraseFile } = flags;
   // Spaces are part of a passphrase, as in other wallets.
   const passphrase = passphraseFile === undefined ? '' : readSecret(passphraseFile).split(/\r?\n/, 1)[0];
