@@ -21,12 +21,9 @@ import { ManagedProcess } from './managed-process.ts';
 const SERVICE = '0021';
 const CLIENTS = 4;
 /** Every claim needs a proof, and the windows leave time for a takeover and for an outage. */
-const GENESIS = {
-  ...{ block_interval_ms: 250, empty_block_interval_ms: 500 },
-  params: {
-    ...{ blocks_per_session: '20', claim_window_close_offset: '17', proof_window_close_offset: '17' },
-    ...{ app_unstaking_blocks: '80', servicer_unstaking_blocks: '80', proof_requirement_threshold: '1' },
-  },
+const PARAMS = {
+  ...{ blocks_per_session: '20', claim_window_close_offset: '17', proof_window_close_offset: '17' },
+  ...{ app_unstaking_blocks: '80', servicer_unstaking_blocks: '80', proof_requirement_threshold: '1' },
 };
 
 async function listen(server: Server): Promise<string> {
@@ -65,15 +62,12 @@ const backend = await listen(
     response.end(url);
   }),
 );
-const genesis = join(directory, 'genesis.json');
-writeFileSync(genesis, JSON.stringify(GENESIS));
-const network = new LocalNetwork(
+const network = LocalNetwork.quickWithParams(
   join(directory, 'net'),
+  PARAMS,
   '--validators',
   '1',
   '--no-fisherman',
-  '--genesis',
-  genesis,
   '--service',
   `${SERVICE}=${backend}/other`,
 );
