@@ -4,7 +4,7 @@ import type { Member } from './resource.ts';
 import { act, record, type Step, stall, wait } from './step.ts';
 import type { Validator } from './validators.ts';
 
-/** The rules that create and delete Kubernetes objects. They do not need the chain. */
+/** The rules that create, repair and delete Kubernetes objects. They also apply while the chain is unreachable. */
 
 /** Stands for the volume of an adopted validator that has none. No real volume has this UID. */
 const LOST_VOLUME = 'lost';
