@@ -31,6 +31,11 @@ test('invalid arguments are rejected and named', () => {
     ['--faults', 'rain'],
     ['--rules', 'none'],
     ['--jobs', '0'],
+    ['--rtt', '0'],
+    ['--rtt', '300..100'],
+    ['--bandwidth', '1000'],
+    ['--rtt', '100', '--bandwidth', '20M'],
+    ['--block-kb', '4001'],
     ['--seed', '1', '--seeds', '1..2'],
     ['--seed', '1', '--seed', '2'],
     ['--no-such-option'],
@@ -40,6 +45,14 @@ test('invalid arguments are rejected and named', () => {
   assert.throws(() => parseSimulationArgs(['--faults', 'rain']), /"rain"/);
   assert.throws(() => parseSimulationArgs(['--seed', 'x']), /^Error: --seed takes/);
   assert.throws(() => parseSimulationArgs(['--seed', '1', '--seed', '2']), /give --seed once/);
+});
+
+test('the command of a run repeats its links and its block size', () => {
+  const given = order('--rtt', '100..300', '--bandwidth', '20000', '--block-kb', '50');
+  assert.deepEqual(given.wideArea, { rttMs: [100, 300], kbitPerSecond: [20_000, 20_000] });
+  const command = commandOf({ ...given, seed: 1, nodes: 4, faultsMs: 1_000, real: false });
+  const again = order(...command.split(' ').slice(4));
+  assert.deepEqual([again.wideArea, again.blockKb], [given.wideArea, 50]);
 });
 
 test('help names every fault and every rule set', () => {

@@ -4,6 +4,7 @@ import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.t
 import { type BrokenRulesName, brokenRules, RULES } from './broken-rules.ts';
 import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault } from './faults/faults.ts';
 import type { Drawn, Scenario } from './scenario.ts';
+import type { WideAreaProfile } from './world/wide-area.ts';
 
 /** What `npm run sim` was asked for. */
 export interface SimulationArgs {
@@ -19,6 +20,10 @@ export interface SimulationArgs {
   readonly election: LeaderElection | null;
   /** All validators broadcast every NEWROUND. */
   readonly broadcast: boolean;
+  /** Null: the fault `wan` decides. */
+  readonly wideArea: WideAreaProfile | null;
+  /** Kilobytes of transactions that every block carries in addition. */
+  readonly blockKb: number;
   /** Threads. */
   readonly jobs: number;
   readonly json: boolean;
@@ -32,6 +37,10 @@ const MOST_NODES = 200;
 const ELECTIONS: readonly LeaderElection[] = ['round_robin', 'sortition'];
 const MOST_TIME_MS = 600_000;
 const MOST_JOBS = 256;
+/** A block takes eight one-way delays, and simulated rounds end after 5 s. */
+const MAX_RTT_MS = 1_000;
+const MAX_KBIT_PER_SECOND = 100_000_000;
+const MAX_BLOCK_KB = 4_000;
 /** A broken rule set has to be caught within so many. */
 const SEEDS_FOR_RULES: readonly [number, number] = [1, 500];
 /** Every so many seeds, signatures are real ones, and the faults are over sooner: they cost a hundred times as much. */
@@ -55,6 +64,8 @@ export function parseSimulationArgs(args: readonly string[]): SimulationArgs | n
     faultsMs: values.time === undefined ? null : range('--time', values.time, [0, MOST_TIME_MS])[0],
     election: values.election === undefined ? null : electionNamed(values.election),
     broadcast: values.broadcast,
+    wideArea: wideAreaOf(values.rtt, values.bandwidth),
+    blockKb: range('--block-kb', values['block-kb'], [0, MAX_BLOCK_KB])[0],
     jobs: values.jobs === undefined ? availableParallelism() : range('--jobs', values.jobs, [1, MOST_JOBS])[0],
     json: values.json,
   };
@@ -82,6 +93,9 @@ function parsed(args: readonly string[]) {
         time: { type: 'string' },
         election: { type: 'string' },
         broadcast: { type: 'boolean', default: false },
+        rtt: { type: 'string' },
+        bandwidth: { type: 'string' },
+        'block-kb': { type: 'string', default: '0' },
         jobs: { type: 'string' },
         json: { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h', default: false },
@@ -104,6 +118,15 @@ function range(option: string, text: string, [least, most]: readonly [number, nu
     throw new UsageError(`${option} takes a number or A..B from ${least} to ${most}, not "${text}"`);
   }
   return [from, to];
+}
+
+function wideAreaOf(rtt: string | undefined, bandwidth: string | undefined): WideAreaProfile | null {
+  if (rtt === undefined && bandwidth === undefined) return null;
+  if (rtt === undefined) throw new UsageError('--bandwidth needs --rtt, for example --rtt 100..300');
+  return {
+    rttMs: range('--rtt', rtt, [1, MAX_RTT_MS]),
+    kbitPerSecond: bandwidth === undefined ? null : range('--bandwidth', bandwidth, [1, MAX_KBIT_PER_SECOND]),
+  };
 }
 
 function faultsNamed(text: string): Fault[] {
@@ -133,18 +156,39 @@ function rulesNamed(name: string): BrokenRulesName {
 
 /** What a seed means under an order. */
 export function scenarioOf(order: SimulationArgs, seed: number): Scenario {
-  const { nodes, faults, rules, election, broadcast } = order;
+  const { nodes, faults, rules, election, broadcast, wideArea, blockKb } = order;
   const real = rules === null && seed > 0 && seed % REAL_EVERY === 0;
   const faultsMs = order.faultsMs ?? (real ? REAL_FAULTS_MS : undefined);
-  return { seed, nodes, faults, rules, real, election, broadcast, ...(faultsMs !== undefined && { faultsMs }) };
+  return {
+    seed,
+    nodes,
+    faults,
+    rules,
+    real,
+    election,
+    broadcast,
+    wideArea,
+    blockKb,
+    ...(faultsMs !== undefined && { faultsMs }),
+  };
 }
 
 /** The command that runs it again. */
-export function commandOf({ seed, nodes, faults, rules, faultsMs, election, broadcast }: Drawn): string {
+export function commandOf(scenario: Drawn): string {
+  const { seed, nodes, faults, rules, faultsMs, election, broadcast, wideArea, blockKb } = scenario;
   const all = faults.join() === ALL_FAULTS.join();
   const chosen = all ? 'all' : faults.join(',') || 'none';
-  const others = `${election ? ` --election ${election}` : ''}${broadcast ? ' --broadcast' : ''}`;
-  return `npm run sim -- --seed ${seed} --nodes ${nodes} --faults ${chosen} --time ${faultsMs}${others}${rules ? ` --rules ${rules}` : ''}`;
+  return [
+    `npm run sim -- --seed ${seed} --nodes ${nodes} --faults ${chosen} --time ${faultsMs}`,
+    election && `--election ${election}`,
+    broadcast && '--broadcast',
+    wideArea && `--rtt ${wideArea.rttMs.join('..')}`,
+    wideArea?.kbitPerSecond && `--bandwidth ${wideArea.kbitPerSecond.join('..')}`,
+    blockKb > 0 && `--block-kb ${blockKb}`,
+    rules && `--rules ${rules}`,
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 export function help(): string {
@@ -166,9 +210,12 @@ safety at every step and liveness at the end. A seed gives the same run on every
   --rules NAME             run with a known bug in the rules; exits with 0 if one of the seeds catches it
   --election NAME          round_robin or sortition (default: chosen by the seed)
   --broadcast              all validators broadcast every NEWROUND, as releases before 0.4 do
+  --rtt MS, --rtt A..B     round trip of the links; each link picks from a range (default: chosen by the fault wan)
+  --bandwidth KBIT, A..B   kbit/s in each direction of a link; needs --rtt (default: unlimited)
+  --block-kb N             add N kilobytes of transactions to every block, up to ${MAX_BLOCK_KB} (default: 0)
   --jobs N                 number of threads (default: one per core)
-  --json                   print one line with seeds, steps, blocks_committed, bytes_per_node_and_block,
-                           messages_per_node_and_block, faults, violations, seconds and caught;
+  --json                   print one line with seeds, steps, blocks_committed, block_interval_ms,
+                           bytes_per_node_and_block, messages_per_node_and_block, faults, violations, seconds and caught;
                            caught is null, or with --rules an object with rules, seed and invariant
 
 Exit codes: 0 no violation, 1 a violation (prints the shortest history and the command that reproduces it),
@@ -186,6 +233,7 @@ Examples:
   npm run sim -- --seeds 1..500 --nodes 7 --faults partition,one-way,twins
   npm run -s sim -- --seeds 1..200 --json
   npm run sim -- --nodes 100 --faults none --election round_robin --time 20000
+  npm run sim -- --faults none --time 60000 --rtt 100..300 --bandwidth 20000 --block-kb 200
   npm run sim -- --rules vote-before-persist
 `;
 }

@@ -11,6 +11,7 @@ const one: Tally = {
   seeds: 1,
   steps: 20,
   blocks: 1,
+  elapsedMs: 700,
   faults: {},
   traffic: { messages: 30, bytes: 12_000, nodeBlocks: 4 },
   failures: [{ seed: 7, invariant: 'lock', message: 'voted against its lock' }],

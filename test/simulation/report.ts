@@ -23,6 +23,7 @@ export function formatJson(tally: Tally, seconds: number, rules: BrokenRulesName
     seeds,
     steps,
     blocks_committed: blocks,
+    block_interval_ms: meanIntervalMs(tally),
     bytes_per_node_and_block: bytes,
     messages_per_node_and_block: messages,
     faults,
@@ -38,9 +39,14 @@ export function formatSummary(tally: Tally, seconds: number): string {
   const { messages, bytes } = perNodeAndBlock(tally.traffic);
   return [
     `${counted(seeds, 'seed')}, ${counted(steps, 'step')}, ${counted(blocks, 'block')}, ${counted(failures.length, 'violation')} in ${seconds.toFixed(1)} s`,
+    `mean block interval: ${meanIntervalMs(tally)} ms of virtual time`,
     `sent per node and block: ${bytes} bytes in ${counted(messages, 'message')}`,
     `faults: ${faults.join(', ') || 'none'}`,
   ].join('\n');
+}
+
+function meanIntervalMs({ elapsedMs, blocks }: Tally): number {
+  return Math.round(elapsedMs / Math.max(1, blocks));
 }
 
 /** How far it is, for who waits. */

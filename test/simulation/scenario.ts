@@ -1,5 +1,6 @@
 import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
+import { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { type BrokenRules, type BrokenRulesName, brokenRules } from './broken-rules.ts';
 import { ALL_FAULTS, addCounts, type Fault, type FaultCounts } from './faults/faults.ts';
@@ -10,6 +11,7 @@ import { populate } from './world/population.ts';
 import { RandomSource } from './world/random-source.ts';
 import type { WorldSettings } from './world/settings.ts';
 import type { Traffic } from './world/traffic.ts';
+import type { Range, WideAreaProfile } from './world/wide-area.ts';
 import { World } from './world/world.ts';
 
 /** Blocks that every node must still commit once the faults are over. */
@@ -18,6 +20,20 @@ const BLOCKS_AFTER = 3;
 const RECOVERY_MS = 90_000;
 /** Who has not come after the others by then is not coming. */
 const BLOCKS_BEHIND = 60;
+/** The share of runs in which the fault `wan` happens. */
+const WAN_SHARE = 0.25;
+/** One continent, the whole world, and a mix of nearby and distant nodes. */
+const WAN_RTTS_MS: readonly Range[] = [
+  [20, 100],
+  [100, 300],
+  [2, 300],
+];
+/** A simulated block has about 1 KB, so the slowest links treat it as 20 Mbit/s treat a block of 200 KB. */
+const WAN_KBIT_PER_SECOND: readonly Range[] = [
+  [100, 500],
+  [100, 20_000],
+  [20_000, 100_000],
+];
 
 export interface Scenario {
   readonly seed: number;
@@ -35,6 +51,10 @@ export interface Scenario {
   readonly election?: LeaderElection | null;
   /** All validators broadcast every NEWROUND. */
   readonly broadcast?: boolean;
+  /** The links of the run. Without it, nodes are near each other unless the fault `wan` happens. */
+  readonly wideArea?: WideAreaProfile | null;
+  /** Transactions that every block carries in addition, in kilobytes. */
+  readonly blockKb?: number;
 }
 
 export interface Outcome {
@@ -47,6 +67,8 @@ export interface Outcome {
   readonly faults: FaultCounts;
   /** Virtual time from the end of the faults until all had committed three more blocks. */
   readonly recoveryMs: number;
+  /** Virtual time of the whole run. */
+  readonly elapsedMs: number;
   readonly traffic: Traffic;
   /** Digest of all that happened. */
   readonly digest: string;
@@ -92,10 +114,18 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
   const drawn = draw(scenario);
   const { seed, nodes, faultsMs, real } = drawn;
   const own = RandomSource.of(seed, 'scenario');
-  const settings = { ...drawSettings(own), ...(drawn.election && { election: drawn.election }) };
+  const settings = {
+    ...drawSettings(own),
+    ...(drawn.election && { election: drawn.election }),
+    // Twice the padding leaves room for the framing of its transactions.
+    maxBlockBytes: TEST_SETTINGS.maxBlockBytes + 2_000 * drawn.blockKb,
+  };
   const faults = new Set(drawn.faults);
   const keys = (real ? realKeys : modelKeys)(nodes, drawMembership(own, faults));
   const world = new World(keys, seededRandom(BigInt(seed)), settings);
+  const wideArea = drawn.wideArea ?? drawWideArea(seed, faults);
+  if (wideArea) world.network.spread(seed, wideArea);
+  world.paddingBytes = 1_000 * drawn.blockKb;
   const beganMs = world.nowMs;
   try {
     const { coalition, counts } = populate(world, seed, faults, broken, drawn.broadcast);
@@ -109,6 +139,7 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
     // With a broken rule honest nodes hand on what is false, and are rightly accused of it.
     if (!broken) checkAccusations(world);
     addCounts(counts, misfortune.counts);
+    if (wideArea) addCounts(counts, { wan: 1 });
     return {
       seed,
       validators: nodes,
@@ -116,6 +147,7 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
       steps: world.steps,
       faults: counts,
       recoveryMs: world.nowMs - calmMs,
+      elapsedMs: world.nowMs - beganMs,
       traffic: { ...world.sent, nodeBlocks: world.nodes.length * world.judge.height },
       digest: world.trace.digest(),
     };
@@ -136,6 +168,12 @@ function drawMembership(chance: RandomSource, faults: ReadonlySet<Fault>): Membe
   };
 }
 
+function drawWideArea(seed: number, faults: ReadonlySet<Fault>): WideAreaProfile | null {
+  const chance = RandomSource.of(seed, 'wan');
+  if (!faults.has('wan') || !chance.happens(WAN_SHARE)) return null;
+  return { rttMs: chance.pick(WAN_RTTS_MS), kbitPerSecond: chance.pick(WAN_KBIT_PER_SECOND) };
+}
+
 function mistakeOf({ rules = null }: Scenario): BrokenRules | null {
   return rules === null ? null : brokenRules[rules];
 }
@@ -145,7 +183,8 @@ function draw(scenario: Scenario): Drawn {
   const [least, most] = typeof scenario.nodes === 'number' ? [scenario.nodes, scenario.nodes] : scenario.nodes;
   const nodes = RandomSource.of(seed, 'nodes').between(least, most + 1);
   const faultsMs = scenario.faultsMs ?? RandomSource.of(seed, 'time').between(3_000, 8_000);
-  return { seed, nodes, faults, rules, faultsMs, real, broadcast, election };
+  const { wideArea = null, blockKb = 0 } = scenario;
+  return { seed, nodes, faults, rules, faultsMs, real, broadcast, election, wideArea, blockKb };
 }
 
 /** Quick rounds, so that much happens in a short time. */

@@ -9,6 +9,7 @@ export const FAULTS = {
   partition: 'the network splits into partitions',
   links: 'nodes are only partly connected; the links change, and the last topology stays',
   'one-way': 'some links deliver in one direction only',
+  wan: 'links have a round trip of up to 300 ms and limited bandwidth, for the whole run',
   skew: 'clocks are offset',
   drift: 'clocks run fast or slow',
   crash: 'actors and processes crash and restart',
@@ -36,7 +37,7 @@ export const ALL_FAULTS = Object.keys(FAULTS) as Fault[];
 export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {
   all: ALL_FAULTS,
   none: [],
-  network: ['loss', 'delay', 'duplication', 'reordering', 'partition', 'links', 'one-way'],
+  network: ['loss', 'delay', 'duplication', 'reordering', 'partition', 'links', 'one-way', 'wan'],
   clocks: ['skew', 'drift'],
   chain: ['validators', 'mixed'],
   machines: ['crash', 'power', 'slow-disk', 'trouble'],

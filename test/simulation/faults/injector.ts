@@ -19,8 +19,6 @@ import type { Fault, FaultCounts } from './faults.ts';
 
 /** Before the first of them, the network has a moment to start. */
 const FIRST_MS = 500;
-/** In calm weather a message takes at most that long. */
-const FLIGHT_MS = 30;
 
 /** The faults that come from outside of the nodes, at their times: each kind has dice of its own. */
 export class FaultInjector {
@@ -108,7 +106,8 @@ export class FaultInjector {
       } else if (what === 2) world.isolate(chance.pick(nodes));
       else {
         // What it has said still arrives.
-        this.#lieInWait(chance, (leader) => world.after(FLIGHT_MS, () => !this.#over && world.isolate(leader)));
+        const { longestDelayMs } = world.network;
+        this.#lieInWait(chance, (leader) => world.after(longestDelayMs, () => !this.#over && world.isolate(leader)));
       }
     });
     this.#often('one-way', [300, 2_500], (chance) => {

@@ -19,12 +19,13 @@ import type { State } from '../../../actors/pocket/consensus/core/state.ts';
 import { begin, isRequestPending, step } from '../../../actors/pocket/consensus/core/step.ts';
 import { votersAt } from '../../../actors/pocket/consensus/core/voting/certificates.ts';
 import type { Journal } from '../../../actors/pocket/consensus/io/journal.ts';
+import { toFailureInput } from '../../../actors/pocket/consensus/shell/requests.ts';
 import type { SafetyState } from '../../../actors/pocket/signer/core/rules.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
 import { Violation } from '../invariants.ts';
 import type { RandomSource } from '../world/random-source.ts';
 import type { WorldSettings } from '../world/settings.ts';
+import type { SyncExchange } from '../world/sync-exchange.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 import { type Keys, NETWORK_ID } from './keys.ts';
 import { type SignerModel, safeSigner, signsAnything } from './signer.ts';
@@ -91,7 +92,7 @@ export interface NodeEnvironment {
   /** Signs with a validator's key. */
   sign(node: SimulatedNode, view: SignedView): Uint8Array;
   transactions(): Uint8Array[];
-  fetch(from: SimulatedNode, id: number, ask: PeerRequest): Input;
+  fetch(from: SimulatedNode, exchange: SyncExchange): void;
   /** A signature left its signer. */
   released(node: SimulatedNode, request: SignRequest): void;
   committed(node: SimulatedNode, height: number): void;
@@ -315,10 +316,9 @@ export class SimulatedNode {
     };
     world.after(beginMs - world.nowMs, () => {
       if (process !== this.#process) return;
-      const work = attempt(id, () => {
-        if (chance.happens(world.trouble)) throw new Error('the actor is in trouble');
-        return this.#begin(id, ask);
-      });
+      if (chance.happens(world.trouble)) return answer(toFailureInput(id, new Error('the actor is in trouble')));
+      if (isPeerRequest(ask)) return world.fetch(this, { id, request: ask, respond: answer });
+      const work = attempt(id, () => this.#begin(id, ask));
       if (!work.durable) return answer(work.finish());
       world.after(syncMs, () => {
         if (process === this.#process) answer(attempt(id, () => fixed(work.finish())).finish());
@@ -326,7 +326,7 @@ export class SimulatedNode {
     });
   }
 
-  #begin(id: number, ask: CoreRequest): Work {
+  #begin(id: number, ask: Exclude<CoreRequest, PeerRequest>): Work {
     const { disk } = this;
     switch (ask.kind) {
       case 'sign':
@@ -365,8 +365,6 @@ export class SimulatedNode {
       case 'restoreChunk':
       case 'restoreEnd':
         throw new Error('no node of the simulation has a snapshot');
-      default:
-        return fixed(this.#world.fetch(this, id, ask));
     }
   }
 
@@ -426,9 +424,12 @@ function attempt(id: number, run: () => Work): Work {
     return run();
   } catch (error) {
     if (error instanceof Violation) throw error;
-    const { code, message } = toErrorRecord(error);
-    return fixed({ kind: 'failed', id, code, message });
+    return fixed(toFailureInput(id, error));
   }
+}
+
+function isPeerRequest(request: CoreRequest): request is PeerRequest {
+  return SERVICE[request.kind] === 'network';
 }
 
 function drawInput({ height, round, parentHash }: Extract<CoreRequest, { kind: 'prove' }>): Uint8Array {

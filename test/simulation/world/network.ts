@@ -2,6 +2,7 @@ import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/co
 import type { RandomSource } from './random-source.ts';
 import { CALM, type NetworkConditions } from './settings.ts';
 import type { Timeline } from './timeline.ts';
+import { WideArea, type WideAreaProfile } from './wide-area.ts';
 
 /** What stands between two nodes: their indices in the world. */
 interface End {
@@ -10,6 +11,8 @@ interface End {
 
 /** Far more nodes than a world has: makes one number of a pair. */
 const NODES_MAX = 1_024;
+/** A message between nearby nodes takes less than this, unless a fault delays it. */
+const NEARBY_MS = 30;
 
 /** Ways between nodes: each delivers in the order of sending, unless the weather says otherwise, and may be cut. */
 export class Network {
@@ -25,10 +28,26 @@ export class Network {
   readonly #cut = new Set<number>();
   /** Who is connected with whom, both ways; null: everyone with everyone. */
   #links: ReadonlySet<number> | null = null;
+  #wideArea: WideArea | null = null;
 
   constructor(timeline: Timeline, chance: RandomSource) {
     this.#timeline = timeline;
     this.#chance = chance;
+  }
+
+  /** Null if all nodes are near each other. */
+  get wideArea(): WideArea | null {
+    return this.#wideArea;
+  }
+
+  /** The longest one-way delay of an idle link. */
+  get longestDelayMs(): number {
+    return this.#wideArea ? Math.ceil(this.#wideArea.profile.rttMs[1] / 2) : NEARBY_MS;
+  }
+
+  /** Gives every link a delay and a bandwidth of its own. */
+  spread(seed: number, profile: WideAreaProfile) {
+    this.#wideArea = new WideArea(this.#timeline, seed, profile);
   }
 
   /** From now on only these are connected. */
@@ -66,16 +85,16 @@ export class Network {
     return this.reaches(from, to) && this.reaches(to, from) && !this.#chance.happens(this.weather.loss);
   }
 
-  carry(from: End, to: End, message: ConsensusMessage, deliver: () => void) {
+  carry(from: End, to: End, message: ConsensusMessage, deliver: () => void, bytes: number) {
     if (!this.filter(from, to, message)) return;
     if (this.#chance.happens(this.weather.duplication)) {
       this.counts.duplicated++;
-      this.#carryOnce(from, to, deliver);
+      this.#carryOnce(from, to, deliver, bytes);
     }
-    this.#carryOnce(from, to, deliver);
+    this.#carryOnce(from, to, deliver, bytes);
   }
 
-  #carryOnce(from: End, to: End, deliver: () => void) {
+  #carryOnce(from: End, to: End, deliver: () => void, bytes: number) {
     const { weather, counts } = this;
     if (!this.reaches(from, to)) {
       counts.cut++;
@@ -85,17 +104,17 @@ export class Network {
       counts.lost++;
       return;
     }
-    const arrivalMs = this.#arrivalMs(wayBetween(from, to));
+    const flightMs = this.#wideArea?.link(from.index, to.index).transmit(bytes) ?? this.#chance.between(1, NEARBY_MS);
+    const arrivalMs = this.#arrivalMs(wayBetween(from, to), flightMs);
     this.#timeline.after(arrivalMs - this.#timeline.nowMs, () => {
       if (this.reaches(from, to)) deliver();
       else counts.cut++;
     });
   }
 
-  #arrivalMs(way: number): number {
+  #arrivalMs(way: number, flightMs: number): number {
     const { weather, counts } = this;
     const { nowMs } = this.#timeline;
-    const flightMs = this.#chance.between(1, 30);
     if (this.#chance.happens(weather.reordering)) {
       counts.reordered++;
       return nowMs + flightMs + this.#chance.between(0, 200);

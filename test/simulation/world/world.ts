@@ -5,11 +5,9 @@ import {
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Effect, PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
-import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
+import type { Effect } from '../../../actors/pocket/consensus/core/effect.ts';
 import { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
-import { CodedError } from '../../../runtime/errors.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
 import { Door, type Keys } from '../node/keys.ts';
@@ -18,8 +16,11 @@ import { Mesh } from './mesh.ts';
 import { Network } from './network.ts';
 import { RandomSource } from './random-source.ts';
 import type { WorldSettings } from './settings.ts';
+import { exchangeSync, type SyncExchange } from './sync-exchange.ts';
 import { Timeline } from './timeline.ts';
 import { Trace } from './trace.ts';
+
+const PADDING_TRANSACTION_BYTES = 1_000;
 
 /** Virtual time, the network, the nodes on it, and the judge of all they do. One seed, one run. */
 export class World implements NodeEnvironment {
@@ -48,6 +49,8 @@ export class World implements NodeEnvironment {
   readonly #receivers = new WeakMap<Uint8Array, readonly SimulatedNode[]>();
   /** What the next proposer puts into its block. */
   readonly pool: Uint8Array[] = [];
+  /** Bytes that every proposer adds to its block. */
+  paddingBytes = 0;
   #transactions = 0;
 
   constructor(keys: Keys, random: Random, settings: Partial<WorldSettings> = {}) {
@@ -125,9 +128,10 @@ export class World implements NodeEnvironment {
   }
 
   #carry(from: SimulatedNode, to: SimulatedNode, message: ConsensusMessage) {
+    const bytes = this.#door.sizeOf(message);
     this.sent.messages++;
-    this.sent.bytes += this.#door.sizeOf(message);
-    this.network.carry(from, to, message, () => to.receive(message, from.options.address));
+    this.sent.bytes += bytes;
+    this.network.carry(from, to, message, () => to.receive(message, from.options.address), bytes);
   }
 
   #receiversOf(address: Uint8Array): readonly SimulatedNode[] {
@@ -154,24 +158,17 @@ export class World implements NodeEnvironment {
       const number = this.#transactions++;
       return Uint8Array.of(0, number >> 16, (number >> 8) & 255, number & 255);
     });
-    return [...this.pool.splice(0), ...own];
+    const padding = Array.from(
+      { length: Math.ceil(this.paddingBytes / PADDING_TRANSACTION_BYTES) },
+      () => new Uint8Array(PADDING_TRANSACTION_BYTES),
+    );
+    return [...this.pool.splice(0), ...own, ...padding];
   }
 
-  fetch(from: SimulatedNode, id: number, ask: PeerRequest): Input {
-    const to = this.#receiversOf(ask.from).find((node) => node.up && this.network.areConnected(from, node));
-    if (!to || !this.network.serves(from, to)) throw new CodedError('PEER_UNREACHABLE', 'no answer');
-    if (ask.kind === 'fetchBlock') return { kind: 'block', id, block: to.disk.find(ask.blockHash) };
-    if (ask.kind === 'fetchMetadata') {
-      const { height, blockHash: tipHash } = to.disk.tip();
-      const maxHeight = to.mask ? to.mask.claims(height) : height;
-      return { kind: 'metadata', id, metadata: { minHeight: 1n, maxHeight, tipHash, snapshots: [] } };
-    }
-    if (ask.kind !== 'fetchBlocks') throw new CodedError('PEER_UNREACHABLE', 'no snapshots here');
-    const first = Number(ask.height) - 1;
-    const blocks = to.disk.committed
-      .slice(first, first + ask.count)
-      .map(({ bytes, commitQc }) => ({ block: bytes, commitQc }));
-    return { kind: 'blocks', id, blocks: to.mask ? to.mask.serves(blocks, ask) : blocks };
+  fetch(from: SimulatedNode, exchange: SyncExchange) {
+    const peers = this.#receiversOf(exchange.request.from);
+    const server = peers.find((node) => node.up && this.network.areConnected(from, node));
+    exchangeSync(this, from, server, exchange);
   }
 
   started(node: SimulatedNode) {

@@ -1,0 +1,79 @@
+import type { PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
+import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
+import type { SimulatedNode } from '../node/node.ts';
+import type { World } from './world.ts';
+
+/** The frame of a response, and all of one that has no block. */
+const OVERHEAD_BYTES = 100;
+
+/** A sync request, and the function that takes its response or its failure. */
+export interface SyncExchange {
+  readonly id: number;
+  readonly request: PeerRequest;
+  readonly respond: (input: Input) => void;
+}
+
+/**
+ * Runs a sync request. A nearby peer responds at once. On a wide-area link, one round trip opens the stream and another carries
+ * the request and the response, which queues behind the link's other traffic.
+ * @param server undefined if no such peer is running and connected
+ */
+export function exchangeSync(
+  world: World,
+  client: SimulatedNode,
+  server: SimulatedNode | undefined,
+  { id, request, respond }: SyncExchange,
+) {
+  const { network } = world;
+  if (!server || !network.serves(client, server)) return respond(unreachable(id));
+  if (!network.wideArea) return respond(responseOf(server, id, request));
+  const outbound = network.wideArea.link(client.index, server.index);
+  const inbound = network.wideArea.link(server.index, client.index);
+  const timeoutMs = 'timeoutMs' in request ? request.timeoutMs : Number.POSITIVE_INFINITY;
+  const deadlineMs = world.nowMs + timeoutMs;
+  const { crashes } = server;
+  const isConnected = () =>
+    server.crashes === crashes && network.reaches(client, server) && network.reaches(server, client);
+  world.after(outbound.backlogMs + 2 * outbound.delayMs + inbound.delayMs, () => {
+    if (!isConnected()) return respond(unreachable(id));
+    // Like the real client, this one keeps waiting once the response has begun to arrive.
+    if (world.nowMs + inbound.backlogMs + inbound.delayMs > deadlineMs) {
+      const late: Input = { kind: 'failed', id, code: 'DEADLINE_EXCEEDED', message: 'no response in time' };
+      return world.after(deadlineMs - world.nowMs, () => respond(late));
+    }
+    const response = responseOf(server, id, request);
+    world.after(inbound.transmit(sizeOf(response)), () => respond(isConnected() ? response : unreachable(id)));
+  });
+}
+
+function responseOf({ disk, mask }: SimulatedNode, id: number, request: PeerRequest): Input {
+  switch (request.kind) {
+    case 'fetchBlock':
+      return { kind: 'block', id, block: disk.find(request.blockHash) };
+    case 'fetchMetadata': {
+      const { height, blockHash: tipHash } = disk.tip();
+      const maxHeight = mask ? mask.claims(height) : height;
+      return { kind: 'metadata', id, metadata: { minHeight: 1n, maxHeight, tipHash, snapshots: [] } };
+    }
+    case 'fetchBlocks': {
+      const first = Number(request.height) - 1;
+      const blocks = disk.committed
+        .slice(first, first + request.count)
+        .map(({ bytes, commitQc }) => ({ block: bytes, commitQc }));
+      return { kind: 'blocks', id, blocks: mask ? mask.serves(blocks, request) : blocks };
+    }
+    default:
+      // No simulated node has a snapshot.
+      return unreachable(id);
+  }
+}
+
+function sizeOf(response: Input): number {
+  if (response.kind === 'block') return OVERHEAD_BYTES + (response.block?.length ?? 0);
+  if (response.kind !== 'blocks') return OVERHEAD_BYTES;
+  return response.blocks.reduce((sum, { block, commitQc }) => sum + block.length + commitQc.length, OVERHEAD_BYTES);
+}
+
+function unreachable(id: number): Input {
+  return { kind: 'failed', id, code: 'PEER_UNREACHABLE', message: 'no response' };
+}

@@ -1,0 +1,69 @@
+import { RandomSource } from './random-source.ts';
+import type { Timeline } from './timeline.ts';
+
+/** The least and the most, both included. */
+export type Range = readonly [number, number];
+
+/** Each pair of nodes draws its own link from these ranges. */
+export interface WideAreaProfile {
+  readonly rttMs: Range;
+  /** For each direction of a link. Null: unlimited. */
+  readonly kbitPerSecond: Range | null;
+}
+
+/** One direction of a link. It sends one message at a time, in order. */
+export class WideAreaLink {
+  /** One way. */
+  readonly delayMs: number;
+  readonly #timeline: Timeline;
+  readonly #kbitPerSecond: number;
+  #idleAtMs = 0;
+
+  constructor(timeline: Timeline, delayMs: number, kbitPerSecond: number) {
+    this.#timeline = timeline;
+    this.delayMs = delayMs;
+    this.#kbitPerSecond = kbitPerSecond;
+  }
+
+  /** How long a message would wait for those before it. */
+  get backlogMs(): number {
+    return Math.max(0, this.#idleAtMs - this.#timeline.nowMs);
+  }
+
+  /** Queues a message, and returns the time until its last byte has arrived. */
+  transmit(bytes: number): number {
+    const sendingMs = this.backlogMs + (8 * bytes) / this.#kbitPerSecond;
+    this.#idleAtMs = this.#timeline.nowMs + sendingMs;
+    return Math.ceil(sendingMs) + this.delayMs;
+  }
+}
+
+/** The links between distant nodes. Consensus messages and sync responses share them. */
+export class WideArea {
+  readonly profile: WideAreaProfile;
+  readonly #timeline: Timeline;
+  readonly #seed: number;
+  readonly #links = new Map<string, WideAreaLink>();
+
+  constructor(timeline: Timeline, seed: number, profile: WideAreaProfile) {
+    this.#timeline = timeline;
+    this.#seed = seed;
+    this.profile = profile;
+  }
+
+  /** Both directions have the same delay and bandwidth. @param from the index of a node */
+  link(from: number, to: number): WideAreaLink {
+    const name = `${from} ${to}`;
+    const link = this.#links.get(name) ?? this.#draw(Math.min(from, to), Math.max(from, to));
+    this.#links.set(name, link);
+    return link;
+  }
+
+  #draw(one: number, other: number): WideAreaLink {
+    const chance = RandomSource.of(this.#seed, `link ${one} ${other}`);
+    const within = ([least, most]: Range): number => chance.between(least, most + 1);
+    const { rttMs, kbitPerSecond } = this.profile;
+    const delayMs = Math.ceil(within(rttMs) / 2);
+    return new WideAreaLink(this.#timeline, delayMs, kbitPerSecond ? within(kbitPerSecond) : Number.POSITIVE_INFINITY);
+  }
+}
