@@ -1,11 +1,15 @@
 import * as z from 'zod';
 import type { Genesis } from '../chain/genesis/genesis.ts';
-import { findAddressProblem } from './core/address.ts';
+import { findAddressProblem, isPeerId } from './core/address.ts';
+import { isValidatorAddress } from './core/peer-rules.ts';
 
 const EXAMPLE = 'expected an address such as /ip4/203.0.113.7/tcp/42069 or /dns4/node.example.org/tcp/42069';
 
 const listenAddress = addressFor('listen');
 const address = addressFor('dial');
+const privatePeer = z.string().refine((text) => isPeerId(text) || isValidatorAddress(text.toLowerCase()), {
+  error: 'expected a peer id (12D3Koo…) or a validator address of 40 hex digits; `potoroo peer list` shows both',
+});
 
 /** The `p2p` section of the node's configuration. */
 export const p2pConfigSchema = z.strictObject({
@@ -29,6 +33,20 @@ export const p2pConfigSchema = z.strictObject({
     .default([])
     .describe(
       'Persistent peers. The node keeps dialling these multiaddrs and discovers other peers through them. Append /p2p/<peer id> to pin a peer',
+    ),
+  sentries: z
+    .array(address)
+    .max(4)
+    .default([])
+    .describe(
+      'Multiaddrs of the full nodes that carry the consensus messages of this validator. Each must list it in p2p.private_peers. The node then dials only these, and accepts only these and its own private peers',
+    ),
+  private_peers: z
+    .array(privatePeer)
+    .max(64)
+    .default([])
+    .describe(
+      'Peer ids or validator addresses of the peers that always have a connection slot, and whose addresses are never shared. This node is the sentry of those that name it in p2p.sentries',
     ),
   key_file: z
     .string()
