@@ -13,6 +13,10 @@ import { type ChaosChoice, runLocalnet } from './run.ts';
 
 /** Each validator has its own process, threads and database; more than this is no longer a local network. */
 const MAX_VALIDATORS = 32;
+/** Each connects to every public validator, which admits 32 non-validators. Some slots stay free for nodes that join. */
+const MAX_FULL_NODES = 16;
+/** Above the size of any local network, which reports its own range. */
+const MAX_NODE_NUMBER = 99;
 const MAX_TPS = 100_000;
 const MAX_SEED = 999_999_999_999_999;
 /** Random seeds are short, so that they are easy to retype. */
@@ -20,6 +24,8 @@ const RANDOM_SEEDS = 1_000_000;
 
 interface Flags {
   validators?: number;
+  fullNodes?: number;
+  sentries?: boolean;
   blocks?: number;
   seconds?: number;
   load?: number | 'max';
@@ -47,12 +53,22 @@ export function localnetCommand(): Command {
       wholeNumber(1, MAX_VALIDATORS),
     )
     .option(
+      '--full-nodes <n>',
+      'number of full nodes of a new network, besides sentries (default: 0)',
+      wholeNumber(0, MAX_FULL_NODES),
+    )
+    .option('--sentries', 'hide the last validator of a new network behind two sentry nodes')
+    .option(
       '--blocks <n>',
       'stop and verify the chain after every node has committed this many more blocks',
       wholeNumber(1, 1e9),
     )
     .option('--seconds <n>', 'stop and verify the chain after this many seconds', wholeNumber(1, 1e6))
-    .option('--load <tps>', 'send this many transactions per second, or "max"', loadRate)
+    .option(
+      '--load <tps>',
+      'send this many transactions per second, or "max"; to the full nodes, if there are any',
+      loadRate,
+    )
     .addOption(
       new Option(
         '--chaos <targets>',
@@ -96,6 +112,8 @@ Examples:
   $ potoroo localnet
   $ potoroo localnet --blocks 30 --load 200 --json
   $ potoroo localnet --blocks 60 --load 50 --chaos all --seed 7
+  $ potoroo localnet --dir ./followed --full-nodes 2 --load 50
+  $ potoroo localnet --dir ./public --full-nodes 2 --sentries
   $ echo '{"leader_election": "sortition", "vote_weight": "stake"}' > drawn.json
   $ potoroo localnet --dir ./drawn --genesis drawn.json
   $ potoroo localnet node kill 2
@@ -105,8 +123,14 @@ Examples:
 Each start rewrites the ports, peers and database settings in every node's config.json. Other settings
 are preserved.
 
+Nodes are numbered in this order: validators, sentries, full nodes. With --full-nodes 2 --sentries, nodes 1
+to 3 are public validators, node 4 is a validator that connects only to its sentries 5 and 6, and nodes 7
+and 8 are full nodes. Full nodes dial the public validators and the sentries. A network keeps its nodes
+when it resumes.
+
 With --ibc, the options apply to both networks, which have validators only. Select one in other commands
-with --dir DIRECTORY/a or --dir DIRECTORY/b. --load, --chaos, --service and --sample are not available.
+with --dir DIRECTORY/a or --dir DIRECTORY/b. --full-nodes, --sentries, --load, --chaos, --service and
+--sample are not available.
 
 The exit code is 0 only if all nodes have the same blocks and states, and no accepted transaction was lost.
 `,
@@ -122,6 +146,8 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
       process.exitCode = await run({
         directory,
         validators: flags.validators,
+        fullNodes: flags.fullNodes,
+        sentries: flags.sentries,
         databaseUrl,
         genesis: flags.genesis,
         protocolVersion: flags.protocolVersion === undefined ? undefined : Number(flags.protocolVersion),
@@ -170,7 +196,7 @@ function nodeCommand(): Command {
     command.addCommand(
       new Command(action)
         .description(description)
-        .argument('<number>', 'node number, starting at 1', wholeNumber(1, MAX_VALIDATORS))
+        .argument('<number>', 'node number, starting at 1', wholeNumber(1, MAX_NODE_NUMBER))
         .option('--dir <directory>', 'directory of the network', 'localnet')
         .option('--json', 'print JSON', false)
         .addHelpText('after', `\nExample:\n  $ potoroo localnet node ${action} 2 --dir ./localnet\n`)

@@ -69,9 +69,14 @@ export function isIbcLocalnet(directory: string): boolean {
 }
 
 const port = z.int().min(1).max(65_535);
+const roleSchema = z.enum(['validator', 'hidden-validator', 'sentry', 'full-node']);
+export type NodeRole = z.infer<typeof roleSchema>;
+
 const nodeSchema = z.strictObject({
   /** Starts at 1. */
   number: z.int().min(1),
+  /** Absent if all nodes are public validators, so that earlier releases can read the file of such a network. */
+  role: roleSchema.optional(),
   address: z.string(),
   home: z.string(),
   /** `stopped`: stopped by the user. `down`: crashed, and about to be restarted. */

@@ -263,6 +263,24 @@ describe('a running local network', () => {
     assert.match(output.stdout, /all checks passed/);
   });
 
+  it('runs, controls, checks and reports sentries and full nodes', async () => {
+    const layout = localnetLayout(join(directory, 'public'));
+    await prepareNetwork(layout, { validators: 1, sentries: true, fullNodes: 1, databaseUrl: undefined });
+    const { child, output, exit, running } = await run(layout.directory, '--json');
+    await running();
+    await until('the introduction', () =>
+      output.stderr.includes('1 validator, 2 sentries and 1 full node are running'),
+    );
+    await sendNodeCommand(layout, { action: 'kill', node: 4 });
+    assert.equal(readStatus(layout).nodes[3]!.state, 'stopped');
+    writeFileSync(join(layout.home(4), 'fork'), '');
+    await sendNodeCommand(layout, { action: 'start', node: 4 });
+    child.kill('SIGINT');
+    assert.equal(await exit, 1, output.stderr);
+    const { validators, sentries, full_nodes, state_hashes_equal } = JSON.parse(output.stdout);
+    assert.deepEqual([validators, sentries, full_nodes, state_hashes_equal], [1, 2, 1, false]);
+  });
+
   it('cannot be started twice in one directory', async () => {
     const first = await run(join(directory, 'twice'));
     await first.running();

@@ -24,7 +24,7 @@ const CATCH_UP_STEP_MS = 100;
 /** A page of hashes of full blocks is large, and the machine is busy with all nodes at once. */
 const VERIFY_TIMEOUT_MS = 30_000;
 
-/** A validator process and its observer. */
+/** A node's process and its observer. */
 export interface Member {
   readonly node: LocalNode<NodeStatus>;
   readonly observer: NodeObserver;
@@ -37,7 +37,7 @@ export interface LocalnetHost {
   readonly note: (text: string) => void;
 }
 
-/** Runs a directory's validators as processes and tracks their status. localnet.json reflects every change. */
+/** Runs a directory's nodes as processes and tracks their status. localnet.json reflects every change. */
 export class Localnet {
   /** Above 1 if the machine has too few cores for this network. */
   readonly slowdown: number;
@@ -54,7 +54,7 @@ export class Localnet {
     this.#status = status;
     this.#note = options.note;
     const changed = (): void => this.#write();
-    this.slowdown = slowdownOf(status.validators);
+    this.slowdown = slowdownOf(status.nodes.length);
     // V8's helper threads have no idle core to use, and only take time from the actors.
     const nodeOptions = this.slowdown > 1 ? ['--v8-pool-size=1'] : [];
     this.#nodes = status.nodes.map(

@@ -3,7 +3,7 @@ import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
 import { latestHeight } from '../../client/block-hashes.ts';
 import { NodeClient } from '../../client/node-client.ts';
 import { AdminClient } from '../../process/admin.ts';
-import type { NodeStatus } from './files.ts';
+import type { NodeRole, NodeStatus } from './files.ts';
 import type { LocalNode } from './local-node.ts';
 
 /** A node that does not respond within this time is shown as silent. */
@@ -12,6 +12,8 @@ const LOOK_TIMEOUT_MS = 3_000;
 /** The last observed state of a node. A field is null if the node did not respond. */
 export interface NodeView {
   readonly number: number;
+  /** Undefined if all nodes are public validators. */
+  readonly role?: NodeRole | undefined;
   readonly state: string;
   readonly height: number | null;
   readonly round: number | null;
@@ -126,6 +128,7 @@ export class NodeObserver {
   #viewWith(seen: Partial<NodeView>): NodeView {
     return {
       number: this.#node.number,
+      role: this.#node.status.role,
       state: this.#node.status.state,
       height: null,
       round: null,

@@ -16,12 +16,17 @@ export interface LocalnetReport {
   readonly actor_restarts: number;
   readonly node_restarts: number;
   readonly rss_mb: number;
+  /** Each is present only if the network has such nodes. */
+  readonly sentries?: number;
+  readonly full_nodes?: number;
   /** Present only in a run with --chaos. */
   readonly chaos?: ChaosStats;
 }
 
 export interface ReportParts {
   readonly validators: number;
+  readonly sentries?: number;
+  readonly fullNodes?: number;
   readonly verdict: ChainVerification;
   readonly load: LoadStats;
   readonly accepted: number;
@@ -47,6 +52,8 @@ export function buildReport(parts: ReportParts): LocalnetReport {
     actor_restarts: parts.actorRestarts,
     node_restarts: parts.nodeRestarts,
     rss_mb: round(parts.rss_mb),
+    ...(parts.sentries ? { sentries: parts.sentries } : {}),
+    ...(parts.fullNodes ? { full_nodes: parts.fullNodes } : {}),
     ...(parts.chaos === undefined ? {} : { chaos: parts.chaos }),
   };
 }

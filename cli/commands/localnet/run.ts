@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
@@ -15,28 +14,16 @@ import { type Goal, goalOf, isEndless, type Limits, STEP_MS, untilGoal } from '.
 import type { Localnet } from './localnet.ts';
 import { withLocalnet } from './open.ts';
 import { brokenGuarantees, buildReport, type LocalnetReport, type ReportParts } from './report.ts';
+import type { NetworkOptions } from './setup/network.ts';
+import { formatTopology, withRole } from './setup/topology.ts';
 
 export interface ChaosChoice {
   readonly mode: ChaosMode;
   readonly seed: number;
 }
 
-export interface LocalnetOptions extends Limits {
+export interface LocalnetOptions extends Limits, Omit<NetworkOptions, 'ibc'> {
   readonly directory: string;
-  readonly validators: number | undefined;
-  readonly databaseUrl: string | undefined;
-  /** File of genesis entries for a new network. */
-  readonly genesis?: string | undefined;
-  /** False for a new network without servicers and gateway. */
-  readonly relays?: boolean;
-  /** False for a new network without a fisherman. */
-  readonly fisherman?: boolean | undefined;
-  /** Ethereum services that the fisherman also samples. */
-  readonly sampled?: readonly string[] | undefined;
-  readonly protocolVersion?: number | undefined;
-  readonly tree?: TreeMode | undefined;
-  /** Relay backends by service ID. */
-  readonly services?: Readonly<Record<string, string>> | undefined;
   readonly load: number | 'max' | undefined;
   /** Kill targets one at a time. The run does not end before the plan's coverage phase is complete. */
   readonly chaos?: ChaosChoice | undefined;
@@ -72,7 +59,7 @@ export async function runLocalnet(options: LocalnetOptions): Promise<number> {
 }
 
 function repeatText({ mode, seed }: ChaosChoice, network: Localnet): string {
-  return `to repeat this chaos run: --chaos ${mode} --seed ${seed} on ${network.status.validators} validators`;
+  return `to repeat this chaos run: --chaos ${mode} --seed ${seed} on ${formatTopology(network.status.nodes)}`;
 }
 
 async function run(
@@ -82,7 +69,7 @@ async function run(
   screen: Screen,
   wish: InterruptSignal,
 ): Promise<number> {
-  screen.print(`potoroo: starting ${network.status.validators} validators in ${layout.directory}`);
+  screen.print(`potoroo: starting ${formatTopology(network.status.nodes)} in ${layout.directory}`);
   if ((await Promise.race([network.start(), wish.interrupted])) === 'interrupted') return EXIT_OK;
   screen.introduce(layout, network.status);
   const from = await network.topHeight();
@@ -137,8 +124,11 @@ export function reportInterrupted(options: Limits, screen: Screen): number {
 function startLoad(options: LocalnetOptions, layout: LocalnetLayout, network: Localnet): Load {
   const { status } = network;
   const { genesis } = readGenesis(homeLayout(layout.home(1)).genesis);
+  const fullNodes = withRole(status.nodes, 'full-node');
+  // A hidden validator has no clients.
+  const targets = fullNodes.length > 0 ? fullNodes : withRole(status.nodes, 'validator', 'sentry');
   return new Load({
-    urls: status.nodes.map((node) => node.rpc_url),
+    urls: targets.map((node) => node.rpc_url),
     rate: options.load as number | 'max',
     seed: Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex'),
     networkId: status.network_id,
@@ -221,6 +211,8 @@ async function gather(network: Localnet, { from, load, chaos }: Run): Promise<Re
   const verdict = await network.verify(from, accepted, figures.committed);
   return {
     validators: network.status.validators,
+    sentries: withRole(network.status.nodes, 'sentry').length,
+    fullNodes: withRole(network.status.nodes, 'full-node').length,
     verdict,
     load: figures,
     accepted: accepted.length,

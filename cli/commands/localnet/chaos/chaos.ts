@@ -77,7 +77,7 @@ export class Chaos {
 
   async #run(): Promise<void> {
     const { mode, seed, print, pauseMs = PAUSE_MS } = this.#options;
-    const { coverage, acts } = createChaosPlan(mode, this.#network.status.validators, seed);
+    const { coverage, acts } = createChaosPlan(mode, this.#network.status.nodes.length, seed);
     for (let number = 1; ; number++) {
       await sleep(pauseMs, undefined, { signal: this.#enough.signal }).catch(() => undefined);
       if (this.#enough.signal.aborted) return;

@@ -9,6 +9,7 @@ import type { Localnet } from '../localnet.ts';
 import type { LocalnetReport } from '../report.ts';
 import { formatSamples } from '../setup/fisherman.ts';
 import { exampleCall, formatEarnings } from '../setup/relays.ts';
+import { formatTopology, withRole } from '../setup/topology.ts';
 import { formatSummary, formatTable, LiveTable } from './table.ts';
 import { ThroughputMeter } from './throughput.ts';
 
@@ -38,18 +39,20 @@ export class Screen {
       .filter((name) => /^[0-9a-f]{40}\.json$/.test(name))
       .map((name) => name.slice(0, -'.json'.length));
     const example = from && to ? [`${program} account send ${from} \\`, `  ${to} 1000 --wait --dir ${here}`] : [];
-    const last = status.validators;
+    const { nodes } = status;
+    // The network tolerates the loss of one sentry, as it does that of the last of four validators.
+    const victim = withRole(nodes, 'sentry')[0]?.number ?? nodes.length;
     const lines = [
       '',
-      `${last === 1 ? 'One validator is' : `${last} validators are`} running on this machine. Press Ctrl-C to stop. The network resumes on the next start.`,
+      `${nodes.length === 1 ? 'One validator is' : `${formatTopology(nodes)} are`} running on this machine. Press Ctrl-C to stop. The network resumes on the next start.`,
       '',
       `Open in a browser: ${status.nodes[0]?.rpc_url}/`,
       '',
       'Or try these commands in another terminal, in this directory:',
       ...example.map((line) => `  ${line}`),
       `  ${program} status --node 1${there}`,
-      ...(last > 1
-        ? [`  ${program} localnet node kill ${last}${there}`, `  ${program} localnet node start ${last}${there}`]
+      ...(victim > 1
+        ? [`  ${program} localnet node kill ${victim}${there}`, `  ${program} localnet node start ${victim}${there}`]
         : []),
       `  curl ${status.nodes[0]?.rpc_url}/v1/health`,
       ...(status.relays ? [`  ${exampleCall(status.relays)}    # sends a relay, for which a servicer is paid`] : []),
@@ -99,8 +102,9 @@ export class Screen {
 
   printReport(report: LocalnetReport): void {
     const { block_interval_ms: interval, commit_latency_ms: latency } = report;
+    const nodes = report.validators + (report.sentries ?? 0) + (report.full_nodes ?? 0);
     this.print(
-      `height ${report.height}: blocks and states ${report.state_hashes_equal ? 'equal' : 'NOT EQUAL'} on ${report.validators} nodes`,
+      `height ${report.height}: blocks and states ${report.state_hashes_equal ? 'equal' : 'NOT EQUAL'} on ${nodes} nodes`,
     );
     this.print(
       `transactions: ${report.txs_submitted} submitted, ${report.txs_committed} committed, ${report.lost_txs} lost, ${report.tps} per second`,

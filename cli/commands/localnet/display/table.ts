@@ -5,9 +5,16 @@ import type { NodeView } from '../node-observer.ts';
 
 const COLUMNS = ['node', 'state', 'height', 'round', 'peers', 'mempool', 'memory', 'restarts'] as const;
 
-/** One line for each node, in columns. */
+/** One line for each node, in columns. Roles are shown if they differ. */
 export function formatTable(views: readonly NodeView[]): string[] {
-  return formatColumns([[...COLUMNS], ...views.map(cells)], [COLUMNS.indexOf('state')]);
+  const rows = [[...COLUMNS], ...views.map(cells)];
+  const state = COLUMNS.indexOf('state');
+  if (views.every(({ role }) => role === undefined)) return formatColumns(rows, [state]);
+  const roles = ['role', ...views.map(({ role }) => role ?? '')];
+  return formatColumns(
+    rows.map((row, index) => row.toSpliced(state, 0, roles[index]!)),
+    [state, state + 1],
+  );
 }
 
 function cells(view: NodeView): string[] {

@@ -66,6 +66,8 @@ test('a directory with another network or an ibc.json is not taken over', async 
 test('options that cannot apply are refused', async () => {
   const base = { ...DEFAULTS, directory: folder, blocks: undefined, load: undefined, json: false, script: '' };
   for (const [message, options] of [
+    [/--full-nodes/, { fullNodes: 1 }],
+    [/--sentries/, { sentries: true }],
     [/--load/, { load: 5 }],
     [/--chaos/, { chaos: { mode: 'all', seed: 1 } }],
     [/--service/, { services: { '0021': 'http://127.0.0.1:1' } }],

@@ -45,12 +45,19 @@ export async function runIbcLocalnet(options: LocalnetOptions): Promise<number> 
 }
 
 /** @throws USAGE */
-function requireSupportedOptions({ load, chaos, services = {}, sampled, protocolVersion }: LocalnetOptions): void {
-  const given = { '--load': load, '--chaos': chaos, '--service': Object.keys(services)[0], '--sample': sampled };
+function requireSupportedOptions(options: LocalnetOptions): void {
+  const given = {
+    '--full-nodes': options.fullNodes || undefined,
+    '--sentries': options.sentries,
+    '--load': options.load,
+    '--chaos': options.chaos,
+    '--service': Object.keys(options.services ?? {})[0],
+    '--sample': options.sampled,
+  };
   for (const [option, value] of Object.entries(given)) {
     if (value !== undefined) throw usageError(`${option} needs a single network, and cannot be used with --ibc`);
   }
-  if (protocolVersion === 1) throw usageError('--ibc needs --protocol-version 2 or later');
+  if (options.protocolVersion === 1) throw usageError('--ibc needs --protocol-version 2 or later');
 }
 
 async function run(session: Session): Promise<number> {

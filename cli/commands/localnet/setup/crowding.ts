@@ -5,8 +5,8 @@ import { type NodeConfigInput, nodeConfigSchema } from '../../../../config/schem
  * How many times slower than usual the nodes of a local network run, because they share the machine. It is 1 up to four nodes
  * per core, for which the default timeouts have enough margin.
  */
-export function slowdownOf(validators: number, cores = availableParallelism()): number {
-  return validators <= 4 * cores ? 1 : Math.ceil(validators / (2 * cores));
+export function slowdownOf(nodes: number, cores = availableParallelism()): number {
+  return nodes <= 4 * cores ? 1 : Math.ceil(nodes / (2 * cores));
 }
 
 /**

@@ -6,13 +6,7 @@ import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../../../actors/pocket/
 import { encodeKeyFile } from '../../../../actors/pocket/keys/key-format.ts';
 import { createKey } from '../../../../actors/pocket/keys/keystore.ts';
 import type { TreeMode } from '../../../../actors/pocket/p2p/protocol.ts';
-import {
-  type DevnetKey,
-  type DevnetPlan,
-  devnetGenesis,
-  findEntriesProblem,
-  newDevnetKey,
-} from '../../../../config/devnet.ts';
+import { type DevnetPlan, devnetGenesis, findEntriesProblem, newDevnetKey } from '../../../../config/devnet.ts';
 import { createHome, writeConfig } from '../../../../config/home.ts';
 import { loadConfig, parseConfig, readConfigText } from '../../../../config/load.ts';
 import type { NodeConfigInput } from '../../../../config/schema.ts';
@@ -46,6 +40,7 @@ import {
   stakedRelays,
   writeRelayKeys,
 } from './relays.ts';
+import { peerConfig, planRoles, withRole } from './topology.ts';
 
 /** Enough for a few thousand pools and parameters. */
 const ENTRIES_BYTES_MAX = 16_000_000;
@@ -55,6 +50,10 @@ const PLAY_ACCOUNTS = 4;
 export interface NetworkOptions {
   /** Undefined keeps the existing count, or means 4 for a new network. */
   readonly validators: number | undefined;
+  /** Undefined keeps the existing count, or means none for a new network. */
+  readonly fullNodes?: number | undefined;
+  /** True for a new network whose last validator is hidden behind sentries. */
+  readonly sentries?: boolean | undefined;
   /** Undefined keeps the existing setting, or means embedded servers for a new network. */
   readonly databaseUrl: string | undefined;
   /** A file of genesis entries that override the defaults of a new network. */
@@ -83,7 +82,7 @@ export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOpt
   const made = existsSync(layout.status) ? existing(layout, options) : await create(layout, options);
   const relays = withSampled(made.relays, options.sampled);
   const ports = await choosePorts(
-    made.validators,
+    made.nodes.length,
     made.nodes.map((node) => node.ports),
     options.ibc?.reservedPorts,
   );
@@ -92,7 +91,7 @@ export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOpt
     ...(relays && { relays: await withGatewayPort(relays, ports) }),
   };
   const peers = await Promise.all(status.nodes.map(pinnedAddress));
-  for (const node of status.nodes) updateConfig(status, node, ports, peers, options.tree);
+  for (const node of status.nodes) updateConfig(status, node, peerConfig(status.nodes, node, peers), options.tree);
   writeStatus(layout, status);
   return status;
 }
@@ -109,10 +108,15 @@ function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStat
   const differs = (option: string, is: unknown): CodedError =>
     new CodedError(
       'LOCALNET_MISMATCH',
-      `The network in ${layout.directory} was created with ${option} ${is || '""'}. Omit the option, or use another --dir.`,
+      `The network in ${layout.directory} was created with ${option} ${is === '' ? '""' : is}. Omit the option, or use another --dir.`,
       { option, is },
     );
   if (validators !== undefined && validators !== status.validators) throw differs('--validators', status.validators);
+  const fullNodes = withRole(status.nodes, 'full-node').length;
+  if ((options.fullNodes ?? fullNodes) !== fullNodes) throw differs('--full-nodes', fullNodes);
+  if (options.sentries && withRole(status.nodes, 'sentry').length === 0) {
+    throw differs('public validators only, not with', '--sentries');
+  }
   if (databaseUrl !== undefined && databaseUrl !== status.database_url) {
     throw differs('--database-url', withoutPassword(status.database_url));
   }
@@ -159,8 +163,9 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   removeUnfinished(layout);
   mkdirSync(layout.directory, { recursive: true });
   writeFileSync(layout.unfinished, '');
-  const ports = await choosePorts(validators, [], options.ibc?.reservedPorts);
-  const keys = Array.from({ length: validators }, newDevnetKey);
+  const roles = planRoles({ validators, sentries: options.sentries ?? false, fullNodes: options.fullNodes ?? 0 });
+  const ports = await choosePorts(roles.length, [], options.ibc?.reservedPorts);
+  const keys = roles.map(newDevnetKey);
   // A random id keeps two local networks on one machine apart: nodes refuse peers of another network.
   const networkId = `localnet-${randomBytes(4).toString('hex')}`;
   const version = Number(entries.values.protocol_version ?? options.protocolVersion ?? LATEST_VERSION);
@@ -178,20 +183,26 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
     nodes: keys.map((key, index): NodeStatus => {
       const node = { number: index + 1, address: key.address, state: 'stopped' as const, pid: null, psql_url: null };
       const blank = { rpc_url: '', metrics_url: '', p2p_address: '', ports: ports[index]! };
-      return { ...node, ...blank, ...placeOf(layout, index + 1) };
+      const role = roles[index];
+      return { ...node, ...(role && { role }), ...blank, ...placeOf(layout, index + 1) };
     }),
     ...(serving && { relays: serving.relays }),
     ...(owner && { governance: { owner: layout.ownerKey, address: owner } }),
   };
+  const founders = keys.slice(0, validators).map(({ publicKey }, index) => {
+    // The genesis is public, so a hidden validator is staked with the address of a sentry.
+    const { p2p } = ports[roles[index] === 'hidden-validator' ? roles.indexOf('sentry') : index]!;
+    return { publicKey, serviceUrl: `127.0.0.1:${p2p}` };
+  });
   const genesis = await writeGenesis(
     layout,
     networkId,
-    { validators: keys, ports, serving, version, owner, ibc: options.ibc },
+    { validators: founders, serving, version, owner, ibc: options.ibc },
     entries,
   );
-  const slowdown = slowdownOf(options.ibc ? 2 * validators : validators);
+  const slowdown = slowdownOf(options.ibc ? 2 * roles.length : roles.length);
   for (const [index, key] of keys.entries()) {
-    const config = { ...nodeConfig(status, index + 1, ports, []), ...scaledTimeouts(slowdown) };
+    const config = { ...nodeConfig(status, status.nodes[index]!), ...scaledTimeouts(slowdown) };
     const validatorKey = await encodeKeyFile(key.seed, { unencrypted: true });
     createHome(layout.home(index + 1), { config, genesis, validatorKey });
   }
@@ -255,8 +266,7 @@ function removeUnfinished(layout: LocalnetLayout): void {
 
 /** The participants in the genesis file. */
 interface Founders {
-  readonly validators: readonly DevnetKey[];
-  readonly ports: readonly NodePorts[];
+  readonly validators: DevnetPlan['validators'];
   readonly serving: Serving | undefined;
   readonly version: number;
   /** Undefined in protocol version 1, which has no governance. */
@@ -267,7 +277,7 @@ interface Founders {
 async function writeGenesis(
   layout: LocalnetLayout,
   networkId: string,
-  { validators, ports, serving, version, owner, ibc }: Founders,
+  { validators, serving, version, owner, ibc }: Founders,
   entries: GenesisEntries,
 ): Promise<string> {
   const play = Array.from({ length: PLAY_ACCOUNTS }, newDevnetKey);
@@ -278,7 +288,7 @@ async function writeGenesis(
   writeFileSync(layout.loadSeed, `${seed.toString('hex')}\n`, { mode: 0o600 });
   const plan: DevnetPlan = {
     chainId: networkId,
-    validators: validators.map(({ publicKey }, index) => ({ publicKey, serviceUrl: `127.0.0.1:${ports[index]!.p2p}` })),
+    validators,
     owner,
     funded: [...play.map((key) => key.address), ...loadAccounts(seed).map((one) => toHex(one.address))],
     relays: serving && stakedRelays(serving.keys, serving.relays),
@@ -295,23 +305,22 @@ async function writeGenesis(
  */
 function updateConfig(
   status: LocalnetStatus,
-  { home, number }: NodeStatus,
-  ports: readonly NodePorts[],
-  peers: readonly string[],
+  node: NodeStatus,
+  peers: NodeConfigInput['p2p'],
   tree: TreeMode | undefined,
 ): void {
-  const layout = homeLayout(home);
-  const own = nodeConfig(status, number, ports, peers);
+  const layout = homeLayout(node.home);
+  const own = nodeConfig(status, node);
   const kept: NodeConfigInput = existsSync(layout.config) ? readConfig(layout.config) : own;
   writeConfig(layout, {
     ...kept,
     database: { ...kept.database, ...own.database },
-    p2p: { ...kept.p2p, ...own.p2p, ...(tree && { tree }) },
+    p2p: { ...kept.p2p, ...own.p2p, ...peers, ...(tree && { tree }) },
     rpc: { ...kept.rpc, ...own.rpc },
     telemetry: { ...kept.telemetry, ...own.telemetry },
     ...(own.servicer && { servicer: { ...kept.servicer, ...own.servicer } }),
     ...(own.gateway && { gateway: { ...kept.gateway, ...own.gateway } }),
-    ...fishermanConfig(status.relays, number, kept.fisherman),
+    ...fishermanConfig(status.relays, node.number, kept.fisherman),
   });
 }
 
@@ -336,17 +345,8 @@ function readConfig(path: string): NodeConfigInput {
 type NetworkEntries = Required<Pick<NodeConfigInput, 'version' | 'database' | 'p2p' | 'rpc' | 'telemetry'>> &
   Pick<NodeConfigInput, 'servicer' | 'gateway'>;
 
-/**
- * The configuration of node `number`, which listens on its own ports and dials the other nodes.
- * @param peers the addresses of all nodes, in order
- */
-function nodeConfig(
-  status: LocalnetStatus,
-  number: number,
-  ports: readonly NodePorts[],
-  peers: readonly string[],
-): NetworkEntries {
-  const own = ports[number - 1]!;
+/** The configuration of a node, without its peers. */
+function nodeConfig(status: LocalnetStatus, { number, ports: own }: NodeStatus): NetworkEntries {
   return {
     version: 1,
     database: {
@@ -354,7 +354,7 @@ function nodeConfig(
       // On a shared server, every node of every network needs its own schema.
       ...(status.database_url === '' ? {} : { schema: `${status.network_id.replace('-', '_')}_node_${number}` }),
     },
-    p2p: { listen: [`/ip4/127.0.0.1/tcp/${own.p2p}`], peers: peers.toSpliced(number - 1, 1) },
+    p2p: { listen: [`/ip4/127.0.0.1/tcp/${own.p2p}`] },
     rpc: { port: own.rpc },
     telemetry: { port: own.metrics },
     ...(status.relays && relayConfig(status.relays, number, `http://127.0.0.1:${own.rpc}`)),
