@@ -29,6 +29,7 @@ const service = z.strictObject({
   annotations: strings.optional(),
 });
 const key = z.strictObject({ secret: name, encrypted: z.boolean().optional(), service: service.optional() });
+const sentries = z.strictObject({ enabled: z.boolean(), announce: name.optional(), service: service.optional() });
 
 const role = z.strictObject({
   config,
@@ -55,6 +56,7 @@ const valuesSchema = z.strictObject({
     enabled: z.boolean(),
     validators: count(1),
     servicers: count(0),
+    hiddenValidators: z.array(count(1)).optional(),
     chainId: z.string(),
     accounts: z.array(name),
     genesis: z.looseObject({}),
@@ -68,9 +70,11 @@ const valuesSchema = z.strictObject({
   }),
   config,
   validator: node.extend({
-    keys: z.array(key.extend({ announce: name.optional() })),
+    keys: z.array(key.extend({ announce: name.optional(), address: name.optional(), sentries: sentries.optional() })),
     updateStrategy: z.enum(['', 'RollingUpdate', 'OnDelete']),
   }),
+  /** Optional, like `hiddenValidators`, because `helm upgrade --reuse-values` keeps the defaults of the earlier chart. */
+  sentry: node.extend({ replicas: z.int().min(1).max(4) }).optional(),
   fullNode: node.extend({ replicas: count(0) }),
   servicer: relayRole.extend({ keys: z.array(key), storage: name }),
   gateway: relayRole.extend({

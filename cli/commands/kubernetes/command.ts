@@ -25,6 +25,7 @@ interface DevnetFlags {
   chainId?: string;
   validators: string;
   servicers: string;
+  hidden?: string[];
   service?: string[];
   account?: string[];
   entries: string;
@@ -54,6 +55,7 @@ function prepareHomeCommand(): Command {
     )
     .option('--genesis-hash <hash>', 'expected SHA-256 of the genesis file; required with --genesis-from')
     .option('--validator-key <file>', 'key file of a validator (default: a new key, for a full node)')
+    .option('--validator-address <address>', 'fail unless --validator-key has this address')
     .option('--servicer-key <file>', 'key file of a servicer')
     .option('--gateway-key <file>', 'key file of a gateway; it pays for relays unless gateway.applications is set')
     .option('--pod <name>', 'name of this pod; fail unless it is the first of its StatefulSet')
@@ -87,6 +89,7 @@ function createDevnetCommand(): Command {
     .option('--chain-id <id>', 'ID of the network (default: devnet- and 8 random hex digits)')
     .option('--validators <n>', 'number of validators', '4')
     .option('--servicers <n>', 'number of servicers', '1')
+    .option('--hidden <n...>', 'numbers of the validators that are hidden behind sentries')
     .option('--service <id...>', `services that the servicers and the gateway are staked for (default: ${OWN_SERVICE})`)
     .option('--account <address...>', 'addresses to fund, besides the owner')
     .option('--entries <json>', 'genesis entries that override the defaults', '{}')
@@ -97,6 +100,7 @@ function createDevnetCommand(): Command {
       'after',
       `
 Creates the Secrets NAME-validator-N, NAME-servicer-N, NAME-gateway and NAME-owner, and the ConfigMap NAME-genesis.
+A hidden validator also gets the ConfigMap NAME-validator-N-address, for its sentries.
 Objects that exist are never changed. The service account must be allowed to get and create them.
 
 Example:
@@ -115,16 +119,18 @@ Example:
 
 /** @throws USAGE */
 function parseDevnetFlags(flags: DevnetFlags): Omit<DevnetOptions, 'namespace'> {
-  const { name, service = [OWN_SERVICE], account = [], label = [] } = flags;
+  const { name, service = [OWN_SERVICE], account = [], label = [], hidden = [] } = flags;
   if (!NAME.test(name)) {
     throw usageError(
       `--name must be 1 to 38 lowercase letters, digits or dashes and begin with a letter, not "${name}"`,
     );
   }
+  const validators = parseCount('--validators', flags.validators, 1);
   return {
     name,
     chainId: flags.chainId ?? `devnet-${randomBytes(4).toString('hex')}`,
-    validators: parseCount('--validators', flags.validators, 1),
+    validators,
+    hidden: hidden.map((number) => parseCount('--hidden', number, 1, validators)),
     servicers: parseCount('--servicers', flags.servicers, 0),
     services: service,
     funded: account,
@@ -133,9 +139,9 @@ function parseDevnetFlags(flags: DevnetFlags): Omit<DevnetOptions, 'namespace'> 
   };
 }
 
-function parseCount(option: string, text: string, min: number): number {
-  if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= MAX_MEMBERS) return Number(text);
-  throw usageError(`${option} must be a whole number from ${min} to ${MAX_MEMBERS}, not "${text}"`);
+function parseCount(option: string, text: string, min: number, max = MAX_MEMBERS): number {
+  if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+  throw usageError(`${option} must be a whole number from ${min} to ${max}, not "${text}"`);
 }
 
 function parseEntries(text: string): Record<string, unknown> {

@@ -17,6 +17,8 @@ export interface DevnetOptions {
   readonly name: string;
   readonly chainId: string;
   readonly validators: number;
+  /** The numbers of the validators that are hidden behind sentries. */
+  readonly hidden?: readonly number[];
   readonly servicers: number;
   readonly services: readonly string[];
   /** Addresses to fund, besides the owner. */
@@ -50,19 +52,22 @@ interface Member {
 type Api = Pick<KubernetesApi, 'get' | 'request'>;
 
 /**
- * Creates the Secrets and the genesis ConfigMap that do not exist yet. It only reads and creates, so it cannot overwrite a key.
+ * Creates the Secrets and ConfigMaps that do not exist yet. It only reads and creates, so it cannot overwrite a key.
  * The genesis is stored last: a run that was interrupted is completed by the next one, with the same keys.
  * @throws DEVNET_INCOMPLETE, KUBERNETES_*, KEY_FILE_INVALID, GENESIS_*
  */
 export async function createDevnet(api: Api, options: DevnetOptions): Promise<DevnetSummary> {
   const { namespace, name, labels } = options;
+  const hidden = new Set(options.hidden?.map((number) => `${name}-validator-${number}`));
   const base = `/api/v1/namespaces/${namespace}`;
   const load = (secret: string, serviceUrl = '') => loadMember(api, base, secret, serviceUrl);
   const loadRole = async (role: keyof typeof PORTS, count: number): Promise<Member[]> => {
     const members: Member[] = [];
     for (let number = 1; number <= count; number++) {
       const secret = `${name}-${role}-${number}`;
-      members.push(await load(secret, `${secret}.${namespace}.svc:${PORTS[role]}`));
+      // The genesis is public, so a hidden validator is staked with the address of its sentries.
+      const service = hidden.has(secret) ? `${secret}-sentry` : secret;
+      members.push(await load(secret, `${service}.${namespace}.svc:${PORTS[role]}`));
     }
     return members;
   };
@@ -92,6 +97,11 @@ export async function createDevnet(api: Api, options: DevnetOptions): Promise<De
   for (const { secret, unsaved } of members) {
     if (unsaved !== null) await create('secrets', secret, { [KEY_ENTRY]: Buffer.from(unsaved).toString('base64') });
   }
+  // Sentries admit their validator by its address, and must not mount its Secret.
+  for (const { secret, address } of validators.filter((one) => hidden.has(one.secret))) {
+    const published = `${secret}-address`;
+    if ((await api.get(`${base}/configmaps/${published}`)) === null) await create('configmaps', published, { address });
+  }
   if (stored === null) await create('configmaps', genesisName, { [GENESIS_ENTRY]: genesis });
   return {
     network_id: networkId,
@@ -118,7 +128,8 @@ async function loadMember(api: Api, base: string, secret: string, serviceUrl: st
 
 /** A new key cannot take the place of one that the genesis names. @throws DEVNET_INCOMPLETE */
 function requireOriginalKey({ secret, address, serviceUrl, unsaved }: Member, genesis: string, name: string): void {
-  const isFounder = serviceUrl === '' || genesis.includes(JSON.stringify(serviceUrl));
+  // A validator may have been hidden or exposed since the genesis.
+  const isFounder = serviceUrl === '' || [secret, `${secret}-sentry`].some((host) => genesis.includes(`"${host}.`));
   if (unsaved === null || !isFounder || genesis.includes(address)) return;
   throw new CodedError(
     'DEVNET_INCOMPLETE',

@@ -70,6 +70,20 @@ test('a later run adds keys but keeps the genesis, and does not replace a lost k
   }
 });
 
+test('a hidden validator is staked with its sentries, which get its address but not its key', async () => {
+  const store = new ObjectStore();
+  const { keys } = await createDevnet(store, { ...OPTIONS, hidden: [2] });
+  const addressOf = (number: number) => keys.find(({ secret }) => secret === `net-validator-${number}`)!.address;
+  const published = (number: number) => store.objects.get(`${BASE}/configmaps/net-validator-${number}-address`)?.data;
+  assert.deepEqual([published(1), published(2)], [undefined, { address: addressOf(2) }]);
+  const genesis = store.objects.get(`${BASE}/configmaps/net-genesis`)!.data['genesis.json']!;
+  assert.ok(genesis.includes('"net-validator-2-sentry.ns.svc:42069"') && !genesis.includes('"net-validator-2.'));
+  await createDevnet(store, { ...OPTIONS, hidden: [1, 2] });
+  assert.deepEqual(published(1), { address: addressOf(1) });
+  store.objects.delete(`${BASE}/secrets/net-validator-2`);
+  await assert.rejects(createDevnet(store, OPTIONS), { code: 'DEVNET_INCOMPLETE' });
+});
+
 test('invalid genesis entries store nothing', async () => {
   const store = new ObjectStore();
   const entries = { params: { blocks_per_sesion: 1 } };
@@ -110,11 +124,12 @@ test("a validator's home takes a new configuration, but no other key or genesis"
   const { layout, mount, mountKey, mountGenesis } = setUp(t);
   const key = newDevnetKey();
   const sources = { config: mount('{}'), genesis: mountGenesis('a'), validatorKey: await mountKey(key) };
-  await prepareHome(layout, sources);
+  await prepareHome(layout, { ...sources, validatorAddress: key.address.toUpperCase() });
   assert.equal(statSync(layout.validatorKey).mode & 0o777, 0o600);
   await prepareHome(layout, { ...sources, config: mount(Buffer.from('\uFEFF{"log": {"level": "warn"}}', 'utf16le')) });
   const refused = [
     [{ validatorKey: await mountKey() }, 'HOME_MISMATCH'],
+    [{ validatorAddress: newDevnetKey().address }, 'HOME_MISMATCH'],
     [{ genesis: mountGenesis('b') }, 'HOME_MISMATCH'],
     [{ genesisHash: '0'.repeat(64) }, 'GENESIS_HASH'],
     [{ validatorKey: mount('{}') }, 'KEY_FILE_INVALID'],

@@ -24,6 +24,8 @@ export interface HomeSources {
   readonly genesisFrom?: string;
   readonly genesisHash?: string;
   readonly validatorKey?: string;
+  /** The address that the validator key must have, because its sentries admit only that one. */
+  readonly validatorAddress?: string;
   readonly servicerKey?: string;
   readonly gatewayKey?: string;
   /** The name of this pod, if its StatefulSet must have only one. */
@@ -60,6 +62,7 @@ export async function prepareHome(
   const parsed = parseConfigText(configText, sources.config);
   checkConfig(nodeConfigSchema, parsed, sources.config, applyEnvironment(parsed.value, environment));
   const [validator, servicer, gateway] = [sources.validatorKey, sources.servicerKey, sources.gatewayKey].map(readKey);
+  if (sources.validatorAddress !== undefined) requireAddress(validator, sources.validatorAddress.toLowerCase());
   const genesis = await loadGenesis(layout, sources);
   const hasValidatorKey = existsSync(layout.validatorKey);
   if (validator && hasValidatorKey) {
@@ -96,6 +99,17 @@ function requireFirstPod(pod: string): void {
     'POD_DUPLICATE',
     `pod ${pod} would sign with the same key as the first pod of its StatefulSet. Scale the StatefulSet to 1 replica`,
     { pod },
+  );
+}
+
+/** @throws HOME_MISMATCH */
+function requireAddress(key: MountedKey | undefined, wanted: string): void {
+  if (key?.address === wanted) return;
+  const found = key?.address ?? 'none';
+  throw new CodedError(
+    'HOME_MISMATCH',
+    `the validator key has the address ${found}, not ${wanted}. Correct the address in the values, or mount the other key`,
+    { found, wanted },
   );
 }
 

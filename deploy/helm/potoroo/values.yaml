@@ -17,6 +17,8 @@ devnet:
   # Validators and servicers that are added after the first installation must be staked by hand.
   validators: 4
   servicers: 1
+  # The numbers of the validators that are hidden behind sentries, such as [4].
+  hiddenValidators: []
   # The remaining settings apply only to the first installation.
   # Default: devnet- and 8 random hex digits.
   chainId: ""
@@ -47,6 +49,13 @@ validator:
   #   encrypted: true                  # the Secret also has the entry password
   #   announce: node.example.org:42069 # where peers outside the cluster reach it
   #   service: {type: LoadBalancer}    # creates the Service alice-p2p
+  # To hide a validator behind sentries, replace its announce and service. {index} is 0 for the first sentry.
+  # - secret: carol
+  #   address: 5f1c…                   # of the key: potoroo keys show NAME --field address
+  #   sentries:
+  #     enabled: true
+  #     announce: "sentry-{index}.example.org:42069"
+  #     service: {type: LoadBalancer}  # creates the Services carol-sentry-0-p2p, carol-sentry-1-p2p, …
   keys: []
   # RollingUpdate restarts all validators at once. With OnDelete, a pod is replaced when you delete it.
   # Default: RollingUpdate on a DevNet, otherwise OnDelete.
@@ -67,6 +76,24 @@ validator:
   nodeSelector: {}
   tolerations: []
   # Default: prefer a different machine for each pod of the role.
+  affinity: {}
+
+# The full nodes in front of hidden validators. None run unless validator.keys or devnet.hiddenValidators hides one.
+sentry:
+  # For each hidden validator, from 1 to 4. With one, the validator misses blocks whenever that sentry restarts.
+  replicas: 2
+  databaseSecret: ""
+  storage: 10Gi
+  config: {}
+  env: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  resources:
+    requests: { cpu: 250m, memory: 512Mi }
+    limits: { memory: 2Gi }
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
   affinity: {}
 
 fullNode:
@@ -128,7 +155,7 @@ gateway:
   tolerations: []
   affinity: {}
 
-# The HTTP API of the full nodes, or of the validators if there is no full node. It has no authentication and no TLS.
+# The HTTP API of the full nodes; without any, of the sentries, or else of the validators. It has no authentication and no TLS.
 rpc:
   service:
     type: ClusterIP

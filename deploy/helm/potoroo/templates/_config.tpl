@@ -6,7 +6,11 @@
 {{- else -}}
   {{- $peers := list -}}
   {{- range (include "potoroo.workloads" .root | fromJson).validator -}}
-    {{- $peers = append $peers (printf "/dns/%s.%s.svc/tcp/42069" .name $.root.Release.Namespace) -}}
+    {{- if (.sentries).enabled -}}
+      {{- $peers = concat $peers (include "potoroo.sentryAddresses" (dict "root" $.root "name" .name) | fromJsonArray) -}}
+    {{- else -}}
+      {{- $peers = append $peers (printf "/dns/%s.%s.svc/tcp/42069" .name $.root.Release.Namespace) -}}
+    {{- end -}}
   {{- end -}}
   {{- range .root.Values.network.peers -}}
     {{- $peers = append $peers (include "potoroo.multiaddr" .) -}}

@@ -43,11 +43,21 @@ A workload with a key has the name of its Secret, so two workloads in a namespac
   {{- if $.Values.devnet.enabled -}}
     {{- range until (get $.Values.devnet (printf "%ss" $role) | int) -}}
       {{- $name := printf "%s-%s-%d" $fullname $role (add1 .) -}}
-      {{- $members = append $members (dict "name" $name "secret" $name) -}}
+      {{- $isHidden := and (eq $role "validator") (has (toString (add1 .)) (toStrings $.Values.devnet.hiddenValidators)) -}}
+      {{- $members = append $members (dict "name" $name "secret" $name "sentries" (dict "enabled" $isHidden)) -}}
     {{- end -}}
   {{- end -}}
   {{- $_ := set $all $role $members -}}
 {{- end -}}
+{{- $sentries := list -}}
+{{- range $all.validator -}}
+  {{- if (.sentries).enabled -}}
+    {{- if not $.Values.sentry }}{{ fail "sentry has no values: upgrade with --reset-then-reuse-values instead of --reuse-values" }}{{ end -}}
+    {{- $own := dict "name" (printf "%s-sentry" .name) "validator" .name "validatorAddress" .address -}}
+    {{- $sentries = append $sentries (merge $own (pick .sentries "announce" "service")) -}}
+  {{- end -}}
+{{- end -}}
+{{- $_ := set $all "sentry" $sentries -}}
 {{- $_ := set $all "full-node" (gt (int .Values.fullNode.replicas) 0 | ternary (list (dict "name" (printf "%s-full-node" $fullname))) list) -}}
 {{- $gateway := merge (dict "name" (printf "%s-gateway" $fullname)) .Values.gateway.key -}}
 {{- if .Values.devnet.enabled }}{{ $_ := set $gateway "secret" $gateway.name }}{{ end -}}
@@ -58,13 +68,22 @@ A workload with a key has the name of its Secret, so two workloads in a namespac
 {{/* The role whose pods serve the HTTP API. Empty if the release has no node. */}}
 {{- define "potoroo.rpcRole" -}}
 {{- $workloads := include "potoroo.workloads" . | fromJson -}}
-{{- if get $workloads "full-node" }}full-node{{ else if $workloads.validator }}validator{{ end -}}
+{{- if get $workloads "full-node" }}full-node{{ else if $workloads.sentry }}sentry{{ else if $workloads.validator }}validator{{ end -}}
 {{- end }}
 
 {{- define "potoroo.genesisConfigMap" -}}
 {{- if not .Values.network.genesisFrom -}}
 {{ .Values.network.genesisConfigMap | default (printf "%s-genesis" (include "potoroo.fullname" .)) }}
 {{- end -}}
+{{- end }}
+
+{{/* The multiaddrs of the sentries of the validator .name inside the cluster, as JSON. */}}
+{{- define "potoroo.sentryAddresses" -}}
+{{- $addresses := list -}}
+{{- range until (int .root.Values.sentry.replicas) -}}
+  {{- $addresses = append $addresses (printf "/dns/%[1]s-sentry-%[2]d.%[1]s-sentry.%[3]s.svc/tcp/42069" $.name . $.root.Release.Namespace) -}}
+{{- end -}}
+{{- toJson $addresses -}}
 {{- end }}
 
 {{/* Converts host:port to a multiaddr. A multiaddr is returned unchanged. */}}

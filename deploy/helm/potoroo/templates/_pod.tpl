@@ -29,7 +29,7 @@ securityContext:
 {{- $root := .root -}}
 {{- $values := get $root.Values (include "potoroo.valuesKey" .) -}}
 {{- $network := $root.Values.network -}}
-{{- $isNode := has .role (list "validator" "full-node") -}}
+{{- $isNode := has .role (list "validator" "sentry" "full-node") -}}
 {{- $genesis := $isNode | ternary (include "potoroo.genesisConfigMap" $root) "" -}}
 {{- $config := include "potoroo.config" . -}}
 metadata:
@@ -77,6 +77,9 @@ spec:
         {{- if .secret }}
         - --{{ .role }}-key=/etc/potoroo/key/key.json
         {{- end }}
+        {{- with .address }}
+        - --validator-address={{ . }}
+        {{- end }}
         {{- if and .secret (ne .role "gateway") }}
         - --pod=$(POD_NAME)
         {{- end }}
@@ -106,7 +109,7 @@ spec:
         {{- if $isNode }}
         - { name: p2p, containerPort: 42069 }
         {{- end }}
-      {{- if and (has .role (list "full-node" "gateway")) (semverCompare ">=1.30.0-0" $root.Capabilities.KubeVersion.Version) }}
+      {{- if and (has .role (list "sentry" "full-node" "gateway")) (semverCompare ">=1.30.0-0" $root.Capabilities.KubeVersion.Version) }}
       # A Service sends new connections to a terminating pod until every machine has updated its rules.
       lifecycle:
         preStop:
@@ -160,23 +163,42 @@ spec:
 {{- define "potoroo.env" -}}
 {{- $values := get .root.Values (include "potoroo.valuesKey" .) }}
 - { name: POTOROO_HOME, value: /var/lib/potoroo }
+{{- if eq .role "sentry" }}
+{{ include "potoroo.podIndex" . }}
+- name: POTOROO_P2P__PRIVATE_PEERS__0
+  {{- if .validatorAddress }}
+  value: {{ lower .validatorAddress | quote }}
+  {{- else }}
+  valueFrom:
+    configMapKeyRef: { name: {{ .validator }}-address, key: address }
+  {{- end }}
+{{- else if (.sentries).enabled }}
+- { name: POTOROO_P2P__SENTRIES, value: {{ include "potoroo.sentryAddresses" . | quote }} }
+- { name: POTOROO_P2P__PEERS, value: "[]" }
+{{- end }}
 {{- with .announce }}
-- { name: POTOROO_P2P__ANNOUNCE, value: {{ list (include "potoroo.multiaddr" .) | toJson | quote }} }
+- { name: POTOROO_P2P__ANNOUNCE, value: {{ list (include "potoroo.multiaddr" . | replace "{index}" "$(POD_INDEX)") | toJson | quote }} }
 {{- end }}
 {{- if .encrypted }}
 - { name: POTOROO_{{ eq .role "validator" | ternary "SIGNER" (upper .role) }}__PASSWORD_FILE, value: /etc/potoroo/password/password }
 {{- end }}
 {{- if $values.databaseSecret }}
-- name: POD_INDEX
-  valueFrom:
-    fieldRef:
-      fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+{{- if ne .role "sentry" }}
+{{ include "potoroo.podIndex" . }}
+{{- end }}
 - { name: POTOROO_DATABASE__SCHEMA, value: "{{ include "potoroo.databaseSchema" . }}_$(POD_INDEX)" }
 - { name: POTOROO_DATABASE__URL__FILE, value: /etc/potoroo/database/url }
 {{- end }}
 {{- with $values.env }}
 {{ toYaml . }}
 {{- end }}
+{{- end }}
+
+{{- define "potoroo.podIndex" -}}
+- name: POD_INDEX
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
 {{- end }}
 
 {{- define "potoroo.volumeMounts" -}}
@@ -196,7 +218,7 @@ spec:
 
 {{/* /v1/ready needs every service, so with several of them one dead backend would stop the others. */}}
 {{- define "potoroo.readinessPath" -}}
-{{- if has .role (list "validator" "full-node") -}}
+{{- if has .role (list "validator" "sentry" "full-node") -}}
 /v1/health/ready
 {{- else -}}
 {{- with (get .root.Values .role).readinessService }}/v1/ready/{{ . }}{{ else }}/v1/ready{{ end -}}

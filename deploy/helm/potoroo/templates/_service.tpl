@@ -1,4 +1,4 @@
-{{/* A Service named .serviceName, with the settings in .service, for one port of the pods that potoroo.selector selects. */}}
+{{/* A Service named .serviceName, with the settings in .service, for one port of the pods that potoroo.selector selects, or of .pod. */}}
 {{- define "potoroo.service" -}}
 {{- $settings := .service | default dict -}}
 apiVersion: v1
@@ -12,6 +12,9 @@ metadata:
 spec:
   type: {{ $settings.type | default "ClusterIP" }}
   selector: {{- include "potoroo.selector" . | nindent 4 }}
+    {{- with .pod }}
+    statefulset.kubernetes.io/pod-name: {{ . }}
+    {{- end }}
   {{- if .isP2p }}
   # A node needs peers to become ready.
   publishNotReadyAddresses: true

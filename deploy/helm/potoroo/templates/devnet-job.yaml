@@ -41,7 +41,7 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get]
-    resourceNames: [{{ $fullname }}-genesis]
+    resourceNames: [{{ $fullname }}-genesis{{ range $workloads.sentry }}, {{ .validator }}-address{{ end }}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -77,6 +77,9 @@ spec:
             - --name={{ $fullname }}
             - --validators={{ $devnet.validators }}
             - --servicers={{ $devnet.servicers }}
+            {{- range $devnet.hiddenValidators }}
+            - --hidden={{ . }}
+            {{- end }}
             - --label=app.kubernetes.io/name=potoroo
             - --label=app.kubernetes.io/instance={{ .Release.Name }}
             {{- range $id, $_ := (include "potoroo.config" (dict "root" . "role" "servicer") | fromJson).servicer.services }}

@@ -1,5 +1,5 @@
 {{- $workloads := include "potoroo.workloads" . | fromJson }}
-{{- range $role := list "validator" "full-node" }}
+{{- range $role := list "validator" "sentry" "full-node" }}
 {{- range get $workloads $role }}
 ---
 apiVersion: v1
@@ -15,7 +15,14 @@ spec:
   ports:
     - { name: p2p, port: 42069, targetPort: p2p }
     - { name: http, port: 50832, targetPort: http }
-{{- if .service }}
+{{- if and .service (eq $role "sentry") }}
+{{- $workload := . }}
+{{- range until (int $.Values.sentry.replicas) }}
+{{- $pod := printf "%s-%d" $workload.name . }}
+---
+{{ include "potoroo.service" (dict "root" $ "role" $role "name" $workload.name "pod" $pod "serviceName" (printf "%s-p2p" $pod) "service" $workload.service "isP2p" true) }}
+{{- end }}
+{{- else if .service }}
 ---
 {{ include "potoroo.service" (dict "root" $ "role" $role "name" .name "serviceName" (printf "%s-p2p" .name) "service" .service "isP2p" true) }}
 {{- end }}

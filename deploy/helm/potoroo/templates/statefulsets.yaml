@@ -1,5 +1,5 @@
 {{- $workloads := include "potoroo.workloads" . | fromJson }}
-{{- range $role := list "validator" "full-node" "servicer" }}
+{{- range $role := list "validator" "sentry" "full-node" "servicer" }}
 {{- range get $workloads $role }}
 {{- $workload := set (set . "role" $role) "root" $ }}
 {{- $values := get $.Values (include "potoroo.valuesKey" $workload) }}

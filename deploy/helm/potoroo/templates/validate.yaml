@@ -10,6 +10,8 @@ a schema error could not say what to do.
 {{- $v := .Values }}
 {{- $network := $v.network }}
 {{- $workloads := include "potoroo.workloads" . | fromJson }}
+{{- /* --reuse-values from an earlier chart has no such section. */}}
+{{- $sentry := $v.sentry | default dict }}
 {{- $hasNode := include "potoroo.rpcRole" . }}
 
 {{- /* Formats */}}
@@ -22,8 +24,8 @@ a schema error could not say what to do.
   (dict "field" "network.genesisFrom" "value" $network.genesisFrom "pattern" "^https?://.+" "fix" "the URL of a node's API, such as https://rpc.example.org")
   (dict "field" "monitoring.serviceMonitor.interval" "value" $v.monitoring.serviceMonitor.interval "pattern" "^[0-9]+[smh]$" "fix" "a duration such as 15s")
 }}
-{{- range $role := list "validator" "fullNode" "servicer" }}
-  {{- $checks = append $checks (dict "field" (printf "%s.storage" $role) "value" (get $v $role).storage "pattern" "^[0-9]+(\\.[0-9]+)?[MGT]i?$" "fix" "a size such as 10Gi") }}
+{{- range $role := list "validator" "sentry" "fullNode" "servicer" }}
+  {{- $checks = append $checks (dict "field" (printf "%s.storage" $role) "value" (get $v $role | default dict).storage "pattern" "^[0-9]+(\\.[0-9]+)?[MGT]i?$" "fix" "a size such as 10Gi") }}
 {{- end }}
 {{- range $role := list "servicer" "gateway" }}
   {{- $checks = append $checks (dict "field" (printf "%s.readinessService" $role) "value" (get $v $role).readinessService "pattern" "^[0-9A-Za-z]{4}$" "fix" "a service ID of four letters or digits, such as \"0021\"") }}
@@ -40,6 +42,8 @@ a schema error could not say what to do.
     {{- $field := printf "%s.keys[%d]" $role $i }}
     {{- $checks = append $checks (merge (dict "field" (printf "%s.secret" $field) "value" .secret) $name) }}
     {{- $checks = append $checks (merge (dict "field" (printf "%s.announce" $field) "value" .announce) $address) }}
+    {{- $checks = append $checks (dict "field" (printf "%s.address" $field) "value" .address "pattern" "^[0-9A-Fa-f]{40}$" "fix" "an address of 40 hex digits") }}
+    {{- $checks = append $checks (merge (dict "field" (printf "%s.sentries.announce" $field) "value" ((.sentries).announce | default "" | replace "{index}" "0")) $address) }}
     {{- if has .secret $secrets }}
       {{- fail (printf "%s.secret is %q, which is listed twice: give each pod a key of its own, or both would sign with it" $field .secret) }}
     {{- end }}
@@ -47,6 +51,32 @@ a schema error could not say what to do.
   {{- end }}
 {{- end }}
 {{- range $checks }}{{ include "potoroo.requireFormat" . }}{{ end }}
+
+{{- /* Sentries */}}
+{{- range $i, $key := $v.validator.keys }}
+  {{- if (.sentries).enabled }}
+    {{- $field := printf "validator.keys[%d]" $i }}
+    {{- if not .address }}
+      {{- fail (printf "%s.address is empty, but its sentries need it: set what `potoroo keys show NAME --field address` prints" $field) }}
+    {{- end }}
+    {{- range $public := list "announce" "service" }}
+      {{- if get $key $public }}{{ fail (printf "%[1]s.%[2]s would expose a hidden validator: use %[1]s.sentries.%[2]s" $field $public) }}{{ end }}
+    {{- end }}
+    {{- if and .sentries.announce (gt (int $sentry.replicas) 1) (not (contains "{index}" .sentries.announce)) }}
+      {{- fail (printf "%s.sentries.announce is the same for every sentry: put {index} in it, as in sentry-{index}.example.org:42069" $field) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- range $v.devnet.hiddenValidators }}
+  {{- if not $v.devnet.enabled }}{{ fail "devnet.hiddenValidators is set, but devnet.enabled is false: use validator.keys[].sentries" }}{{ end }}
+  {{- if gt (int .) (int $v.devnet.validators) }}
+    {{- fail (printf "devnet.hiddenValidators has %d: use numbers from 1 to devnet.validators" (int .)) }}
+  {{- end }}
+{{- end }}
+{{- range $workloads.sentry }}
+  {{- if gt (len .name) 52 }}{{ fail (printf "the name %s is too long: give a hidden validator a name of at most 45 characters" .name) }}{{ end }}
+  {{- if has .name $secrets }}{{ fail (printf "%s is the name of the sentries of %s: rename that Secret" .name .validator) }}{{ end }}
+{{- end }}
 
 {{- /* A DevNet or an existing network */}}
 {{- $sources := compact (list $network.genesis $network.genesisConfigMap $network.genesisFrom) }}
@@ -73,19 +103,25 @@ a schema error could not say what to do.
 {{- /* Configuration */}}
 {{- $managed := dict
   "p2p.peers" "use network.peers"
-  "database.url" "put the URL in a Secret, and name it in validator.databaseSecret or fullNode.databaseSecret"
+  "database.url" "put the URL in a Secret, and name it in validator.databaseSecret, sentry.databaseSecret or fullNode.databaseSecret"
   "signer.key_file" "use validator.keys"
   "signer.password_file" "use validator.keys[].encrypted"
 }}
 {{- range list "p2p.listen" "rpc.host" "rpc.port" "telemetry.host" "telemetry.port" "servicer.host" "servicer.port" "servicer.metrics_port" "gateway.host" "gateway.port" "gateway.metrics_port" }}
   {{- $_ := set $managed . "remove it, because the probes and Services depend on it" }}
 {{- end }}
-{{- range $field, $config := dict "config" $v.config "validator.config" $v.validator.config "fullNode.config" $v.fullNode.config "servicer.config" $v.servicer.config "gateway.config" $v.gateway.config }}
+{{- range $field, $config := dict "config" $v.config "validator.config" $v.validator.config "sentry.config" ($sentry.config | default dict) "fullNode.config" $v.fullNode.config "servicer.config" $v.servicer.config "gateway.config" $v.gateway.config }}
   {{- range $path, $fix := $managed }}
     {{- $parts := splitList "." $path }}
     {{- if hasKey (get $config (first $parts) | default dict) (last $parts) }}
       {{- fail (printf "%s.%s is set by the chart: %s" $field $path $fix) }}
     {{- end }}
+  {{- end }}
+{{- end }}
+{{- if $workloads.sentry }}
+  {{- $p2p := (include "potoroo.config" (dict "root" . "role" "sentry") | fromJson).p2p }}
+  {{- range $key := list "sentries" "private_peers" }}
+    {{- if get $p2p $key }}{{ fail (printf "p2p.%s of a sentry is set by the chart: remove it from config and sentry.config" $key) }}{{ end }}
   {{- end }}
 {{- end }}
 {{- range $role := list "servicer" "gateway" }}
