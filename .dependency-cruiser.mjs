@@ -96,7 +96,7 @@ export default {
     tsConfig: { fileName: 'tsconfig.json' },
     doNotFollow: { path: 'node_modules' },
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default', 'types'] },
-    // The relay clients have their own packages, which only `npm run test:relays` installs.
+    // The relay clients have their own packages, which only the relay scenarios install.
     exclude: { path: '^(wasm/assembly|test/relays/clients)/' },
   },
 };

@@ -1,16 +1,23 @@
 /**
- * Runs the tests. Without parameters: all of them, unit tests first, then those with whole nodes. With
- * parameters: the compiled test files whose path contains one of them, e.g. `npm test -- runtime/supervisor`.
+ * Runs compiled test files, and prints the slowest ones.
+ *
+ * - `npm test` runs every file that no scenario of test/e2e/scenarios.ts selects.
+ * - `npm test -- PART…` runs every file whose path contains one of the parts, for example `runtime/supervisor`.
+ * - `--scenario NAME [PART…]` runs the files of one scenario. `npm run test:e2e` calls it.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
+import { scenarioOfFile } from '../dist/test/e2e/scenarios.js';
+import { withoutExtraCertificates } from '../dist/test/support/environment.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const filters = process.argv.slice(2);
+const dist = join(root, 'dist');
+const { values, positionals: parts } = parseArgs({ allowPositionals: true, options: { scenario: { type: 'string' } } });
 
 /**
  * These networks saturate all cores, so they run one at a time. Running two at once is slower, because timed-out rounds add
@@ -26,62 +33,85 @@ const SHARED_PROCESSES = 4;
 
 /** The slowest file takes five minutes on a busy machine. A file that reaches this limit is hanging. */
 const TIMEOUT_MS = 900_000;
+const SLOWEST_FILES = 10;
 
-/**
- * Node 20 spends 0.15 s on these certificates at every start, and the tests start 600 processes. Only npm needs
- * them, and gets them through EXTRA_CERTIFICATES.
- */
-const { NODE_EXTRA_CA_CERTS: EXTRA_CERTIFICATES, ...environment } = process.env;
-const env = { ...environment, EXTRA_CERTIFICATES };
+const scratch = mkdtempSync(join(tmpdir(), 'potoroo-test-'));
+process.once('exit', () => rmSync(scratch, { recursive: true, force: true }));
+/** The duration and the path of each file that has run. */
+const times = [];
 
-function testFiles(folder) {
-  return readdirSync(folder, { withFileTypes: true, recursive: true })
-    .filter((entry) => entry.isFile() && entry.name.endsWith('.test.js'))
-    .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
-    .filter((file) => filters.length === 0 || filters.some((filter) => relative(root, file).includes(filter)))
-    .sort();
+/** The path of a compiled file's source, from the root. */
+const sourceOf = (file) => relative(dist, file).replaceAll('\\', '/').replace(/\.js$/, '.ts');
+
+function isSelected(file) {
+  const source = sourceOf(file);
+  const isInScenario = scenarioOfFile(source)?.name === values.scenario;
+  if (parts.length === 0) return isInScenario;
+  const matches = parts.some((part) => source.includes(part) || relative(root, file).includes(part));
+  return matches && (isInScenario || values.scenario === undefined);
 }
 
 async function run(files, concurrency) {
   if (files.length === 0) return 0;
+  const timesFile = join(scratch, 'times');
+  writeFileSync(timesFile, '');
   const parameters = [
     '--test',
     '--test-reporter=spec',
+    '--test-reporter-destination=stdout',
+    `--test-reporter=${new URL('file-times.mjs', import.meta.url)}`,
+    `--test-reporter-destination=${timesFile}`,
     `--test-concurrency=${concurrency}`,
     `--test-timeout=${TIMEOUT_MS}`,
     // Source maps would add half a minute to a full run, so only filtered runs use them.
-    ...(filters.length > 0 ? ['--enable-source-maps'] : []),
+    ...(parts.length > 0 ? ['--enable-source-maps'] : []),
     ...files,
   ];
-  const [code] = await once(spawn(process.execPath, parameters, { cwd: root, env, stdio: 'inherit' }), 'exit');
+  const options = { cwd: root, env: withoutExtraCertificates(), stdio: 'inherit' };
+  const [code] = await once(spawn(process.execPath, parameters, options), 'exit');
+  for (const [, ms, file] of readFileSync(timesFile, 'utf8').matchAll(/^(\d+) (.*)$/gm)) times.push([Number(ms), file]);
   return code ?? 1;
 }
 
 /** Distributes the files over a few wrapper modules, each of which runs in one process. */
 function shared(files) {
-  const folder = join(root, 'dist', 'shared-tests');
-  mkdirSync(folder, { recursive: true });
-  return Array.from({ length: Math.min(files.length, SHARED_PROCESSES) }, (_, process) => {
+  if (files.length <= SHARED_PROCESSES) return files;
+  const directory = join(dist, 'shared-tests');
+  mkdirSync(directory, { recursive: true });
+  return Array.from({ length: SHARED_PROCESSES }, (_, process) => {
     const own = files.filter((_file, index) => index % SHARED_PROCESSES === process);
-    const path = join(folder, `${process + 1}.js`);
+    const path = join(directory, `cores-and-formats-${process + 1}.js`);
     writeFileSync(path, own.map((file) => `import ${JSON.stringify(pathToFileURL(file).href)};\n`).join(''));
     return path;
   });
 }
 
-const files = testFiles(join(root, 'dist'));
+function printSlowest() {
+  if (times.length < 2) return;
+  console.log('\nSlowest files:');
+  for (const [ms, file] of times.sort(([a], [b]) => b - a).slice(0, SLOWEST_FILES)) {
+    console.log(`${(ms / 1_000).toFixed(1).padStart(7)} s  ${sourceOf(file).replace(/\.ts$/, '')}`);
+  }
+}
+
+const files = readdirSync(dist, { recursive: true })
+  .filter((name) => name.endsWith('.test.js'))
+  .map((name) => join(dist, name))
+  .filter(isSelected)
+  .sort();
 if (files.length === 0) {
-  console.error(`no test file matches ${filters.join(' ')}`);
+  console.error(`No test file matches ${process.argv.slice(2).join(' ')}`);
   process.exit(2);
 }
-const folderOf = (file) => dirname(relative(join(root, 'dist'), file)).replaceAll('\\', '/');
-const inFolder = (folder) => files.filter((file) => folderOf(file) === folder);
-const isPure = (file) => PURE.test(`${folderOf(file)}/`);
-const others = files.filter((file) => ![BUSY, CALM].includes(folderOf(file)) && !isPure(file));
+const directoryOf = (file) => dirname(sourceOf(file));
+const inDirectory = (directory) => files.filter((file) => directoryOf(file) === directory);
+const isPure = (file) => PURE.test(`${directoryOf(file)}/`);
+const others = files.filter((file) => ![BUSY, CALM].includes(directoryOf(file)) && !isPure(file));
 const codes = [
   // Two more than the core count, because many tests wait for a process to start or a peer to time out.
   await run([...shared(files.filter(isPure)), ...others], availableParallelism() + 2),
-  await run(inFolder(BUSY), 1),
-  await run(inFolder(CALM), 3),
+  await run(inDirectory(BUSY), 1),
+  await run(inDirectory(CALM), 3),
 ];
+printSlowest();
 process.exit(codes.find((code) => code !== 0) ?? 0);

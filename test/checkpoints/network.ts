@@ -27,7 +27,7 @@ import { MovedSigner } from '../support/faults/moved-signer.ts';
 import { wipeHome } from '../support/in-process-network.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
-/** `npm run test:checkpoints`: four real validators, from the activation of the feature `ibc` until it is turned off again. */
+/** The scenario `checkpoints`: four real validators, from the activation of the feature `ibc` until it is turned off again. */
 
 const ALL = [1, 2, 3, 4];
 const WINDOW = 64;

@@ -1,4 +1,4 @@
-/** `npm run sweep -- [--points 200] [--seed S] [--json] [--out FILE] [--broken] [--storage]` */
+/** `npm run test:e2e -- sweep -- [--points 200] [--seed S] [--json] [--out FILE] [--broken] [--storage]` */
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';

@@ -2,34 +2,21 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { step } from '../support/step.ts';
-import { type Cluster, findMissingPrograms, startCluster } from './harness/cluster.ts';
+import { type Cluster, startCluster } from './harness/cluster.ts';
 import { chartScenario } from './scenarios/chart.ts';
 import { operatorScenario } from './scenarios/operator.ts';
 
-/** `npm run test:kubernetes [-- SCENARIO…]`: see README.md. */
+/** The scenarios `kubernetes` and `operator`. See README.md. */
 
 const SCENARIOS: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
   chart: chartScenario,
   operator: operatorScenario,
 };
 
-const INSTALL = `Install them from conda-forge:
-  micromamba create -y -p ~/k8s -c conda-forge kubernetes-server kubernetes-client kubernetes-helm etcd
-  export PATH=~/k8s/bin:$PATH`;
-
-/** Returns why the scenarios cannot run, or null if they can. */
-function findProblem(names: readonly string[]): string | null {
-  const unknown = names.find((name) => !Object.hasOwn(SCENARIOS, name));
-  if (unknown !== undefined) return `There is no scenario "${unknown}". Use ${Object.keys(SCENARIOS).join(', ')}.`;
-  if (process.platform !== 'linux') return 'This test needs Linux, where every address in 127.0.0.0/8 is local.';
-  const missing = findMissingPrograms();
-  return missing.length > 0 ? `Not on PATH: ${missing.join(', ')}. ${INSTALL}` : null;
-}
-
 async function main(names: readonly string[]): Promise<number> {
-  const problem = findProblem(names);
-  if (problem !== null) {
-    console.error(problem);
+  const unknown = names.find((name) => !Object.hasOwn(SCENARIOS, name));
+  if (unknown !== undefined) {
+    console.error(`"${unknown}" is not one of ${Object.keys(SCENARIOS).join(', ')}.`);
     return 2;
   }
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-k8s-'));
@@ -52,5 +39,4 @@ async function main(names: readonly string[]): Promise<number> {
   return 0;
 }
 
-const asked = process.argv.slice(2);
-process.exit(await main(asked.length > 0 ? asked : Object.keys(SCENARIOS)));
+process.exit(await main(process.argv.slice(2)));

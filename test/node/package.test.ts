@@ -36,6 +36,7 @@ import {
 import { collectErrors, launchBrowser, skip } from '../page/browser.ts';
 import { seedsIn } from '../support/account-seeds.ts';
 import { until } from '../support/command.ts';
+import { withExtraCertificates } from '../support/environment.ts';
 import { shellBlocks } from '../support/pages.ts';
 
 /** What `npm pack` makes, installed far from any checkout as a user has it. */
@@ -126,8 +127,7 @@ describe('the package', () => {
     const project = { private: true, type: 'module', allowScripts: { node: true } };
     writeFileSync(join(installed, 'package.json'), JSON.stringify(project));
     const packages = [tarball, 'node@latest'];
-    const { EXTRA_CERTIFICATES, NODE_EXTRA_CA_CERTS } = process.env;
-    const env = { ...process.env, NODE_EXTRA_CA_CERTS: EXTRA_CERTIFICATES ?? NODE_EXTRA_CA_CERTS };
+    const env = withExtraCertificates();
     await run('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', ...packages], { cwd: installed, env });
   });
   after(() => rmSync(folder, { recursive: true, force: true }));

@@ -14,7 +14,7 @@ import { collectErrors, findCutContent, launchBrowser, skip } from '../page/brow
 import { order, potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
-/** The built page, served by a real node, in a real browser. `npm run test:page` is the longer version. */
+/** The built page, served by a real node, in a real browser. The scenario `page` is the longer version. */
 describe('the web page in a browser', { skip }, () => {
   let directory: string;
   let network: LocalNetwork;

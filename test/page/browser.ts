@@ -1,16 +1,5 @@
-import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
-
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
-
-function findChromium(): string | undefined {
-  const { CHROMIUM, PATH = '' } = process.env;
-  const candidates = CHROMIUM
-    ? [CHROMIUM]
-    : NAMES.flatMap((name) => PATH.split(delimiter).map((directory) => join(directory, name)));
-  return candidates.find((path) => existsSync(path));
-}
+import { findChromium } from '../support/programs.ts';
 
 const executablePath = findChromium();
 const MISSING = 'Chromium was not found. Install it, or set CHROMIUM to its path.';

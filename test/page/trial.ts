@@ -14,8 +14,8 @@ import { LocalNetwork } from '../support/local-network.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts';
 
 /**
- * The web page as people use it: a real browser, on a network that this starts. `npm run test:page`; with POTOROO_PICTURES=FOLDER
- * it leaves a picture of each view there.
+ * The scenario `page`: the web page in a real browser, on a local network. With POTOROO_PICTURES=DIRECTORY it saves a screenshot of
+ * each view there.
  */
 
 const pictures = process.env.POTOROO_PICTURES ?? '';

@@ -1,6 +1,6 @@
 /** Runs proxies and a node as real processes against python-cardano, with mainnet blocks. See README.md. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,13 +11,26 @@ import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { order, potoroo, until } from '../support/command.ts';
 import { ROOT } from '../support/pages.ts';
+import { CACHE } from '../support/programs.ts';
 import { RunningCommand } from '../support/running-command.ts';
 
 const MAGIC = 764_824_073;
 const PEER = join(ROOT, 'test', 'peers', 'python-cardano', 'peer.py');
 
-const [python = '', fixtures = ''] = [process.argv[2], process.env.BYRON_FIXTURES];
-assert(python && fixtures, 'usage: BYRON_FIXTURES=DIRECTORY node dist/test/peers/legacy.js PYTHON');
+/** Installs python-cardano into a virtual environment, and returns its interpreter. */
+function installPython(): string {
+  const environment = join(CACHE, 'python-cardano');
+  const install = (...args: string[]) =>
+    execFileSync(join(environment, 'bin', 'pip'), ['install', '--quiet', ...args], { stdio: 'inherit' });
+  execFileSync('python3', ['-m', 'venv', environment], { stdio: 'inherit' });
+  install('Cython<3', 'setuptools', 'wheel', 'cbor', 'gevent', 'recordclass');
+  install('--no-build-isolation', '--no-deps', 'python-cardano==1.0.1');
+  return join(environment, 'bin', 'python');
+}
+
+const fixtures = process.env.BYRON_FIXTURES;
+assert(fixtures, 'Set BYRON_FIXTURES: see test/vectors/README.md.');
+const python = installPython();
 const genesis = join(fixtures, 'genesis', 'mainnet-byron-genesis.json');
 const blockFile = join(fixtures, 'mainnet', 'epoch0-first-2300.cbor');
 const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));

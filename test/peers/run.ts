@@ -1,4 +1,4 @@
-/** Lets Potoroo and programs of other hands talk to each other: see README.md. */
+/** The scenario `peers`: a Byron node with third-party programs. See README.md. */
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,6 +12,7 @@ import { addressOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../acto
 import { bytesOf, FIRST, type Grown, grow } from '../../actors/byron/storage/testing/chains.ts';
 import { startNode } from '../../actors/byron/testing/node.ts';
 import { toHex } from '../../wasm/bytes.ts';
+import { CACHE } from '../support/programs.ts';
 
 const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), 'peers-'));
@@ -97,9 +98,9 @@ async function asServer(program: string): Promise<void> {
 const source = (name: string): string => new URL(`../../../test/peers/${name}`, import.meta.url).pathname;
 const gouroboros = join(folder, 'gouroboros');
 await run('go', ['build', '-o', gouroboros], { cwd: source('gouroboros') });
-const target = join(folder, 'target');
-await run('cargo', ['build', '--release', '--target-dir', target], { cwd: source('pallas'), maxBuffer: 10_000_000 });
-const programs = { gouroboros, pallas: join(target, 'release/pallas-peer') };
+const target = join(CACHE, 'pallas');
+await run('cargo', ['build', '--locked', '--target-dir', target], { cwd: source('pallas'), maxBuffer: 10_000_000 });
+const programs = { gouroboros, pallas: join(target, 'debug/pallas-peer') };
 
 let [passed, failed] = [0, 0];
 for (const [name, program] of Object.entries(programs)) {

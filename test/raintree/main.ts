@@ -1,4 +1,4 @@
-/** `npm run test:raintree`: the checks that are too long for `npm test`. See README.md. */
+/** The scenarios `raintree` and `raintree-mixed`. See README.md. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -8,8 +8,8 @@ import { checkMixedNetwork } from './mixed-network.ts';
 import { SocketMesh } from './sockets.ts';
 import { checkTargets, FAULTS } from './targets.ts';
 
-const USAGE =
-  'usage: npm run test:raintree -- targets | sockets | floods | mixed <built checkout of an earlier release>';
+const USAGE = `usage: npm run test:e2e -- raintree -- [targets] [sockets] [floods]
+       npm run test:e2e -- raintree-mixed -- <built checkout of an earlier release>`;
 const SEEDS_BY_NODES = [
   [27, 100],
   [100, 100],
@@ -20,15 +20,20 @@ const FLOOD_ROUNDS = 8;
 /** A round sends more than 5 MB. */
 const MAX_GROWTH_MB = 5;
 
-const [part, released = ''] = process.argv.slice(2);
-const releasedBin = resolve(process.env.INIT_CWD ?? '.', released, 'bin', 'potoroo');
-if (part === 'targets') checkAllTargets();
-else if (part === 'sockets') await checkSockets();
-else if (part === 'floods') await checkFloods();
-else if (part === 'mixed' && released !== '' && existsSync(releasedBin)) await checkMixedNetwork(releasedBin);
-else {
+const CHECKS: Readonly<Record<string, () => void | Promise<void>>> = {
+  targets: checkAllTargets,
+  sockets: checkSockets,
+  floods: checkFloods,
+};
+
+const args = process.argv.slice(2);
+const releasedBin = resolve(process.env.INIT_CWD ?? '.', args[1] ?? '', 'bin', 'potoroo');
+if (args[0] === 'mixed' && args.length === 2 && existsSync(releasedBin)) await checkMixedNetwork(releasedBin);
+else if (args.length > 0 && args.every((name) => Object.hasOwn(CHECKS, name))) {
+  for (const name of args) await CHECKS[name]!();
+} else {
   console.error(USAGE);
-  process.exitCode = part === '--help' ? 0 : 2;
+  process.exitCode = 2;
 }
 
 function checkAllTargets(): void {

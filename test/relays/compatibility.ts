@@ -1,4 +1,4 @@
-/** `npm run test:relay-compatibility -- PATH`: gateways and servicers with those of an earlier release. See README.md. */
+/** `npm run test:e2e -- relay-compatibility -- PATH`: gateways and servicers with those of an earlier release. See README.md. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -23,7 +23,7 @@ const BODIES = new Map([
 
 const [checkout] = process.argv.slice(2);
 if (checkout === undefined)
-  throw new Error('usage: npm run test:relay-compatibility -- <built checkout of an earlier release>');
+  throw new Error('usage: npm run test:e2e -- relay-compatibility -- <built checkout of an earlier release>');
 const RELEASED = join(resolve(process.env.INIT_CWD ?? '.', checkout), 'bin', 'potoroo');
 
 const backend = createServer(({ url }, response) => {

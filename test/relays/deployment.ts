@@ -6,6 +6,7 @@ import { createKey, type KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, order } from '../support/command.ts';
+import { withExtraCertificates } from '../support/environment.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { ManagedProcess } from './managed-process.ts';
 
@@ -125,7 +126,7 @@ function anvil(): string {
 export const CLIENTS = new URL('../../../test/relays/clients', import.meta.url).pathname;
 
 function runInClients(program: string, ...parameters: string[]): void {
-  execFileSync(program, parameters, { cwd: CLIENTS, stdio: ['ignore', 2, 2] });
+  execFileSync(program, parameters, { cwd: CLIENTS, env: withExtraCertificates(), stdio: ['ignore', 2, 2] });
 }
 
 /** The Ethereum node and its clients are a separate package, because no other test needs them. */

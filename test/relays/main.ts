@@ -1,5 +1,5 @@
 /**
- * `npm run test:relays -- [--sessions 10] [--blows 15] [--seed S] [--rate 40] [--validators 1]`
+ * `npm run test:e2e -- relays -- [--sessions 10] [--blows 15] [--seed S] [--rate 40] [--validators 1]`
  *
  * An Ethereum node behind two servicers, and its usual clients at a gateway. First sessions change under load, and no client may
  * see an error; then each part is killed by turns and started again. In the end the books must agree: see README.md.

@@ -1,5 +1,5 @@
 /**
- * `npm run test:mining -- [--sessions 50] [--relays 1000]`
+ * `npm run test:e2e -- mining -- [--sessions 50] [--relays 1000]`
  *
  * Sends ten times `target_num_relays` per session through a local network, and checks that about a tenth are logged while all
  * are paid for. See README.md.

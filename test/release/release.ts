@@ -1,16 +1,18 @@
-/** `npm run test:release` tries what `npm run release` has written. The images need root, umoci and crane. */
+/** The scenario `release` builds the release and runs it. The images need root, umoci and crane. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { version } from '../../cli/version.ts';
 import { devnetGenesis, newDevnetKey } from '../../config/devnet.ts';
+import { withExtraCertificates } from '../support/environment.ts';
+import { ROOT } from '../support/pages.ts';
+import { findProgram } from '../support/programs.ts';
 
-const RELEASE = fileURLToPath(new URL('../../../release/', import.meta.url));
+const RELEASE = join(ROOT, 'release');
 const SUFFIX = `${version()}-${process.platform}-${process.arch}`;
 const OPTIONS = { encoding: 'utf8', timeout: 300_000 } as const;
 
@@ -18,9 +20,11 @@ const scratch = mkdtempSync(join(tmpdir(), 'potoroo release '));
 chmodSync(scratch, 0o755);
 after(() => rmSync(scratch, { recursive: true, force: true }));
 
-function locate(program: string): string {
-  return spawnSync('sh', ['-c', `command -v ${program}`], OPTIONS).stdout.trim();
-}
+execFileSync(process.execPath, ['scripts/release/main.mjs'], {
+  cwd: ROOT,
+  env: withExtraCertificates(),
+  stdio: 'inherit',
+});
 
 describe('the release', () => {
   it('has a checksum for each file', () => {
@@ -32,14 +36,14 @@ describe('the release', () => {
     execFileSync('tar', ['-xzf', join(RELEASE, `potoroo-${SUFFIX}.tar.gz`), '-C', scratch]);
     const path = join(scratch, 'bin');
     mkdirSync(path);
-    for (const program of ['dirname', 'readlink', 'rm']) symlinkSync(locate(program), join(path, program));
+    for (const program of ['dirname', 'readlink', 'rm']) symlinkSync(findProgram(program)!, join(path, program));
     symlinkSync(join(scratch, `potoroo-${SUFFIX}/bin/potoroo`), join(path, 'potoroo'));
     const run = spawnSync('potoroo', ['localnet', '--blocks', '3'], { ...OPTIONS, cwd: scratch, env: { PATH: path } });
     assert.equal(run.status, 0, run.stdout + run.stderr);
   });
 });
 
-const missing = ['umoci', 'crane', 'unshare', 'chroot'].filter((program) => locate(program) === '');
+const missing = ['umoci', 'crane', 'unshare', 'chroot'].filter((program) => findProgram(program) === undefined);
 const skip = process.getuid?.() !== 0 ? 'needs root' : missing.length > 0 && `needs ${missing.join(', ')}`;
 
 /** Runs an image's entry point. @param volumes directories of this machine, by their mount point */
@@ -62,7 +66,7 @@ function unpackImage(repository: string): RunImage {
     const script = `set -e; cd "$0"; mount --bind . .; cd "$0"; mount -o remount,bind,ro .; ${binds.join(' ')}
       mount --rbind /dev dev; mount -t tmpfs -o size=64m shm dev/shm; mount -t proc proc proc; mount -t tmpfs tmp tmp
       exec env -i "$@"`;
-    const chroot = [...env, locate('chroot'), `--userspec=${user.uid}:${user.gid}`, '.', ...entrypoint, ...args];
+    const chroot = [...env, findProgram('chroot'), `--userspec=${user.uid}:${user.gid}`, '.', ...entrypoint, ...args];
     const run = spawnSync('unshare', ['--mount', 'sh', '-c', script, root, ...chroot], OPTIONS);
     assert.equal(run.status, 0, run.stdout + run.stderr);
     return run.stdout + run.stderr;

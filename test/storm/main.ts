@@ -1,5 +1,5 @@
 /**
- * `npm run storm -- [--blows 40] [--seed S] [--load 20] [--own]`
+ * `npm run test:e2e -- storm -- [--blows 40] [--seed S] [--load 20] [--own]`
  *
  * A crash test of the database. Four nodes run under load while nodes and PostgreSQL servers are killed with SIGKILL, and blocks are
  * rolled back and pruned. It passes if every accepted transaction is committed once, all chains agree, no key signed twice, and

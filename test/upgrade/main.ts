@@ -24,7 +24,8 @@ const TX_COMMITTED = 95;
 const COMMAND_LIMIT_MS = 120_000;
 
 const [released] = process.argv.slice(2);
-if (released === undefined) throw new Error('usage: npm run test:upgrade -- <built checkout of an earlier release>');
+if (released === undefined)
+  throw new Error('usage: npm run test:e2e -- upgrade -- <built checkout of an earlier release>');
 const folder = mkdtempSync(join(tmpdir(), 'potoroo-upgrade-'));
 const directory = join(folder, 'net');
 const follower = join(folder, 'follower');

@@ -13,7 +13,7 @@ import { type KubernetesApi, readPodAccess } from './api.ts';
 import { createDevnet, type DevnetOptions } from './create-devnet.ts';
 import { prepareHome } from './prepare-home.ts';
 
-/** `npm run test:kubernetes` runs both commands against a real API server. These are the cases that it does not reach. */
+/** The scenario `kubernetes` runs both commands against a real API server. These are the cases that it does not reach. */
 
 const OPTIONS: DevnetOptions = {
   ...{ namespace: 'ns', name: 'net', chainId: 'devnet-1', validators: 2, servicers: 1 },

@@ -1,9 +1,9 @@
-/** `npm run test:ibc -- [scenario …]`. See ../README.md. */
+/** `npm run test:e2e -- ibc -- [PART…]`. See ../README.md. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { step } from '../../support/step.ts';
-import { buildProgram, findMissing } from './programs.ts';
+import { buildProgram } from './programs.ts';
 import { auditWorld } from './scenarios/audit.ts';
 import { testFalseCheckpoints } from './scenarios/false-checkpoints.ts';
 import { testGeneratedProofs } from './scenarios/proofs.ts';
@@ -29,10 +29,9 @@ const SCENARIOS: Record<string, (world: World) => Promise<void>> = {
 const NAMES = ['proofs', ...Object.keys(SCENARIOS)];
 
 const chosen = process.argv.length > 2 ? process.argv.slice(2) : NAMES;
-const unknown = chosen.filter((name) => !NAMES.includes(name));
-const problems = [...unknown.map((name) => `${name} is not one of ${NAMES.join(', ')}.`), ...findMissing()];
-if (problems.length > 0) {
-  console.error(['Cannot run the test:', ...problems].join('\n  '));
+const unknown = chosen.find((name) => !NAMES.includes(name));
+if (unknown !== undefined) {
+  console.error(`"${unknown}" is not one of ${NAMES.join(', ')}.`);
   process.exit(2);
 }
 

@@ -1,4 +1,4 @@
-/** `npm run test:ibc-transfers -- [--transfers 1000] [--seed S]`. See README.md. */
+/** `npm run test:e2e -- ibc-transfers -- [--transfers 1000] [--seed S]`. See README.md. */
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';

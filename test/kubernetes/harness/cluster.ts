@@ -1,13 +1,11 @@
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import type { ApiAccess, KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
 import { until } from '../../support/command.ts';
 import { startControlPlane } from './control-plane.ts';
 import { Kubelet } from './kubelet.ts';
 import { findPodUser } from './pod-user.ts';
 
-const PROGRAMS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm'];
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 const DELETE_MS = 180_000;
 
@@ -28,11 +26,6 @@ export interface Cluster {
   /** Resolves when the processes of its pods have ended. */
   deleteNamespace(name: string): Promise<void>;
   stop(): Promise<void>;
-}
-
-export function findMissingPrograms(): string[] {
-  const directories = (process.env.PATH ?? '').split(delimiter);
-  return PROGRAMS.filter((program) => !directories.some((directory) => existsSync(join(directory, program))));
 }
 
 export async function startCluster(directory: string): Promise<Cluster> {

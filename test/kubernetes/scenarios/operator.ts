@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Client } from '../../../sdk/client.ts';
 import { BIN, potoroo, until } from '../../support/command.ts';
+import { withExtraCertificates } from '../../support/environment.ts';
 import { step } from '../../support/step.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import type { RunningPod } from '../harness/kubelet.ts';
@@ -62,7 +63,7 @@ export async function operatorScenario(cluster: Cluster): Promise<void> {
 
 async function build(): Promise<void> {
   const cwd = join(ROOT, 'operator');
-  const npm = (...args: string[]) => promisify(execFile)('npm', args, { cwd });
+  const npm = (...args: string[]) => promisify(execFile)('npm', args, { cwd, env: withExtraCertificates() });
   if (!existsSync(join(cwd, 'node_modules'))) await npm('ci', '--no-audit', '--no-fund');
   await npm('run', 'build');
 }

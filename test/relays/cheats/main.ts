@@ -1,5 +1,5 @@
 /**
- * `npm run test:cheats -- [--sessions 100]`
+ * `npm run test:e2e -- cheats -- [--sessions 100]`
  *
  * Servicers that cheat in every known way, beside honest ones, on a network of real nodes. In the middle of it a node loses all it
  * has, and begins again with a snapshot. In the end all nodes must show the same money at every height: see ../README.md.

@@ -1,7 +1,7 @@
 /**
- * `npm run storm:byron -- turns [--nodes 7] [--slots 520] [--line]`
- * `npm run storm:byron -- blows [--blows 50] [--seed S]`
- * `npm run storm:byron -- sync [--blows 50] [--seed S]`
+ * `npm run test:e2e -- byron-schedule -- [--nodes 7] [--slots 520] [--line]`
+ * `npm run test:e2e -- byron-crashes -- [--blows 50] [--seed S]`
+ * `npm run test:e2e -- byron-sync -- [--blows 50] [--seed S]`
  *
  * Nodes of the Byron era under conditions that take too long for `npm test`; each trial tells in its file what must hold.
  */

@@ -1,0 +1,29 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { findChromium, findProgram } from '../support/programs.ts';
+import type { Requirement } from './scenario.ts';
+
+export function programs(...names: string[]): Requirement {
+  return () => {
+    const missing = names.filter((name) => findProgram(name) === undefined);
+    return missing.length === 0 ? null : `${missing.join(', ')} on PATH`;
+  };
+}
+
+export const linux: Requirement = () => (process.platform === 'linux' ? null : 'Linux');
+
+export const chromium: Requirement = () => (findChromium() ? null : 'chromium on PATH, or its path in CHROMIUM');
+
+export const valkey: Requirement = () =>
+  findProgram('valkey-server', 'redis-server') ? null : 'valkey-server or redis-server on PATH';
+
+export const python: Requirement = () => {
+  const check = 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 11))';
+  return spawnSync('python3', ['-c', check]).status === 0 ? null : 'Python 3.11 or later, with venv';
+};
+
+export const byronFixtures: Requirement = () => {
+  const directory = process.env.BYRON_FIXTURES;
+  return directory && existsSync(join(directory, 'mainnet')) ? null : 'main-net blocks in BYRON_FIXTURES';
+};

@@ -1,0 +1,54 @@
+/** Stands for the path of a built checkout of this commit. The runner builds it from the Git history. */
+export interface Release {
+  readonly commit: string;
+}
+
+export interface Size {
+  /** The usual duration on two idle cores, without downloads and first builds. The time limit follows from it. */
+  readonly seconds: number;
+  readonly args?: readonly (string | Release)[];
+}
+
+/** Returns what this machine lacks, or null. */
+export type Requirement = () => string | null;
+
+interface Row {
+  readonly name: string;
+  readonly summary: string;
+  /** It runs always, or when a path that starts with one of these has changed. */
+  readonly when: 'always' | readonly string[];
+  readonly short: Size;
+  /** Omitted if the scenario has nothing to scale. */
+  readonly full?: Size;
+  /** The cores that it keeps busy. Scenarios run side by side as far as the machine has cores. Default: 2. */
+  readonly cores?: number;
+  readonly needs?: readonly Requirement[];
+}
+
+export interface ProgramScenario extends Row {
+  /** The arguments of `node` that precede those of the size. Exit code 0 means that the scenario passed. */
+  readonly command: readonly string[];
+}
+
+/** Test files that are too slow for `npm test`. They always run, so that every test file runs in one of the two commands. */
+export interface FileScenario extends Row {
+  readonly when: 'always';
+  /** Prefixes of the paths of `*.test.ts` files. */
+  readonly files: readonly string[];
+  readonly except?: readonly string[];
+}
+
+export type Scenario = ProgramScenario | FileScenario;
+
+export function commandOf(scenario: Scenario): readonly string[] {
+  return 'command' in scenario ? scenario.command : ['scripts/test.mjs', '--scenario', scenario.name];
+}
+
+export function hasPrefix(path: string, prefixes: readonly string[]): boolean {
+  return prefixes.some((prefix) => path.startsWith(prefix));
+}
+
+/** A run that takes this long is hanging. It allows for a busy machine, and for downloads and first builds. */
+export function limitSeconds({ seconds }: Size): number {
+  return 3 * seconds + 900;
+}

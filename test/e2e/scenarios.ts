@@ -1,0 +1,337 @@
+/** The table of `npm run test:e2e`. See docs/develop/testing.md. */
+import { byronFixtures, chromium, linux, programs, python, valkey } from './requirements.ts';
+import { type FileScenario, hasPrefix, type Release, type Scenario } from './scenario.ts';
+
+/** The last release whose local network has relays and protocol version 1. */
+const RELEASE_0_1: Release = { commit: '836d28e9' };
+const RELEASE_0_5: Release = { commit: 'f55cd62b' };
+
+const NODE_TEST = ['--test', '--test-reporter=spec'];
+/** Short sizes inject the same faults in every run, so that a commit does not fail by an unlucky draw. Full sizes draw a seed. */
+const FIXED_SEED = ['--seed', '1'];
+
+const pocket = (...paths: string[]): string[] => paths.map((path) => `actors/pocket/${path}`);
+const RELAYS = [...pocket('gateway/', 'servicer/', 'chain/relays/'), 'test/relays/'];
+const STORAGE = pocket('persistence/', 'utility/journal/');
+const BYRON = ['actors/byron/', 'cli/commands/byron/'];
+const KUBERNETES = ['cli/commands/kubernetes/', 'test/kubernetes/'];
+const CONTROL_PLANE = [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')];
+const BROADCAST = [...pocket('p2p/'), 'test/raintree/'];
+
+/** Scenarios start in this order. */
+export const SCENARIOS: readonly Scenario[] = [
+  {
+    name: 'modules',
+    summary: 'The slow test files of single modules',
+    when: 'always',
+    files: [
+      ...pocket(
+        'p2p/io/discovery/discovery.test.ts',
+        'p2p/io/hostile.test.ts',
+        'persistence/io/database-monitor.test.ts',
+        'persistence/io/history/history.test.ts',
+        'persistence/io/pruning/pruning.test.ts',
+        'persistence/io/repair/rollback.test.ts',
+        'persistence/io/server/embedded.test.ts',
+        'persistence/io/snapshots/snapshots.test.ts',
+        'rpc/proofs.test.ts',
+        'rpc/query-plans.test.ts',
+        'rpc/services.test.ts',
+        'utility/storable.test.ts',
+        'utility/superseded.test.ts',
+      ),
+      'cli/chain/chain.test.ts',
+      'cli/cli.test.ts',
+      'cli/commands/actor/command.test.ts',
+      'cli/commands/keys/command.test.ts',
+      'cli/commands/localnet/localnet.test.ts',
+      'cli/commands/signer/command.test.ts',
+      'cli/commands/verify/command.test.ts',
+      'cli/process/node-process.test.ts',
+      'runtime/supervision/supervisor.test.ts',
+      'test/simulation/report.test.ts',
+      'test/upgrade/older-chain.test.ts',
+      'wasm/ed25519/kernel.test.ts',
+    ],
+    short: { seconds: 170 },
+  },
+  {
+    name: 'node',
+    summary: 'One or two real nodes: actor crashes, bad input, relays, a remote signer, the package',
+    when: 'always',
+    files: ['test/node/'],
+    short: { seconds: 150 },
+  },
+  {
+    name: 'cluster',
+    summary: 'Real networks: staking, outages, sync, two nodes with one key',
+    when: 'always',
+    files: ['test/cluster/'],
+    except: ['test/cluster/manual.test.ts'],
+    short: { seconds: 170 },
+  },
+  {
+    name: 'generations',
+    summary: 'A network with sentries, full nodes and delay, in which every node is replaced',
+    when: 'always',
+    command: ['dist/test/generations/main.js'],
+    short: { seconds: 180, args: ['--size', 'short'] },
+    full: { seconds: 900, args: ['--size', 'full', '--released', RELEASE_0_5] },
+  },
+  {
+    name: 'simulation',
+    summary: 'The consensus core with 4 to 10 validators, under simulated faults',
+    when: 'always',
+    command: ['dist/test/simulation/run.js', '--nodes', '4..10'],
+    short: { seconds: 30, args: ['--seeds', '1..200'] },
+    full: { seconds: 1_200, args: ['--seeds', '1..10000'] },
+  },
+  {
+    name: 'relays',
+    summary: 'viem, ethers and web3.py call an Ethereum node through a gateway, while every part is killed',
+    when: 'always',
+    command: ['dist/test/relays/main.js'],
+    short: { seconds: 180, args: ['--sessions', '2', '--blows', '5', ...FIXED_SEED] },
+    full: { seconds: 600 },
+    cores: 1,
+    needs: [python],
+  },
+  {
+    name: 'cheats',
+    summary: 'Dishonest servicers are never paid',
+    when: 'always',
+    command: ['dist/test/relays/cheats/main.js'],
+    short: { seconds: 50, args: ['--sessions', '5'] },
+    full: { seconds: 360 },
+    cores: 1,
+  },
+  {
+    name: 'storm',
+    summary: 'Nodes and databases are killed, rolled back and pruned under load',
+    when: 'always',
+    command: ['dist/test/storm/main.js'],
+    short: { seconds: 50, args: ['--blows', '5', ...FIXED_SEED] },
+    full: { seconds: 1_200, args: ['--blows', '200'] },
+    cores: 1,
+  },
+  {
+    name: 'sweep',
+    summary: 'A validator is killed at each step of signing, and never double-signs',
+    when: 'always',
+    command: ['dist/test/killsweep/main.js'],
+    short: { seconds: 45, args: ['--points', '5', ...FIXED_SEED] },
+    full: { seconds: 1_200 },
+    cores: 1,
+  },
+  {
+    name: 'page',
+    summary: 'Every view of the web page in Chromium: themes, sizes, accessibility, restarts, proofs',
+    when: 'always',
+    command: [...NODE_TEST, 'dist/test/page/trial.js'],
+    short: { seconds: 70 },
+    needs: [chromium],
+  },
+  {
+    name: 'ibc-transfers',
+    summary: 'Transfers between two networks, while nodes and relayers are killed',
+    when: 'always',
+    command: ['dist/test/ibc/transfers/main.js'],
+    short: { seconds: 240, args: ['--transfers', '200', ...FIXED_SEED] },
+    full: { seconds: 480 },
+  },
+  {
+    name: 'storm-shared',
+    summary: 'The crash test, with all nodes on one badly configured PostgreSQL server',
+    when: [...STORAGE, 'test/storm/'],
+    command: ['dist/test/storm/main.js', '--own'],
+    short: { seconds: 50, args: ['--blows', '5', ...FIXED_SEED] },
+    full: { seconds: 1_200, args: ['--blows', '200'] },
+    cores: 1,
+  },
+  {
+    name: 'sweep-storage',
+    summary: 'A node is killed at each step of storing, and loses no acknowledged transaction',
+    when: [...STORAGE, 'test/killsweep/'],
+    command: ['dist/test/killsweep/main.js', '--storage'],
+    short: { seconds: 40, args: ['--points', '5', ...FIXED_SEED] },
+    full: { seconds: 180, args: ['--points', '30'] },
+    cores: 1,
+  },
+  {
+    name: 'sweep-broken',
+    summary: 'The sweep catches a validator whose disk ignores fsync',
+    when: ['test/killsweep/'],
+    command: ['dist/test/killsweep/main.js', '--broken'],
+    short: { seconds: 90, args: FIXED_SEED },
+    full: { seconds: 240 },
+    cores: 1,
+  },
+  {
+    name: 'raintree',
+    summary: 'Broadcasts among real hosts, floods, and in the full size up to 10,000 simulated nodes',
+    when: BROADCAST,
+    command: ['--expose-gc', 'dist/test/raintree/main.js'],
+    short: { seconds: 40, args: ['sockets', 'floods'] },
+    full: { seconds: 300, args: ['targets', 'sockets', 'floods'] },
+    cores: 1,
+  },
+  {
+    name: 'raintree-mixed',
+    summary: 'Seven validators make blocks, two of which run an earlier release',
+    when: BROADCAST,
+    command: ['dist/test/raintree/main.js', 'mixed'],
+    short: { seconds: 120, args: [RELEASE_0_1] },
+  },
+  {
+    name: 'upgrade',
+    summary: 'A network of an earlier release crosses two protocol versions, halts and is exported',
+    when: [...pocket('chain/governance/', 'persistence/io/migrations'), 'test/upgrade/'],
+    command: ['dist/test/upgrade/main.js'],
+    short: { seconds: 180, args: [RELEASE_0_1] },
+  },
+  {
+    name: 'checkpoints',
+    summary: 'IBC checkpoints through crashes, a change of validators and false votes',
+    when: [...pocket('checkpointer/', 'utility/core/checkpoints/', 'persistence/io/checkpoints/'), 'test/checkpoints/'],
+    command: [...NODE_TEST, 'dist/test/checkpoints/network.js'],
+    short: { seconds: 150 },
+  },
+  {
+    name: 'ibc',
+    summary: 'Tokens travel to and from ibc-go 8 and 10. The first run compiles both for about ten minutes',
+    when: [...pocket('chain/ibc/', 'ibc-relayer/', 'utility/core/ibc/'), 'test/ibc/cosmos/', 'test/ibc/go/'],
+    command: ['dist/test/ibc/cosmos/main.js'],
+    short: { seconds: 120, args: ['proofs', 'transfers'] },
+    full: { seconds: 600 },
+    needs: [programs('go')],
+  },
+  {
+    name: 'relayers',
+    summary: 'Two relayers share one key on Valkey, which is a cluster in the full size',
+    when: [...pocket('shared-log/', 'miner/', 'servicer/'), 'runtime/valkey/', 'test/relays/relayers.ts'],
+    command: ['dist/test/relays/relayers.js'],
+    short: { seconds: 120 },
+    full: { seconds: 120, args: ['--cluster'] },
+    cores: 1,
+    needs: [valkey],
+  },
+  {
+    name: 'subscriptions',
+    summary: 'Subscriptions and streams survive session changes and killed servicers',
+    when: RELAYS,
+    command: ['dist/test/relays/subscriptions.js'],
+    short: { seconds: 150, args: ['--sessions', '3'] },
+    full: { seconds: 300 },
+    cores: 1,
+  },
+  {
+    name: 'quality',
+    summary: 'The gateway avoids a bad servicer, and filters survive a killed one',
+    when: [...pocket('gateway/'), 'test/relays/quality.ts'],
+    command: ['dist/test/relays/quality.js'],
+    short: { seconds: 180 },
+    cores: 1,
+  },
+  {
+    name: 'mining',
+    summary: 'Relay mining logs a tenth of the relays, and pays for all',
+    when: [...pocket('miner/', 'utility/core/relays/'), 'test/relays/mining.ts'],
+    command: ['dist/test/relays/mining.js'],
+    short: { seconds: 180 },
+  },
+  {
+    name: 'fisherman',
+    summary: 'A fisherman that is killed in every session finds the lying servicer',
+    when: [...pocket('fisherman/'), 'test/relays/fisherman.ts'],
+    command: ['dist/test/relays/fisherman.js'],
+    short: { seconds: 120 },
+    cores: 1,
+  },
+  {
+    name: 'relay-compatibility',
+    summary: 'Gateways and servicers work with those of an earlier release',
+    when: RELAYS,
+    command: ['dist/test/relays/compatibility.js'],
+    short: { seconds: 60, args: [RELEASE_0_5] },
+    full: { seconds: 60, args: [RELEASE_0_1] },
+    cores: 1,
+  },
+  {
+    name: 'byron-schedule',
+    summary: 'Byron leaders take their slots in turn',
+    when: [...BYRON, 'test/storm/byron/'],
+    command: ['dist/test/storm/byron/main.js', 'turns'],
+    short: { seconds: 320, args: ['--slots', '300'] },
+    full: { seconds: 540, args: ['--nodes', '7'] },
+    cores: 1,
+  },
+  {
+    name: 'byron-crashes',
+    summary: 'Byron leaders are killed while they make blocks',
+    when: [...BYRON, 'test/storm/byron/'],
+    command: ['dist/test/storm/byron/main.js', 'blows'],
+    short: { seconds: 30, args: ['--blows', '5', ...FIXED_SEED] },
+    full: { seconds: 200 },
+    cores: 1,
+  },
+  {
+    name: 'byron-sync',
+    summary: 'A Byron node is killed while it syncs',
+    when: [...BYRON, 'test/storm/byron/'],
+    command: ['dist/test/storm/byron/main.js', 'sync'],
+    short: { seconds: 30, args: ['--blows', '5', ...FIXED_SEED] },
+    full: { seconds: 200 },
+    cores: 1,
+  },
+  {
+    name: 'peers',
+    summary: 'A Byron node with programs built on gouroboros and pallas',
+    when: ['actors/byron/network/', 'test/peers/'],
+    command: ['dist/test/peers/run.js'],
+    short: { seconds: 30 },
+    needs: [programs('go', 'cargo')],
+  },
+  {
+    name: 'peers-legacy',
+    summary: 'The Byron proxy with the legacy transport of python-cardano',
+    when: ['actors/byron/legacy/', 'test/peers/'],
+    command: ['dist/test/peers/legacy.js'],
+    short: { seconds: 60 },
+    cores: 1,
+    needs: [python, programs('cc'), byronFixtures],
+  },
+  {
+    name: 'kubernetes',
+    summary: 'The Helm chart on a real control plane',
+    when: ['deploy/helm/', ...KUBERNETES],
+    command: ['dist/test/kubernetes/main.js', 'chart'],
+    short: { seconds: 180 },
+    needs: CONTROL_PLANE,
+  },
+  {
+    name: 'operator',
+    summary: 'The operator on a real control plane',
+    when: ['operator/', ...KUBERNETES],
+    command: ['dist/test/kubernetes/main.js', 'operator'],
+    short: { seconds: 360 },
+    needs: CONTROL_PLANE,
+  },
+  {
+    name: 'release',
+    summary: 'Builds the release, and runs the archive. As root, with umoci and crane, it also runs the images',
+    when: ['scripts/release/', 'scripts/bundle.mjs', 'bin/', 'test/release/'],
+    command: [...NODE_TEST, 'dist/test/release/release.js'],
+    short: { seconds: 120 },
+    needs: [programs('shasum')],
+  },
+];
+
+/**
+ * The scenario that runs a test file. `npm test` runs the files that have none.
+ * @param path of the source file, from the root
+ */
+export function scenarioOfFile(path: string): FileScenario | undefined {
+  return SCENARIOS.filter((scenario) => 'files' in scenario).find(
+    ({ files, except = [] }) => hasPrefix(path, files) && !hasPrefix(path, except),
+  );
+}
