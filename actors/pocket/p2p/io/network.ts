@@ -390,6 +390,7 @@ export class Network {
       {
         ready: () => this.#events.transactionsWanted(),
         transactions: (...batch) => this.#events.transactions(...batch),
+        isSelfValidator: () => this.#validators.isCurrent(this.#certificates.address),
         admitsOther: (peerId) => this.#checkpoints.admits(peerId),
         isValidator: (peerId) => this.#sessions.get(peerId)?.isValidator ?? false,
         offence: (peerId, what, error) => this.#offences.count(peerId, what, error),

@@ -3,6 +3,7 @@ import type { ByteList } from '../../../chain/encoding/byte-list.ts';
 import { type Batch, Batcher } from '../../core/batcher.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
+import type { BatchNonce } from './batch-nonce.ts';
 import { hasRecipients } from './gossipsub-limits.ts';
 
 /** Concurrent publishes. Gossipsub copies each batch for every peer. */
@@ -10,12 +11,22 @@ const MAX_PUBLISHING = 64;
 /** Polling interval while batches wait for a first peer. */
 const WAIT_MS = 250;
 
+export interface PublisherOptions {
+  readonly clock: Clock;
+  readonly metrics: P2pMetrics;
+  readonly nonce: BatchNonce;
+  /** Whether this node is a validator. */
+  isValidator(): boolean;
+}
+
 /** Publishes transactions on one topic, in batches. */
 export class BatchPublisher {
   readonly #host: Host;
   readonly #topic: string;
   readonly #clock: Clock;
   readonly #metrics: P2pMetrics;
+  readonly #nonce: BatchNonce;
+  readonly #isValidator: () => boolean;
   readonly #batcher = new Batcher();
   #cancelFlush: (() => void) | undefined;
   #publishing = 0;
@@ -23,11 +34,13 @@ export class BatchPublisher {
   readonly #waiting: Batch[] = [];
   #cancelWait: (() => void) | undefined;
 
-  constructor(host: Host, topic: string, { clock, metrics }: { clock: Clock; metrics: P2pMetrics }) {
+  constructor(host: Host, topic: string, { clock, metrics, nonce, isValidator }: PublisherOptions) {
     this.#host = host;
     this.#topic = topic;
     this.#clock = clock;
     this.#metrics = metrics;
+    this.#nonce = nonce;
+    this.#isValidator = isValidator;
   }
 
   /** Takes a transaction as `Batcher.add` does. Call `scheduleFlush` after the last one. */
@@ -50,7 +63,7 @@ export class BatchPublisher {
     this.#cancelWait?.();
   }
 
-  /** A batch published to no peer would still count as seen for a minute, so it waits for the first peer. */
+  /** Without a peer, the batch waits for the first one. */
   #publish(batch: Batch | undefined): void {
     if (batch === undefined) return;
     if (!hasRecipients(this.#host.services.pubsub, this.#topic)) {
@@ -62,11 +75,27 @@ export class BatchPublisher {
       return;
     }
     this.#publishing++;
-    this.#host.services.pubsub
-      .publish(this.#topic, batch.bytes)
-      .then(() => this.#metrics.moved('gossip', 'out', batch.bytes.length, batch.transactions))
-      .catch(() => this.#metrics.dropped.inc({ what: 'gossip_out' }, batch.transactions))
-      .finally(() => this.#publishing--);
+    void this.#sendUnique(batch).then((isSent) => {
+      this.#publishing--;
+      if (!isSent) this.#metrics.dropped.inc({ what: 'gossip_out' }, batch.transactions);
+    });
+  }
+
+  /**
+   * A validator's batch needs a nonce only if gossipsub has seen the same bytes. Any other node's always gets one: a peer of
+   * release 0.5.0 publishes the transactions that it admits without a nonce, and could not if it had received just those.
+   */
+  async #sendUnique({ bytes, transactions }: Batch): Promise<boolean> {
+    if (this.#isValidator() && (await this.#send(bytes, transactions))) return true;
+    return this.#send(this.#nonce.addTo(bytes), transactions);
+  }
+
+  /** Returns false if no peer got the message, as when gossipsub has seen it. */
+  async #send(message: Uint8Array, transactions: number): Promise<boolean> {
+    const published = await this.#host.services.pubsub.publish(this.#topic, message).catch(() => null);
+    if (published === null || published.recipients.length === 0) return false;
+    this.#metrics.moved('gossip', 'out', message.length, transactions);
+    return true;
   }
 
   #wait(batch: Batch): void {

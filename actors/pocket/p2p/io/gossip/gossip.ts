@@ -10,6 +10,7 @@ import { checkList, type ListLimits } from '../../core/list.ts';
 import type { Violation } from '../../core/score.ts';
 import { GOSSIP_BUFFER_BYTES, type Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
+import { BatchNonce } from './batch-nonce.ts';
 import { BatchPublisher } from './batch-publisher.ts';
 import { limitGossipsub } from './gossipsub-limits.ts';
 import { gossipTopic, ibcGossipTopic } from './topics.ts';
@@ -36,6 +37,8 @@ export interface GossipEvents {
   transactions(transactions: ByteList, peerId: string, isForwarded: boolean): void;
   /** Whether a peer is an authenticated validator. */
   isValidator(peerId: string): boolean;
+  /** Whether this node is a validator. */
+  isSelfValidator(): boolean;
   /** The rate limit of messages on another topic, which are smaller and more frequent than batches. */
   admitsOther(peerId: string): boolean;
   offence(peerId: string, offence: Violation, error?: unknown): void;
@@ -54,6 +57,7 @@ export class Gossip {
   readonly #limits: ReadonlyMap<string, ListLimits>;
   readonly #rates: RateLimiter;
   readonly #strangeRates: RateLimiter;
+  readonly #nonce: BatchNonce;
   readonly #publisher: BatchPublisher;
   readonly #ibcPublisher: BatchPublisher;
   /** Transactions from validators that have not been delivered yet. */
@@ -75,8 +79,10 @@ export class Gossip {
       [this.#topic, batchLimits(MAX_TRANSACTION_BYTES)],
       [ibcTopic, batchLimits(MAX_IBC_TRANSACTION_BYTES)],
     ]);
-    this.#publisher = new BatchPublisher(host, this.#topic, options);
-    this.#ibcPublisher = new BatchPublisher(host, ibcTopic, options);
+    this.#nonce = new BatchNonce(options.networkId);
+    const publishing = { ...options, nonce: this.#nonce, isValidator: () => events.isSelfValidator() };
+    this.#publisher = new BatchPublisher(host, this.#topic, publishing);
+    this.#ibcPublisher = new BatchPublisher(host, ibcTopic, publishing);
     this.#rates = new RateLimiter(RATE, options.maxPeers);
     this.#strangeRates = new RateLimiter(STRANGE_RATE, options.maxPeers);
   }
@@ -141,17 +147,18 @@ export class Gossip {
    * transactions are forwarded only after utility admits them, which stops a flood here.
    */
   #take(peerId: string, data: Uint8Array, limits: ListLimits): TopicValidatorResult {
+    const bytes = this.#nonce.removeFrom(data);
     let transactions: number;
     try {
-      transactions = checkList(data, limits);
+      transactions = checkList(bytes, limits);
     } catch (error) {
       this.#events.offence(peerId, 'gossip_malformed', error);
       return TopicValidatorResult.Reject;
     }
     this.#metrics.moved('gossip', 'in', 0, transactions);
     const isPassedOn = this.#events.isValidator(peerId);
-    if (isPassedOn) this.#gather({ bytes: data, transactions }, peerId);
-    else this.#handOver({ bytes: data, transactions }, peerId, false);
+    if (isPassedOn) this.#gather({ bytes, transactions }, peerId);
+    else this.#handOver({ bytes, transactions }, peerId, false);
     return isPassedOn ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
   }
 
