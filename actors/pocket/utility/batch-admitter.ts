@@ -32,12 +32,13 @@ export class BatchAdmitter {
     this.#metrics = metrics;
   }
 
-  /** Sends transactions to p2p for gossip. */
-  gossip(transactions: ByteList): void {
-    if (transactions.length === 0) return;
+  /** Sends transactions to p2p for gossip. Returns false if there are none, or p2p is busy. */
+  gossip(transactions: ByteList): boolean {
+    if (transactions.length === 0) return false;
     const sent = this.#context.peer(p2pProtocol).tell('gossip', { transactions });
     if (sent) this.#metrics.gossipOut.inc(countItems(transactions));
     else this.#metrics.gossipDropped.inc({ reason: 'out_busy' }, countItems(transactions));
+    return sent;
   }
 
   /** Gossips the transactions with these indexes that were accepted. */
@@ -85,7 +86,10 @@ export class BatchAdmitter {
     for (let index = 0; index < batch.count; index++) {
       if (codes[index] !== RESULT_OK && codes[index] !== RESULT_DUPLICATE) continue;
       const entry = store.find(batch.replayKeys, index);
-      if (entry !== ABSENT && !mempool.isJournaled(entry)) missing.add(entry);
+      if (entry === ABSENT) continue;
+      // A client that submits it again is still waiting for it.
+      if (mempool.isJournaled(entry)) mempool.offers.resetBackoff(entry);
+      else missing.add(entry);
     }
     if (missing.size === 0) return;
     const entries = [...missing];

@@ -225,6 +225,10 @@ export class BlockExecutor {
     }
   }
 
+  get #maxTransactions(): number {
+    return this.#room.transactions(this.#context.config.utility.max_proposed_transactions);
+  }
+
   /** Leaves room for what persistence adds to the header. */
   #limits(terms: ProposalTerms, rules: LedgerRules): BlockLimits {
     const empty = draftHeader(terms, new Uint8Array(HASH_BYTES), new Uint8Array(HASH_BYTES), rules);
@@ -233,7 +237,7 @@ export class BlockExecutor {
     return {
       bytes: rules.maxBlockBytes - encodeHeader(empty).length - STATE_HASHES_BYTES,
       overheadBytes: TRANSACTION_OVERHEAD_BYTES,
-      transactions: this.#room.transactions(this.#context.config.utility.max_proposed_transactions),
+      transactions: this.#maxTransactions,
       claims: Math.max(0, ...sessions.map(({ claimsPerBlock }) => claimsPerBlock)),
       proofs: Math.max(0, ...sessions.map(({ proofsPerBlock }) => proofsPerBlock)),
       reports: Math.max(0, ...sessions.map(({ reportsPerBlock }) => reportsPerBlock)),
@@ -295,7 +299,7 @@ export class BlockExecutor {
   ) {
     const block = { header, body: batch.transactions.bytes, ...outcome, isDecided };
     const staged = await this.#persistence.ask('stage', block, { trace });
-    this.#keeper.staged(staged.blockHash, batch);
+    this.#keeper.staged(staged.blockHash, batch, this.#maxTransactions);
     return staged;
   }
 }

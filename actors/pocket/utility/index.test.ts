@@ -513,21 +513,6 @@ test('a missed commit is detected when persistence recovers', async () => {
   await w.host.stop();
 });
 
-test('accepted transactions are rebroadcast when validators connect', async () => {
-  const w = await world();
-  const tx = send(alice, carol.address, 1n, 'a');
-  await w.submit(tx);
-  w.gossiped.length = 0;
-  w.emitConnected(1);
-  w.emitConnected(2);
-  await w.host.advance(3_000);
-  assert.deepEqual(w.gossiped, [hashOf(tx)]);
-  w.emitConnected(1);
-  await w.host.advance(3_000);
-  assert.equal(w.gossiped.length, 1);
-  await w.host.stop();
-});
-
 test('evidence is admitted once per offence, journaled, gossiped, and placed first in a block', async () => {
   const genesis = genesisText([leader, bob], [[alice, 10n ** 9n]]);
   const w = await world({ max_transactions: 1 }, genesis);

@@ -42,7 +42,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
       new BlockExecutor(context, persistence, rules, keeper, verifier, gossip, metrics);
     const blocks = executorFor(context.peer(persistenceProtocol));
     const intake: Intake = new Intake(context, keeper, admitter, gossip, blocks);
-    const regossip = new Regossip(context.clock, keeper.mempool, admitter);
+    const regossip = new Regossip(context.clock, keeper, admitter, metrics);
     return {
       tell: {},
       ask: {
@@ -70,23 +70,26 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
           return { transactions, total: mempool.size };
         },
         load: () => ({ transactions: keeper.mempool.size, bytes: keeper.mempool.bytes }),
+        delivery: () => keeper.delivery.status,
       },
       on: {
         ...listen(persistenceProtocol, {
           committed: (event) => {
             if (keeper.committed(event)) intake.reconcile();
             else intake.wake();
+            regossip.sendDue();
           },
         }),
         ...listen(p2pProtocol, {
           transactions: (event) => gossip.receive(event),
-          connected: ({ validators }) => regossip.connected(validators),
+          connected: ({ addresses }) => regossip.onPeersChanged(addresses),
         }),
       },
       parallel: { bulk: PARALLEL_BULK },
       ready: () => {
         // Consensus may still have the mempool size from before the restart.
         if (context.incarnation > 1) keeper.announce(true);
+        keeper.delivery.start();
         intake.reconcile();
       },
       rebound: (peer) => {
@@ -97,6 +100,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
         intake.stop();
         gossip.stop();
         regossip.stop();
+        keeper.delivery.stop();
         await keeper.journal.close();
         await verifier.stop();
       },

@@ -1,6 +1,7 @@
 import type { Context } from '../../../runtime/actor/actor.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { MessageOf } from '../../../runtime/messaging/protocol.ts';
+import { RateLimiter } from '../../../runtime/rate-limiter.ts';
 import { ABSENT } from '../../../wasm/key-table.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { viewOf } from '../../../wasm/slices.ts';
@@ -19,11 +20,13 @@ import { dropOutdated, type TipView } from './core/mempool/admission.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
 import { GossipQueue } from './core/mempool/gossip-queue.ts';
 import { type Dropped, Mempool } from './core/mempool/mempool.ts';
+import type { BlockLoad } from './core/mempool/offer-schedule.ts';
 import { feeOf, type LedgerRules, rulesAt, transferFee } from './core/rules.ts';
 import { type FilledSlots, hasSlot, isSuperseded, slotsFilledBy } from './core/slots.ts';
+import { DeliveryMonitor } from './delivery-monitor.ts';
 import { MempoolJournal } from './journal/journal.ts';
 import type { UtilityMetrics } from './metrics.ts';
-import type { UtilityProtocol } from './protocol.ts';
+import type { DropReason, UtilityProtocol } from './protocol.ts';
 import { readTip } from './read-tip.ts';
 
 export type UtilityContext = Context<UtilityProtocol, UtilityStart>;
@@ -35,6 +38,11 @@ const RECONCILE_PAGE = 4_000;
 const MAX_READS = 8;
 /** Staged blocks whose slots are remembered until they are committed. Committing a forgotten one costs a reconciliation. */
 const REMEMBERED_BLOCKS = 64;
+/** A node is catching up while it commits blocks more than twice as fast as a chain produces them, apart from a burst. */
+const LIVE_SPEED = 2;
+const LIVE_BURST_BLOCKS = 8;
+/** It has caught up when that has not happened for this long. */
+const CAUGHT_UP_MS = 2_000;
 /** Finds one transaction that is worth an early block. Claims, reports and proofs are not: their windows are counted in blocks. */
 const ONE_URGENT: BlockLimits = {
   bytes: Number.POSITIVE_INFINITY,
@@ -51,11 +59,14 @@ export class MempoolSync {
   readonly mempool: Mempool;
   readonly journal: MempoolJournal;
   readonly gossip: GossipQueue;
+  readonly delivery: DeliveryMonitor;
   readonly #context: UtilityContext;
   readonly #genesisRules: LedgerRules;
   readonly #metrics: UtilityMetrics;
   /** By hex block hash. */
-  readonly #stagedSlots = new LruMap<string, FilledSlots>(REMEMBERED_BLOCKS);
+  readonly #staged = new LruMap<string, { slots: FilledSlots; isFull: boolean }>(REMEMBERED_BLOCKS);
+  readonly #liveBlocks: RateLimiter;
+  #catchingUpUntilMs = 0;
   #height = 0n;
   /** The parameters in the state of `#height`. */
   #params: Params;
@@ -71,6 +82,18 @@ export class MempoolSync {
     this.mempool = new Mempool(context.config.utility, rules.networkId);
     this.gossip = new GossipQueue(rules.networkId);
     this.journal = new MempoolJournal(context, this.mempool);
+    const { clock, log } = context;
+    const { blockInterval_ms, emptyBlockInterval_ms: emptyBlockIntervalMs } = context.config.genesis;
+    this.delivery = new DeliveryMonitor({ clock, log, metrics, mempool: this.mempool, emptyBlockIntervalMs });
+    this.#liveBlocks = new RateLimiter(
+      { perSecond: (LIVE_SPEED * 1_000) / blockInterval_ms, burst: LIVE_BURST_BLOCKS },
+      1,
+    );
+  }
+
+  /** Judged by the rate of blocks and not by their timestamps, so it also holds with a wrong clock. */
+  get isCatchingUp(): boolean {
+    return this.#context.clock.monotonicMs() < this.#catchingUpUntilMs;
   }
 
   /** The first height that can include a newly admitted transaction. */
@@ -83,9 +106,12 @@ export class MempoolSync {
     return this.#rules;
   }
 
-  /** Records the slots that a block will fill if it is committed. */
-  staged(blockHash: Uint8Array, batch: TransactionBatch): void {
-    this.#stagedSlots.set(toHex(blockHash), slotsFilledBy(batch.decodeOthers()));
+  /** Records the slots that a block will fill if it is committed, and whether it is full. @param maxTransactions what this node would propose */
+  staged(blockHash: Uint8Array, batch: TransactionBatch, maxTransactions: number): void {
+    // The proposer's own limit is unknown, so half counts as full.
+    const isFull =
+      2 * batch.count >= maxTransactions || 2 * batch.transactions.bytes.length >= this.#rules.maxBlockBytes;
+    this.#staged.set(toHex(blockHash), { slots: slotsFilledBy(batch.decodeOthers()), isFull });
   }
 
   /** Applies a committed block to the mempool. Returns true if the event was not enough and the mempool must be reconciled. */
@@ -96,8 +122,9 @@ export class MempoolSync {
     for (let index = 0; index < replayKeys.length / HASH_BYTES; index++)
       this.mempool.removeCommitted(replayKeys, index);
     this.gossip.committed(event.hashes);
-    const filled = this.#stagedSlots.get(toHex(event.blockHash));
-    if (filled !== undefined) this.#left('superseded', this.mempool.dropFilled(filled));
+    const staged = this.#staged.get(toHex(event.blockHash));
+    if (staged !== undefined) this.#left('superseded', this.mempool.dropFilled(staged.slots));
+    this.#countBlock(replayKeys.length === 0 ? 'empty' : staged?.isFull ? 'full' : 'has_room');
     this.#moveTo(event.height, event.params === null ? this.#params : new Map(event.params));
     const amounts = viewOf(balances);
     for (let at = 0; at < balances.length; at += BALANCE_BYTES)
@@ -107,7 +134,7 @@ export class MempoolSync {
     // A vote that was in the future when it was admitted may have turned out to be true.
     this.recheck(this.mempool.falseVotesUpTo(event.height));
     this.announce();
-    return missed || (filled === undefined && this.mempool.hasSlotted);
+    return missed || (staged === undefined && this.mempool.hasSlotted);
   }
 
   /** Checks the whole mempool against the tip. Used when events may have been lost. */
@@ -187,6 +214,13 @@ export class MempoolSync {
     this.#context.emit('mempool', isEmpty ? { transactions: 0, bytes: 0 } : { transactions: size + deferred, bytes });
   }
 
+  #countBlock(load: BlockLoad): void {
+    const nowMs = this.#context.clock.monotonicMs();
+    if (!this.#liveBlocks.take('', 1, nowMs)) this.#catchingUpUntilMs = nowMs + CAUGHT_UP_MS;
+    this.mempool.offers.onBlock(load, !this.isCatchingUp);
+    this.delivery.onBlock();
+  }
+
   #moveTo(height: bigint, params: Params): void {
     const isChanged = params !== this.#params;
     this.#height = height;
@@ -203,10 +237,11 @@ export class MempoolSync {
     this.#left('unpayable', dropped);
   }
 
-  #left(reason: string, { count, journaled }: Dropped): void {
+  #left(reason: DropReason, { count, journaled }: Dropped): void {
     if (count === 0) return;
     this.#metrics.dropped.inc({ reason }, count);
     this.#context.log.info({ reason, transactions: count }, 'dropped transactions from the mempool');
     this.journal.forget(journaled);
+    this.delivery.onDropped(reason, journaled);
   }
 }

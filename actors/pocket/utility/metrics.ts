@@ -24,6 +24,17 @@ export function utilityMetrics(registry: Registry) {
       labelNames: ['reason'],
       registers,
     }),
+    acceptedDropped: new Counter({
+      name: 'potoroo_mempool_accepted_dropped_total',
+      help: 'Transactions that this node accepted from clients and dropped without their being committed, by reason (expired, unpayable, unfunded, superseded, outdated)',
+      labelNames: ['reason'],
+      registers,
+    }),
+    overdue: new Gauge({
+      name: 'potoroo_mempool_overdue_transactions',
+      help: 'Transactions that this node accepted from clients and that have been pending for over a minute, or ten empty block intervals if that is longer',
+      registers,
+    }),
     admissions: new Counter({
       name: 'potoroo_utility_admissions_total',
       help: 'Transactions checked for admission, by source (submit, gossip, journal) and result code; 0 is accepted',
@@ -43,6 +54,11 @@ export function utilityMetrics(registry: Registry) {
     gossipOut: new Counter({
       name: 'potoroo_utility_gossip_out_transactions_total',
       help: 'Transactions sent to p2p for gossip',
+      registers,
+    }),
+    regossiped: new Counter({
+      name: 'potoroo_utility_regossiped_transactions_total',
+      help: 'Pending transactions sent to p2p again, because blocks with room left them out or a peer connected',
       registers,
     }),
     gossipDropped: new Counter({

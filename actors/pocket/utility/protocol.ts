@@ -41,6 +41,21 @@ export interface PendingTransaction {
   bytes: Uint8Array;
 }
 
+/** Why a transaction leaves the mempool without being committed. */
+export const DROP_REASONS = ['expired', 'unpayable', 'unfunded', 'superseded', 'outdated'] as const;
+export type DropReason = (typeof DROP_REASONS)[number];
+
+/** Why accepted transactions stay pending. With `not_proposed`, blocks have room for them. */
+export type PendingCause = 'unfunded' | 'no_blocks' | 'blocks_full' | 'not_proposed';
+
+/** The transactions that this node has accepted from clients, as far as they need attention. */
+export interface DeliveryStatus {
+  /** Those that have been pending for more than `seconds`. Null if there are none. */
+  overdue: { transactions: number; seconds: number; cause: PendingCause } | null;
+  /** The number that were dropped recently, by reason. */
+  dropped: [DropReason, number][];
+}
+
 /**
  * The ledger and the mempool. A transaction that gets code 0 is durable: it survives a crash of this actor or of the
  * node. If a request fails, the caller submits the same bytes again.
@@ -97,6 +112,7 @@ export const utilityProtocol = defineProtocol('utility', {
     ),
     /** The size of the mempool. */
     load: question<object, { transactions: number; bytes: number }>('control', 1_000, [], ['transactions', 'bytes']),
+    delivery: question<object, DeliveryStatus>('control', 1_000, [], ['overdue', 'dropped']),
   },
   emit: {
     /** Emitted when the mempool becomes empty or non-empty, and when consensus restarts. */
@@ -105,6 +121,7 @@ export const utilityProtocol = defineProtocol('utility', {
   records: [
     ['index', 'code', 'message'],
     ['hash', 'bytes'],
+    ['transactions', 'seconds', 'cause'],
   ],
 });
 export type UtilityProtocol = typeof utilityProtocol;

@@ -1,45 +1,76 @@
 import type { Clock } from '../../../runtime/clock.ts';
+import { toHex } from '../chain/encoding/hex.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
-import type { Mempool } from './core/mempool/mempool.ts';
+import type { Entry } from './core/mempool/entry-store.ts';
+import type { MempoolSync } from './mempool-sync.ts';
+import type { UtilityMetrics } from './metrics.ts';
 
-/** Time for the gossip mesh to form, and for more peers to connect. */
+/** Time for gossip with a new peer to start, and for more peers to connect. */
 const SETTLE_MS = 2_000;
-/** A few blocks' worth, about half a megabyte. The rest reach other nodes in this node's proposals. */
-const MAX_SENT = 2_000;
+/** Anyone can connect, so connections cause at most one repeat in this time. */
+const CONNECT_INTERVAL_MS = 15_000;
+/** A backlog is sent in steps: at most a megabyte a second, a quarter of what peers accept. */
+const STEP_MS = 500;
+const STEP_BYTES = 512 * 1024;
 
 /**
- * Gossip that is sent while no peer is connected is lost. When a validator connects, the oldest journaled transactions
- * are sent again. Peers ignore those that they already have.
+ * Gossips pending transactions again when `OfferSchedule` says so. Every node does that for its whole mempool, so a
+ * transaction continues from the last node that it has reached. A node forwards only what it newly admits, so a repeat
+ * ends at the peers that have the transaction, and no peer can make another one repeat anything.
  */
 export class Regossip {
   readonly #clock: Clock;
-  readonly #mempool: Mempool;
+  readonly #keeper: MempoolSync;
   readonly #admitter: BatchAdmitter;
-  #validators = 0;
-  #cancel: (() => void) | null = null;
+  readonly #metrics: UtilityMetrics;
+  /** Hex addresses. */
+  #peers: ReadonlySet<string> = new Set();
+  #nextConnectMs = 0;
+  #cancelConnect: (() => void) | null = null;
+  #cancelPause: (() => void) | null = null;
 
-  constructor(clock: Clock, mempool: Mempool, admitter: BatchAdmitter) {
+  constructor(clock: Clock, keeper: MempoolSync, admitter: BatchAdmitter, metrics: UtilityMetrics) {
     this.#clock = clock;
-    this.#mempool = mempool;
+    this.#keeper = keeper;
     this.#admitter = admitter;
+    this.#metrics = metrics;
   }
 
-  /** Call when the number of connected validators changes. */
-  connected(validators: number): void {
-    const more = validators > this.#validators;
-    this.#validators = validators;
-    if (!more || this.#cancel !== null) return;
-    this.#cancel = this.#clock.after(SETTLE_MS, () => {
-      this.#cancel = null;
-      this.#send();
+  onPeersChanged(addresses: readonly Uint8Array[]): void {
+    const before = this.#peers;
+    this.#peers = new Set(addresses.map(toHex));
+    if (this.#cancelConnect !== null || [...this.#peers].every((address) => before.has(address))) return;
+    const delayMs = Math.max(SETTLE_MS, this.#nextConnectMs - this.#clock.monotonicMs());
+    this.#cancelConnect = this.#clock.after(delayMs, () => {
+      this.#cancelConnect = null;
+      this.#nextConnectMs = this.#clock.monotonicMs() + CONNECT_INTERVAL_MS;
+      this.#keeper.mempool.offers.onPeerConnected();
+      this.sendDue();
+    });
+  }
+
+  /** Call after each block. */
+  sendDue(): void {
+    if (this.#cancelPause !== null || this.#keeper.isCatchingUp) return;
+    const { mempool } = this.#keeper;
+    const due = mempool.dueForOffer();
+    if (due.length === 0) return;
+    let bytes = 0;
+    const fits = (entry: Entry): boolean => {
+      const hasRoom = bytes < STEP_BYTES;
+      bytes += mempool.store.lengthOf(entry);
+      return hasRoom;
+    };
+    const entries = mempool.offers.offer(due, fits);
+    if (this.#admitter.gossip(mempool.store.toList(entries))) this.#metrics.regossiped.inc(entries.length);
+    this.#cancelPause = this.#clock.after(STEP_MS, () => {
+      this.#cancelPause = null;
+      this.sendDue();
     });
   }
 
   stop(): void {
-    this.#cancel?.();
-  }
-
-  #send(): void {
-    this.#admitter.gossip(this.#mempool.journaled(MAX_SENT));
+    this.#cancelConnect?.();
+    this.#cancelPause?.();
   }
 }

@@ -210,7 +210,7 @@ export class World {
   /** What consensus heard of the mempool. */
   readonly heard: number[] = [];
   emitGossip: (transactions: Uint8Array[], peerId?: string) => void = () => undefined;
-  emitConnected: (validators: number) => void = () => undefined;
+  emitConnected: (...addresses: Uint8Array[]) => void = () => undefined;
   #utility: Peer<UtilityProtocol> | undefined;
   #persistence: Peer<typeof persistenceProtocol> | undefined;
 
@@ -309,7 +309,7 @@ export class World {
             peerId: peerId ?? 'validator',
             isForwarded: peerId === undefined,
           });
-        this.emitConnected = (validators) => context.emit('connected', { validators, addresses: [] });
+        this.emitConnected = (...addresses) => context.emit('connected', { validators: 0, addresses });
         return {
           tell: {
             broadcast: () => undefined,

@@ -212,10 +212,10 @@ test('a transaction that is too large for any proposal does not hold up the queu
   assert.deepEqual(mempool.candidates(limitsOf(small.bytes.length, 9, 0)), [small]);
 });
 
-test('gossiped transactions do not count against the rebroadcast limit', () => {
+test('gossiped transactions are not among the journaled ones', () => {
   const mempool = new TestMempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
   for (const nonce of [0, 1, 2, 3, 4]) mempool.add(tx(0, nonce), 1n, 100n, nonce >= 2);
-  assert.deepEqual(mempool.real.journaled(2), joinByteList([tx(0, 2).bytes, tx(0, 3).bytes]));
+  assert.deepEqual(mempool.real.journaled(), joinByteList([2, 3, 4].map((nonce) => tx(0, nonce).bytes)));
 });
 
 test('pending evidence is limited per offender', () => {

@@ -11,6 +11,7 @@ import { type BlockLimits, BlockSpace } from '../block-space.ts';
 import { getFalseVote, ibcBytesOf, type PreparedTransaction } from '../prepared-transaction.ts';
 import { type FilledSlots, hasSlot } from '../slots.ts';
 import { type Entry, EntryStore } from './entry-store.ts';
+import { OfferSchedule } from './offer-schedule.ts';
 import { PendingVouchers } from './pending-vouchers.ts';
 import { type Sender, Senders } from './senders.ts';
 import { SlotIndex, senderLimit } from './slot-index.ts';
@@ -41,6 +42,7 @@ export interface Dropped {
 
 /** Accepted transactions in order of arrival, with the accounting of their senders. It has no clock and does no I/O. */
 export class Mempool {
+  readonly offers = new OfferSchedule();
   readonly #limits: MempoolLimits;
   readonly #store: EntryStore;
   readonly #senders = new Senders();
@@ -98,9 +100,29 @@ export class Mempool {
     this.#isJournaled[entry] = 1;
   }
 
-  /** The oldest transactions in this node's journal. */
-  journaled(limit = Number.POSITIVE_INFINITY): ByteList {
-    return this.#store.toList(this.#filter((entry) => this.isJournaled(entry)).slice(0, limit));
+  /** The transactions in this node's journal, oldest first. */
+  journaled(): ByteList {
+    return this.#store.toList(this.#filter((entry) => this.isJournaled(entry)));
+  }
+
+  /** The journaled entries that remain of the first `arrivals` transactions. */
+  journaledAmongFirst(arrivals: number): { funded: Entry[]; unfunded: Entry[] } {
+    const funded: Entry[] = [];
+    const unfunded: Entry[] = [];
+    const left = new Map<Sender, bigint>();
+    for (let entry = this.#store.oldest; entry !== ABSENT; entry = this.#store.after(entry)) {
+      if (this.offers.arrivalOf(entry) >= arrivals) break;
+      const list = this.#isFunded(left, entry) ? funded : unfunded;
+      if (this.isJournaled(entry)) list.push(entry);
+    }
+    return { funded, unfunded };
+  }
+
+  /** The entries to gossip again. Peers would refuse an unfunded one. */
+  dueForOffer(): Entry[] {
+    if (!this.offers.mayBeDue(this.#store.oldest)) return [];
+    const left = new Map<Sender, bigint>();
+    return this.#filter((entry) => this.#isFunded(left, entry) && this.offers.isDue(entry));
   }
 
   /** Entries from a position on, oldest first. */
@@ -160,6 +182,7 @@ export class Mempool {
     this.#senderOf[entry] = sender;
     this.#lastHeights[entry] = lastHeight;
     this.#isJournaled[entry] = 0;
+    this.offers.onAdded(entry, other);
     setAmount(this.#costs, entry * AMOUNT_BYTES, cost);
     return entry;
   }
@@ -167,7 +190,9 @@ export class Mempool {
   /** Removes a committed transaction, even if the block has it with a different signature. */
   removeCommitted(replayKeys: HashList, index: number): void {
     const entry = this.#store.find(replayKeys, index);
-    if (entry !== ABSENT) this.#remove(entry);
+    if (entry === ABSENT) return;
+    this.offers.onCommitted(entry);
+    this.#remove(entry);
   }
 
   drop(entries: readonly Entry[]): Dropped {
@@ -339,6 +364,7 @@ export class Mempool {
     this.#costs = viewOf(fitted(new Uint8Array(this.#costs.buffer), capacity * AMOUNT_BYTES));
     this.#lastHeights = fitted(this.#lastHeights, capacity);
     this.#isJournaled = fitted(this.#isJournaled, capacity);
+    this.offers.grow(capacity);
   }
 }
 
