@@ -23,7 +23,9 @@ export interface ConsensusMetrics {
   readonly sent: Counter<'how'>;
   readonly dropped: Counter<'reason'>;
   readonly unsent: Counter;
-  readonly rejected: Counter<'reason'>;
+  readonly rejected: Counter<'reason' | 'proposer'>;
+  readonly clockOffsetSeconds: Gauge;
+  readonly clockWrong: Gauge;
   readonly equivocations: Counter;
   readonly ownKey: Counter;
   readonly signs: Gauge;
@@ -113,9 +115,15 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
     unsent: counter('messages_unsent', 'Messages dropped because the p2p actor was overloaded. They are resent'),
     rejected: counter(
       'proposals_rejected',
-      'Invalid proposals, by reason. time_ahead and time_behind mean that a clock is wrong',
+      'Invalid proposals, by reason and proposer address (other after the first 100). time_ahead and time_behind mean that a clock is wrong',
       'reason',
+      'proposer',
     ),
+    clockOffsetSeconds: gauge(
+      'clock_offset_seconds',
+      "How far this machine's clock is ahead of the timestamps of recent blocks, including their travel time. Negative if it is behind",
+    ),
+    clockWrong: gauge('clock_wrong', '1 while that offset is steadily beyond consensus.max_clock_drift_ms'),
     equivocations: counter(
       'equivocations',
       'Double-signing validators detected, counted once per height. Each is faulty or is running twice',

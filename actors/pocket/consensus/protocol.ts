@@ -20,6 +20,8 @@ export interface ConsensusState {
   stalledSeconds: number;
   /** Seconds without an authenticated peer, if that has lasted too long and other validators exist. Otherwise 0. */
   aloneSeconds: number;
+  /** How far a wrong local clock is ahead of the proposers' clocks. Negative if it is behind, and 0 if it is right. */
+  clockErrorMs: number;
 }
 
 /** The progress of catching up with the network. */
@@ -69,6 +71,7 @@ export const consensusProtocol = defineProtocol('consensus', {
         'signer',
         'stalledSeconds',
         'aloneSeconds',
+        'clockErrorMs',
       ],
     ),
     /** Starts the next view in manual mode. Fails with NOT_MANUAL in automatic mode. */

@@ -2,6 +2,7 @@ import type { Header } from '../../chain/blocks/block.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import type { ShownHeader, SignRequest } from '../../signer/protocol.ts';
+import type { BlockTimestamp } from './clock-estimator.ts';
 import type { TimerName } from './input.ts';
 import type { VerifiedQc } from './rules.ts';
 
@@ -77,6 +78,7 @@ export type CoreEvent =
   | { fact: 'step'; step: number }
   | { fact: 'timeout'; height: bigint; round: number; timeout_ms: number }
   | { fact: 'committed'; height: bigint; round: number; blockHash: string; synced: boolean }
+  | ({ fact: 'timestamp' } & BlockTimestamp)
   | { fact: 'drop'; reason: string }
   | { fact: 'rejected'; reason: string; leader: string; height: bigint; round: number }
   /** Another process is signing with this validator's key. */

@@ -27,6 +27,7 @@ export class HealthMonitor {
     const { clock, config } = this.#context;
     this.#cancelStallCheck = clock.after(STALL_CHECK_MS, () => {
       if (!config.consensus.manual) this.#reporter.reportStall(config.genesis.emptyBlockInterval_ms);
+      this.#reporter.clockMonitor.check();
       this.start();
     });
   }
@@ -61,6 +62,7 @@ export class HealthMonitor {
       // In manual mode, blocks are produced on demand.
       stalledSeconds: manual ? 0 : this.#reporter.stalledSeconds(settings.emptyBlockIntervalMs),
       aloneSeconds: isOnlyValidator ? 0 : this.#reporter.aloneSeconds,
+      clockErrorMs: this.#reporter.clockMonitor.check(),
     };
   }
 }

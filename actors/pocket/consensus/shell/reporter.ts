@@ -5,6 +5,7 @@ import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
 import type { CoreEvent, SyncPhase } from '../core/effect.ts';
 import { CONSENSUS_ERRORS } from '../errors.ts';
 import type { ConsensusMetrics } from '../metrics.ts';
+import { ClockMonitor } from './clock-monitor.ts';
 
 /** The names of the steps in metrics and traces, by step number. */
 export const PHASES = ['', 'newround', 'prepare', 'precommit', 'commit', 'decide'];
@@ -37,13 +38,21 @@ function isPersistent(code: string): boolean {
   return code === 'SIGN_BELOW_FLOOR' || code.startsWith('SIGNER_');
 }
 
+/** The metric label of an address. Only the first MAX_COUNTED_PEERS get their own. */
+function toLabel(counted: Set<string>, address: string): string {
+  if (counted.size < MAX_COUNTED_PEERS) counted.add(address);
+  return counted.has(address) ? address : OTHER_PEERS;
+}
+
 /** Turns the events of the core into metrics and log lines. */
 export class Reporter {
   readonly metrics: ConsensusMetrics;
+  readonly clockMonitor: ClockMonitor;
   readonly #log: Logger;
   readonly #clock: Clock;
   readonly #reminders = new RateLimiter(REMINDERS, MAX_REMINDERS);
   readonly #countedPeers = new Set<string>();
+  readonly #countedProposers = new Set<string>();
   #phase: { step: number; sinceNs: bigint } | null = null;
   /** When the last block was committed, or when this actor started. */
   #blockNs: bigint;
@@ -56,6 +65,7 @@ export class Reporter {
 
   constructor(metrics: ConsensusMetrics, log: Logger, clock: Clock) {
     this.metrics = metrics;
+    this.clockMonitor = new ClockMonitor(metrics, log, clock);
     this.#log = log;
     this.#clock = clock;
     this.#blockNs = clock.monotonicNs();
@@ -153,6 +163,8 @@ export class Reporter {
         if (!fact.synced) this.#goesOn();
         metrics.blocks.inc({ how: fact.synced ? 'sync' : 'vote' });
         return this.#log.debug(fact, 'block decided and committed');
+      case 'timestamp':
+        return this.clockMonitor.observe(fact);
       case 'drop':
         return metrics.dropped.inc({ reason: fact.reason });
       case 'timeout':
@@ -207,7 +219,7 @@ export class Reporter {
       const left = fact.eta_s === null ? 'remaining time unknown' : `${fact.eta_s} s remaining`;
       this.#log.info(fact, `syncing: ${fact.height} of ${fact.target}, ${fact.rate_blocks_per_s} blocks/s, ${left}`);
     } else if (fact.fact === 'fetched') {
-      const peer = this.#counted(fact.address);
+      const peer = toLabel(this.#countedPeers, fact.address);
       metrics.syncRequests.inc({ peer, outcome: fact.outcome });
       metrics.syncBlocks.inc({ peer }, fact.blocks);
     } else {
@@ -220,12 +232,6 @@ export class Reporter {
     const code = 'SYNC_BLOCKS_PRUNED';
     if (!this.#mayRemind(code)) return;
     this.#log.error({ code, height, earliest }, `cannot sync block ${height}: ${CONSENSUS_ERRORS[code]}`);
-  }
-
-  /** The metric label of a peer. Only the first MAX_COUNTED_PEERS peers get their own. */
-  #counted(address: string): string {
-    if (this.#countedPeers.size < MAX_COUNTED_PEERS) this.#countedPeers.add(address);
-    return this.#countedPeers.has(address) ? address : OTHER_PEERS;
   }
 
   #trouble(
@@ -246,7 +252,7 @@ export class Reporter {
   ) {
     const { metrics } = this;
     if (fact.fact === 'rejected') {
-      metrics.rejected.inc({ reason: fact.reason });
+      metrics.rejected.inc({ reason: fact.reason, proposer: toLabel(this.#countedProposers, fact.leader) });
       this.#log.warn(fact, 'proposal rejected');
     } else if (fact.fact === 'equivocation') {
       metrics.equivocations.inc();

@@ -4,6 +4,7 @@ import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { addBlock } from '../commit/blocks.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { type Proposal, type State, wallClockMs } from '../state.ts';
+import { reportProposedTimestamp } from '../timestamps.ts';
 import { isEarlierPrepareQc, isRoundJustified, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
 
 const NONE = new Uint8Array();
@@ -59,6 +60,12 @@ function validateNewBlock(
   if (!equalBytes(header.quorumCertificate, justify?.bytes ?? NONE)) return 'parent_qc_differs';
   if (!equalBytes(header.proposerAddress, leader)) return 'wrong_proposer';
   if (header.timestamp_ms <= s.tip.timestamp_ms) return 'time_not_after_parent';
+  const refusal = compareWithClock(s, header);
+  reportProposedTimestamp(s, header, refusal !== null);
+  return refusal;
+}
+
+function compareWithClock(s: State, header: Header): RejectionReason | null {
   if (header.timestamp_ms > BigInt(wallClockMs(s) + s.settings.maxClockDriftMs)) return 'time_ahead';
   if (s.tip.hasIbc && header.timestamp_ms < wallClockMs(s) - MAX_TIME_BEHIND_MS) return 'time_behind';
   return null;
