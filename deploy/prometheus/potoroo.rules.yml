@@ -81,12 +81,38 @@ groups:
           summary: "Another process signs with the validator key of {{ $labels.instance }}: stop one of them"
           page: docs/operate/signer.md#moving-a-validator
 
-      - alert: PotorooProposalsFromTheFuture
-        expr: sum by (instance) (increase(potoroo_consensus_proposals_rejected_total{reason="time_ahead"}[10m])) > 1
+      - alert: PotorooClockWrong
+        expr: potoroo_consensus_clock_offset_seconds and on (instance) potoroo_consensus_clock_wrong == 1
+        for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} rejects proposals with future timestamps: check its clock"
-          page: docs/operate/troubleshooting.md#no-new-blocks
+          summary: 'The clock of {{ $labels.instance }} is off by {{ $value | printf "%+.1f" }} s: check NTP'
+          page: docs/operate/troubleshooting.md#the-clock-is-wrong
+
+      # A node whose own clock was behind rejected every proposer. The alert above reports that.
+      - alert: PotorooProposalsFromTheFuture
+        expr: >-
+          sum by (instance, proposer) (increase(potoroo_consensus_proposals_rejected_total{reason="time_ahead"}[10m])) > 1
+          unless on (instance) max_over_time(potoroo_consensus_clock_wrong[10m]) == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} rejects proposals of validator {{ $labels.proposer }}, whose clock is ahead"
+          page: docs/operate/troubleshooting.md#the-clock-is-wrong
+
+      - alert: PotorooTransactionsPending
+        expr: potoroo_mempool_overdue_transactions > 0 unless on (instance) potoroo_consensus_syncing == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} transactions that {{ $labels.instance }} accepted are not committed: potoroo status shows the cause"
+          page: docs/operate/troubleshooting.md#transactions-are-not-committed
+
+      - alert: PotorooTransactionsDropped
+        expr: sum by (instance, reason) (increase(potoroo_mempool_accepted_dropped_total{reason!="superseded"}[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} dropped transactions that it had accepted: {{ $labels.reason }}"
+          page: docs/operate/troubleshooting.md#transactions-are-not-committed
 
       - alert: PotorooActorRestarts
         expr: sum by (instance, actor) (increase(potoroo_actor_restarts_total{reason!="ORDERED"}[10m])) > 3

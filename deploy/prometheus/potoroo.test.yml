@@ -122,6 +122,66 @@ tests:
           - { labels: '{alertname="PotorooProposalsFromTheFuture"}', value: 1 }
           - { labels: '{alertname="PotorooSubscribersCutOff"}', value: 1 }
 
+  - name: a wrong clock is reported on its own node, and the other nodes name the proposer
+    interval: 1m
+    input_series:
+      - series: potoroo_consensus_clock_offset_seconds{instance="slow", actor="consensus"}
+        values: -30x10 0x10
+      - series: potoroo_consensus_clock_wrong{instance="slow", actor="consensus"}
+        values: 1x10 0x10
+      - series: potoroo_consensus_proposals_rejected_total{instance="slow", actor="consensus", reason="time_ahead", proposer="aa"}
+        values: 1+5x10 51x10
+      - series: potoroo_consensus_clock_offset_seconds{instance="right", actor="consensus"}
+        values: 0.2x21
+      - series: potoroo_consensus_clock_wrong{instance="right", actor="consensus"}
+        values: 0x21
+      - series: potoroo_consensus_proposals_rejected_total{instance="right", actor="consensus", reason="time_ahead", proposer="ff"}
+        values: 1+5x21
+    alert_rule_test:
+      - alertname: PotorooClockWrong
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: slow, actor: consensus }
+            exp_annotations:
+              summary: "The clock of slow is off by -30.0 s: check NTP"
+              page: docs/operate/troubleshooting.md#the-clock-is-wrong
+      - alertname: PotorooClockWrong
+        eval_time: 12m
+        exp_alerts: []
+      - alertname: PotorooProposalsFromTheFuture
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: right, proposer: ff }
+            exp_annotations:
+              summary: "right rejects proposals of validator ff, whose clock is ahead"
+              page: docs/operate/troubleshooting.md#the-clock-is-wrong
+
+  - name: accepted transactions that stay pending or are dropped
+    interval: 1m
+    input_series:
+      - series: potoroo_mempool_overdue_transactions{instance="stuck", actor="utility"}
+        values: 0 90x5 0x20
+      - series: potoroo_mempool_accepted_dropped_total{instance="stuck", actor="utility", reason="expired"}
+        values: 0x6 90x20
+      - series: potoroo_mempool_accepted_dropped_total{instance="stuck", actor="utility", reason="superseded"}
+        values: 0+1x27
+      - series: potoroo_mempool_overdue_transactions{instance="syncing", actor="utility"}
+        values: 5x27
+      - series: potoroo_consensus_syncing{instance="syncing", actor="consensus"}
+        values: 1x27
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="PotorooTransactionsPending", instance="stuck"}', value: 1 }
+      - expr: count by (alertname, reason) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="PotorooTransactionsDropped", reason="expired"}', value: 1 }
+      - expr: count(ALERTS) or vector(0)
+        eval_time: 20m
+        exp_samples: [{ labels: "{}", value: 0 }]
+
   - name: standbys that lag briefly or for long
     interval: 1m
     input_series:

@@ -26,6 +26,17 @@ const ADVICE: readonly (readonly [RegExp, string, string])[] = [
     'the-validator-is-unstaking',
   ],
   [/^protocol: UPGRADE_NEEDED/, 'install a release that supports it, and restart the node', 'an-upgrade-is-needed'],
+  [/^clock: /, 'synchronize the clock of this machine with NTP', 'the-clock-is-wrong'],
+  [
+    /^transactions: PENDING/,
+    'the node keeps offering them; if blocks have room, add a peer that is closer to the validators',
+    'transactions-are-not-committed',
+  ],
+  [
+    /^transactions: DROPPED/,
+    'look up the hashes in the log, and sign again what is not committed',
+    'transactions-are-not-committed',
+  ],
   [/^consensus: NO_BLOCK_FOR/, 'check whether other nodes have newer blocks', 'no-new-blocks'],
   [/^consensus: SYNCING/, 'wait until the node has caught up', 'the-node-is-behind'],
   [
@@ -60,7 +71,7 @@ export function findRootCauses(reasons: readonly string[]): string[] {
 /** Without peers there is no quorum, and without a quorum there are no blocks. */
 function isConsequence(reason: string, reasons: readonly string[]): boolean {
   if (reason.startsWith('consensus: NO_BLOCK_FOR'))
-    return reasons.some((one) => one !== reason && !/^(validator|protocol|standby): /.test(one));
+    return reasons.some((one) => one !== reason && !/^(validator|protocol|standby|clock|transactions): /.test(one));
   return reason === 'validators: NO_QUORUM' && reasons.some((one) => one.startsWith('p2p: '));
 }
 

@@ -23,6 +23,7 @@ const WELL: ProbeResults = {
   validator: null,
   params: null,
   standbys: [],
+  delivery: null,
 };
 
 function verdict(change: Partial<ProbeResults>) {
@@ -162,6 +163,7 @@ test('every unresponsive actor is listed as a reason; without the supervisor the
     validator: null,
     params: null,
     standbys: [],
+    delivery: null,
     database: { code: 'DATABASE_UNAVAILABLE' },
     consensus: { code: 'ACTOR_RESTARTED' },
     p2p: { code: 'MAILBOX_FULL' },

@@ -4,6 +4,7 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { describeUnsupported } from '../../chain/governance/halt.ts';
 import { findUnsupported, type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import type { SyncStatus } from '../../consensus/protocol.ts';
+import type { DeliveryStatus, PendingCause } from '../../utility/protocol.ts';
 import type { HealthResponse, StandbyStatus } from './responses.ts';
 import { type OwnValidator, validatorProblem } from './validator-status.ts';
 
@@ -33,6 +34,7 @@ export interface ProbeResults {
     readonly signer: string;
     readonly stalledSeconds: number;
     readonly aloneSeconds: number;
+    readonly clockErrorMs?: number;
   }>;
   readonly p2p: ProbeResult<{ readonly peers: readonly { readonly connected: boolean }[] }>;
   readonly persistence: { readonly fault: string };
@@ -42,6 +44,8 @@ export interface ProbeResults {
   /** The parameters at the tip; null if persistence did not respond. */
   readonly params: Params | null;
   readonly standbys: readonly StandbyStatus[];
+  /** Null until utility has responded. */
+  readonly delivery: DeliveryStatus | null;
 }
 
 /** Assumed while consensus does not respond. The node may be behind, so it does not claim to be in sync. */
@@ -52,10 +56,18 @@ const SILENT = {
   signer: '',
   stalledSeconds: 0,
   aloneSeconds: 0,
+  clockErrorMs: 0,
 } as const;
 
+const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
+  unfunded: 'their senders no longer have the funds',
+  no_blocks: 'no blocks arrive',
+  blocks_full: 'blocks are full',
+  not_proposed: 'blocks have room, but no validator proposes them',
+};
+
 /** Computes node health from the probes and the supervisor's status. */
-export function computeHealth({ validator, params, standbys, ...findings }: ProbeResults): HealthResponse {
+export function computeHealth({ validator, params, standbys, delivery, ...findings }: ProbeResults): HealthResponse {
   const causes = new Map<string, string>();
   // Keep the first reason for each part: it is the most actionable.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));
@@ -68,7 +80,7 @@ export function computeHealth({ validator, params, standbys, ...findings }: Prob
     if ('code' in finding) add(part, finding.code);
   }
   if (findings.persistence.fault !== '') add('persistence', findings.persistence.fault);
-  const { syncing, sync, stalledSeconds, aloneSeconds } = consensus;
+  const { syncing, sync, stalledSeconds, aloneSeconds, clockErrorMs = 0 } = consensus;
   if (aloneSeconds > 0) add('p2p', `NO_PEERS_FOR ${aloneSeconds} s`);
   // Syncing is already reported as its own reason.
   if (stalledSeconds > 0 && !(syncing && sync.state === 'sync_mode'))
@@ -86,12 +98,15 @@ export function computeHealth({ validator, params, standbys, ...findings }: Prob
   const unusable = standbys.filter(({ state, lag_seconds }) => state === 'diverged' || lag_seconds >= STANDBY_GRACE_S);
   if (unusable.length > 0)
     add('standby', unusable.map(({ state, address }) => `${state.toUpperCase()} ${address}`).join(', '));
-  const reasons = [...causes].map(([part, cause]) => `${part}: ${cause}`);
+  if (clockErrorMs !== 0) add('clock', describeClockError(clockErrorMs));
+  // Any client can cause these, so they never make the node unready.
+  const undelivered = delivery === null ? [] : describeDelivery(delivery, syncing);
+  const reasons = [...[...causes].map(([part, cause]) => `${part}: ${cause}`), ...undelivered];
   const latest = answered(findings.database);
   return {
     live: true,
     ready: !syncing && works,
-    degraded: causes.size > 0,
+    degraded: reasons.length > 0,
     reasons: syncing && consensus !== SILENT ? [...reasons, 'consensus: SYNCING'] : reasons,
     height: latest?.height ?? -1n,
     block_time: latest ? new Date(Number(latest.timestamp_ms)).toISOString() : '',
@@ -101,6 +116,22 @@ export function computeHealth({ validator, params, standbys, ...findings }: Prob
     ...(params && { protocol_version: protocolVersion(params), params_hash: hashParams(params) }),
     ...(standbys.length > 0 && { standbys: [...standbys] }),
   };
+}
+
+function describeClockError(errorMs: number): string {
+  return `${errorMs > 0 ? 'AHEAD' : 'BEHIND'}_BY ${(Math.abs(errorMs) / 1_000).toFixed(1)} s`;
+}
+
+/** A node that is syncing cannot know whether its transactions are committed. */
+function describeDelivery({ overdue, dropped }: DeliveryStatus, syncing: boolean): string[] {
+  const reasons: string[] = [];
+  if (overdue !== null && !syncing) {
+    const { transactions, seconds, cause } = overdue;
+    reasons.push(`transactions: PENDING ${transactions} for over ${seconds} s: ${PENDING_CAUSES[cause]}`);
+  }
+  if (dropped.length > 0)
+    reasons.push(`transactions: DROPPED ${dropped.map(([reason, count]) => `${count} ${reason}`).join(', ')}`);
+  return reasons;
 }
 
 function hashParams(params: Params): string {

@@ -66,7 +66,7 @@ export const healthResponse = z
     degraded: z
       .boolean()
       .describe(
-        'True if an actor is down or unresponsive, too few validators are connected, the validator cannot sign, no blocks are committed, a database standby is unusable, or an upgrade is needed.',
+        'True if an actor is down or unresponsive, too few validators are connected, the validator cannot sign, no blocks are committed, a database standby is unusable, the clock is wrong, accepted transactions are not committed, or an upgrade is needed.',
       ),
     reasons: z
       .array(z.string())

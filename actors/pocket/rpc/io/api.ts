@@ -70,6 +70,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
     consensus,
     p2p,
     persistence,
+    utility,
     supervisor,
     queries: read,
     database: parts.database,

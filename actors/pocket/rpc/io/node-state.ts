@@ -5,6 +5,7 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { ConsensusProtocol, ConsensusState } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import type { DeliveryStatus, UtilityProtocol } from '../../utility/protocol.ts';
 import { cached } from '../core/cached.ts';
 import { computeHealth, type ProbeResult } from '../core/health.ts';
 import type { HealthResponse } from '../core/responses.ts';
@@ -19,12 +20,15 @@ const HEALTH_CACHE_MS = 250;
 const STATE_CACHE_MS = 50;
 /** An actor that does not respond to a probe within this time is unhealthy. */
 export const HEALTH_TIMEOUT_MS = 1_000;
+/** Utility can be busy with a large block, and readiness does not depend on its response. */
+const DELIVERY_TIMEOUT_MS = 250;
 
 export interface StateParts {
   readonly clock: Clock;
   readonly consensus: Peer<ConsensusProtocol>;
   readonly p2p: Peer<P2pProtocol>;
   readonly persistence: Peer<PersistenceProtocol>;
+  readonly utility: Peer<UtilityProtocol>;
   readonly supervisor: Peer<MainProtocol>;
   readonly queries: Queries;
   readonly database: Pick<Database, 'standbys'>;
@@ -39,8 +43,9 @@ export interface NodeState {
 export function createNodeState(parts: StateParts): NodeState {
   const { clock, consensus } = parts;
   const validator = latestValidator(parts);
+  const delivery = latestDelivery(parts);
   return {
-    health: cached(clock, HEALTH_CACHE_MS, () => askHealth(parts, validator)),
+    health: cached(clock, HEALTH_CACHE_MS, () => askHealth(parts, validator, delivery())),
     consensus: cached(clock, STATE_CACHE_MS, () => consensus.ask('state', {})),
   };
 }
@@ -62,8 +67,21 @@ function latestValidator({ clock, queries }: StateParts): ValidatorLookup {
     });
 }
 
+/** Asks utility about the accepted transactions. If it does not respond, the last result stands. */
+function latestDelivery({ utility }: StateParts): () => Promise<DeliveryStatus | null> {
+  let latest: DeliveryStatus | null = null;
+  return async () => {
+    latest = await utility.ask('delivery', {}, { timeoutMs: DELIVERY_TIMEOUT_MS }).catch(() => latest);
+    return latest;
+  };
+}
+
 /** Queries every component and the supervisor. */
-async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise<HealthResponse> {
+async function askHealth(
+  parts: StateParts,
+  validator: ValidatorLookup,
+  delivery: Promise<DeliveryStatus | null>,
+): Promise<HealthResponse> {
   const { queries, consensus, p2p, persistence, supervisor } = parts;
   const options = { timeoutMs: HEALTH_TIMEOUT_MS };
   const asked = {
@@ -88,6 +106,7 @@ async function askHealth(parts: StateParts, validator: ValidatorLookup): Promise
     p2p: network,
     persistence: await asked.persistence,
     params: await asked.params,
+    delivery: await delivery,
     standbys: parts.database.standbys,
     supervisor: await asked.supervisor,
   });

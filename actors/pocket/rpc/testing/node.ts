@@ -21,7 +21,7 @@ import type { RpcProtocol } from '../protocol.ts';
 export interface Peers {
   /** The memory of persistence's SharedTip. */
   sharedTip?: SharedArrayBuffer;
-  utility: { ready: boolean } & Pick<Asks<UtilityProtocol>, 'submit' | 'pending' | 'load'>;
+  utility: { ready: boolean } & Pick<Asks<UtilityProtocol>, 'submit' | 'pending' | 'load' | 'delivery'>;
   consensus: Pick<Asks<ConsensusProtocol>, 'state'>;
   p2p: Pick<Asks<P2pProtocol>, 'peers'>;
   persistence: Pick<Asks<PersistenceProtocol>, 'prove' | 'health' | 'sessions'>;
@@ -72,6 +72,7 @@ export function healthyPeers(): Peers {
         submitReply(submitted(body).map((_, index) => ({ code: 0, hash: String(index), message: '' }))),
       pending: async () => ({ transactions: [], total: 0 }),
       load: async () => ({ transactions: 3, bytes: 700 }),
+      delivery: async () => ({ overdue: null, dropped: [] }),
     },
     consensus: {
       state: async () => ({
@@ -87,6 +88,7 @@ export function healthyPeers(): Peers {
         signer: '',
         stalledSeconds: 0,
         aloneSeconds: 0,
+        clockErrorMs: 0,
       }),
     },
     p2p: { peers: async () => ({ self, peers: [{ ...self, peerId: 'you' }] }) },
