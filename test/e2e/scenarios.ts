@@ -304,8 +304,8 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'kubernetes',
     summary: 'The Helm chart on a real control plane',
     when: ['deploy/helm/', ...KUBERNETES],
-    command: ['dist/test/kubernetes/main.js', 'chart'],
-    short: { seconds: 180 },
+    command: ['dist/test/kubernetes/main.js', 'chart', 'sentries'],
+    short: { seconds: 240 },
     needs: CONTROL_PLANE,
   },
   {

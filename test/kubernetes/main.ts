@@ -5,11 +5,13 @@ import { step } from '../support/step.ts';
 import { type Cluster, startCluster } from './harness/cluster.ts';
 import { chartScenario } from './scenarios/chart.ts';
 import { operatorScenario } from './scenarios/operator.ts';
+import { sentriesScenario } from './scenarios/sentries.ts';
 
 /** The scenarios `kubernetes` and `operator`. See README.md. */
 
 const SCENARIOS: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
   chart: chartScenario,
+  sentries: sentriesScenario,
   operator: operatorScenario,
 };
 
