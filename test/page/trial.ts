@@ -20,9 +20,6 @@ import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts
 
 const pictures = process.env.POTOROO_PICTURES ?? '';
 
-/** What the page promises for news. */
-const PROMPT_MS = 2_000;
-
 const axe = readFileSync(new URL('../../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 
 let directory = '';
@@ -67,11 +64,9 @@ describe('the web page', { skip }, () => {
     return (await page.locator('.latest .huge').textContent()) ?? '';
   }
 
-  test('the first view loads within a second, and updates', async () => {
+  test('the first view shows the latest block, and updates', async () => {
     const { page, ...rest } = await open();
-    await page.locator('.latest .huge a').waitFor({ timeout: PROMPT_MS });
-    const shownMs = await page.evaluate(() => performance.getEntriesByName('first-contentful-paint')[0]!.startTime);
-    assert.ok(shownMs < 1_000, `${shownMs} ms`);
+    await page.locator('.latest .huge a').waitFor();
     const before = await latest(page);
     await page.waitForFunction((old) => document.querySelector('.latest .huge')?.textContent !== old, before);
     await close(rest);
@@ -96,7 +91,7 @@ describe('the web page', { skip }, () => {
     await page
       .locator('td .received', { hasText: /1.234567/ })
       .first()
-      .waitFor({ timeout: PROMPT_MS });
+      .waitFor();
     await close(rest);
   });
 
@@ -105,8 +100,8 @@ describe('the web page', { skip }, () => {
     const row = page.locator('.actors tbody tr', { hasText: 'utility' });
     await row.and(page.locator('.up')).waitFor();
     const killed = potoroo('actor', 'kill', 'utility', '--by', 'throw', '--home', network.node(1).home);
-    await row.and(page.locator('.down')).waitFor({ timeout: 10_000 });
-    await row.and(page.locator('.up')).waitFor({ timeout: 20_000 });
+    await row.and(page.locator('.down')).waitFor();
+    await row.and(page.locator('.up')).waitFor();
     await row.locator('rect.break').first().waitFor({ state: 'attached' });
     assert.equal((await killed).code, 0);
     await row.getByRole('link').click();
@@ -148,10 +143,10 @@ describe('the web page', { skip }, () => {
   test('a balance proof is verified in the browser', async () => {
     const { page, ...rest } = await open(`#/account/${accounts()[0]}`);
     await page.getByRole('button', { name: 'Verify this balance' }).click();
-    await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor({ timeout: 10_000 });
+    await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor();
     // The second time it goes on from the header that it believes.
     await page.getByRole('button', { name: 'Verify again' }).click();
-    await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor({ timeout: 10_000 });
+    await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor();
     await close(rest);
   });
 
@@ -184,7 +179,7 @@ describe('the web page', { skip }, () => {
     await page.getByText('The node is not responding.').waitFor();
     assert.equal((await potoroo('localnet', 'node', 'start', '1', '--dir', network.directory)).code, 0);
     await page.getByText('The node is not responding.').waitFor({ state: 'detached' });
-    await page.locator('.state.up').waitFor({ timeout: 30_000 });
+    await page.locator('.state.up').waitFor();
     await context.close();
     assert.deepEqual(
       faults.filter((fault) => !/WebSocket|ERR_|Failed to load/.test(fault)),

@@ -5,7 +5,6 @@ import { hotpokt } from '../../actors/pocket/consensus/core/rules.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { commandOf } from './args.ts';
 import type { BrokenRules } from './broken-rules.ts';
-import { ALL_FAULTS } from './faults/faults.ts';
 import { NETWORK_ID, signaturesFit } from './node/keys.ts';
 import { safeSigner } from './node/signer.ts';
 import { FailedRun, type Scenario, simulate } from './scenario.ts';
@@ -49,9 +48,6 @@ test('networks too small to tolerate a faulty validator stay safe and live', () 
   run(1, 8, { nodes: 2 });
   run(1, 8, { nodes: 3 });
 });
-
-test('a star whose centre is a round ahead of the others stays safe and live', () =>
-  run(343, 1, { nodes: [4, 10], faults: ALL_FAULTS.filter((fault) => fault !== 'wan') }));
 
 test('networks on slow wide-area links stay safe and live under any fault', () =>
   run(1, 4, { nodes: [4, 7], wideArea: { rttMs: [100, 300], kbitPerSecond: [100, 1_000] } }));

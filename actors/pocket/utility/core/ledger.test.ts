@@ -141,8 +141,8 @@ function prepared({ from, to, amount, nonce }: Plan['sends'][number]): PreparedT
 const planned = ({ balances, pot }: Plan): MapState =>
   view(Object.fromEntries(keys.map(({ hex }, i) => [hex, balances[i]!])), { [fees]: pot });
 
-/** A naive model of the ledger: plain numbers in one object, no overlay. Returns null if the block is invalid. */
-function oracle(plan: Plan): { state: Record<string, bigint>; codes: number[] } | null {
+/** A naive model of the ledger: plain numbers in one object, no overlay. Returns the error code if the block is invalid. */
+function oracle(plan: Plan): { state: Record<string, bigint>; codes: number[] } | string {
   const state: Record<string, bigint> = { fees: plan.pot, dao: 0n };
   keys.forEach(({ hex }, i) => {
     state[hex] = plan.balances[i]!;
@@ -152,7 +152,8 @@ function oracle(plan: Plan): { state: Record<string, bigint>; codes: number[] } 
   for (const s of plan.sends) {
     const id = `${s.from}/${s.to}/${s.amount}/${s.nonce}`;
     const payer = keys[s.from]!.hex;
-    if (seen.includes(id) || state[payer]! < FEE) return null;
+    if (seen.includes(id)) return 'TX_COMMITTED';
+    if (state[payer]! < FEE) return 'INSUFFICIENT_FUNDS';
     seen.push(id);
     state[payer] = state[payer]! - FEE;
     state.fees = state.fees! + FEE;
@@ -176,8 +177,8 @@ test('the ledger matches a naive model, and neither creates nor loses funds', ()
     fc.property(anyState, (plan) => {
       const expected = oracle(plan);
       const run = () => applyBlock(planned(plan), block(plan.sends.map(prepared)), rules);
-      if (expected === null) {
-        assert.throws(run);
+      if (typeof expected === 'string') {
+        assert.throws(run, refused(expected));
         return;
       }
       valid++;

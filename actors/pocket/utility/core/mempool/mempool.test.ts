@@ -128,7 +128,7 @@ test("the mempool's accounting matches a plain list for any sequence of operatio
           assert.equal(mempool.sameAs(one), known ? one.hashHex : undefined);
           if (known || one.transaction.validUntilHeight < next) continue;
           if (full || many) {
-            assert.throws(() => mempool.checkRoom(one));
+            assert.throws(() => mempool.checkRoom(one), { code: full ? 'MEMPOOL_FULL' : 'SENDER_LIMIT' });
             continue;
           }
           mempool.checkRoom(one);
