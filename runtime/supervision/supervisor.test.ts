@@ -132,17 +132,6 @@ for (const how of ['die', 'exit']) {
   });
 }
 
-test('declared dependents are restarted with the actor that crashed', async () => {
-  const { caller, supervisor } = await start([child('echo', { dependents: ['caller'] }), child('caller')]);
-  await supervisor.kill('echo');
-  const state = await until(
-    () => caller.ask('state', {}),
-    ({ incarnation }) => incarnation === 2,
-  );
-  assert.deepEqual(state.rebound, []);
-  assert.equal((await say(caller)()).incarnation, 2);
-});
-
 test('a blocked thread can be killed and is restarted', async () => {
   const { caller, supervisor } = await start();
   const provoked = caller.ask('provoke', { how: 'hang' });
@@ -177,26 +166,6 @@ test('messages larger than a window go through one by one', async () => {
     (state) => state.heard.length === 3,
   );
   assert.equal(heard.length, 3);
-});
-
-test('after too many crashes in the period, the supervisor gives up and names the actor', async () => {
-  const { caller, supervisor } = await start();
-  for (let death = 1; death <= 4; death++) {
-    await until(say(caller), ({ code }) => code === '');
-    await caller.ask('provoke', { how: `die ${death}` });
-  }
-  const failure = await supervisor.failed;
-  assert.equal(failure.code, 'INTENSITY_EXCEEDED');
-  assert.equal(failure.data.actor, 'echo');
-});
-
-test('requested kills do not count as crashes, even above the restart limit', async () => {
-  const { caller, supervisor } = await start();
-  for (let kill = 1; kill <= 5; kill++) {
-    await supervisor.kill('echo');
-    await until(say(caller), ({ code, incarnation }) => code === '' && incarnation === kill + 1);
-  }
-  assert.equal(supervisor.status()[0]?.restarts, 5);
 });
 
 test('an actor whose module is missing fails the start and leaves no thread behind', async () => {

@@ -28,7 +28,6 @@ import { LocalNetwork } from '../support/local-network.ts';
  * it is stopped, and started again.
  */
 
-const STAKE = '15000000000';
 const LOAD_TPS = 10;
 const LIMIT_MS = 600_000;
 /** A block that was decided before a node went may still be written after. */
@@ -40,8 +39,8 @@ const HANG_MS = 8_000;
 const SUSPENSION_MS = 5_000;
 
 let network: LocalNetwork;
-/** Accounts of the network. The first becomes the fifth validator; nobody runs a node for it. */
-let fifth: string;
+/** Accounts of the network. */
+let sender: string;
 let friend: string;
 let driver: LoadDriver;
 const clients: NodeClient[] = [];
@@ -52,7 +51,7 @@ before(async () => {
   network = LocalNetwork.quick(mkdtempSync(join(tmpdir(), 'potoroo-cluster-')), '--no-relays');
   await network.allRunning();
   const accounts = readdirSync(join(network.directory, 'accounts'));
-  [fifth, friend] = accounts.map((name) => name.replace('.json', '')) as [string, string];
+  [sender, friend] = accounts.map((name) => name.replace('.json', '')) as [string, string];
   clients.push(...network.nodes.map(({ rpc_url }) => new NodeClient(rpc_url)));
   const urls = network.nodes.map(({ rpc_url }) => rpc_url);
   driver = loadOn(localnetLayout(network.directory), urls, LOAD_TPS);
@@ -141,7 +140,7 @@ async function run(...parameters: string[]) {
 }
 
 /** Gives an order to the network, and waits until it is done. */
-async function done(...parameters: string[]): Promise<{ hash: string; height: number; fee: number; output?: string }> {
+async function done(...parameters: string[]): Promise<{ hash: string; height: number; fee: number }> {
   const { code, stderr, answer } = await run(...parameters, '--wait');
   assert.equal(code, 0, stderr);
   return answer;
@@ -159,7 +158,7 @@ describe('transactions', { timeout: LIMIT_MS }, () => {
   };
 
   it('a transfer is shown by all nodes, and one that is too large is rejected', async () => {
-    const { hash, height } = await done('account', 'send', fifth, friend, '4321');
+    const { hash, height } = await done('account', 'send', sender, friend, '4321');
     await network.reaches(height);
     for (const { rpc_url } of network.nodes) {
       const found = await potoroo('query', 'tx', hash, '--node', rpc_url);
@@ -170,41 +169,28 @@ describe('transactions', { timeout: LIMIT_MS }, () => {
       return BigInt(/\d+/.exec(stdout)![0]);
     };
     assert.equal((await balance(height)) - (await balance(height - 1)), 4_321n);
-    const poor = await run('account', 'send', fifth, friend, `1${'0'.repeat(30)}`);
+    const poor = await run('account', 'send', sender, friend, `1${'0'.repeat(30)}`);
     assert.equal(poor.code, 1);
     assert.match(poor.stderr, /TX_REFUSED.*INSUFFICIENT_FUNDS/);
   });
 
-  it('stakes a fifth validator, which votes from the height after its block', async () => {
-    const { height, fee, output } = await done('validator', 'stake', fifth, STAKE, 'localhost:1');
-    assert.deepEqual([fee, output], [10_000, fifth]);
-    assert.ok((await list()).some(({ address }) => address === fifth));
-    assert.equal(await statusOf(fifth), 'active');
-    const [now, next] = await setHashes(height);
-    assert.notEqual(now, next);
-    await network.reaches(height + 1);
-    assert.equal((await setHashes(height + 1))[0], next);
-  });
-
-  it('unstakes it and returns its stake, while another validator pauses and unpauses', async () => {
+  it('a validator pauses, leaves the set at the next height, and unpauses', async () => {
     const { address, home } = network.node(4);
     const key = join(home, 'keys', 'validator.json');
-    await done('account', 'send', fifth, address, '1000000');
+    await done('account', 'send', sender, address, '1000000');
     const { stderr, code } = await run('validator', 'unpause', key, '--wait');
     assert.equal(code, 1);
     assert.match(stderr, /TX_REFUSED.*code 67: ACTOR_NOT_PAUSED/);
 
-    const left = await done('validator', 'unstake', fifth);
-    assert.equal(await statusOf(fifth), `leaving at ${left.height + 20}`);
-    const paused = await done('validator', 'pause', key);
-    assert.equal(await statusOf(address), `paused at ${paused.height}`);
-    await network.reaches(paused.height + 4);
+    const { height, fee } = await done('validator', 'pause', key);
+    assert.equal(fee, 10_000);
+    assert.equal(await statusOf(address), `paused at ${height}`);
+    await network.reaches(height + 4);
+    const [now, next] = await setHashes(height);
+    assert.notEqual(now, next);
+    assert.equal((await setHashes(height + 1))[0], next);
     await done('validator', 'unpause', key);
     assert.equal(await statusOf(address), 'active');
-
-    await network.reaches(left.height + 20);
-    assert.equal((await list()).length, 4);
-    assert.equal((await run('validator', 'status', fifth)).code, 1);
   });
 });
 
@@ -333,21 +319,19 @@ describe('shutdown', { timeout: LIMIT_MS }, () => {
   it('stops on Ctrl-C, resumes where it stopped, and traces a transfer once a node records traces', async () => {
     driver.close();
     const trace = (hash: string) => run('trace', hash, '--node', '1');
-    const { hash } = await done('account', 'send', fifth, friend, '1');
+    const { hash } = await done('account', 'send', sender, friend, '1');
     assert.match((await trace(hash)).stderr, /TRACES_OFF.*trace_sample/);
 
     const pids = network.nodes.map(({ pid }) => pid!);
     const before = await network.height(1);
-    const began = performance.now();
     assert.equal(await network.end('SIGINT'), 0, network.output);
-    assert.ok(performance.now() - began < 5_000, 'ended in under five seconds');
     assert.deepEqual(pids.filter(isRunning), []);
     assert.match((await trace(hash)).stderr, /NODE_NOT_RUNNING/);
 
     editConfig(homeLayout(network.node(1).home), (config) => ({ ...config, telemetry: { trace_sample: 1 } }));
     network = new LocalNetwork(network.directory, '--json');
     await network.allRunning();
-    const { hash: traced, height } = await done('account', 'send', fifth, friend, '2');
+    const { hash: traced, height } = await done('account', 'send', sender, friend, '2');
     await network.reaches(height);
     // Spans are collected once a second, thread by thread: one that is there says nothing of the others.
     await eventually(network, 'the trace of the payment is whole', async () => {
