@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createKey, type KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { BIN, order } from '../support/command.ts';
+import { BIN, order, until } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { ManagedProcess } from './managed-process.ts';
@@ -19,6 +19,8 @@ const SERVICER_STAKE_UPOKT = '15000000000';
 const SERVICER_MONEY_UPOKT = '15100000000';
 /** Blocks of a session. A block a second: whoever is killed has time to come back for its claims and proofs. */
 export const SESSION = 20;
+/** The longest that a session may take on a busy machine. */
+export const SESSION_MS = 120_000;
 const GENESIS = {
   params: {
     blocks_per_session: String(SESSION),
@@ -114,6 +116,12 @@ export async function createDeployment(
     await end();
     throw error;
   }
+}
+
+/** Waits until a relay reaches the backend. A stake counts only from the next session. */
+export async function waitForFirstSession({ url }: Deployment): Promise<void> {
+  const request = { method: 'POST', body: '{"jsonrpc":"2.0","id":1,"method":"eth_gasPrice"}' };
+  await until('the first session', async () => (await fetch(url, request)).ok, SESSION_MS);
 }
 
 /** The program itself: its npm package starts it from a script, which would be killed in its place. */

@@ -12,14 +12,22 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { until } from '../support/command.ts';
 import { Accounting } from './accounting.ts';
-import { CLIENTS, createDeployment, type Deployment, installClients, MNEMONIC, SESSION } from './deployment.ts';
+import {
+  CLIENTS,
+  createDeployment,
+  type Deployment,
+  installClients,
+  MNEMONIC,
+  SESSION,
+  SESSION_MS,
+  waitForFirstSession,
+} from './deployment.ts';
 import { injectFault, isExplained } from './faults.ts';
 import { Requests } from './requests.ts';
 
 const ASKERS = 16;
 /** A hundred blocks, on a machine that is busy with all this. */
 const SETTLEMENT_MS = 900_000;
-const SESSION_MS = 120_000;
 
 const { values: flags } = parseArgs({
   options: {
@@ -104,9 +112,7 @@ async function trial(directory: string): Promise<string[]> {
   let requests: Requests | undefined;
   try {
     books = scene.homes.map((home) => new Accounting(home, scene.network.node(1).rpc_url));
-    // A stake counts from the next session on.
-    const isServed = async () => (await fetch(scene.url, { method: 'POST', body: '[]' })).status < 500;
-    await until('the first session', isServed, SESSION_MS);
+    await waitForFirstSession(scene);
     requests = new Requests(scene.url, Number(flags.rate), ASKERS);
     const faults = await changeSessions(scene, Number(flags.sessions));
     const { failures, answered } = requests;

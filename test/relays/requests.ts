@@ -77,7 +77,9 @@ export class Requests {
         incoming.on('end', () => {
           const text = Buffer.concat(chunks).toString();
           const isAnswer = incoming.statusCode === 200 && text.includes(id) && text.split('"id"').length === calls + 1;
-          resolve(isAnswer ? 'answered' : `${incoming.statusCode} ${text.slice(0, 300)}`);
+          // The rest of an error has the request's ID, which would keep equal failures from being counted together.
+          const message = /"message":"([^"]*)"/.exec(text)?.[1] ?? text.slice(0, 300);
+          resolve(isAnswer ? 'answered' : `${incoming.statusCode} ${message}`);
         });
       });
       outgoing.on('timeout', () => outgoing.destroy(new Error('no answer')));

@@ -18,6 +18,8 @@ import {
   installJavaScriptClients,
   SERVICE,
   SESSION,
+  SESSION_MS,
+  waitForFirstSession,
 } from './deployment.ts';
 
 const STREAM_SERVICE = '0022';
@@ -25,7 +27,6 @@ const STREAM_EVENTS = 60;
 const EVENT_INTERVAL_MS = 1_000;
 /** Long enough for blocks to be missed if the gateway waited for the servicer's return. */
 const DOWNTIME_MS = 3_000;
-const SESSION_MS = 120_000;
 
 const { values: flags } = parseArgs({ options: { sessions: { type: 'string', default: '10' } } });
 
@@ -57,9 +58,9 @@ async function countMoves(gatewayHome: string, cause: string): Promise<number> {
   return Number(new RegExp(`subscription_moves_total\\{[^}]*cause="${cause}"[^}]*\\} (\\d+)`).exec(text)?.[1] ?? 0);
 }
 
-async function run({ network, servicers, url, backendUrl, gatewayHome }: Deployment): Promise<void> {
-  const isServed = async () => (await fetch(url, { method: 'POST', body: '{"id":1,"method":"eth_chainId"}' })).ok;
-  await until('the first session', isServed, SESSION_MS);
+async function run(deployment: Deployment): Promise<void> {
+  const { network, servicers, url, backendUrl, gatewayHome } = deployment;
+  await waitForFirstSession(deployment);
   const clients = spawn(process.execPath, ['subscriptions.js', url.replace('http', 'ws'), backendUrl], {
     cwd: CLIENTS,
     stdio: ['pipe', 'pipe', 'inherit'],
