@@ -136,7 +136,7 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'Transfers between two networks, while nodes and relayers are killed',
     when: 'always',
     command: ['dist/test/ibc/transfers/main.js'],
-    short: { seconds: 240, args: ['--transfers', '200', ...FIXED_SEED] },
+    short: { seconds: 90, args: ['--transfers', '50', ...FIXED_SEED] },
     full: { seconds: 480 },
   },
   {

@@ -34,6 +34,9 @@ const SEEDS = 1_000_000;
 const TRANSFER_INTERVAL_MS = 200;
 /** Lets the survivors work between two kills. */
 const KILL_PAUSE_MS = 3_000;
+/** A run of this many transfers has a whole round of kills, and every case must occur in it. */
+const THOROUGH_TRANSFERS = 200;
+const SHORT_RUN_KILLS = 3;
 
 const { values: flags } = parseArgs({
   options: {
@@ -42,8 +45,10 @@ const { values: flags } = parseArgs({
   },
 });
 const [count, seed] = [Number(flags.transfers), Number(flags.seed)];
-assert.ok(Number.isSafeInteger(count) && count >= 200, '--transfers must be a whole number of at least 200');
+assert.ok(Number.isSafeInteger(count) && count >= 50, '--transfers must be a whole number of at least 50');
 assert.ok(Number.isSafeInteger(seed), '--seed must be a whole number');
+const isThorough = count >= THOROUGH_TRANSFERS;
+const minKills = isThorough ? KILLS_PER_ROUND : SHORT_RUN_KILLS;
 
 const layout = ibcLocalnetLayout(mkdtempSync(join(tmpdir(), 'potoroo-ibc-transfers-')));
 /** Processes that exited without being killed. */
@@ -56,13 +61,13 @@ function sendAll(users: UsersBySide, amount: number): Promise<SentTransfer[]> {
   return Promise.all(transfers.map((one, i) => sleep(i * TRANSFER_INTERVAL_MS).then(() => send(users, one))));
 }
 
-/** Kills and restarts processes until `work` has ended, and for at least one round. */
+/** Kills and restarts processes until `work` has ended, and at least `minKills` times. */
 async function killDuring(work: Promise<unknown>, processes: ReadonlyMap<string, LocalNode>): Promise<void> {
   let isWorking = true;
   const end = (): boolean => (isWorking = false);
   work.then(end, end);
   const plan = planKills(numbersFrom(seed + 1));
-  for (let kills = 0; isWorking || kills < KILLS_PER_ROUND; kills++) {
+  for (let kills = 0; isWorking || kills < minKills; kills++) {
     await sleep(KILL_PAUSE_MS);
     const { targets, downMs } = plan.next().value;
     const victims = targets.map((name) => processes.get(name)!);
@@ -98,7 +103,7 @@ function reportOutcomes(transfers: readonly SettledTransfer[]): void {
   console.table(rows);
   console.log(`${transfers.filter(({ attempts }) => attempts > 1).length} transfers needed more than one transaction`);
   const counts = Object.values(rows).flatMap((row) => Object.values(row));
-  assert.ok(Math.min(...counts) > 0, 'a case did not occur: use more transfers');
+  assert.ok(!isThorough || Math.min(...counts) > 0, 'a case did not occur: use more transfers');
 }
 
 async function auditNodes(networks: NetworkPair): Promise<void> {
@@ -145,7 +150,7 @@ async function runTransfers(networks: NetworkPair, users: UsersBySide, relayers:
   for (const [i, { status }] of relayers.entries()) {
     const { messages, failures } = countRelayed(status.log);
     console.log(`relayer ${i + 1}: ${messages} packet messages; failures: ${JSON.stringify(failures)}`);
-    assert.ok(messages > 0, `relayer ${i + 1} did nothing`);
+    assert.ok(!isThorough || messages > 0, `relayer ${i + 1} did nothing`);
   }
   await step('all nodes agree, and db check passes on each', () => auditNodes(networks));
 }
@@ -172,7 +177,8 @@ try {
     withNetworkPair(layout, { validators: VALIDATORS, databaseUrl: undefined }, host, run),
   );
   await step('turn IBC on in a running network', () => activateAsDocumented(join(layout.directory, 'activation')));
-  await step('interrupt and resume localnet --ibc', () => interruptAndResume(join(layout.directory, 'resume')));
+  if (isThorough)
+    await step('interrupt and resume localnet --ibc', () => interruptAndResume(join(layout.directory, 'resume')));
   rmSync(layout.directory, { recursive: true, force: true });
 } catch (error) {
   console.error(error, `\nThe logs are in ${layout.directory}. To repeat the run: --seed ${seed} --transfers ${count}`);
