@@ -44,6 +44,30 @@ test('a standby that stays unusable degrades the node, which remains ready', () 
   assert.deepEqual(verdict({ standbys: [{ ...standby, lag_seconds: 10 }] }), expected);
 });
 
+test('a wrong clock degrades the node, which remains ready', () => {
+  const answer = { syncing: false, quorum: true, sync: PACEMAKER, signer: '', stalledSeconds: 0, aloneSeconds: 0 };
+  const offBy = (clockErrorMs: number) => verdict({ consensus: { answer: { ...answer, clockErrorMs } } });
+  assert.deepEqual(offBy(30_040), { ready: true, degraded: true, reasons: ['clock: AHEAD_BY 30.0 s'] });
+  assert.deepEqual(offBy(-7_500).reasons, ['clock: BEHIND_BY 7.5 s']);
+});
+
+test('transactions that are not committed degrade the node, which remains ready', () => {
+  const delivery: ProbeResults['delivery'] = {
+    overdue: { transactions: 90, seconds: 60, cause: 'blocks_full' },
+    dropped: [
+      ['expired', 2],
+      ['unpayable', 1],
+    ],
+  };
+  const reasons = [
+    'transactions: PENDING 90 for over 60 s: blocks are full',
+    'transactions: DROPPED 2 expired, 1 unpayable',
+  ];
+  assert.deepEqual(verdict({ delivery }), { ready: true, degraded: true, reasons });
+  const syncing = verdict({ delivery, consensus: { code: 'ACTOR_RESTARTED' } });
+  assert.ok(!syncing.reasons.includes(reasons[0]!), 'they may be in the blocks that it lacks');
+});
+
 test('a syncing node is not ready, but is not degraded', () => {
   const expected = { ready: false, degraded: false, reasons: ['consensus: SYNCING'] };
   assert.deepEqual(

@@ -274,8 +274,12 @@ export class World {
     return encodeQc({ height, round: 0, step: STEP_COMMIT, blockHash, signatures });
   }
 
-  commit(hash: Uint8Array): Promise<object> {
-    return this.settle(this.#persistence!.ask('commit', { blockHash: hash, commitQc: new Uint8Array([1]) }));
+  /** Commits blocks without time passing between them. */
+  commit(...hashes: Uint8Array[]): Promise<object> {
+    const commitQc = new Uint8Array([1]);
+    return this.settle(
+      Promise.all(hashes.map((blockHash) => this.#persistence!.ask('commit', { blockHash, commitQc }))),
+    );
   }
 
   /** Kills utility, and returns the hex hashes that its next incarnation restores from the journal. */

@@ -5,7 +5,7 @@ import type { Tip } from '../../../persistence/protocol.ts';
 import type { DecidedBlock } from '../effect.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { ask, cancelRequests, cancelTimer, canRequest, emit, getKnownBlock, report, type State } from '../state.ts';
-import { reportDecidedTimestamp } from '../timestamps.ts';
+import { reportTimestamp } from '../timestamps.ts';
 import { isCommitVote } from '../voting/late-votes.ts';
 import { adaptTimeout, enterHeight } from '../voting/pacemaker.ts';
 import { ensureExecuted, getOrFetchBlock } from './blocks.ts';
@@ -63,7 +63,7 @@ export function onCommitted(s: State, after: readonly DecidedBlock[], next: Pick
     report(s, { fact: 'committed', height, round, blockHash: toHex(blockHash), synced });
   }
   const { header, certified } = blocks.at(-1)!;
-  reportDecidedTimestamp(s, header);
+  reportTimestamp(s, header);
   const { height, stateHash, timestamp_ms } = header;
   const { qc, bytes: commitQc } = certified;
   const voters = [...s.validators.list];

@@ -120,7 +120,7 @@ export class Mempool {
 
   /** The entries to gossip again. Peers would refuse an unfunded one. */
   dueForOffer(): Entry[] {
-    if (!this.offers.mayBeDue(this.#store.oldest)) return [];
+    if (!this.hasSlotted && !this.offers.mayBeDue(this.#store.oldest)) return [];
     const left = new Map<Sender, bigint>();
     return this.#filter((entry) => this.#isFunded(left, entry) && this.offers.isDue(entry));
   }

@@ -104,7 +104,7 @@ export class OfferSchedule {
     this.#doublings[entry] = 0;
   }
 
-  /** False if no entry is due, judging by the oldest one. A busy node then need not read its mempool after each block. */
+  /** False if at most evidence and claims are due. A busy node then need not read its mempool after each block. */
   mayBeDue(oldest: Entry): boolean {
     if (oldest === ABSENT) return false;
     const offeredAt = this.#offeredAt[oldest]!;
@@ -114,7 +114,10 @@ export class OfferSchedule {
 
   isDue(entry: Entry): boolean {
     const offeredAt = this.#offeredAt[entry]!;
-    const waitBlocks = FIRST_WAIT_BLOCKS << this.#doublings[entry]!;
+    // Evidence and claims go first in a block, so a full block had room for them too.
+    const goesFirst = this.#queue[entry] === QUEUES.evidence || this.#queue[entry] === QUEUES.claims;
+    const block = goesFirst && this.#isLastBlockFull ? FULL_BLOCK : 1;
+    const waitBlocks = (FIRST_WAIT_BLOCKS << this.#doublings[entry]!) * block;
     return (offeredAt < this.#connectedAt || this.#now - offeredAt >= waitBlocks) && !this.isQueued(entry);
   }
 

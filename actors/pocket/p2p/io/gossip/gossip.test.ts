@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { TopicValidatorResult } from '@libp2p/gossipsub';
+import { multiaddr } from '@multiformats/multiaddr';
+import { stranger } from '../../../../../test/support/faults/stranger.ts';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { toArrays } from '../../../../../wasm/slices.ts';
+import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
+import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
+import { PlainTransferReader } from '../../../utility/core/batch/plain-transfer.ts';
+import { Admission } from '../../../utility/core/mempool/admission.ts';
+import { Mempool } from '../../../utility/core/mempool/mempool.ts';
+import { isAlwaysInvalid } from '../../../utility/core/result-codes.ts';
+import { ledgerRules, rulesAt } from '../../../utility/core/rules.ts';
+import { hashedBatch } from '../../../utility/testing/ledger.ts';
+import { type TestNode, testGenesis, testNode, until } from '../../testing/network.ts';
+import { BatchNonce } from './batch-nonce.ts';
+import { gossipTopic } from './topics.ts';
+
+const TRANSACTION = Uint8Array.of(1, 2, 3);
+const BATCH = joinByteList([TRANSACTION]);
+const SENT = ['potoroo_p2p_messages_total', { protocol: 'gossip', direction: 'out' }] as const;
+
+/** Nodes that are connected only to their neighbours. Indexes below 4 are validators. */
+async function line(t: TestContext, indexes: number[]): Promise<TestNode[]> {
+  const nodes: TestNode[] = [];
+  for (const index of indexes) {
+    const node = await testNode({ index, discover: false, peers: nodes.slice(-1).map(({ address }) => address) });
+    t.after(() => node.stop());
+    nodes.push(node);
+  }
+  const links = (): number => nodes.reduce((sum, { network }) => sum + network.gossipPeers, 0) / 2;
+  await until(() => links() === nodes.length - 1, 'the subscriptions');
+  return nodes;
+}
+
+test('the same batch passes full nodes and a validator, and does so again when it is repeated', async (t) => {
+  const nodes = await line(t, [10, 11, 12, 0, 1]);
+  for (let round = 0; round < 2; round++) {
+    for (const [index, next] of nodes.slice(1).entries()) {
+      const { network } = nodes[index]!;
+      const before = next.batches.length;
+      network.gossip(BATCH);
+      await until(() => next.batches.length > before, `hop ${index} in round ${round}`);
+    }
+  }
+  for (const { batches } of nodes) {
+    for (const { transactions } of batches)
+      assert.deepEqual(
+        transactions.map((one) => [...one]),
+        [[...TRANSACTION]],
+      );
+  }
+  assert.equal(await nodes[0]!.metric(...SENT), 2);
+});
+
+test('a peer that republishes only the transactions, as release 0.5.0 does, can forward them', async (t) => {
+  const [origin] = (await line(t, [10])) as [TestNode];
+  const released = await stranger({ msgIdFn: ({ data }) => sha256(data) });
+  t.after(() => released.stop());
+  const { pubsub } = released.services;
+  const topic = gossipTopic('test');
+  const { promise: heard, resolve } = Promise.withResolvers<Uint8Array>();
+  pubsub.topicValidators.set(topic, (_, { data }) => {
+    resolve(data);
+    return TopicValidatorResult.Ignore;
+  });
+  pubsub.subscribe(topic);
+  await released.dial(multiaddr(origin.address));
+  origin.network.gossip(BATCH);
+  assert.equal(toArrays(splitByteList(await heard)).length, 2);
+  await until(() => pubsub.getSubscribers(topic).length === 1, 'the subscription');
+  assert.equal((await pubsub.publish(topic, BATCH)).recipients.length, 1);
+});
+
+test('a node that takes the nonce for a transaction can defer it, and refuses it without a penalty', () => {
+  const genesis = parseGenesis(testGenesis(1));
+  const rules = rulesAt(ledgerRules(genesis, { relaysFrom: null }), genesis.params, 1n);
+  const [nonce] = toArrays(splitByteList(new BatchNonce(genesis.networkId).addTo(BATCH)));
+  const batch = hashedBatch([nonce!], genesis.networkId);
+  const limits = { max_transactions: 9, max_bytes: 9_999, max_per_sender: 9 };
+  const admission = new Admission(batch, 'gossip', new Mempool(limits, genesis.networkId));
+  admission.precheck(rules, 1n);
+  assert.ok(new PlainTransferReader(genesis.networkId).read(nonce!, 0, nonce!.length));
+  assert.match(admission.reply.refusals[0]!.message, /^TX_TOO_FAR/);
+  assert.ok(!isAlwaysInvalid(admission.codes[0]!));
+});
