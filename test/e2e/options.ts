@@ -26,7 +26,8 @@ Options:
   --full             Use the full sizes. Without names it selects every scenario, which takes hours
   --changed          Add the scenarios whose directories have changed, the most recent change first
   --since COMMIT     Like --changed, but compare with this commit
-  --budget SECONDS   Leave out or stop the added scenarios that cannot end within this time from the start
+  --budget SECONDS   Leave out or stop the scenarios that cannot end within this time from the start.
+                     Test files, generations and named scenarios still run
   -- ARGUMENT…       Run one scenario with these arguments in place of those of its size
   -h, --help         Print this text
 

@@ -6,7 +6,7 @@ import { limitSeconds, type Scenario } from './scenario.ts';
 
 const SIZES = { short: { seconds: 10, args: ['short'] }, full: { seconds: 100, args: ['full'] } };
 const TABLE: Scenario[] = [
-  { name: 'core', summary: '', when: 'always', command: [], ...SIZES },
+  { name: 'core', summary: '', when: 'always', ignoresBudget: true, command: [], ...SIZES },
   { name: 'chart', summary: '', when: ['deploy/'], command: [], ...SIZES },
   { name: 'ibc', summary: '', when: ['ibc/'], command: [], short: SIZES.short },
 ];
@@ -23,9 +23,9 @@ function describePlan(line: string, changes?: string[] | null): string {
 
 test('options and names select scenarios and sizes', () => {
   assert.equal(describePlan(''), 'core short');
-  assert.equal(describePlan('--all'), 'core short, chart short, ibc short');
-  assert.equal(describePlan('--list'), 'core short, chart short, ibc short');
-  assert.equal(describePlan('--full'), 'core full, chart full, ibc short');
+  assert.equal(describePlan('--all'), 'core short, chart short?, ibc short?');
+  assert.equal(describePlan('--list'), 'core short, chart short?, ibc short?');
+  assert.equal(describePlan('--full'), 'core full, chart full?, ibc short?');
   assert.equal(describePlan('ibc chart ibc'), 'ibc short, chart short');
   assert.equal(describePlan('--full chart'), 'chart full');
 });
@@ -35,6 +35,11 @@ test('changed scenarios are optional, and the most recent change comes first', (
   assert.equal(describePlan('--changed', ['ibc/README.md', 'other/deploy/a.ts']), 'core short');
   assert.equal(describePlan('--changed ibc', ['ibc/a.ts']), 'ibc short');
   assert.equal(describePlan('--changed', null), 'core short, chart short?, ibc short?');
+});
+
+test('the budget never leaves out test files', () => {
+  const files: Scenario = { name: 'slow', summary: '', when: 'always', files: ['slow/'], ...SIZES };
+  assert.equal(planJobs([files], parseOptions(['--budget', '0']), [])[0]!.isOptional, false);
 });
 
 test('arguments replace those of the size, and get the time limit of the full size', () => {

@@ -5,7 +5,7 @@ export interface Job {
   readonly scenario: Scenario;
   readonly size: Size;
   readonly limitSeconds: number;
-  /** It was added because of a change, and runs only if the budget allows. */
+  /** It runs only if the budget allows. */
   readonly isOptional: boolean;
 }
 
@@ -15,19 +15,22 @@ export interface Job {
  * @throws UsageError
  */
 export function planJobs(table: readonly Scenario[], options: Options, changes: readonly string[] | null): Job[] {
-  const required = selectRequired(table, options);
-  const rest = table.filter((scenario) => !required.includes(scenario));
+  const selected = selectByOptions(table, options);
+  const rest = table.filter((scenario) => !selected.includes(scenario));
   const added = changes === null ? rest : selectChanged(rest, changes);
-  return [...required, ...added].map((scenario) => {
+  return [...selected, ...added].map((scenario) => {
     const { short, full = short } = scenario;
     const size = options.full ? full : short;
-    const isOptional = added.includes(scenario);
+    const isOptional = 'command' in scenario && !scenario.ignoresBudget && !options.names.includes(scenario.name);
     if (options.args === null) return { scenario, size, limitSeconds: limitSeconds(size), isOptional };
     return { scenario, size: { ...size, args: options.args }, limitSeconds: limitSeconds(full), isOptional };
   });
 }
 
-function selectRequired(table: readonly Scenario[], { names, all, full, changed, list }: Options): readonly Scenario[] {
+function selectByOptions(
+  table: readonly Scenario[],
+  { names, all, full, changed, list }: Options,
+): readonly Scenario[] {
   const named = [...new Set(names)].map((name) => {
     const scenario = table.find((row) => row.name === name);
     if (scenario) return scenario;

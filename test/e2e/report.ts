@@ -40,6 +40,7 @@ export function formatSummary(results: readonly Result[], totalSeconds: number):
   const notRun = results.length - passed.length - failed.length;
   return [
     formatTable([...rows, ['total', '', formatTime(totalSeconds)]]),
+    ...(namesOf('skipped').length > 0 ? ['\n`.ci/install-programs --all` installs most of what is missing.'] : []),
     ...(leftOut.length > 0 ? [`\nTo run what was left out: npm run test:e2e -- ${leftOut.join(' ')}`] : []),
     `\n${passed.length} passed, ${failed.length} failed, ${notRun} skipped`,
   ].join('\n');

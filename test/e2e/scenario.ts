@@ -20,17 +20,19 @@ interface Row {
   readonly short: Size;
   /** Omitted if the scenario has nothing to scale. */
   readonly full?: Size;
-  /** The cores that it keeps busy. Scenarios run side by side as far as the machine has cores. Default: 2. */
-  readonly cores?: number;
+  /** Set if it waits much of the time, and can share two cores with another such scenario. */
+  readonly cores?: 1;
   readonly needs?: readonly Requirement[];
 }
 
 export interface ProgramScenario extends Row {
   /** The arguments of `node` that precede those of the size. Exit code 0 means that the scenario passed. */
   readonly command: readonly string[];
+  /** It runs even on a machine that is too slow for the budget. */
+  readonly ignoresBudget?: true;
 }
 
-/** Test files that are too slow for `npm test`. They always run, so that every test file runs in one of the two commands. */
+/** Test files that are too slow for `npm test`. They run whatever the budget is, so that every test file runs in one of the two commands. */
 export interface FileScenario extends Row {
   readonly when: 'always';
   /** Prefixes of the paths of `*.test.ts` files. */

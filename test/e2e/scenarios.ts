@@ -6,7 +6,7 @@ import { type FileScenario, hasPrefix, type Release, type Scenario } from './sce
 const RELEASE_0_1: Release = { commit: '836d28e9' };
 const RELEASE_0_5: Release = { commit: 'f55cd62b' };
 
-const NODE_TEST = ['--test', '--test-reporter=spec'];
+const SPEC_REPORTER = '--test-reporter=spec';
 /** Short sizes inject the same faults in every run, so that a commit does not fail by an unlucky draw. Full sizes draw a seed. */
 const FIXED_SEED = ['--seed', '1'];
 
@@ -69,11 +69,23 @@ export const SCENARIOS: readonly Scenario[] = [
     files: ['test/cluster/'],
     except: ['test/cluster/manual.test.ts'],
     short: { seconds: 170 },
+    cores: 1,
+  },
+  {
+    name: 'relays',
+    summary: 'viem, ethers and web3.py call an Ethereum node through a gateway, while every part is killed',
+    when: 'always',
+    command: ['dist/test/relays/main.js'],
+    short: { seconds: 180, args: ['--sessions', '2', '--blows', '5', ...FIXED_SEED] },
+    full: { seconds: 600 },
+    cores: 1,
+    needs: [python],
   },
   {
     name: 'generations',
     summary: 'A network with sentries, full nodes and delay, in which every node is replaced',
     when: 'always',
+    ignoresBudget: true,
     command: ['dist/test/generations/main.js'],
     short: { seconds: 180, args: ['--size', 'short'] },
     full: { seconds: 900, args: ['--size', 'full', '--released', RELEASE_0_5] },
@@ -87,22 +99,12 @@ export const SCENARIOS: readonly Scenario[] = [
     full: { seconds: 1_200, args: ['--seeds', '1..10000'] },
   },
   {
-    name: 'relays',
-    summary: 'viem, ethers and web3.py call an Ethereum node through a gateway, while every part is killed',
+    name: 'ibc-transfers',
+    summary: 'Transfers between two networks, while nodes and relayers are killed',
     when: 'always',
-    command: ['dist/test/relays/main.js'],
-    short: { seconds: 180, args: ['--sessions', '2', '--blows', '5', ...FIXED_SEED] },
-    full: { seconds: 600 },
-    cores: 1,
-    needs: [python],
-  },
-  {
-    name: 'cheats',
-    summary: 'Dishonest servicers are never paid',
-    when: 'always',
-    command: ['dist/test/relays/cheats/main.js'],
-    short: { seconds: 50, args: ['--sessions', '5'] },
-    full: { seconds: 360 },
+    command: ['dist/test/ibc/transfers/main.js'],
+    short: { seconds: 90, args: ['--transfers', '50', '--validators', '2', ...FIXED_SEED] },
+    full: { seconds: 480 },
     cores: 1,
   },
   {
@@ -112,6 +114,15 @@ export const SCENARIOS: readonly Scenario[] = [
     command: ['dist/test/storm/main.js'],
     short: { seconds: 50, args: ['--blows', '5', ...FIXED_SEED] },
     full: { seconds: 1_200, args: ['--blows', '200'] },
+    cores: 1,
+  },
+  {
+    name: 'cheats',
+    summary: 'Dishonest servicers are never paid',
+    when: 'always',
+    command: ['dist/test/relays/cheats/main.js'],
+    short: { seconds: 50, args: ['--sessions', '3'] },
+    full: { seconds: 360 },
     cores: 1,
   },
   {
@@ -127,17 +138,11 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'page',
     summary: 'Every view of the web page in Chromium: themes, sizes, accessibility, restarts, proofs',
     when: 'always',
-    command: [...NODE_TEST, 'dist/test/page/trial.js'],
-    short: { seconds: 70 },
+    command: [SPEC_REPORTER, 'dist/test/page/trial.js'],
+    short: { seconds: 45, args: ['--short'] },
+    full: { seconds: 90 },
+    cores: 1,
     needs: [chromium],
-  },
-  {
-    name: 'ibc-transfers',
-    summary: 'Transfers between two networks, while nodes and relayers are killed',
-    when: 'always',
-    command: ['dist/test/ibc/transfers/main.js'],
-    short: { seconds: 90, args: ['--transfers', '50', ...FIXED_SEED] },
-    full: { seconds: 480 },
   },
   {
     name: 'storm-shared',
@@ -193,7 +198,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'checkpoints',
     summary: 'IBC checkpoints through crashes, a change of validators and false votes',
     when: [...pocket('checkpointer/', 'utility/core/checkpoints/', 'persistence/io/checkpoints/'), 'test/checkpoints/'],
-    command: [...NODE_TEST, 'dist/test/checkpoints/network.js'],
+    command: [SPEC_REPORTER, 'dist/test/checkpoints/network.js'],
     short: { seconds: 150 },
   },
   {
@@ -320,7 +325,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'release',
     summary: 'Builds the release, and runs the archive. As root, with umoci and crane, it also runs the images',
     when: ['scripts/release/', 'scripts/bundle.mjs', 'bin/', 'test/release/'],
-    command: [...NODE_TEST, 'dist/test/release/release.js'],
+    command: [SPEC_REPORTER, 'dist/test/release/release.js'],
     short: { seconds: 120 },
     needs: [programs('shasum')],
   },

@@ -63,7 +63,7 @@ const PRODUCT = [
 const MAX_PACKED_BYTES = 11_500_000;
 
 /** Large directories. Of the compiled sources, `dist/cli` stays to show that they are not packed. */
-const NOT_COPIED = /^(\.git|localnet|release|(.*\/)?node_modules|dist\/(actors|test|threads\/compiled))$/;
+const NOT_COPIED = /^(\.git|\.cache|localnet|release|(.*\/)?node_modules|dist\/(actors|test|threads\/compiled))$/;
 
 /** What people have in a checkout: keys, homes and networks. */
 const PRIVATE = ['home/keys/validator.json', 'keys/node.key', 'localnet/node-1/signer/record', 'docs/operate/me.key'];

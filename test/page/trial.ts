@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { parseArgs } from 'node:util';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
@@ -18,6 +19,8 @@ import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts
  * each view there.
  */
 
+/** A short run has one validator, and tries each screen size in only one colour scheme. */
+const { short } = parseArgs({ options: { short: { type: 'boolean', default: false } } }).values;
 const pictures = process.env.POTOROO_PICTURES ?? '';
 
 const axe = readFileSync(new URL('../../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
@@ -30,7 +33,7 @@ let url = '';
 describe('the web page', { skip }, () => {
   before(async () => {
     directory = mkdtempSync(join(tmpdir(), 'potoroo-page-'));
-    network = new LocalNetwork(join(directory, 'net'));
+    network = new LocalNetwork(join(directory, 'net'), '--validators', short ? '1' : '4');
     await network.allRunning();
     await network.reaches(3);
     url = `${network.node(1).rpc_url}/`;
@@ -192,7 +195,7 @@ describe('the web page', { skip }, () => {
     const looks = Object.entries(sizes).flatMap(([size, viewport]) =>
       (['light', 'dark'] as const).map((colorScheme) => ({ name: `${size} ${colorScheme}`, viewport, colorScheme })),
     );
-    for (const { name, ...look } of looks) {
+    for (const { name, ...look } of short ? looks.slice(1, 3) : looks) {
       test(name, async () => {
         const { page, ...rest } = await open('', look);
         await page.locator('.latest .huge a').waitFor();

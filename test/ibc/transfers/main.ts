@@ -1,4 +1,4 @@
-/** `npm run test:e2e -- ibc-transfers -- [--transfers 1000] [--seed S]`. See README.md. */
+/** `npm run test:e2e -- ibc-transfers -- [--transfers 1000] [--validators 4] [--seed S]`. See README.md. */
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -27,7 +27,6 @@ import { countRelayed, createRelayers } from './relayers.ts';
 import { interruptAndResume } from './resume.ts';
 import { type SentTransfer, send, Users, type UsersBySide } from './users.ts';
 
-const VALIDATORS = 4;
 /** Keeps seeds short enough to retype. */
 const SEEDS = 1_000_000;
 /** Spreads 1,000 transfers over more than a round of kills. */
@@ -41,11 +40,13 @@ const SHORT_RUN_KILLS = 3;
 const { values: flags } = parseArgs({
   options: {
     transfers: { type: 'string', default: '1000' },
+    validators: { type: 'string', default: '4' },
     seed: { type: 'string', default: String(randomInt(SEEDS)) },
   },
 });
-const [count, seed] = [Number(flags.transfers), Number(flags.seed)];
+const [count, validators, seed] = [Number(flags.transfers), Number(flags.validators), Number(flags.seed)];
 assert.ok(Number.isSafeInteger(count) && count >= 50, '--transfers must be a whole number of at least 50');
+assert.ok([2, 3, 4].includes(validators), '--validators must be 2, 3 or 4');
 assert.ok(Number.isSafeInteger(seed), '--seed must be a whole number');
 const isThorough = count >= THOROUGH_TRANSFERS;
 const minKills = isThorough ? KILLS_PER_ROUND : SHORT_RUN_KILLS;
@@ -66,7 +67,7 @@ async function killDuring(work: Promise<unknown>, processes: ReadonlyMap<string,
   let isWorking = true;
   const end = (): boolean => (isWorking = false);
   work.then(end, end);
-  const plan = planKills(numbersFrom(seed + 1));
+  const plan = planKills([...processes.keys()], numbersFrom(seed + 1));
   for (let kills = 0; isWorking || kills < minKills; kills++) {
     await sleep(KILL_PAUSE_MS);
     const { targets, downMs } = plan.next().value;
@@ -129,7 +130,7 @@ async function runTransfers(networks: NetworkPair, users: UsersBySide, relayers:
   });
   const processes = new Map<string, LocalNode>(relayers.map((relayer, i) => [`relayer ${i + 1}`, relayer]));
   for (const side of SIDES) {
-    for (let n = 1; n <= VALIDATORS; n++) processes.set(`${side}${n}`, networks[side].member(n).node);
+    for (let n = 1; n <= validators; n++) processes.set(`${side}${n}`, networks[side].member(n).node);
   }
   const sent = await step(`send the rest of ${count} transfers`, async () => {
     const sending = sendAll(users, count - grants.length);
@@ -173,15 +174,16 @@ async function run(networks: NetworkPair): Promise<void> {
 
 console.log(`seed ${seed}, in ${layout.directory}`);
 try {
-  await step('transfers under kills', () =>
-    withNetworkPair(layout, { validators: VALIDATORS, databaseUrl: undefined }, host, run),
-  );
+  await step('transfers under kills', () => withNetworkPair(layout, { validators, databaseUrl: undefined }, host, run));
   await step('turn IBC on in a running network', () => activateAsDocumented(join(layout.directory, 'activation')));
   if (isThorough)
     await step('interrupt and resume localnet --ibc', () => interruptAndResume(join(layout.directory, 'resume')));
   rmSync(layout.directory, { recursive: true, force: true });
 } catch (error) {
-  console.error(error, `\nThe logs are in ${layout.directory}. To repeat the run: --seed ${seed} --transfers ${count}`);
+  console.error(
+    error,
+    `\nThe logs are in ${layout.directory}. To repeat the run, use the same arguments with --seed ${seed}.`,
+  );
   // Transfers may still be waiting for the stopped nodes.
   process.exit(1);
 }

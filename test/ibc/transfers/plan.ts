@@ -72,10 +72,11 @@ export function planTransfers(count: number, random: Random): Transfer[] {
   }));
 }
 
-/** Endless rounds through all targets, each in a new order. */
-export function* planKills(random: Random): Generator<Kill, never> {
+/** Endless rounds through all targets among these processes, each in a new order. */
+export function* planKills(processes: readonly string[], random: Random): Generator<Kill, never> {
+  const possible = TARGETS.filter((targets) => targets.every((name) => processes.includes(name)));
   for (;;) {
-    const round = TARGETS.map((targets) => ({ targets, rank: random() })).sort((a, b) => a.rank - b.rank);
+    const round = possible.map((targets) => ({ targets, rank: random() })).sort((a, b) => a.rank - b.rank);
     for (const { targets } of round) yield { targets, downMs: Math.floor(random() * MAX_DOWN_MS) };
   }
 }
