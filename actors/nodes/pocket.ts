@@ -122,9 +122,11 @@ function reloader(supervisor: Supervisor, options: NodeOptions, genesis: Genesis
   return async (next) => {
     await supervisor.renewLog(next.log.level);
     await reloadRelays(next);
-    if (isDeepStrictEqual(next.p2p.peers, p2p.peers)) return;
-    p2p = { ...p2p, peers: next.p2p.peers };
-    log.info({ peers: p2p.peers }, 'peer list changed; reconnecting');
+    const { peers, sentries, private_peers } = next.p2p;
+    const changed = { ...p2p, peers, sentries, private_peers };
+    if (isDeepStrictEqual(changed, p2p)) return;
+    p2p = changed;
+    log.info({ peers, sentries }, 'peer list changed; reconnecting');
     await supervisor.restart('p2p', { p2p, genesis } satisfies P2pStart);
   };
 }

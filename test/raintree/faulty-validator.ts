@@ -3,10 +3,13 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { Stream } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
+import { decodeCertificate } from '../../actors/pocket/chain/consensus/certificate.ts';
+import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { encodeFragment } from '../../actors/pocket/p2p/core/fragmentation.ts';
-import { FRAME_HELLO, FRAME_VERDICT } from '../../actors/pocket/p2p/core/frame-kinds.ts';
-import { encodeHello, encodeVerdict, P2P_VERSION } from '../../actors/pocket/p2p/core/handshake.ts';
+import { FRAME_HELLO, FRAME_MESSAGES, FRAME_VERDICT } from '../../actors/pocket/p2p/core/frame-kinds.ts';
+import { decodeHello, encodeHello, encodeVerdict, P2P_VERSION } from '../../actors/pocket/p2p/core/handshake.ts';
+import { decodeList } from '../../actors/pocket/p2p/core/list.ts';
 import type { Violation } from '../../actors/pocket/p2p/core/score.ts';
 import { encodeControl } from '../../actors/pocket/p2p/core/tree/frames.ts';
 import { CONSENSUS_PROTOCOL } from '../../actors/pocket/p2p/io/consensus/outbound-stream.ts';
@@ -29,6 +32,10 @@ const FRAMES_PER_WRITE = 500;
 export interface ScriptedValidator {
   readonly stream: Stream;
   readonly kinds: number[];
+  /** The hex address in each hello. */
+  readonly hellos: string[];
+  /** The consensus messages that came without fragments. */
+  readonly messages: Uint8Array[];
   stop(): Promise<void>;
 }
 
@@ -36,12 +43,17 @@ export interface ScriptedValidator {
 export async function connectValidator(node: TestNode, protocol = CONSENSUS_PROTOCOL): Promise<ScriptedValidator> {
   const peer = await stranger({});
   const kinds: number[] = [];
+  const hellos: string[] = [];
+  const messages: Uint8Array[] = [];
   await peer.handle(protocol, (inbound) => {
     const reader = new FrameReader(1_000_000);
     inbound.addEventListener('message', ({ data }) =>
-      reader.push(data.subarray(), ({ kind }) => {
+      reader.push(data.subarray(), ({ kind, payload }) => {
         kinds.push(kind);
+        if (kind === FRAME_MESSAGES)
+          messages.push(...decodeList(payload, { maxItems: 1_024, maxItemBytes: 1_000_000 }));
         if (kind !== FRAME_HELLO) return;
+        hellos.push(toHex(addressOf(decodeCertificate(decodeHello(payload).certificate).publicKey)));
         inbound.send(encodeFrame(FRAME_VERDICT, encodeVerdict({ accepted: true, code: '', reason: '' })));
       }),
     );
@@ -55,7 +67,7 @@ export async function connectValidator(node: TestNode, protocol = CONSENSUS_PROT
     await peer.stop();
     await until(() => !node.known().includes(ADDRESS), 'the disconnect');
   };
-  return { stream, kinds, stop };
+  return { stream, kinds, hellos, messages, stop };
 }
 
 const randomId = (): string => toHex(randomBytes(32));

@@ -19,7 +19,7 @@ describe('seven hosts on real sockets', () => {
     const [sender, knowing, ...others] = mesh.hosts;
     const certificate = new Uint8Array(randomBytes(7_000));
     const message = Uint8Array.from([1, 2, ...certificate, 3]);
-    knowing!.network.tree.onVerified(certificate);
+    knowing!.network.onVerified(certificate);
     sender!.network.broadcastByReference(message, certificate);
     for (const { received } of [knowing!, ...others]) {
       await until(() => received.length > 0, 'the message');

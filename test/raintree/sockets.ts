@@ -69,7 +69,7 @@ export class SocketMesh {
     const height = ++this.#height;
     for (const host of this.hosts) {
       host.received.length = 0;
-      host.network.tree.onView(height, 0, [addressOfValidator(0)]);
+      host.network.onView(height, 0, [addressOfValidator(0)]);
     }
     const [sentBefore, receivedBefore] = [await sumBytes([leader], 'out'), await sumBytes(receivers, 'in')];
     const cpuBefore = process.cpuUsage();

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { normalizeHex } from '../chain/encoding/hex.ts';
 import type { Genesis } from '../chain/genesis/genesis.ts';
 import { findAddressProblem, isPeerId } from './core/address.ts';
 import { isValidatorAddress } from './core/peer-rules.ts';
@@ -7,7 +8,7 @@ const EXAMPLE = 'expected an address such as /ip4/203.0.113.7/tcp/42069 or /dns4
 
 const listenAddress = addressFor('listen');
 const address = addressFor('dial');
-const privatePeer = z.string().refine((text) => isPeerId(text) || isValidatorAddress(text.toLowerCase()), {
+const privatePeer = z.string().refine((text) => isPeerId(text) || isValidatorAddress(normalizeHex(text)), {
   error: 'expected a peer id (12D3Koo…) or a validator address of 40 hex digits; `potoroo peer list` shows both',
 });
 

@@ -45,9 +45,10 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
       tell: {
         broadcast: ({ message }) => network.broadcast(message),
         broadcastByReference: ({ message, certificate }) => network.broadcastByReference(message, certificate),
-        verified: ({ certificate }) => network.tree.onVerified(certificate),
-        view: ({ height, round, leaders }) => network.tree.onView(height, round, leaders),
+        verified: ({ certificate }) => network.onVerified(certificate),
+        view: ({ height, round, leaders }) => network.onView(height, round, leaders),
         send: ({ to, message }) => network.send(to, message),
+        remind: ({ to, message }) => network.remind(to, message),
         relay: ({ author, from, message }) => network.relay(author, from, message),
         gossip: ({ transactions }) => network.gossip(transactions),
         worthless: ({ peerId }) => network.worthless(peerId),

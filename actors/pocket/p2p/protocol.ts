@@ -86,6 +86,8 @@ export const p2pProtocol = defineProtocol('p2p', {
     ]),
     /** Sends a consensus message to the validators with these 20-byte addresses. */
     send: message<{ to: readonly Uint8Array[]; message: Uint8Array }>('consensus', ['to', 'message']),
+    /** Like `send`, for a proposal that was broadcast before. A large one travels again only to those who ask for it. */
+    remind: message<{ to: readonly Uint8Array[]; message: Uint8Array }>('consensus', ['to', 'message']),
     /** Forwards a verified message to the peers that are not connected to its author, except `from`. */
     relay: message<{ author: Uint8Array; from: Uint8Array; message: Uint8Array }>('consensus', [
       'author',
@@ -129,7 +131,13 @@ export const p2pProtocol = defineProtocol('p2p', {
       ['height'],
       ['peerId', 'votes'],
     ),
-    peers: question<object, { self: PeerInfo; peers: PeerInfo[] }>('bulk', 5_000, [], ['self', 'peers']),
+    /** Private peers are empty entries. `problems` says what keeps a validator's messages from the others. */
+    peers: question<object, { self: PeerInfo; peers: PeerInfo[]; problems: string[] }>(
+      'bulk',
+      5_000,
+      [],
+      ['self', 'peers', 'problems'],
+    ),
     /** The last 64 tree broadcasts that this node took part in, oldest first. `self` is its hex address. */
     broadcasts: question<object, { self: string; mode: TreeMode; broadcasts: BroadcastRecord[] }>(
       'bulk',
@@ -150,7 +158,7 @@ export const p2pProtocol = defineProtocol('p2p', {
     ),
   },
   emit: {
-    /** An undecoded consensus message. `from` is the validator that delivered it, which may have forwarded it for another. */
+    /** An undecoded consensus message. `from` names the peer or route that delivered it, which need not be its author. */
     consensusMessage: message<{ from: Uint8Array; message: Uint8Array }>('consensus', ['from', 'message']),
     /**
      * Undecoded gossiped transactions. If they came from a validator, they are already forwarded.
@@ -164,8 +172,8 @@ export const p2pProtocol = defineProtocol('p2p', {
     /** An undecoded checkpoint vote. It is forwarded if `checkpointVerdict` accepts it within ten seconds. */
     checkpointVote: message<{ id: number; peerId: string; vote: Uint8Array }>('bulk', ['id', 'peerId', 'vote']),
     /**
-     * Peers with consensus streams in both directions: the number of validators, and up to 1,000 authenticated addresses,
-     * including those of non-validators.
+     * The number of validators that are reached directly or through sentries, and the addresses of up to 1,000 peers with
+     * consensus streams in both directions, including non-validators.
      */
     connected: message<{ validators: number; addresses: Uint8Array[] }>('control', ['validators', 'addresses']),
     /** The validators whose messages must be forwarded because some peer is not connected to them. */

@@ -144,6 +144,13 @@ export const signerProtocol = defineProtocol('signer', {
       ['peerId', 'expires_ms'],
       ['certificate', 'expires_ms'],
     ),
+    /** Issues the same kind of certificate for a sentry. It is not cached, because without its signer a node cannot vote. */
+    certifySentry: question<{ peerId: string; expires_ms: number }, { certificate: Uint8Array; expires_ms: number }>(
+      'control',
+      5_000,
+      ['peerId', 'expires_ms'],
+      ['certificate', 'expires_ms'],
+    ),
   },
   records: [['address', 'publicKey', 'power']],
 });

@@ -34,6 +34,7 @@ export async function startRemote(context: Context<SignerProtocol, SignerStart>)
       checkpoint: (body) => client.ask('checkpoint', body),
       voters: () => client.ask('voters', {}),
       certify: (body) => client.certify(body),
+      certifySentry: (body) => client.ask('certify', body),
     },
     stop: () => client.stop(),
   };

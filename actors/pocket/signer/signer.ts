@@ -120,6 +120,10 @@ export class Signer {
         throw error;
       }
     };
+    const certify: SignerHandlers['certify'] = ({ peerId, expires_ms }) => ({
+      certificate: counted(() => this.#certify(peerId, expires_ms)),
+      expires_ms,
+    });
     return {
       identity: () => ({ publicKey: this.publicKey, address: this.address }),
       sign: (request) => ({ signature: counted(() => this.#sign(request)) }),
@@ -131,10 +135,8 @@ export class Signer {
       trust: (shown) => ({ from: counted(() => this.#trust(shown)) }),
       checkpoint: (shown) => ({ signature: counted(() => this.#signCheckpoint(shown)) }),
       voters: () => ({ from: knownFrom(this.#voters) }),
-      certify: ({ peerId, expires_ms }) => ({
-        certificate: counted(() => this.#certify(peerId, expires_ms)),
-        expires_ms,
-      }),
+      certify,
+      certifySentry: certify,
     };
   }
 

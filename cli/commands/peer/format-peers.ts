@@ -6,13 +6,22 @@ const HEADER = ['PEER ID', 'ADDRESS', 'STATE', 'VERSION', 'QUEUE', 'SCORE', 'ORI
 /** Identifiers are never shortened, because they are the arguments of the other commands. */
 export function formatPeerList({ self, peers, bans }: PeerList): string[] {
   const banRows = bans.map(({ peer, until, by }) => [peer, until, by]);
+  const notes = peers.flatMap(toNotes);
   return [
     `this node: ${self.multiaddrs[0] ?? self.peer_id}`,
     '',
     ...(peers.length === 0
       ? ['No peers. Add one with `potoroo peer add HOST:PORT`.']
       : formatColumns([HEADER, ...peers.map(toRow)], [0, 1, 2, 3, 6, 7])),
+    ...(notes.length === 0 ? [] : ['', ...notes]),
     ...(bans.length === 0 ? [] : ['', ...formatColumns([['BANNED', 'UNTIL', 'BY'], ...banRows], [0, 1, 2])]),
+  ];
+}
+
+function toNotes(peer: PeerStatus): string[] {
+  return [
+    ...(peer.private ? [`${peer.peer_id} is private`] : []),
+    ...(peer.carries.length > 0 ? [`${peer.peer_id} is a sentry of ${peer.carries.join(', ')}`] : []),
   ];
 }
 

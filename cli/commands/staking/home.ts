@@ -15,20 +15,34 @@ export function readHomeValidatorKey(home: string | undefined): Promise<KeyInfo>
   );
 }
 
-/** The public P2P address of the home's node, as host:port. @throws HOME_MISSING, SERVICE_URL_UNKNOWN */
+/** The public P2P address of the home's node, as host:port. A hidden validator gives a sentry's. @throws HOME_MISSING, SERVICE_URL_UNKNOWN */
 export function readHomeServiceUrl(home: string | undefined): string {
   const layout = resolveHome({ home });
-  const { listen, announce, peers } = loadConfig(layout.home).p2p;
+  const { listen, announce, peers, sentries } = loadConfig(layout.home).p2p;
+  if (sentries.length > 0) return chooseSentryUrl(sentries, layout.config);
   const address = announce[0] ?? listen[0] ?? '';
   const place = hostAndPort(address);
   const isLocal = peers.length > 0 && peers.every(isLocalAddress);
-  if (place !== null && (isLocal || !isLocalAddress(address))) {
-    return `${place.host.includes(':') ? `[${place.host}]` : place.host}:${place.port}`;
-  }
+  if (place !== null && (isLocal || !isLocalAddress(address))) return formatUrl(place);
   const example = '"listen": ["/ip4/0.0.0.0/tcp/42069"], "announce": ["/dns/node.example.org/tcp/42069"]';
   throw new CodedError(
     'SERVICE_URL_UNKNOWN',
     `p2p.listen and p2p.announce in ${layout.config} contain no address that other machines can reach. Set for example ${example}, and restart the node`,
     { address },
   );
+}
+
+/** The service URL is public, so it must not be the validator's own address. @throws SERVICE_URL_UNKNOWN */
+function chooseSentryUrl(sentries: readonly string[], configFile: string): string {
+  const [first] = sentries.flatMap((address) => hostAndPort(address) ?? []);
+  if (first !== undefined) return formatUrl(first);
+  throw new CodedError(
+    'SERVICE_URL_UNKNOWN',
+    `no address in p2p.sentries of ${configFile} has a host and a port. Give the public host:port of a sentry as the service URL`,
+    { address: sentries[0] },
+  );
+}
+
+function formatUrl({ host, port }: { host: string; port: string }): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }

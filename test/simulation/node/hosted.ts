@@ -196,6 +196,7 @@ export class HostedValidator {
             verified: () => undefined,
             view: () => undefined,
             send: heard,
+            remind: heard,
             gossip: () => undefined,
             relay: () => undefined,
             worthless: () => undefined,

@@ -3,11 +3,15 @@ import { decodeCertificate, verifyCertificate } from '../../chain/consensus/cert
 import { toHex } from '../../chain/encoding/hex.ts';
 import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 import type { Violation } from './score.ts';
+import type { Credentials } from './sentries/roles.ts';
 
 /** Version of the p2p protocols. Nodes with different versions refuse each other. */
 export const P2P_VERSION = 1;
 
-/** Fits a hello or a verdict: a certificate is at most 1 KB. */
+/** Validators per sentry. */
+export const MAX_CARRIED = 8;
+
+/** Fits a verdict, or a hello with the certificates of a sentry, which take under 400 bytes each. */
 export const MAX_HANDSHAKE_BYTES = 4 * 1024;
 const MAX_NETWORK_ID_BYTES = 64;
 const MAX_CODE_BYTES = 64;
@@ -55,7 +59,7 @@ export function decodeHello(bytes: Uint8Array): Hello {
   }
   const length = bytes[2]!;
   if (length === 0 || length > MAX_NETWORK_ID_BYTES || bytes.length < 3 + length) throw malformed();
-  const networkId = ascii(bytes.subarray(3, 3 + length));
+  const networkId = printable(bytes.subarray(3, 3 + length));
   return { version, networkId, certificate: bytes.subarray(3 + length) };
 }
 
@@ -76,7 +80,7 @@ export function decodeVerdict(bytes: Uint8Array): Verdict {
   if (length === undefined || bytes[0]! > 1 || length > MAX_CODE_BYTES || bytes.length < 2 + length) throw malformed();
   const code = bytes.subarray(2, 2 + length);
   const reason = bytes.subarray(2 + length, 2 + length + MAX_REASON_BYTES);
-  return { accepted: bytes[0] === 1, code: ascii(code), reason: ascii(reason) };
+  return { accepted: bytes[0] === 1, code: printable(code), reason: printable(reason) };
 }
 
 /** The context in which a hello is validated. */
@@ -85,8 +89,8 @@ export interface HelloContext {
   /** The peer id that libp2p authenticated, as text. */
   readonly peerId: string;
   readonly nowMs: number;
-  /** True for the hex address of a validator. */
-  isValidator(address: string): boolean;
+  /** True for the hex address of a validator or a private peer, which does not need room for an observer. */
+  hasReservedSlot(address: string): boolean;
   /** Whether there is room for another peer with this hex address. */
   roomFor(address: string): boolean;
   /** Whether there is room for another non-validator. */
@@ -98,39 +102,55 @@ export type HelloResult =
       readonly accepted: true;
       /** Address of the certificate's key, hex. Empty without a certificate. */
       readonly address: string;
+      readonly carried: Credentials['carried'];
+      /** The certificate under which discovery lists the peer. A sentry is found by its first validator's address. */
       readonly certificate: Uint8Array;
+      /** When the first of its certificates expires. */
       readonly expiresMs: number;
     }
   | { readonly accepted: false; readonly offence: Violation; readonly code: string; readonly reason: string };
 
-/** Decides whether to admit the peer, and under which address. Never throws. */
-export function validateHello(payload: Uint8Array, judge: HelloContext): HelloResult {
+/**
+ * Decides whether to admit the peer, and under which address. Never throws.
+ * @param delegations the certificates of the validators that a sentry carries
+ */
+export function validateHello(
+  payload: Uint8Array,
+  context: HelloContext,
+  delegations: readonly Uint8Array[] = [],
+): HelloResult {
   try {
-    return judgeDecoded(decodeHello(payload), judge);
+    return validateDecoded(decodeHello(payload), delegations, context);
   } catch (error) {
     const { code, message } = toErrorRecord(error);
     return { accepted: false, offence: offenceOf(error), code, reason: message };
   }
 }
 
-function judgeDecoded({ networkId, certificate }: Hello, judge: HelloContext): HelloResult {
-  if (networkId !== judge.networkId) {
+function validateDecoded(
+  { networkId, certificate }: Hello,
+  delegations: readonly Uint8Array[],
+  context: HelloContext,
+): HelloResult {
+  if (networkId !== context.networkId) {
     throw new CodedError(
       'HELLO_WRONG_NETWORK',
-      `network mismatch: this node is on ${judge.networkId}, the peer is on ${networkId}`,
+      `network mismatch: this node is on ${context.networkId}, the peer is on ${networkId}`,
     );
   }
-  const isShown = certificate.length > 0;
+  if (certificate.length === 0 && delegations.length > 0) throw malformed();
+  const certificates = certificate.length > 0 ? [certificate, ...delegations] : [];
   // A non-validator's address is kept too, so it need not reconnect when it becomes a validator.
-  const address = isShown ? toHex(verifyCertificate(certificate, judge)) : '';
-  const expiresMs = isShown ? decodeCertificate(certificate).expiresMs : Number.POSITIVE_INFINITY;
-  if (!judge.isValidator(address) && !judge.roomForObserver) {
+  const addresses = certificates.map((one) => toHex(verifyCertificate(one, context)));
+  const [address = '', ...carried] = addresses;
+  if (![address, ...carried].some((one) => context.hasReservedSlot(one)) && !context.roomForObserver) {
     throw new CodedError('HELLO_OBSERVERS_FULL', 'this node has reached its limit of non-validator peers');
   }
-  if (isShown && !judge.roomFor(address)) {
+  if (!addresses.every((one) => context.roomFor(one))) {
     throw new CodedError('HELLO_ADDRESS_FULL', 'this node has reached its limit of peers with the same validator key');
   }
-  return { accepted: true, address, certificate, expiresMs };
+  const expiresMs = Math.min(...certificates.map((one) => decodeCertificate(one).expiresMs));
+  return { accepted: true, address, carried, certificate: delegations[0] ?? certificate, expiresMs };
 }
 
 function offenceOf(error: unknown): Violation {
@@ -143,7 +163,8 @@ function offenceOf(error: unknown): Violation {
   return hasCode(error, 'CERTIFICATE_EXPIRED') ? 'certificate_expired' : 'certificate_invalid';
 }
 
-function ascii(bytes: Uint8Array): string {
+/** Decodes text from a peer for a log or a terminal. */
+export function printable(bytes: Uint8Array): string {
   return String.fromCharCode(...bytes).replace(/[^ -~]/g, '?');
 }
 

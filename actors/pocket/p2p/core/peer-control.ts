@@ -39,6 +39,10 @@ const peerStatusSchema = z.object({
   version: z.string(),
   /** Consensus messages that wait to be sent to it. */
   queue: z.int(),
+  /** The validator addresses whose sentry the peer is. A node of an earlier release does not report them. */
+  carries: z.array(z.string()).default([]),
+  /** True if the peer is listed in `p2p.private_peers`. */
+  private: z.boolean().default(false),
   /** Penalty points for protocol violations. */
   score: z.int(),
 });

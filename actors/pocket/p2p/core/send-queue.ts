@@ -1,5 +1,7 @@
 import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/libp2p/frame.ts';
+import { MAX_QC_BYTES } from '../../chain/consensus/consensus.ts';
 import { LENGTH_BYTES, listBytes, writeList } from '../../chain/encoding/byte-list.ts';
+import { MAX_TIMEOUT_CERTIFICATE_BYTES } from '../../chain/encoding/sizes.ts';
 import { encodeFragment } from './fragmentation.ts';
 import { FRAME_MESSAGES } from './frame-kinds.ts';
 
@@ -20,6 +22,16 @@ export const MAX_FRAME_MESSAGES = 1_024;
 export interface SendQueueLimits {
   readonly maxMessages: number;
   readonly maxBytes: number;
+}
+
+/** Several rounds of a large network, with a proposal and the next one. All queues share the same buffers. */
+export function sendQueueLimits(maxMessageBytes: number): SendQueueLimits {
+  return { maxMessages: 4_096, maxBytes: 2 * maxMessageBytes };
+}
+
+/** The largest consensus message: a block, a QC, a timeout certificate and the surrounding fields. */
+export function maxMessageBytesFor(maxBlockBytes: number): number {
+  return maxBlockBytes + MAX_QC_BYTES + MAX_TIMEOUT_CERTIFICATE_BYTES + 4_096;
 }
 
 /**
@@ -49,6 +61,11 @@ export class SendQueue {
     return this.#bytes;
   }
 
+  /** True while fragments of a large message remain. */
+  get isSendingParts(): boolean {
+    return this.#leaving !== undefined && this.#taken < this.#leaving.length;
+  }
+
   /** Adds a message and returns how many were dropped for it. The same large message is not queued twice in a row. */
   push(message: Uint8Array): number {
     if (isLarge(message) && (message === this.#leaving || this.#messages.includes(message, this.#first))) return 0;
@@ -68,7 +85,7 @@ export class SendQueue {
    * @param inParts whether the peer accepts fragments, between which small messages are sent
    */
   nextFrame(inParts = false): Uint8Array[] {
-    const isOnTheWay = this.#leaving !== undefined && this.#taken < this.#leaving.length;
+    const isOnTheWay = this.isSendingParts;
     const isSmallNext = this.size > 0 && !isLarge(this.#messages[this.#first]!);
     if (isOnTheWay && !(isSmallNext && this.#wasPart)) return this.#nextPart();
     this.#wasPart = false;

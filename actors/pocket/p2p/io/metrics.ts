@@ -8,9 +8,11 @@ export interface Gauges {
   gossipPeers(): number;
   validators(): number;
   queued(): number;
+  routeProblems(): number;
+  carried(): number;
 }
 
-export type ProtocolName = 'consensus' | 'gossip' | 'sync';
+export type ProtocolName = 'consensus' | 'sentry' | 'gossip' | 'sync';
 type Direction = 'in' | 'out';
 type Traffic = Record<'bytes' | 'messages', number>;
 
@@ -21,6 +23,7 @@ export class P2pMetrics {
   readonly handshakes: Counter<'direction' | 'outcome'>;
   readonly duplicates: Counter;
   readonly relayed: Counter;
+  readonly offers: Counter<'outcome'>;
   readonly gossipRepairs: Counter;
   readonly violations: Counter<'reason'>;
   readonly bans: Counter;
@@ -29,6 +32,7 @@ export class P2pMetrics {
   /** Plain numbers until a scrape, because updating a labelled counter for every frame is costly. */
   readonly #traffic: Record<ProtocolName, Partial<Record<Direction, Traffic>>> = {
     consensus: {},
+    sentry: {},
     gossip: {},
     sync: {},
   };
@@ -64,6 +68,12 @@ export class P2pMetrics {
     this.relayed = new Counter({
       name: 'potoroo_p2p_relayed_total',
       help: 'Consensus messages forwarded to validators that are not connected to the author.',
+      registers,
+    });
+    this.offers = new Counter({
+      name: 'potoroo_p2p_offers_total',
+      help: 'Repeated or forwarded proposals that were sent by their hash, and those that the receiver then pulled in full.',
+      labelNames: ['outcome'],
       registers,
     });
     this.duplicates = new Counter({
@@ -110,9 +120,16 @@ export class P2pMetrics {
     gauge(
       registry,
       'potoroo_p2p_validators_proven',
-      'Other validators with an authenticated consensus stream in both directions. Blocks need at least a quorum minus one.',
+      'Other validators with an authenticated consensus stream in both directions, directly or through sentries. Blocks need at least a quorum minus one.',
       gauges.validators,
     );
+    gauge(
+      registry,
+      'potoroo_p2p_route_problems',
+      'Sentries of this node that are unreachable, refuse it or reach no validator. Without sentries, 1 if all peers of this validator are full nodes.',
+      gauges.routeProblems,
+    );
+    gauge(registry, 'potoroo_p2p_validators_carried', 'Private validators whose sentry this node is.', gauges.carried);
     gauge(registry, 'potoroo_p2p_queued_messages', 'Consensus messages queued for slow peers.', gauges.queued);
   }
 

@@ -22,12 +22,15 @@ import type { PeerInfo, PlannedTree } from '../protocol.ts';
 import { ConnectionManager } from './connections/connection-manager.ts';
 import { Dialer } from './connections/dialer.ts';
 import { createConnectionGater } from './connections/gater.ts';
+import { Redialler } from './connections/redialler.ts';
 import { RuleBook } from './connections/rule-book.ts';
 import type { Session } from './connections/session.ts';
 import { Sessions } from './connections/sessions.ts';
 import { CertificateManager } from './consensus/certificate-manager.ts';
+import type { ConsensusSender } from './consensus/mesh-sender.ts';
 import { CONSENSUS_PROTOCOLS } from './consensus/outbound-stream.ts';
-import { ConsensusStreams } from './consensus/streams.ts';
+import { ConsensusRouter } from './consensus/router.ts';
+import type { ConsensusStreams } from './consensus/streams.ts';
 import type { TreeStreams } from './consensus/tree-streams.ts';
 import { ValidatorTracker } from './consensus/validator-tracker.ts';
 import { Discovery } from './discovery/discovery.ts';
@@ -39,6 +42,7 @@ import { gossipTopic, ibcGossipTopic } from './gossip/topics.ts';
 import { type Host, startHost } from './libp2p-host.ts';
 import { P2pMetrics } from './metrics.ts';
 import { PeerAdmin } from './peer-admin.ts';
+import { SENTRY_PROTOCOL } from './sentries/sentry-link.ts';
 import { SYNC_PROTOCOL, SyncClient } from './sync/client.ts';
 import { SyncServer } from './sync/server.ts';
 import { ViolationTracker } from './violations.ts';
@@ -48,9 +52,20 @@ const REFUSAL_LINGER_MS = 500;
 /** Maximum number of peers with rate limiter state. */
 const MAX_REMEMBERED = 1_024;
 const MAX_CONSENSUS_STREAMS = 4;
+/** A link and its replacement. */
+const MAX_SENTRY_STREAMS = 2;
 const MAX_SYNC_STREAMS = 16;
 /** The votes of one checkpoint are at most 256 KB. */
 const CHECKPOINT_PATIENCE_MS = 2_000;
+
+const ANONYMOUS_PEER: PeerInfo = {
+  peerId: '',
+  address: '',
+  multiaddr: '',
+  connected: false,
+  direction: '',
+  addresses: [],
+};
 
 export interface NetworkOptions {
   readonly config: P2pConfig;
@@ -79,17 +94,20 @@ export interface NetworkEvents {
 }
 
 /** Wires the p2p components together and routes each call to the responsible one. */
-export class Network {
+export class Network implements ConsensusSender {
   readonly #options: NetworkOptions;
   readonly #events: NetworkEvents;
-  readonly #sessions = new Sessions();
+  /** True if the node is behind sentries. */
+  readonly #isHidden: boolean;
+  readonly #sessions: Sessions;
   readonly #metrics: P2pMetrics;
   readonly #ruleBook: RuleBook;
   readonly #offences: ViolationTracker;
   readonly #validators: ValidatorTracker;
+  readonly #redialler: Redialler;
   #host!: Host;
   #certificates!: CertificateManager;
-  #consensus!: ConsensusStreams;
+  #router!: ConsensusRouter;
   #connections!: ConnectionManager;
   #dialer!: Dialer;
   #discovery!: Discovery;
@@ -103,12 +121,21 @@ export class Network {
   private constructor(options: NetworkOptions, events: NetworkEvents) {
     this.#options = options;
     this.#events = events;
-    const { persistence, clock, random, log, genesis } = options;
+    const { config, persistence, clock, random, log, genesis } = options;
+    this.#isHidden = config.sentries.length > 0;
+    this.#sessions = new Sessions({
+      privatePeers: config.private_peers,
+      isValidator: (address) => this.#validators.has(address),
+      isOwnSentry: (peerId) => this.#isOwnSentry(peerId),
+    });
+    this.#redialler = new Redialler(clock, () => this.#redial());
     this.#metrics = new P2pMetrics(options.metrics, {
       peers: () => this.#sessions.size,
       connections: () => this.connections,
       gossipPeers: () => this.gossipPeers,
       validators: () => this.provenValidators,
+      routeProblems: () => this.#router.listProblems().length,
+      carried: () => this.#sessions.carriedHere.size,
       queued: () => this.#sessions.all.reduce((sum, { link }) => sum + (link?.queued ?? 0), 0),
     });
     this.#ruleBook = new RuleBook(options.config.rules_file, clock, log);
@@ -121,7 +148,11 @@ export class Network {
       clock,
       random,
       log,
-      changed: () => this.#consensus.onValidatorSetChanged(),
+      changed: () => {
+        this.#router.onValidatorSetChanged();
+        // Peers that had no room for this node may have some now.
+        this.#discovery.retryNow();
+      },
     });
   }
 
@@ -142,7 +173,10 @@ export class Network {
     this.#validators.start();
     this.#certificates.start();
     this.#admin.applyRules();
-    if (this.#options.config.discover) void this.#discovery.start();
+    if (this.#discovers) void this.#discovery.start();
+    if (this.#isHidden && this.#options.config.peers.length > 0) {
+      this.#options.log.warn('ignoring p2p.peers: a node with p2p.sentries dials only its sentries');
+    }
   }
 
   async stop(): Promise<void> {
@@ -153,7 +187,8 @@ export class Network {
     this.#gossipStarter.stop();
     this.#gossip.stop();
     this.#checkpoints.stop();
-    this.#consensus.stop();
+    this.#router.stop();
+    this.#redialler.stop();
     await this.#discovery.stop();
     await this.#host.stop();
   }
@@ -166,9 +201,9 @@ export class Network {
     return this.#host.getMultiaddrs().map(String);
   }
 
-  /** Other validators with consensus streams in both directions. */
+  /** Other validators with consensus streams in both directions, directly or through sentries. */
   get provenValidators(): number {
-    return this.#consensus.provenValidators;
+    return this.#consensus.reachable.length;
   }
 
   /** Open connections, duplicates included. */
@@ -182,24 +217,35 @@ export class Network {
   }
 
   broadcast(message: Uint8Array): void {
-    this.#consensus.broadcast(message);
+    this.#router.sender.broadcast(message);
   }
 
   broadcastByReference(message: Uint8Array, certificate: Uint8Array | null): void {
-    this.#consensus.broadcastByReference(message, certificate);
-  }
-
-  get tree(): TreeStreams {
-    return this.#consensus.tree;
+    this.#router.sender.broadcastByReference(message, certificate);
   }
 
   send(to: readonly Uint8Array[], message: Uint8Array): void {
-    this.#consensus.send(to, message);
+    this.#router.sender.send(to, message);
   }
 
-  /** Forwards a message to the peers that are not connected to its author, except `from`. */
+  remind(to: readonly Uint8Array[], message: Uint8Array): void {
+    this.#router.sender.remind(to, message);
+  }
+
   relay(author: Uint8Array, from: Uint8Array, message: Uint8Array): void {
-    this.#consensus.relay(author, from, message);
+    this.#router.sender.relay(author, from, message);
+  }
+
+  onView(height: bigint, round: number, leaders: readonly Uint8Array[]): void {
+    this.#router.sender.onView(height, round, leaders);
+  }
+
+  onVerified(certificate: Uint8Array): void {
+    this.#router.sender.onVerified(certificate);
+  }
+
+  get tree(): TreeStreams {
+    return this.#consensus.sender.tree;
   }
 
   /** Reports a committed block. @param validators the new validator set, or null if it is unchanged */
@@ -209,9 +255,7 @@ export class Network {
 
   /** Penalizes the peer with this address for serving provably false data. */
   accuse(address: Uint8Array, reason: string): void {
-    for (const { peerId } of this.#sessions.ofAddress(address)) {
-      this.#offences.count(peerId, 'sync_lie', new Error(reason));
-    }
+    this.#router.accuse(address, reason);
   }
 
   /** Penalizes a peer for gossiping transactions that fail the stateless checks. */
@@ -251,21 +295,25 @@ export class Network {
     return { peerId: connection.remotePeer.toString(), votes: response.kind === 'checkpoint' ? response.votes : [] };
   }
 
-  peers(): { self: PeerInfo; peers: PeerInfo[] } {
+  /** What the public API shows. A private peer is an empty entry. */
+  peers(): { self: PeerInfo; peers: PeerInfo[]; problems: string[] } {
     const { address } = this.#certificates;
     const { addresses } = this;
     const multiaddr = addresses[0] ?? '';
-    const unreached = this.#dialer.listUnconnected().map(({ address, peerId }) => ({
-      peerId,
-      address: '',
-      multiaddr: address,
-      connected: false,
-      direction: '',
-      addresses: [],
-    }));
+    // A private peer may be listed by its validator address, which is not known before its hello.
+    const mayBePrivate = this.#options.config.private_peers.length > 0;
+    const connected = this.#sessions.all.map((session) =>
+      session.isPrivate || (mayBePrivate && session.credentials === undefined)
+        ? { ...ANONYMOUS_PEER, connected: true }
+        : session.info(),
+    );
+    const unreached = this.#dialer
+      .listUnconnected()
+      .map(({ address, peerId }) => ({ ...ANONYMOUS_PEER, ...(!mayBePrivate && { peerId, multiaddr: address }) }));
     return {
       self: { peerId: this.peerId, address, multiaddr, connected: true, direction: '', addresses },
-      peers: [...this.#sessions.all.map((session) => session.info()), ...unreached],
+      peers: [...connected, ...unreached],
+      problems: this.#router.listProblems(),
     };
   }
 
@@ -277,10 +325,7 @@ export class Network {
   plannedTree(id: string): PlannedTree | null {
     const { self, broadcasts } = this.tree.report();
     const record = broadcasts.findLast((one) => one.id === id);
-    const members = this.#sessions.all.flatMap(({ link, address = '' }) =>
-      link?.hasTreeFrames && this.#validators.isCurrent(address) ? [address] : [],
-    );
-    return record === undefined ? null : reconstructTree(record, self, members);
+    return record === undefined ? null : reconstructTree(record, self, this.tree.listMembers());
   }
 
   /** Another actor restarted. It needs the peer list again, and this one may have missed commits. */
@@ -289,10 +334,30 @@ export class Network {
     this.#validators.start();
   }
 
+  get #consensus(): ConsensusStreams {
+    return this.#router.streams;
+  }
+
+  get #discovers(): boolean {
+    return this.#options.config.discover && !this.#isHidden;
+  }
+
+  /** The peer id of a sentry that is not pinned is known from the first dial on. */
+  #isOwnSentry(peerId: string): boolean {
+    return this.#isHidden && this.#dialer?.isConfigured(peerId);
+  }
+
+  #redial(): void {
+    this.#dialer.dialEarly();
+    this.#discovery.retryNow();
+  }
+
   async #listen(): Promise<void> {
     const { config, genesis, key, log } = this.#options;
     const gate = createConnectionGater({
       banned: (peerId) => this.#offences.isBanned(peerId),
+      // Any other peer would share the address of a hidden node.
+      admitsInbound: (peerId) => !this.#isHidden || this.#isOwnSentry(peerId) || this.#sessions.isPrivate(peerId),
       upgradeFailed: (host) => this.#offences.count(host, 'upgrade_failed'),
       tooManyPending: (host) => this.#offences.count(host, 'too_many_pending'),
     });
@@ -312,6 +377,7 @@ export class Network {
       ...parts,
       signer,
       peerId: this.peerId,
+      request: 'certify',
       ttlMs: config.certificate_ttl_ms,
       renewed: () => this.#consensus.presentCertificate(),
     });
@@ -320,7 +386,7 @@ export class Network {
       listensAt: (address) => this.#sessions.all.some((session) => session.listensAt(address)),
       banned: (peerId) => this.#offences.isBanned(peerId),
     });
-    this.#consensus = new ConsensusStreams(
+    this.#router = new ConsensusRouter(
       {
         ...parts,
         validators: this.#validators,
@@ -328,10 +394,20 @@ export class Network {
         genesis,
         treeMode: config.tree,
         maxObservers: observerLimit(config),
+        isHidden: this.#isHidden,
+        peerId: this.peerId,
+        signer,
+        ttlMs: config.certificate_ttl_ms,
+        isOwnSentry: (peerId) => this.#isOwnSentry(peerId),
+        listSentries: () => this.#dialer.listPeers(),
       },
       {
         message: (from, message) => this.#events.consensusMessage(from, message),
-        connected: (validators, addresses) => this.#events.connected(validators, addresses),
+        connected: (validators, addresses) => {
+          this.#redialler.onPeersChanged(validators, addresses.length);
+          this.#events.connected(validators, addresses);
+        },
+        carrying: () => this.#redial(),
         wanted: (addresses) => this.#events.wanted(addresses),
         certified: (session, connection) => {
           if (!this.#admin.enforceBan(session)) this.#discovery.onCertified(session, connection);
@@ -365,7 +441,8 @@ export class Network {
       ruleBook: this.#ruleBook,
       validators: this.#validators,
       certificates: this.#certificates,
-      configured: config.peers,
+      configured: this.#isHidden ? config.sentries : config.peers,
+      isHidden: this.#isHidden,
     });
     this.#connections = new ConnectionManager(
       { ...parts, host: this.#host, maxConnections: () => connectionLimit(config, this.#validators.current.length) },
@@ -373,7 +450,7 @@ export class Network {
         isExpected: (peerId) => this.#dialer.isConfigured(peerId) || this.#discovery.isValidator(peerId),
         connected: (session, connection) => this.#consensus.open(session, connection),
         disconnected: (session) => {
-          this.#consensus.close(session);
+          this.#router.onDisconnected(session);
           this.#dialer.onDisconnected(session.peerId);
           this.#discovery.onDisconnected(session.peerId);
         },
@@ -441,7 +518,12 @@ export class Network {
       maxOutboundStreams: MAX_SYNC_STREAMS,
     });
     this.#gossip.start();
-    if (!this.#options.config.discover) return;
+    if (!this.#isHidden) {
+      await host.handle(SENTRY_PROTOCOL, (stream, connection) => this.#onSentryStream(stream, connection), {
+        maxInboundStreams: MAX_SENTRY_STREAMS,
+      });
+    }
+    if (!this.#discovers) return;
     await host.handle(PEERS_PROTOCOL, (stream, connection) => this.#onPeersStream(stream, connection), {
       maxInboundStreams: 1,
     });
@@ -450,6 +532,11 @@ export class Network {
   #onSyncStream(stream: Stream, connection: Connection): void {
     const session = this.#admitted(stream, connection);
     if (session !== undefined) this.#syncServer.serve(stream, session.peerId, session.isValidator);
+  }
+
+  #onSentryStream(stream: Stream, connection: Connection): void {
+    const session = this.#admitted(stream, connection);
+    if (session !== undefined) this.#router.acceptSentryLink(stream, session);
   }
 
   #onPeersStream(stream: Stream, connection: Connection): void {

@@ -34,8 +34,10 @@ export interface PeerAdminOptions {
   readonly offences: ViolationTracker;
   readonly validators: ValidatorTracker;
   readonly certificates: CertificateManager;
-  /** The addresses in `p2p.peers`. */
+  /** The addresses in `p2p.peers`, or those in `p2p.sentries` if the node is hidden. */
   readonly configured: readonly string[];
+  /** True if the node dials nobody but its sentries. */
+  readonly isHidden: boolean;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -54,15 +56,17 @@ export class PeerAdmin {
 
   /** Makes the dialer and the open connections follow the rules. */
   applyRules(): void {
-    const { dialer, ruleBook, sessions } = this.#options;
-    dialer.setPeers(persistentPeers(ruleBook.rules, this.#configured));
+    const { dialer, ruleBook, sessions, isHidden } = this.#options;
+    const peers = persistentPeers(ruleBook.rules, this.#configured);
+    // Peers that were added before the node was hidden would share its address.
+    dialer.setPeers(isHidden ? peers.filter((address) => this.#configured.includes(address)) : peers);
     for (const session of sessions.all) this.enforceBan(session);
   }
 
-  /** Disconnects a peer if its peer id or its validator address is banned. Returns true if it is. */
+  /** Disconnects a peer if its peer id is banned, or a validator address that it has or carries. Returns true if it is. */
   enforceBan(session: Session): boolean {
     const { ruleBook } = this.#options;
-    if (session.address) ruleBook.noteAddress(session.peerId, session.address);
+    for (const address of keysOf(session)) ruleBook.noteAddress(session.peerId, address);
     if (!ruleBook.isBanned(session.peerId)) return false;
     // Messages that arrived together with the hello must not reach consensus.
     session.isValidator = false;
@@ -127,6 +131,9 @@ export class PeerAdmin {
     }
     const { ruleBook, dialer } = this.#options;
     const address = [...this.#configured, ...ruleBook.rules.added].find((one) => isSameAddress(one, given)) ?? given;
+    if (this.#options.isHidden && !this.#configured.includes(address)) {
+      throw new CodedError('PEER_INVALID', `this node dials only p2p.sentries. Add ${given} on a sentry instead`);
+    }
     const banned = this.#peerIdsOf(address).find((peerId) => ruleBook.isBanned(peerId));
     if (banned !== undefined) {
       throw new CodedError('PEER_BANNED', `${banned} is banned. Lift the ban first: potoroo peer unban ${banned}`);
@@ -200,7 +207,9 @@ export class PeerAdmin {
 
   #peerIdsOf(peer: string): string[] {
     const { sessions, dialer } = this.#options;
-    if (isValidatorAddress(peer)) return sessions.all.filter((one) => one.address === peer).map(({ peerId }) => peerId);
+    if (isValidatorAddress(peer)) {
+      return sessions.all.filter((one) => keysOf(one).includes(peer)).map(({ peerId }) => peerId);
+    }
     if (!isMultiaddr(peer)) return [peer];
     const address = multiaddr(peer);
     const isThere = (one: Session): boolean => one.listensAt(address) || isSameAddress(one.info().multiaddr, peer);
@@ -241,6 +250,8 @@ export class PeerAdmin {
       direction,
       version: session.link?.version ?? '',
       queue: session.link?.queued ?? 0,
+      carries: [...(session.credentials?.carried ?? [])],
+      private: session.isPrivate,
     };
   }
 
@@ -254,9 +265,16 @@ export class PeerAdmin {
       direction: '',
       version: '',
       queue: 0,
+      carries: [],
+      private: this.#options.sessions.isPrivate(peerId),
       score: Math.round(this.#options.offences.scoreOf(peerId)),
     };
   }
+}
+
+/** The hex addresses that a peer has proven: its own, and those that it carries as a sentry. */
+function keysOf({ credentials }: Session): string[] {
+  return credentials?.address ? [credentials.address, ...credentials.carried] : [];
 }
 
 function isMultiaddr(peer: string): boolean {

@@ -119,6 +119,8 @@ export interface TestNodeOptions {
   seed?: Uint8Array;
   genesis?: Genesis;
   peers?: string[];
+  sentries?: string[];
+  privatePeers?: string[];
   port?: number;
   /** Overrides the loopback listen address. */
   listen?: string;
@@ -154,6 +156,8 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
   const config = p2pConfigSchema.parse({
     listen: [options.listen ?? `/ip4/127.0.0.1/tcp/${port}`],
     peers: options.peers ?? [],
+    sentries: options.sentries ?? [],
+    private_peers: options.privatePeers ?? [],
     announce: options.announce ?? [],
     key_file: 'unused',
     peers_file: options.peersFile ?? '',

@@ -13,6 +13,18 @@ const ADVICE: readonly (readonly [RegExp, string, string])[] = [
   [/^(database|persistence): /, 'check that PostgreSQL is running and accepts writes', 'the-database-is-unavailable'],
   [/^standby: /, 'check the replication and database.read_url; the primary answers meanwhile', 'a-standby-is-not-used'],
   [/^p2p: NO_PEERS_FOR/, 'check p2p.peers, the firewall, and the clock of this machine', 'no-peers'],
+  [
+    /^route: ONLY_FULL_NODES/,
+    'connect to another validator, or set p2p.sentries here and p2p.private_peers on the sentries',
+    'the-validator-has-no-route',
+  ],
+  [
+    /^route: SENTRY_REFUSED/,
+    'correct the sentry as the reason says; `potoroo peer list` shows the peer id of this node',
+    'the-validator-has-no-route',
+  ],
+  [/^route: SENTRY_ISOLATED/, 'check p2p.peers and the firewall of that sentry', 'the-validator-has-no-route'],
+  [/^route: /, 'check that the sentry runs, and that this node can reach its address', 'the-validator-has-no-route'],
   [/^validators: NO_QUORUM/, 'wait for the other validators, or check the connections to them', 'no-new-blocks'],
   [/^validator: PAUSED/, 'run `potoroo validator unpause` before the validator is unstaked', 'the-validator-is-paused'],
   [

@@ -36,7 +36,10 @@ export interface ProbeResults {
     readonly aloneSeconds: number;
     readonly clockErrorMs?: number;
   }>;
-  readonly p2p: ProbeResult<{ readonly peers: readonly { readonly connected: boolean }[] }>;
+  readonly p2p: ProbeResult<{
+    readonly peers: readonly { readonly connected: boolean }[];
+    readonly problems?: readonly string[];
+  }>;
   readonly persistence: { readonly fault: string };
   readonly supervisor: ProbeResult<{ readonly actors: readonly ActorHealth[] }>;
   /** The node's own validator; null if it is not staked, or not known yet. */
@@ -86,6 +89,9 @@ export function computeHealth({ validator, params, standbys, delivery, ...findin
   if (stalledSeconds > 0 && !(syncing && sync.state === 'sync_mode'))
     add('consensus', `NO_BLOCK_FOR ${stalledSeconds} s`);
   const works = ![...causes.keys()].some((part) => NEEDED.has(part));
+  // The node still follows the chain, and votes as long as one of its sentries works.
+  const routeProblems = answered(findings.p2p)?.problems ?? [];
+  if (routeProblems.length > 0) add('route', routeProblems.join(', '));
   // The node serves requests and accepts transactions, but decides nothing until a quorum is back.
   if (!consensus.quorum) add('validators', 'NO_QUORUM');
   // The node follows the chain, but a validator that does not sign earns nothing and misses blocks.

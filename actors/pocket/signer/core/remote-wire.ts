@@ -25,7 +25,8 @@ export const MAX_REMOTE_BYTES = 3 * MAX_QC_BYTES;
 /** A QC plus a margin for the other header fields, which are small. */
 const MAX_HEADER_BYTES = MAX_QC_BYTES + 16_384;
 
-type Questions = SignerProtocol['ask'];
+/** A sentry's certificate is requested with `certify`, which every release of the signer has. */
+type Questions = Omit<SignerProtocol['ask'], 'certifySentry'>;
 interface Identity {
   publicKey: Uint8Array;
   address: Uint8Array;

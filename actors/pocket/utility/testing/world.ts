@@ -321,6 +321,7 @@ export class World {
             verified: () => undefined,
             view: () => undefined,
             send: () => undefined,
+            remind: () => undefined,
             accuse: () => undefined,
             followCheckpoints: () => undefined,
             gossipCheckpointVote: () => undefined,

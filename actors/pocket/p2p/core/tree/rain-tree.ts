@@ -9,8 +9,8 @@ import { PeerBroadcast } from './peer-broadcast.ts';
 /** A leader broadcasts PREPARE, PRECOMMIT, COMMIT and DECIDE. It is the limit per view, and on what is kept per author. */
 const MAX_PER_AUTHOR = 4;
 const MAX_BROADCASTS = 16;
-/** The leaders of this view and of the next height, with room for the candidates of a sortition. */
-const MAX_LEADERS = 4;
+/** The leaders of this view and of the next height, each with its sentries. */
+const MAX_LEADERS = 10;
 /** A validator that is further behind syncs instead. */
 const KEPT_HEIGHTS = 2n;
 const MAX_RECORDS = 64;

@@ -96,6 +96,11 @@ export class Dialer {
     }
   }
 
+  /** Dials every unconnected peer once now. If that fails, its backoff goes on. */
+  dialEarly(): void {
+    for (const one of this.#targets.values()) this.#step(one);
+  }
+
   stop(): void {
     this.#stopped = true;
     for (const { cancel } of this.#targets.values()) cancel();

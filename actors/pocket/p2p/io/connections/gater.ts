@@ -10,6 +10,8 @@ export const MAX_PENDING = 64;
 
 export interface GaterEvents {
   banned(peerId: string): boolean;
+  /** False for a peer that may not connect to this node. */
+  admitsInbound(peerId: string): boolean;
   /** An inbound connection ended before it was encrypted and multiplexed. */
   upgradeFailed(host: string): void;
   tooManyPending(host: string): void;
@@ -42,7 +44,8 @@ export function createConnectionGater(events: GaterEvents): ConnectionGater {
       });
       return false;
     },
-    denyInboundEncryptedConnection: (peerId) => events.banned(peerId.toString()),
+    denyInboundEncryptedConnection: (peerId) =>
+      events.banned(peerId.toString()) || !events.admitsInbound(peerId.toString()),
     denyInboundUpgradedConnection(_peerId, connection) {
       pending.delete(connection);
       return false;

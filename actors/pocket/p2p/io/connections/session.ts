@@ -2,6 +2,7 @@ import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { chooseConnection, type KnownConnection } from '../../core/duplicates.ts';
+import type { Credentials } from '../../core/sentries/roles.ts';
 import type { PeerInfo } from '../../protocol.ts';
 import type { InboundStream } from '../consensus/inbound-stream.ts';
 import type { OutboundStream } from '../consensus/outbound-stream.ts';
@@ -21,7 +22,9 @@ export class Session {
   current: Connection | undefined;
   link: OutboundStream | undefined;
   inbound: InboundStream | undefined;
-  /** Hex address from the peer's certificate: '' without a certificate, undefined without a hello. */
+  /** What the peer has proven. Undefined without a hello. `Sessions` derives the address and the role from it. */
+  credentials: Credentials | undefined;
+  /** The hex address by which consensus knows the peer: '' without a certificate, undefined without a hello. */
   address: string | undefined;
   /** The same address as bytes, which accompany each of the peer's messages. */
   addressBytes: Uint8Array = new Uint8Array(0);
@@ -29,8 +32,14 @@ export class Session {
   addresses: readonly string[] = [];
   /** The last certificate that was accepted. */
   certificate: Uint8Array | undefined;
-  /** Whether that address is in the validator set. Updated when the set changes. */
+  /** True for a validator, a validator's sentry, and this node's own sentries. Updated when the set changes. */
   isValidator = false;
+  /** Hex addresses of the validators that this peer's consensus stream leads to: its own, or those that it carries. */
+  validators: readonly string[] = [];
+  /** True if it delivers the messages of other keys. */
+  isSentry = false;
+  /** True if it is listed in `p2p.private_peers`. */
+  isPrivate = false;
   /** Hex addresses of the validators whose messages the peer wants forwarded. */
   wants: ReadonlySet<string> = new Set();
 
@@ -39,9 +48,9 @@ export class Session {
     this.peerId = peerId;
   }
 
-  /** True for a validator with consensus streams in both directions. */
+  /** True for a validator or its sentry, with consensus streams in both directions. */
   get proven(): boolean {
-    return this.isValidator && this.link?.accepted === true;
+    return this.isValidator && this.validators.length > 0 && this.link?.accepted === true;
   }
 
   /** True for any authenticated peer with consensus streams in both directions. */
@@ -104,7 +113,7 @@ export class Session {
   info(): PeerInfo {
     return {
       peerId: this.peerId,
-      address: this.address ?? '',
+      address: this.credentials?.address ?? '',
       multiaddr: this.current?.remoteAddr.toString() ?? '',
       connected: this.connected,
       direction: this.current?.direction ?? '',

@@ -25,6 +25,7 @@ test('a certificate that expires early because the clock jumps forward is renewe
   const own = new CertificateManager({
     signer,
     peerId: '',
+    request: 'certify',
     ttlMs: TTL_MS,
     clock,
     random: seededRandom(1n),

@@ -14,16 +14,18 @@ const LOOK_MS = 60_000;
 
 export interface CertificateOptions {
   readonly signer: Peer<SignerProtocol>;
+  /** This node, or the sentry to be certified. */
   readonly peerId: string;
+  readonly request: 'certify' | 'certifySentry';
   readonly ttlMs: number;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
   /** The certificate was renewed. */
-  renewed(): void;
+  renewed(certificate: Uint8Array): void;
 }
 
-/** Keeps this node's certificate fresh, and retries while the signer is unavailable. */
+/** Keeps a certificate of this node's key fresh, and retries while the signer is unavailable. */
 export class CertificateManager {
   readonly #options: CertificateOptions;
   #certificate: Uint8Array | undefined;
@@ -62,7 +64,7 @@ export class CertificateManager {
       const dueMs = await this.#fetch();
       if (this.#stopped) return;
       this.#failures = 0;
-      this.#options.renewed();
+      this.#options.renewed(this.#certificate!);
       this.#renewAt(dueMs);
     } catch (error) {
       if (this.#stopped) return;
@@ -84,12 +86,12 @@ export class CertificateManager {
 
   /** Fetches a certificate and returns the wall-clock time of the next renewal. */
   async #fetch(): Promise<number> {
-    const { signer, peerId, ttlMs, clock } = this.#options;
+    const { signer, peerId, request, ttlMs, clock } = this.#options;
     const identity = await signer.ask('identity', {});
     this.#address = toHex(identity.address);
     const wantedMs = Math.floor(clock.now()) + ttlMs;
     // If a remote signer is unreachable, its last certificate is returned, which expires earlier.
-    const { certificate, expires_ms } = await signer.ask('certify', { peerId, expires_ms: wantedMs });
+    const { certificate, expires_ms } = await signer.ask(request, { peerId, expires_ms: wantedMs });
     // Copy it: a value from another thread is a view that would retain its whole frame.
     this.#certificate = Uint8Array.from(certificate);
     this.#expiresMs = expires_ms;

@@ -9,10 +9,10 @@ import { Forwarding, type ForwardingOptions } from './forwarding.ts';
 test('a peer that keeps changing its forwarding requests and names unknown validators adds almost no load to consensus', () => {
   const clock = new VirtualClock(0);
   const current = [0, 1, 2].map((index) => toHex(addressOfValidator(index))).sort();
-  const peer = { proven: true, address: toHex(addressOfValidator(1)), wants: new Set() } as unknown as Session;
+  const peer = { proven: true, validators: [toHex(addressOfValidator(1))], wants: new Set() } as unknown as Session;
   const told: string[][] = [];
   const relays = new Forwarding({
-    sessions: { all: [peer] },
+    sessions: { all: [peer], carriedHere: new Set() },
     validators: { current, isCurrent: (address: string) => current.includes(address) },
     certificates: { address: toHex(addressOfValidator(0)) },
     clock,

@@ -68,7 +68,7 @@ export class Forwarding {
     const { sessions, validators } = this.#options;
     const [one, two] = [sessions.get(peerId), sessions.get(other)];
     const tells = (session: Session | undefined): session is Session & { address: string } =>
-      session?.proven === true && validators.isCurrent(session.address ?? '');
+      session?.proven === true && !session.isPrivate && validators.isCurrent(session.address ?? '');
     return tells(one) && tells(two) && !one.wants.has(two.address);
   }
 
@@ -79,9 +79,9 @@ export class Forwarding {
   }
 
   /** The peers that can forward a message to an unconnected validator. */
-  findForwarders(address: Uint8Array, message: Uint8Array): readonly Session[] {
-    const isOwn = toHex(address) === this.#options.certificates.address;
-    return isOwn ? [] : selectForwarders(this.#peers(), toHex(address), isLarge(message));
+  findForwarders(address: string, message: Uint8Array): readonly Session[] {
+    const isOwn = address === this.#options.certificates.address;
+    return isOwn ? [] : selectForwarders(this.#peers(), address, isLarge(message));
   }
 
   /** @param again emit even if nothing changed, for a new listener */
@@ -99,10 +99,11 @@ export class Forwarding {
   }
 
   #tellPeers(): void {
-    const { validators, certificates } = this.#options;
-    const isHere = new Set([certificates.address, ...this.#peers().map(({ address }) => address)]);
-    // Non-validators receive no consensus messages.
-    const missed = validators.isCurrent(certificates.address)
+    const { sessions, validators, certificates } = this.#options;
+    const own = [certificates.address, ...sessions.carriedHere];
+    const isHere = new Set([...own, ...this.#peers().flatMap((peer) => peer.validators)]);
+    // Only validators and their sentries receive consensus messages.
+    const missed = own.some((address) => validators.isCurrent(address))
       ? validators.current.filter((address) => !isHere.has(address))
       : [];
     if (missed.join() === this.#missed.join()) return;

@@ -10,15 +10,20 @@ import {
   FRAME_FORWARD_REQUEST,
   FRAME_HELLO,
   FRAME_MESSAGES,
+  FRAME_OFFER,
   FRAME_PART,
+  FRAME_PULL,
+  FRAME_SENTRY_HELLO,
   FRAME_VERDICT,
 } from '../../core/frame-kinds.ts';
-import { encodeVerdict, type HelloResult, MAX_HANDSHAKE_BYTES } from '../../core/handshake.ts';
+import { encodeVerdict, type HelloResult, MAX_CARRIED, MAX_HANDSHAKE_BYTES } from '../../core/handshake.ts';
 import { decodeList } from '../../core/list.ts';
+import { decodeOffer, type Offer } from '../../core/offers.ts';
 import type { Violation } from '../../core/score.ts';
 import { MAX_FRAME_MESSAGES } from '../../core/send-queue.ts';
+import type { Credentials } from '../../core/sentries/roles.ts';
 import { isTreeFrame, type TreeFrame, TreeFrameDecoder } from '../../core/tree/frames.ts';
-import { CONSENSUS_PROTOCOL } from './outbound-stream.ts';
+import { CONSENSUS_PROTOCOL, TREE_PROTOCOL } from './outbound-stream.ts';
 
 /** The hello must be the first frame of the stream. */
 const HELLO_TIMEOUT_MS = 10_000;
@@ -28,14 +33,16 @@ const REFUSAL_TIMEOUT_MS = 1_000;
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
 export interface InboundEvents {
-  judge(hello: Uint8Array): HelloResult;
+  /** @param delegations the certificates that a sentry carries */
+  validate(hello: Uint8Array, delegations: readonly Uint8Array[]): HelloResult;
   /** The peer was authenticated. Called again on every renewal. */
-  accepted(address: string): void;
+  accepted(credentials: Credentials): void;
   refused(code: string, reason: string, offence: Violation): void;
   /** The messages of one frame from an authenticated peer. */
   messages(messages: Uint8Array[], bytes: number): void;
   /** A frame of version 1.2, or undefined for a fragment that does not complete its body. */
   treeFrame(frame: TreeFrame | undefined, bytes: number): void;
+  offer(kind: 'offer' | 'pull', offer: Offer, bytes: number): void;
   /** Validators whose messages the peer wants forwarded. */
   wants(addresses: Uint8Array[]): void;
   offence(offence: Violation, error?: unknown): void;
@@ -54,6 +61,7 @@ export class InboundStream {
   readonly #parts: MessageReassembler;
   /** Undefined on a stream of an older version. */
   readonly #treeFrames: TreeFrameDecoder | undefined;
+  readonly #isLatestVersion: boolean;
   #refused = false;
   #cancelExpiry: () => void;
 
@@ -62,7 +70,9 @@ export class InboundStream {
     this.#clock = clock;
     this.#maxMessageBytes = maxMessageBytes;
     this.#parts = new MessageReassembler(maxMessageBytes);
-    if (stream.protocol === CONSENSUS_PROTOCOL) this.#treeFrames = new TreeFrameDecoder(maxMessageBytes);
+    this.#isLatestVersion = stream.protocol === CONSENSUS_PROTOCOL;
+    const hasTrees = this.#isLatestVersion || stream.protocol === TREE_PROTOCOL;
+    if (hasTrees) this.#treeFrames = new TreeFrameDecoder(maxMessageBytes);
     this.#cancelExpiry = clock.after(HELLO_TIMEOUT_MS, () => this.#stop('handshake_timeout'));
     this.#framed = new FramedStream(stream, MAX_HANDSHAKE_BYTES, clock, {
       frame: (frame) => this.#onFrame(frame),
@@ -83,7 +93,13 @@ export class InboundStream {
   #onFrame({ kind, payload }: Frame): void {
     if (this.#refused) return;
     if (kind === FRAME_HELLO) {
-      this.#onHello(payload);
+      this.#onHello(payload, []);
+      return;
+    }
+    if (kind === FRAME_SENTRY_HELLO && this.#isLatestVersion) {
+      const limits = { maxItems: 1 + MAX_CARRIED, maxItemBytes: MAX_HANDSHAKE_BYTES };
+      const [hello, ...delegations] = decodeList(payload, limits);
+      this.#onHello(hello!, delegations);
       return;
     }
     const offence = this.#objection(kind);
@@ -94,6 +110,10 @@ export class InboundStream {
     if (kind === FRAME_FORWARD_REQUEST) {
       const limits = { maxItems: MAX_VALIDATORS, maxItemBytes: ADDRESS_BYTES };
       this.#events.wants(payload.length === 0 ? [] : decodeList(payload, limits));
+      return;
+    }
+    if (kind === FRAME_OFFER || kind === FRAME_PULL) {
+      this.#events.offer(kind === FRAME_OFFER ? 'offer' : 'pull', decodeOffer(payload), payload.length);
       return;
     }
     if (this.#treeFrames && isTreeFrame(kind)) {
@@ -112,12 +132,13 @@ export class InboundStream {
   #objection(kind: number): Violation | undefined {
     if (this.#address === undefined) return 'hello_malformed';
     const isDirect = kind === FRAME_MESSAGES || kind === FRAME_PART || kind === FRAME_FORWARD_REQUEST;
-    if (!isDirect && !(this.#treeFrames && isTreeFrame(kind))) return 'frame_malformed';
+    const isOffer = this.#isLatestVersion && (kind === FRAME_OFFER || kind === FRAME_PULL);
+    if (!isDirect && !isOffer && !(this.#treeFrames && isTreeFrame(kind))) return 'frame_malformed';
     return this.#address === '' ? 'message_unproven' : undefined;
   }
 
-  #onHello(payload: Uint8Array): void {
-    const judgement = this.#events.judge(payload);
+  #onHello(payload: Uint8Array, delegations: readonly Uint8Array[]): void {
+    const judgement = this.#events.validate(payload, delegations);
     const { accepted } = judgement;
     const { code, reason } = accepted ? { code: '', reason: '' } : judgement;
     this.#framed.write(encodeFrame(FRAME_VERDICT, encodeVerdict({ accepted, code, reason })));
@@ -133,7 +154,7 @@ export class InboundStream {
     this.#framed.maxPayloadBytes = this.#maxMessageBytes + MAX_HANDSHAKE_BYTES;
     const leftMs = Math.min(judgement.expiresMs - this.#clock.now(), MAX_DELAY_MS);
     this.#cancelExpiry = this.#clock.after(leftMs, () => this.#stop('certificate_expired'));
-    this.#events.accepted(judgement.address);
+    this.#events.accepted({ address: judgement.address, carried: judgement.carried });
   }
 
   #stop(offence: Violation): void {

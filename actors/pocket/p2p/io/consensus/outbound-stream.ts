@@ -6,8 +6,9 @@ import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';
 import { encodeFrame, type Frame } from '../../../../../runtime/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
 import type { Random } from '../../../../../runtime/random.ts';
-import { FRAME_FORWARD_REQUEST, FRAME_HELLO, FRAME_VERDICT } from '../../core/frame-kinds.ts';
+import { FRAME_FORWARD_REQUEST, FRAME_OFFER, FRAME_PULL, FRAME_VERDICT } from '../../core/frame-kinds.ts';
 import { decodeVerdict, MAX_HANDSHAKE_BYTES, type Verdict } from '../../core/handshake.ts';
+import { encodeOffer, MIN_OFFERED_BYTES, type Offer } from '../../core/offers.ts';
 import type { Violation } from '../../core/score.ts';
 import { SendQueue, type SendQueueLimits } from '../../core/send-queue.ts';
 import { TreeFrameQueue } from '../../core/tree/frame-queue.ts';
@@ -15,15 +16,20 @@ import type { TreeFrame } from '../../core/tree/frames.ts';
 import type { OnProgress } from '../../core/tree/host.ts';
 import { PATIENCE_MS } from '../libp2p-host.ts';
 
-export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.2.0';
+export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.3.0';
+/** It has neither offers nor the hello of a sentry. */
+export const TREE_PROTOCOL = '/potoroo/consensus/1.2.0';
 /** It has neither forwarding requests nor fragments. */
 const FIRST_PROTOCOL = '/potoroo/consensus/1.0.0';
 /** In order of preference. Version 1.1 has no tree frames. */
-export const CONSENSUS_PROTOCOLS = [CONSENSUS_PROTOCOL, '/potoroo/consensus/1.1.0', FIRST_PROTOCOL];
+export const CONSENSUS_PROTOCOLS = [CONSENSUS_PROTOCOL, TREE_PROTOCOL, '/potoroo/consensus/1.1.0', FIRST_PROTOCOL];
+
+/** Offers, and pulls, that wait for a full stream. The oldest are dropped: their views are over. */
+const MAX_QUEUED_OFFERS = 8;
 
 export interface OutboundEvents {
-  /** The current hello, or undefined until the signer has issued a certificate. */
-  hello(): Uint8Array | undefined;
+  /** The frame of the current hello, or undefined until the signer has issued a certificate. */
+  hello(isLatestVersion: boolean): Uint8Array | undefined;
   accepted(): void;
   refused(verdict: Verdict): void;
   /** An accepted stream closed. It is reopened automatically. */
@@ -41,6 +47,10 @@ export class OutboundStream {
   readonly #events: OutboundEvents;
   readonly #outbox: SendQueue;
   readonly #treeFrames = new TreeFrameQueue();
+  readonly #offers: Uint8Array[] = [];
+  readonly #pulls: Uint8Array[] = [];
+  /** The large messages that were queued for the current stream. */
+  #sent = new WeakSet<Uint8Array>();
   #stream: FramedStream | undefined;
   #accepted = false;
   #closed = false;
@@ -74,7 +84,12 @@ export class OutboundStream {
 
   /** True if the peer accepts the frames of version 1.2. An older peer would close the stream. */
   get hasTreeFrames(): boolean {
-    return this.#accepted && this.#protocol === CONSENSUS_PROTOCOL;
+    return this.#accepted && (this.#protocol === CONSENSUS_PROTOCOL || this.#protocol === TREE_PROTOCOL);
+  }
+
+  /** True if the peer knows offers and sentries. */
+  get isLatestVersion(): boolean {
+    return this.#protocol === CONSENSUS_PROTOCOL;
   }
 
   get queued(): number {
@@ -101,7 +116,22 @@ export class OutboundStream {
 
   /** Queues a message. Messages from one turn of the event loop share frames. */
   push(message: Uint8Array): void {
+    if (message.length >= MIN_OFFERED_BYTES) this.#sent.add(message);
     this.#onQueued(this.#outbox.push(message));
+  }
+
+  /** True if this very object is a large message that the current stream has carried or will carry. */
+  hasSent(message: Uint8Array): boolean {
+    return this.#sent.has(message);
+  }
+
+  /** Queues an offer. It never overtakes a message, which may be the offered one. */
+  offer(offer: Offer): void {
+    this.#queueOffer(this.#offers, encodeFrame(FRAME_OFFER, encodeOffer(offer)));
+  }
+
+  pull(offer: Offer): void {
+    this.#queueOffer(this.#pulls, encodeFrame(FRAME_PULL, encodeOffer(offer)));
   }
 
   /** Queues a frame of version 1.2. @returns false if the peer does not accept it now */
@@ -121,6 +151,12 @@ export class OutboundStream {
     if (lost > 0) this.#events.dropped(lost);
   }
 
+  #queueOffer(queue: Uint8Array[], frame: Uint8Array): void {
+    if (!this.#accepted || !this.isLatestVersion) return;
+    queue.push(frame);
+    this.#onQueued(queue.splice(0, queue.length - MAX_QUEUED_OFFERS).length);
+  }
+
   #onQueued(dropped: number): void {
     if (dropped > 0) this.#events.dropped(dropped);
     if (this.#flushing) return;
@@ -132,8 +168,7 @@ export class OutboundStream {
   }
 
   async #open(): Promise<void> {
-    const hello = this.#events.hello();
-    if (hello === undefined) return;
+    if (this.#events.hello(true) === undefined) return;
     this.#opening = true;
     try {
       const stream = await this.connection.newStream(CONSENSUS_PROTOCOLS, {
@@ -151,7 +186,8 @@ export class OutboundStream {
       }
       this.#stream = framed;
       this.#protocol = stream.protocol;
-      framed.write(encodeFrame(FRAME_HELLO, hello));
+      this.#helloDue = true;
+      this.#flush();
     } catch {
       this.#retry();
     } finally {
@@ -181,9 +217,9 @@ export class OutboundStream {
     const stream = this.#stream;
     if (stream === undefined) return;
     if (this.#helloDue && stream.writable) {
-      const hello = this.#events.hello();
+      const hello = this.#events.hello(this.isLatestVersion);
       this.#helloDue = false;
-      if (hello !== undefined) stream.write(encodeFrame(FRAME_HELLO, hello));
+      if (hello !== undefined) stream.write(hello);
     }
     if (this.#wants !== undefined && this.#accepted && stream.writable) {
       const list = this.#wants;
@@ -191,6 +227,7 @@ export class OutboundStream {
       if (this.#protocol !== FIRST_PROTOCOL) stream.write(encodeFrame(FRAME_FORWARD_REQUEST, joinByteList(list)));
     }
     while (this.#accepted && stream.writable) {
+      if (this.#writeAll(stream, this.#pulls)) continue;
       // The two queues take turns, also across a full stream, so neither waits for the other's large message.
       this.#isTreeTurn = !this.#isTreeTurn;
       if (this.#isTreeTurn && this.#writeTreeFrame(stream)) continue;
@@ -201,10 +238,18 @@ export class OutboundStream {
   #writeMessages(stream: FramedStream): boolean {
     const before = this.#outbox.size;
     const frame = this.#outbox.nextFrame(this.#protocol !== FIRST_PROTOCOL);
-    if (frame.length === 0) return false;
+    if (frame.length === 0) return this.#writeAll(stream, this.#offers);
     const bytes = frame.reduce((sum, { length }) => sum + length, 0);
     stream.write(...frame);
     this.#events.sent(bytes, before - this.#outbox.size);
+    return true;
+  }
+
+  #writeAll(stream: FramedStream, frames: Uint8Array[]): boolean {
+    if (frames.length === 0) return false;
+    const bytes = Buffer.concat(frames.splice(0));
+    stream.write(bytes);
+    this.#events.sent(bytes.length, 0);
     return true;
   }
 
@@ -220,6 +265,9 @@ export class OutboundStream {
     if (this.#stream !== stream) return;
     this.#stream = undefined;
     this.#outbox.interrupted();
+    this.#sent = new WeakSet();
+    this.#offers.length = 0;
+    this.#pulls.length = 0;
     stream.abort('ended by the peer');
     const was = this.#accepted;
     this.#accepted = false;

@@ -2,15 +2,25 @@ import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
-import { MAX_QC_BYTES } from '../../../chain/consensus/consensus.ts';
-import { equalBytes, fromHex } from '../../../chain/encoding/hex.ts';
-import { MAX_TIMEOUT_CERTIFICATE_BYTES } from '../../../chain/encoding/sizes.ts';
+import { joinByteList } from '../../../chain/encoding/byte-list.ts';
+import { fromHex } from '../../../chain/encoding/hex.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
-import { encodeHello, type HelloResult, P2P_VERSION, type Verdict, validateHello } from '../../core/handshake.ts';
+import { FRAME_HELLO, FRAME_SENTRY_HELLO } from '../../core/frame-kinds.ts';
+import {
+  encodeHello,
+  type HelloContext,
+  type HelloResult,
+  P2P_VERSION,
+  type Verdict,
+  validateHello,
+} from '../../core/handshake.ts';
+import type { Offer } from '../../core/offers.ts';
 import type { Violation } from '../../core/score.ts';
-import { isLarge } from '../../core/send-queue.ts';
+import { maxMessageBytesFor, sendQueueLimits } from '../../core/send-queue.ts';
+import type { Credentials } from '../../core/sentries/roles.ts';
 import type { TreeFrame } from '../../core/tree/frames.ts';
 import type { TreeMode } from '../../protocol.ts';
 import type { Session } from '../connections/session.ts';
@@ -20,20 +30,14 @@ import type { ViolationTracker } from '../violations.ts';
 import type { CertificateManager } from './certificate-manager.ts';
 import { Forwarding } from './forwarding.ts';
 import { InboundStream } from './inbound-stream.ts';
+import { MeshSender } from './mesh-sender.ts';
 import { OutboundStream } from './outbound-stream.ts';
-import { TreeStreams } from './tree-streams.ts';
 import type { ValidatorTracker } from './validator-tracker.ts';
 
 /** Addresses in a `connected` event: the maximum size of the validator set. */
 const MAX_ADDRESSES = 1_000;
 /** Maximum number of peers with rate limiter state. */
 const MAX_REMEMBERED = 1_024;
-/** Consensus messages queued per peer: several rounds of a large network. */
-const MAX_QUEUED_MESSAGES = 4_096;
-/** Blocks queued per peer: a proposal and the next one. All queues share the same buffers. */
-const QUEUED_BLOCKS = 2;
-/** The largest message is a block plus this: a QC, a timeout certificate and the surrounding fields. */
-const MESSAGE_OVERHEAD_BYTES = MAX_QC_BYTES + MAX_TIMEOUT_CERTIFICATE_BYTES + 4_096;
 /** A validator sends a few messages per round and resends them twice a second. */
 const MESSAGE_RATE = { perSecond: 2_000, burst: 10_000 };
 /**
@@ -43,7 +47,10 @@ const MESSAGE_RATE = { perSecond: 2_000, burst: 10_000 };
 const AUTHORS_PER_SHARE = 16;
 /** Hellos per peer: one per stream and one per renewal. Each costs a signature check. */
 const HELLO_RATE = { perSecond: 2, burst: 20 };
-/** Peers per validator key: a node, its replacement, and their stale connections. `max_observers` does not cover validators. */
+/**
+ * Peers per validator key: its sentries, or a node, its replacement and their stale connections. `max_observers` does not cover
+ * validators.
+ */
 const MAX_PEERS_OF_ADDRESS = 4;
 
 export interface ConsensusStreamsOptions {
@@ -58,6 +65,9 @@ export interface ConsensusStreamsOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  isOwnSentry(peerId: string): boolean;
+  /** Hex addresses of the validators that this node's own sentries reach. */
+  reachedBySentries(): readonly string[];
 }
 
 export interface ConsensusStreamsEvents {
@@ -74,73 +84,42 @@ export interface ConsensusStreamsEvents {
   refused(session: Session, connection: Connection, reason: string): void;
 }
 
-/** Manages the consensus streams of all peers: authentication, receiving and sending. */
+/** Manages the consensus streams of all peers: opens and authenticates them, and receives from them. */
 export class ConsensusStreams {
-  readonly tree: TreeStreams;
+  readonly sender: MeshSender;
   readonly #options: ConsensusStreamsOptions;
   readonly #events: ConsensusStreamsEvents;
   readonly #maxMessageBytes: number;
   readonly #messageRates = new RateLimiter(MESSAGE_RATE, MAX_REMEMBERED);
   readonly #helloRates = new RateLimiter(HELLO_RATE, MAX_REMEMBERED);
-  /** The last message with a block. */
-  #lastBlock: Uint8Array | null = null;
+  /** The certificates of the validators that this node carries as their sentry. */
+  #delegations: readonly Uint8Array[] = [];
   readonly #relays: Forwarding;
   /** The last `connected` event, initially no peers. */
-  #connectedSaid = '0 ';
+  #connectedSaid = ' ';
   #stopped = false;
 
   constructor(options: ConsensusStreamsOptions, events: ConsensusStreamsEvents) {
     this.#options = options;
     this.#events = events;
-    this.#maxMessageBytes = options.genesis.maxBlockBytes + MESSAGE_OVERHEAD_BYTES;
+    this.#maxMessageBytes = maxMessageBytesFor(options.genesis.maxBlockBytes);
     this.#relays = new Forwarding({ ...options, wanted: (addresses) => events.wanted(addresses) });
-    this.tree = new TreeStreams(options, {
-      message: (from, message) => events.message(from, message),
-      sendDirectly: (sessions, message) => this.#send(sessions, message),
-    });
+    this.sender = new MeshSender({ ...options, forwarding: this.#relays }, (...message) => events.message(...message));
   }
 
   stop(): void {
     this.#stopped = true;
     this.#relays.stop();
-    this.tree.stop();
+    this.sender.stop();
     for (const { link } of this.#options.sessions.all) link?.close();
   }
 
-  /** Other validators with consensus streams in both directions. */
-  get provenValidators(): number {
-    return this.#provenAddresses().filter((address) => this.#options.validators.isCurrent(address)).length;
-  }
-
-  broadcast(message: Uint8Array): void {
-    if (!this.tree.broadcast(message)) this.#send(this.#options.sessions.all, message);
-  }
-
-  /** Broadcasts directly. Peers that support it get the certificate's hash instead of the certificate. */
-  broadcastByReference(message: Uint8Array, certificate: Uint8Array | null): void {
-    const { all } = this.#options.sessions;
-    const rest = certificate ? this.tree.sendByReference(all, message, certificate) : all;
-    if (rest.length === all.length || rest.some(({ proven }) => proven)) this.#send(rest, message);
-  }
-
-  /** Messages for unconnected validators are forwarded by other peers. */
-  send(to: readonly Uint8Array[], message: Uint8Array): void {
-    const ways = new Set<Session>();
-    for (const address of to) {
-      const near = this.#options.sessions.ofAddress(address).filter(({ proven }) => proven);
-      const peers = near.length > 0 ? near : this.#relays.findForwarders(address, message);
-      for (const session of peers) ways.add(session);
-    }
-    const rest = this.tree.repeat([...ways], message);
-    if (rest.length > 0 || ways.size === 0) this.#send(rest, message);
-  }
-
-  /** Forwards a message to the peers that are not connected to its author. */
-  relay(author: Uint8Array, from: Uint8Array, message: Uint8Array): void {
-    const peers = this.#relays.findSubscribers(author, from);
-    if (peers.length === 0) return;
-    this.#options.metrics.relayed.inc(peers.length);
-    this.#send(peers, message);
+  /** Hex addresses of the other current validators that this node reaches without forwarding, sentries included. */
+  get reachable(): string[] {
+    const { sessions, validators, reachedBySentries } = this.#options;
+    const connected = sessions.all.flatMap((session) => (session.isKnown ? session.validators : []));
+    const all = new Set([...connected, ...sessions.carriedHere, ...reachedBySentries()]);
+    return [...all].filter((address) => validators.isCurrent(address));
   }
 
   /** Opens the outbound stream on the connection that is kept. */
@@ -153,13 +132,21 @@ export class ConsensusStreams {
   /** The peer disconnected. */
   close(session: Session): void {
     session.link?.close();
-    this.tree.onDisconnected(session);
+    this.sender.tree.onDisconnected(session);
     this.emitConnected();
   }
 
   /** Sends this node's renewed certificate to all peers. */
   presentCertificate(): void {
     for (const { link } of this.#options.sessions.all) link?.present();
+  }
+
+  /** Presents the certificates of the validators that this node now carries, by hex address. */
+  carry(certificates: ReadonlyMap<string, Uint8Array>): void {
+    this.#delegations = [...certificates.values()];
+    this.#options.sessions.setCarriedHere(certificates.keys());
+    this.presentCertificate();
+    this.emitConnected();
   }
 
   /** Handles an inbound stream. */
@@ -172,18 +159,18 @@ export class ConsensusStreams {
       return;
     }
     const inbound: InboundStream = new InboundStream(stream, this.#maxMessageBytes, clock, {
-      judge: (hello) => this.#judge(hello, session),
-      accepted: (address) => this.#onAccepted(session, connection, inbound, address),
+      validate: (hello, delegations) => this.#validateHello(hello, delegations, session),
+      accepted: (credentials) => this.#onAccepted(session, connection, inbound, credentials),
       refused: (code, reason, offence) => this.#onRefused(session, connection, { code, reason, offence }),
       messages: (messages, bytes) => this.#onMessages(session, messages, bytes),
       treeFrame: (frame, bytes) => this.#onTreeFrame(session, frame, bytes),
+      offer: (kind, offer, bytes) => this.#onOffer(session, kind, offer, bytes),
       wants: (addresses) => this.#relays.onForwardRequest(session, addresses),
       offence: (offence, error) => offences.count(peerId, offence, error),
       closed: () => {
         if (session.inbound !== inbound) return;
         session.inbound = undefined;
-        sessions.setAddress(session, undefined);
-        session.isValidator = false;
+        sessions.setCredentials(session, undefined);
         session.wants = new Set();
         this.emitConnected();
       },
@@ -192,10 +179,7 @@ export class ConsensusStreams {
 
   /** Reclassifies all peers after a validator set change, so none has to reconnect. */
   onValidatorSetChanged(): void {
-    const { sessions, validators } = this.#options;
-    for (const session of sessions.all) {
-      session.isValidator = session.address !== undefined && validators.has(session.address);
-    }
+    this.#options.sessions.assignRoles();
     this.emitConnected();
   }
 
@@ -205,30 +189,28 @@ export class ConsensusStreams {
     this.#relays.changed();
     if (again) this.#relays.emitWanted(true);
     const addresses = this.#provenAddresses().sort();
-    const validators = this.provenValidators;
-    const said = `${validators} ${addresses.join()}`;
+    const reachable = this.reachable.sort();
+    const validators = reachable.length;
+    const said = `${reachable.join()} ${addresses.join()}`;
     if (said === this.#connectedSaid && !again) return;
     this.#connectedSaid = said;
-    this.#options.log.info({ validators, others: addresses.length - validators }, 'authenticated peers changed');
+    const { validators: watch, log } = this.#options;
+    const others = addresses.filter((address) => !watch.isCurrent(address)).length;
+    log.info({ validators, others }, 'authenticated peers changed');
     // Validators come first, in case the list is truncated.
-    const { validators: watch } = this.#options;
     addresses.sort((a, b) => Number(watch.isCurrent(b)) - Number(watch.isCurrent(a)));
     this.#events.connected(validators, addresses.slice(0, MAX_ADDRESSES).map(fromHex));
   }
 
   #link(session: Session, connection: Connection): OutboundStream {
-    const { clock, random, genesis, certificates, metrics, offences } = this.#options;
-    const limits = { maxMessages: MAX_QUEUED_MESSAGES, maxBytes: QUEUED_BLOCKS * this.#maxMessageBytes };
-    return new OutboundStream(connection, limits, clock, random, {
-      hello: () => {
-        const certificate = certificates.current;
-        return certificate && encodeHello({ version: P2P_VERSION, networkId: genesis.networkId, certificate });
-      },
+    const { clock, random, metrics, offences } = this.#options;
+    return new OutboundStream(connection, sendQueueLimits(this.#maxMessageBytes), clock, random, {
+      hello: (isLatestVersion) => this.#encodeHello(session, isLatestVersion),
       accepted: () => {
         metrics.handshakes.inc({ direction: 'out', outcome: 'accepted' });
         this.#events.welcomed(session, connection);
         this.#relays.sendForwardRequest(session);
-        this.tree.onConnected(session);
+        this.sender.tree.onConnected(session);
         this.emitConnected();
       },
       refused: (verdict) => this.#onRefusedByPeer(session, connection, verdict),
@@ -239,6 +221,19 @@ export class ConsensusStreams {
     });
   }
 
+  /** To a release without sentries, a sentry presents its first validator's certificate as its own. */
+  #encodeHello({ isPrivate }: Session, isLatestVersion: boolean): Uint8Array | undefined {
+    const { genesis, certificates } = this.#options;
+    const own = certificates.current;
+    if (own === undefined) return undefined;
+    const delegations = isPrivate ? [] : this.#delegations;
+    const certificate = isLatestVersion ? own : (delegations[0] ?? own);
+    const hello = encodeHello({ version: P2P_VERSION, networkId: genesis.networkId, certificate });
+    return isLatestVersion && delegations.length > 0
+      ? encodeFrame(FRAME_SENTRY_HELLO, joinByteList([hello, ...delegations]))
+      : encodeFrame(FRAME_HELLO, hello);
+  }
+
   #onRefusedByPeer(session: Session, connection: Connection, { code, reason }: Verdict): void {
     const { metrics, offences } = this.#options;
     metrics.handshakes.inc({ direction: 'out', outcome: 'refused' });
@@ -247,7 +242,7 @@ export class ConsensusStreams {
     this.#events.refused(session, connection, 'refused by the peer');
   }
 
-  #judge(hello: Uint8Array, session: Session): HelloResult {
+  #validateHello(hello: Uint8Array, delegations: readonly Uint8Array[], session: Session): HelloResult {
     const { clock, genesis, maxObservers, sessions, validators } = this.#options;
     const nowMs = clock.now();
     const { peerId } = session;
@@ -257,23 +252,29 @@ export class ConsensusStreams {
     }
     const others = sessions.all.filter((one) => one !== session);
     // A peer that closes its consensus stream stays admitted, and so keeps counting.
-    const observers = others.filter(({ admitted, isValidator }) => admitted && !isValidator).length;
-    const roomForObserver = observers < maxObservers;
-    const isValidator = (address: string) => validators.has(address);
-    const roomFor = (address: string) => others.filter((one) => one.address === address).length < MAX_PEERS_OF_ADDRESS;
-    const judge = { networkId: genesis.networkId, peerId, nowMs, isValidator, roomFor, roomForObserver };
-    const judgement = validateHello(hello, judge);
-    if (judgement.accepted) session.certificate = Uint8Array.from(judgement.certificate);
-    return judgement;
+    const observers = others.filter(({ admitted, isValidator, isPrivate }) => admitted && !isValidator && !isPrivate);
+    const holders = (address: string) =>
+      others.filter(({ credentials }) => credentials?.address === address || credentials?.carried.includes(address));
+    const isReserved = session.isPrivate || this.#options.isOwnSentry(peerId);
+    const context: HelloContext = {
+      networkId: genesis.networkId,
+      peerId,
+      nowMs,
+      hasReservedSlot: (address) => isReserved || validators.has(address) || sessions.isPrivate(address),
+      roomFor: (address) => isReserved || holders(address).length < MAX_PEERS_OF_ADDRESS,
+      roomForObserver: observers.length < maxObservers,
+    };
+    const result = validateHello(hello, context, delegations);
+    if (result.accepted) session.certificate = Uint8Array.from(result.certificate);
+    return result;
   }
 
-  #onAccepted(session: Session, connection: Connection, inbound: InboundStream, address: string): void {
-    const { metrics, sessions, validators } = this.#options;
+  #onAccepted(session: Session, connection: Connection, inbound: InboundStream, credentials: Credentials): void {
+    const { metrics, sessions } = this.#options;
     metrics.handshakes.inc({ direction: 'in', outcome: 'accepted' });
     const former = session.inbound;
     session.inbound = inbound;
-    sessions.setAddress(session, address);
-    session.isValidator = validators.has(address);
+    sessions.setCredentials(session, credentials);
     session.admit(connection);
     if (former !== inbound) {
       session.wants = new Set();
@@ -297,28 +298,42 @@ export class ConsensusStreams {
   }
 
   #onMessages(session: Session, messages: readonly Uint8Array[], bytes: number): void {
-    const { peerId, address, addressBytes, isValidator } = session;
-    if (address === undefined) return;
+    this.#options.metrics.moved('consensus', 'in', bytes, messages.length);
+    if (!this.#admits(session, messages.length)) return;
+    for (const message of messages) {
+      this.sender.offers.onMessage(message);
+      this.#events.message(session.addressBytes, message);
+    }
+  }
+
+  #onOffer(session: Session, kind: 'offer' | 'pull', offer: Offer, bytes: number): void {
+    this.#options.metrics.moved('consensus', 'in', bytes, 0);
+    if (!this.#admits(session, 1)) return;
+    if (kind === 'offer') this.sender.offers.onOffer(session.peerId, offer);
+    else this.sender.offers.onPull(session.peerId, offer);
+  }
+
+  /** Whether the peer may send this many more consensus messages. Counts the violation if not. */
+  #admits({ peerId, address, isValidator }: Session, count: number): boolean {
+    if (address === undefined) return false;
     const { metrics, offences, clock } = this.#options;
-    metrics.moved('consensus', 'in', bytes, messages.length);
-    const share = messages.length / (1 + this.#relays.missed / AUTHORS_PER_SHARE);
+    const share = count / (1 + this.#relays.missed / AUTHORS_PER_SHARE);
     if (!this.#messageRates.take(peerId, share, clock.now())) {
-      metrics.dropped.inc({ what: 'consensus_in' }, messages.length);
+      metrics.dropped.inc({ what: 'consensus_in' }, count);
       offences.count(peerId, 'consensus_rate');
-      return;
+      return false;
     }
     if (!isValidator) {
-      metrics.dropped.inc({ what: 'consensus_in_observer' }, messages.length);
+      metrics.dropped.inc({ what: 'consensus_in_observer' }, count);
       offences.count(peerId, 'message_observer');
-      return;
     }
-    for (const message of messages) this.#events.message(addressBytes, message);
+    return isValidator;
   }
 
   /** @param frame undefined for a fragment that does not complete its body */
   #onTreeFrame(session: Session, frame: TreeFrame | undefined, bytes: number): void {
     this.#options.metrics.moved('consensus', 'in', bytes, frame?.kind === 'body' || frame?.kind === 'brief' ? 1 : 0);
-    if (frame !== undefined) this.tree.receive(session, frame);
+    if (frame !== undefined) this.sender.tree.receive(session, frame);
   }
 
   /** Whether two peers are connected to each other, as far as this node knows. */
@@ -330,26 +345,5 @@ export class ConsensusStreams {
   #provenAddresses(): string[] {
     const proven = this.#options.sessions.all.flatMap(({ isKnown, address }) => (isKnown && address ? [address] : []));
     return [...new Set(proven)];
-  }
-
-  #send(sessions: readonly Session[], message: Uint8Array): void {
-    const proven = sessions.filter(({ proven }) => proven);
-    if (proven.length === 0) {
-      this.#options.metrics.dropped.inc({ what: 'consensus_out_unconnected' });
-      return;
-    }
-    const copy = this.#copyOf(message);
-    for (const { link } of proven) link?.push(copy);
-  }
-
-  /**
-   * Makes one copy for all queues: a message from another thread is a view that would retain its whole frame. A resent block
-   * maps to the same object, so a queue can recognize it.
-   */
-  #copyOf(message: Uint8Array): Uint8Array {
-    if (this.#lastBlock && equalBytes(this.#lastBlock, message)) return this.#lastBlock;
-    const copy = new Uint8Array(message);
-    if (isLarge(copy)) this.#lastBlock = copy;
-    return copy;
   }
 }

@@ -81,7 +81,15 @@ export class TreeStreams {
   }
 
   onView(height: bigint, round: number, leaders: readonly Uint8Array[]): void {
-    this.#tree.onView(height, round, leaders.map(toHex));
+    const { sessions, certificates } = this.#options;
+    // A sentry broadcasts for its validator under its own name.
+    const authors = leaders
+      .map(toHex)
+      .flatMap((leader) => [
+        sessions.carriedHere.has(leader) ? certificates.address : leader,
+        ...sessions.leadingTo(leader).flatMap(({ isSentry, address }) => (isSentry ? [address!] : [])),
+      ]);
+    this.#tree.onView(height, round, authors);
   }
 
   onVerified(certificate: Uint8Array): void {
@@ -98,10 +106,10 @@ export class TreeStreams {
   }
 
   /** Broadcasts through a tree. @returns false if the message must be sent directly instead */
-  broadcast(view: Uint8Array): boolean {
-    const { sessions, certificates, treeMode } = this.#options;
-    if (!isTreeUsed(treeMode, sessions.size, view.length)) return false;
-    const members = new Set(sessions.all.filter((session) => this.#isMember(session)));
+  broadcast(peers: readonly Session[], view: Uint8Array): boolean {
+    const { certificates, treeMode } = this.#options;
+    if (!isTreeUsed(treeMode, peers.length, view.length)) return false;
+    const members = new Set(this.#chooseMembers(peers));
     if (!isTreeUsed(treeMode, members.size, view.length)) return false;
     // A message from another thread is a view that would retain its whole frame.
     const message = new Uint8Array(view);
@@ -110,10 +118,15 @@ export class TreeStreams {
       members: [...members].map(({ address }) => address!),
       message,
       sendToOthers: () => {
-        const others = sessions.all.filter((session) => session.proven && !members.has(session));
+        const others = peers.filter((session) => !members.has(session));
         if (others.length > 0) this.#events.sendDirectly(others, message);
       },
     });
+  }
+
+  /** The names of the peers that can be members of a tree. */
+  listMembers(): string[] {
+    return this.#chooseMembers(this.#options.sessions.all).map(({ address }) => address!);
   }
 
   /** Announces a repeated message again to the members of its tree. @returns the peers that need it in full */
@@ -154,11 +167,19 @@ export class TreeStreams {
     this.#tree.receive(address, frame);
   }
 
+  /** Version 1.2 knows a sentry by its validator's address, so such peers cannot share a tree with one. */
+  #chooseMembers(peers: readonly Session[]): Session[] {
+    const capable = peers.filter((session) => this.#isMember(session));
+    const hasSentry = this.#options.sessions.carriedHere.size > 0 || capable.some(({ isSentry }) => isSentry);
+    return hasSentry ? capable.filter(({ link }) => link?.isLatestVersion) : capable;
+  }
+
   /** A tree names nodes by their addresses, so two nodes with one key are not members. They get messages directly. */
   #isMember(session: Session): boolean {
     const { sessions, validators, certificates } = this.#options;
     const { address = '' } = session;
-    if (!canUseTree(session) || !validators.isCurrent(address) || address === certificates.address) return false;
+    const isCurrent = session.validators.some((one) => validators.isCurrent(one));
+    if (!canUseTree(session) || !isCurrent || address === certificates.address) return false;
     return sessions.ofHexAddress(address).length === 1;
   }
 

@@ -23,11 +23,13 @@ import { PeerFile } from './peer-file.ts';
 
 /** Interval of the check for missing peers. */
 const LOOK_MS = 1_000;
-/** Target peer count of a non-validator. A validator connects to all other validators instead. */
+/** Target peer count of a non-validator. A validator or its sentry connects to all other validators instead. */
 const ENOUGH_PEERS = 8;
 /** Maximum backoff between peer exchange requests, and between dials of one peer. */
 const LONGEST_ASK_MS = 60_000;
 const LONGEST_DIAL_MS = 300_000;
+/** The maximum for a peer that was connected before, if it is a missing validator or this node has no peers. */
+const LONGEST_REDIAL_MS = 15_000;
 /** Concurrency and rate of dials to discovered peers, so that false entries cannot delay other dials for long. */
 const MAX_DIALLING = 16;
 const DIAL_RATE = { perSecond: 10, burst: 100 };
@@ -110,7 +112,9 @@ export class Discovery {
    * A peer was authenticated, possibly after identify. Until identify has run, the host's record is from an earlier
    * connection.
    */
-  onCertified({ addresses }: Session, connection: Connection): void {
+  onCertified({ peerId, addresses, isPrivate }: Session, connection: Connection): void {
+    // The book may know the peer from before it was private.
+    if (isPrivate && this.#book.get(peerId) !== undefined) this.forget(peerId);
     if (this.#started && addresses.length > 0) void this.#meet(connection);
   }
 
@@ -124,8 +128,12 @@ export class Discovery {
 
   /** One side refused the other. The peer is retried after the maximum backoff. */
   onRefused(peerId: string): void {
-    const nextDialMs = this.#options.clock.monotonicMs() + LONGEST_DIAL_MS;
-    for (const known of this.#book.entriesOf(peerId)) known.nextMs = nextDialMs;
+    const { clock, validators } = this.#options;
+    for (const known of this.#book.entriesOf(peerId)) {
+      // A validator may only have refused because it was a block behind, or this sentry's validator was still connecting.
+      const isNeeded = this.#isInMesh() && validators.isCurrent(known.entry.address);
+      known.nextMs = clock.monotonicMs() + (isNeeded ? LONGEST_REDIAL_MS : LONGEST_DIAL_MS);
+    }
   }
 
   /** A peer disconnected, so it or a replacement may have to be dialled. */
@@ -183,7 +191,9 @@ export class Discovery {
   async #meet(connection: Connection): Promise<void> {
     const { host, sessions, clock, log } = this.#options;
     const peerId = connection.remotePeer.toString();
-    const certificate = sessions.get(peerId)?.certificate;
+    const { certificate, isPrivate } = sessions.get(peerId) ?? {};
+    // What is not in the book is neither shared nor saved.
+    if (isPrivate) return;
     try {
       const { peerRecordEnvelope } = await host.peerStore.get(connection.remotePeer);
       if (peerRecordEnvelope === undefined || certificate === undefined) return;
@@ -219,21 +229,26 @@ export class Discovery {
     return this.#options.host.peerId.toString() < peerId ? 0 : DEFERENCE_MS;
   }
 
-  /** The validators that this node is not connected to. Empty unless it is a validator itself. */
+  /** True for a validator, and for a sentry that carries one. */
+  #isInMesh(): boolean {
+    const { sessions, validators, certificates } = this.#options;
+    return [certificates.address, ...sessions.carriedHere].some((address) => validators.isCurrent(address));
+  }
+
+  /** The validators that this node is not connected to, directly or through a sentry. Empty outside the mesh. */
   #missing(): Set<string> {
     const { sessions, validators, certificates, offences } = this.#options;
-    if (!validators.isCurrent(certificates.address)) return new Set();
+    if (!this.#isInMesh()) return new Set();
     const missing = new Set(validators.current);
-    missing.delete(certificates.address);
-    for (const { address } of sessions.all) missing.delete(address ?? '');
+    const connected = sessions.all.flatMap((session) => session.validators);
+    for (const address of [certificates.address, ...sessions.carriedHere, ...connected]) missing.delete(address);
     for (const address of missing) if (offences.isBanned(address)) missing.delete(address);
     return missing;
   }
 
   /** How many more peers of any kind this node needs. */
   #lacking(): number {
-    const { sessions, validators, certificates } = this.#options;
-    return (validators.isCurrent(certificates.address) ? 1 : ENOUGH_PEERS) - sessions.size;
+    return (this.#isInMesh() ? 1 : ENOUGH_PEERS) - this.#options.sessions.size;
   }
 
   #isWanting(): boolean {
@@ -289,8 +304,11 @@ export class Discovery {
     metrics.dials.inc({ outcome: isConnected ? 'connected' : 'failed' });
     if (!isConnected) this.#book.onDialFailed(peerId, sessions.size === 0);
     const fraction = random.fraction();
+    const missing = this.#missing();
     for (const known of entries) {
-      known.nextMs = clock.monotonicMs() + backoffMs(known.failures, fraction, LONGEST_DIAL_MS);
+      const isNeeded = known.metMs > 0 && (sessions.size === 0 || missing.has(known.entry.address));
+      const longestMs = isNeeded ? LONGEST_REDIAL_MS : LONGEST_DIAL_MS;
+      known.nextMs = clock.monotonicMs() + backoffMs(known.failures, fraction, longestMs);
     }
   }
 

@@ -30,7 +30,10 @@ interface NodeParts {
 /** Routes about the node itself. */
 export function registerNodeRoutes(app: FastifyInstance, parts: NodeParts): void {
   const { clock, p2p, state } = parts;
-  const peers = cached(clock, PEERS_CACHE_MS, () => p2p.ask('peers', {}));
+  const peers = cached(clock, PEERS_CACHE_MS, async () => {
+    const { self, peers } = await p2p.ask('peers', {});
+    return { self, peers };
+  });
 
   app.get(
     '/v1/health',

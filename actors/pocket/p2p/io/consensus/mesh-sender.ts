@@ -1,0 +1,161 @@
+import type { Clock } from '../../../../../runtime/clock.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { MIN_OFFERED_BYTES, Offers } from '../../core/offers.ts';
+import type { Session } from '../connections/session.ts';
+import type { Sessions } from '../connections/sessions.ts';
+import type { P2pMetrics } from '../metrics.ts';
+import type { Forwarding } from './forwarding.ts';
+import { TreeStreams, type TreeStreamsOptions } from './tree-streams.ts';
+
+/** What consensus asks of p2p: see the messages of the same names in protocol.ts. */
+export interface ConsensusSender {
+  broadcast(message: Uint8Array): void;
+  broadcastByReference(message: Uint8Array, certificate: Uint8Array | null): void;
+  send(to: readonly Uint8Array[], message: Uint8Array): void;
+  remind(to: readonly Uint8Array[], message: Uint8Array): void;
+  relay(author: Uint8Array, from: Uint8Array, message: Uint8Array): void;
+  onView(height: bigint, round: number, leaders: readonly Uint8Array[]): void;
+  onVerified(certificate: Uint8Array): void;
+}
+
+export interface MeshSenderOptions extends TreeStreamsOptions {
+  readonly sessions: Sessions;
+  readonly forwarding: Forwarding;
+  readonly metrics: P2pMetrics;
+  readonly clock: Clock;
+}
+
+/** Sends consensus messages to the connected validators and their sentries: in full, through a tree, or as an offer. */
+export class MeshSender implements ConsensusSender {
+  readonly tree: TreeStreams;
+  readonly offers: Offers;
+  readonly #options: MeshSenderOptions;
+  /** The last message with a block. */
+  #lastBlock: Uint8Array | null = null;
+
+  /** @param deliver passes a message that arrived through a tree, or was offered again, to consensus */
+  constructor(options: MeshSenderOptions, deliver: (from: Uint8Array, message: Uint8Array) => void) {
+    this.#options = options;
+    const { sessions, metrics, clock } = options;
+    this.tree = new TreeStreams(options, {
+      message: deliver,
+      sendDirectly: (peers, message) => this.#send(peers, message),
+    });
+    this.offers = new Offers({
+      clock,
+      sendOffer: (peerId, offer) => {
+        metrics.offers.inc({ outcome: 'sent' });
+        sessions.get(peerId)?.link?.offer(offer);
+      },
+      sendPull: (peerId, offer) => sessions.get(peerId)?.link?.pull(offer),
+      sendMessage: (peerId, message) => {
+        metrics.offers.inc({ outcome: 'pulled' });
+        sessions.get(peerId)?.link?.push(message);
+      },
+      deliver: (peerId, message) => {
+        const session = sessions.get(peerId);
+        if (session?.isValidator) deliver(session.addressBytes, message);
+      },
+    });
+  }
+
+  stop(): void {
+    this.tree.stop();
+    this.offers.stop();
+  }
+
+  /** @param includesOlder false to leave out the releases without sentries, which another sentry serves */
+  broadcast(message: Uint8Array, includesOlder = true): void {
+    const peers = this.#audience(includesOlder);
+    if (peers !== null && !this.tree.broadcast(peers, message)) this.#send(peers, message);
+  }
+
+  /** Broadcasts directly. Peers that support it get the certificate's hash instead of the certificate. */
+  broadcastByReference(message: Uint8Array, certificate: Uint8Array | null, includesOlder = true): void {
+    const peers = this.#audience(includesOlder);
+    if (peers === null) return;
+    const rest = certificate ? this.tree.sendByReference(peers, message, certificate) : peers;
+    if (rest.length > 0 || peers.length === 0) this.#send(rest, message);
+  }
+
+  /** Messages for unconnected validators are forwarded by other peers. */
+  send(to: readonly Uint8Array[], message: Uint8Array): void {
+    const peers = this.#findRoutes(to, message);
+    if (peers !== null) this.#send(peers, message);
+  }
+
+  /** Repeats a proposal. A stream is reliable, so it carries a large one again only if the peer asks for it. */
+  remind(to: readonly Uint8Array[], view: Uint8Array): void {
+    const routes = this.#findRoutes(to, view);
+    if (routes === null) return;
+    const message = this.#copyOf(view);
+    const peers = this.#offerTo(this.tree.repeat(routes, message), message);
+    const lacking = peers.filter(({ link }) => !link?.hasSent(message));
+    if (lacking.length > 0 || routes.length === 0) this.#send(lacking, message);
+  }
+
+  /** Forwards a message to the peers that are not connected to its author. All their peers do, so a large one is offered. */
+  relay(author: Uint8Array, from: Uint8Array, view: Uint8Array): void {
+    const subscribers = this.#options.forwarding.findSubscribers(author, from);
+    if (subscribers.length === 0) return;
+    this.#options.metrics.relayed.inc(subscribers.length);
+    const message = this.#copyOf(view);
+    for (const { link } of this.#offerTo(subscribers, message)) link?.push(message);
+  }
+
+  onView(height: bigint, round: number, leaders: readonly Uint8Array[]): void {
+    this.tree.onView(height, round, leaders);
+  }
+
+  onVerified(certificate: Uint8Array): void {
+    this.tree.onVerified(certificate);
+  }
+
+  /** The peers that get a broadcast. Null if all of them are left to another sentry. */
+  #audience(includesOlder: boolean): Session[] | null {
+    const peers = this.#options.sessions.all.filter(({ proven }) => proven);
+    if (includesOlder) return peers;
+    const current = peers.filter(({ link }) => link?.isLatestVersion);
+    return current.length > 0 ? current : null;
+  }
+
+  /** The peers that lead to these validators. Null if this node is the sentry of them all. */
+  #findRoutes(to: readonly Uint8Array[], message: Uint8Array): Session[] | null {
+    const { sessions, forwarding } = this.#options;
+    const remote = to.map(toHex).filter((address) => !sessions.carriedHere.has(address));
+    if (remote.length === 0) return null;
+    const routes = remote.flatMap((address) => {
+      const near = sessions.leadingTo(address).filter(({ proven }) => proven);
+      return near.length > 0 ? near : forwarding.findForwarders(address, message);
+    });
+    return [...new Set(routes)];
+  }
+
+  /** @returns the peers that can only get the message in full */
+  #offerTo(peers: readonly Session[], message: Uint8Array): readonly Session[] {
+    if (message.length < MIN_OFFERED_BYTES) return peers;
+    const capable = peers.filter(({ link }) => link?.isLatestVersion).map(({ peerId }) => peerId);
+    if (capable.length > 0) this.offers.offer(capable, message);
+    return peers.filter(({ link }) => !link?.isLatestVersion);
+  }
+
+  #send(peers: readonly Session[], message: Uint8Array): void {
+    if (peers.length === 0) {
+      this.#options.metrics.dropped.inc({ what: 'consensus_out_unconnected' });
+      return;
+    }
+    const copy = this.#copyOf(message);
+    for (const { link } of peers) link?.push(copy);
+  }
+
+  /**
+   * Makes one copy for all queues: a message from another thread is a view that would retain its whole frame. A repeated block
+   * maps to the same object, so a stream can recognize it.
+   */
+  #copyOf(message: Uint8Array): Uint8Array {
+    if (this.#lastBlock && equalBytes(this.#lastBlock, message)) return this.#lastBlock;
+    const copy = new Uint8Array(message);
+    if (copy.length >= MIN_OFFERED_BYTES) this.#lastBlock = copy;
+    return copy;
+  }
+}

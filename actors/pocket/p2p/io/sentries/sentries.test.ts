@@ -1,0 +1,285 @@
+import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { multiaddr } from '@multiformats/multiaddr';
+import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
+import { connectValidator } from '../../../../../test/raintree/faulty-validator.ts';
+import { stranger } from '../../../../../test/support/faults/stranger.ts';
+import { joinByteList } from '../../../chain/encoding/byte-list.ts';
+import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { FRAME_MESSAGES, FRAME_SENTRY_HELLO } from '../../core/frame-kinds.ts';
+import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
+import {
+  addressOfValidator,
+  seedOf,
+  type TestNode,
+  type TestNodeOptions,
+  testNode,
+  testSigner,
+  until,
+} from '../../testing/network.ts';
+import { CONSENSUS_PROTOCOL, TREE_PROTOCOL } from '../consensus/outbound-stream.ts';
+
+const VIOLATIONS = 'potoroo_p2p_violations_total';
+const hexOf = (index: number): string => toHex(addressOfValidator(index));
+/** The first index of a key that is not in the genesis file. */
+let nextFullNode = 10;
+
+async function start(t: TestContext, options: TestNodeOptions): Promise<TestNode> {
+  const node = await testNode({ index: nextFullNode++, ...options });
+  t.after(() => node.stop());
+  return node;
+}
+
+function startSentry(t: TestContext, validators: number[], options: TestNodeOptions = {}): Promise<TestNode> {
+  return start(t, { privatePeers: validators.map(hexOf), ...options });
+}
+
+function startHidden(t: TestContext, index: number, sentries: TestNode[], options: TestNodeOptions = {}) {
+  return start(t, { index, sentries: sentries.map(({ address }) => address), ...options });
+}
+
+const reaches = (count: number, ...nodes: TestNode[]): Promise<void> =>
+  until(() => nodes.every(({ network }) => network.provenValidators === count), `${count} reachable validators`);
+const problemsOf = (node: TestNode): string[] => node.network.peers().problems;
+const copiesOf = (node: TestNode, message: Uint8Array) =>
+  node.received.filter((one) => equalBytes(one.message, message));
+const arrives = (node: TestNode, message: Uint8Array, copies = 1): Promise<void> =>
+  until(() => copiesOf(node, message).length >= copies, `${copies} copies of the message`);
+
+/** Validator 0 in the open, and validator 1 behind two sentries that know only validator 0. */
+async function startTwoSentries(t: TestContext, options: TestNodeOptions = {}) {
+  const open = await start(t, { index: 0, ...options });
+  const sentries = await Promise.all([0, 1].map(() => startSentry(t, [1], { peers: [open.address], ...options })));
+  const hidden = await startHidden(t, 1, sentries, options);
+  await until(
+    () => open.network.admin.list().peers.filter(({ carries }) => carries.includes(hexOf(1))).length === 2,
+    'both sentries',
+  );
+  await until(() => problemsOf(hidden).length === 0, 'both links');
+  return { open, sentries, hidden };
+}
+
+describe('sentries', { concurrency: true }, () => {
+  it('carry messages in both directions, and either one may fail', async (t) => {
+    const { open, sentries, hidden } = await startTwoSentries(t);
+    const [block, vote] = [randomBytes(300_000), randomBytes(200)];
+    hidden.network.broadcast(block);
+    open.network.send([addressOfValidator(1)], vote);
+    await Promise.all([arrives(open, block, 2), arrives(hidden, vote, 2)]);
+    // Consensus must not take a sentry for the author: it would blame the validator for what the sentry alters.
+    const names = [...copiesOf(open, block), ...copiesOf(hidden, vote)].map(({ from }) => from);
+    assert.equal(new Set([...names, hexOf(0), hexOf(1)]).size, 6);
+    assert.deepEqual(sentries[0]!.received, [], 'a sentry only follows the chain');
+
+    await sentries[0]!.stop();
+    await until(() => problemsOf(hidden).join() === `SENTRY_UNREACHABLE ${sentries[0]!.address}`, 'the report');
+    const [proposal, answer] = [randomBytes(200), randomBytes(200)];
+    open.network.broadcast(proposal);
+    hidden.network.send([addressOfValidator(0)], answer);
+    await Promise.all([arrives(hidden, proposal), arrives(open, answer)]);
+
+    await hidden.stop();
+    await reaches(0, open);
+  });
+
+  it('find each other through discovery, so that two hidden validators connect', async (t) => {
+    const seed = await start(t, {});
+    const [one, other] = await Promise.all([0, 1].map((index) => startSentry(t, [index], { peers: [seed.address] })));
+    const [first, second] = await Promise.all([startHidden(t, 0, [one!]), startHidden(t, 1, [other!])]);
+    await reaches(1, first, second);
+    const [block, vote] = [randomBytes(100_000), randomBytes(200)];
+    first.network.broadcast(block);
+    second.network.send([addressOfValidator(0)], vote);
+    await Promise.all([arrives(second, block), arrives(first, vote)]);
+  });
+
+  it('carry several validators, also to each other, and need no observer slot', async (t) => {
+    const open = await start(t, { index: 0, maxObservers: 0 });
+    const sentry = await startSentry(t, [1, 2], { peers: [open.address], maxObservers: 0 });
+    const [first, second] = await Promise.all([startHidden(t, 1, [sentry]), startHidden(t, 2, [sentry])]);
+    await reaches(2, open, first, second);
+    const [proposal, vote] = [randomBytes(200), randomBytes(200)];
+    second.network.broadcast(proposal);
+    first.network.send([addressOfValidator(2)], vote);
+    await Promise.all([arrives(open, proposal), arrives(first, proposal), arrives(second, vote)]);
+    assert.deepEqual(copiesOf(second, proposal), []);
+    assert.deepEqual(copiesOf(open, vote), []);
+  });
+
+  it('take part in trees as members and as authors', async (t) => {
+    const { open, sentries, hidden } = await startTwoSentries(t, { tree: 'always' });
+    const other = await start(t, {
+      index: 2,
+      tree: 'always',
+      peers: [open, ...sentries].map(({ address }) => address),
+    });
+    await until(() => other.network.tree.listMembers().length === 3, 'the mesh');
+    await until(() => sentries.every(({ network }) => network.tree.listMembers().length === 2), 'the mesh');
+    for (const node of [open, other, hidden]) node.network.onView(1n, 0, [0, 1].map(addressOfValidator));
+    const [first, second] = [randomBytes(200_000), randomBytes(200_000)];
+    open.network.broadcast(first);
+    hidden.network.broadcast(second);
+    await Promise.all([
+      arrives(hidden, first, 2),
+      arrives(other, first),
+      arrives(open, second),
+      arrives(other, second),
+    ]);
+    for (const sentry of sentries) {
+      await until(() => sentry.network.tree.report().broadcasts.length === 2, 'both trees');
+      const sources = sentry.network.tree.report().broadcasts.map(({ source }) => source);
+      assert.ok(sources.includes('self') && !sources.includes(null), sources.join());
+    }
+  });
+
+  it('carry checkpoint votes and transactions in both directions', async (t) => {
+    const votes: [string, string][] = [];
+    const nodes: Record<string, TestNode> = {};
+    const accepting = (name: string): TestNodeOptions => ({
+      onCheckpointVote: (id, vote) => {
+        votes.push([name, toHex(vote)]);
+        nodes[name]!.network.checkpoints.settle(id, 'accept');
+      },
+    });
+    const open = await start(t, { index: 0, ...accepting('open') });
+    const sentry = await startSentry(t, [1], { peers: [open.address], ...accepting('sentry') });
+    const hidden = await startHidden(t, 1, [sentry], accepting('hidden'));
+    Object.assign(nodes, { open, sentry, hidden });
+    for (const { network } of [open, sentry, hidden]) network.checkpoints.follow(true);
+    await reaches(1, open, hidden);
+    const counts = () => [open, sentry, hidden].map(({ network }) => network.checkpoints.peers.length);
+    await until(() => counts().join() === '1,2,1', 'the subscriptions');
+    for (const [from, to] of [
+      [open, 'hidden'],
+      [hidden, 'open'],
+    ] as const) {
+      const [vote, transaction] = [randomBytes(100), randomBytes(100)];
+      from.network.checkpoints.publish(vote);
+      from.network.gossip(joinByteList([transaction]));
+      await until(() => votes.some(([name, hex]) => name === to && hex === toHex(vote)), 'the vote');
+      const received = () => nodes[to]!.batches.flatMap(({ transactions }) => transactions);
+      await until(() => received().some((one) => equalBytes(one, transaction)), 'the transaction');
+    }
+  });
+
+  it('never reveal a private peer, which accepts nobody else', async (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'potoroo-sentries-'));
+    const file = (name: string): string => join(directory, name);
+    const open = await start(t, { index: 0, peersFile: file('open') });
+    const sentry = await startSentry(t, [1], { peers: [open.address], peersFile: file('sentry') });
+    const hidden = await startHidden(t, 1, [sentry], { peers: [open.address] });
+    await reaches(1, open, hidden);
+    await until(() => sentry.network.gossipPeers === 2, 'identify');
+    // A validator that knows only the open one asks for the hidden one, and is given the sentry.
+    const late = await start(t, { index: 2, peers: [open.address], peersFile: file('late') });
+    await reaches(2, late, hidden);
+    const outsider = await stranger({});
+    t.after(() => outsider.stop());
+    await assert.rejects(outsider.dial(multiaddr(hidden.address)).then((one) => one.newStream(CONSENSUS_PROTOCOL)));
+    await assert.rejects(hidden.network.admin.change({ kind: 'add', peer: open.address }), { code: 'PEER_INVALID' });
+
+    const shown = [open, sentry, late].map(({ network }) => JSON.stringify(network.peers()));
+    assert.equal(sentry.network.peers().peers.length, 3);
+    await until(() => open.network.gossipPeers === 2, 'identify');
+    for (const node of [open, sentry, late]) await node.stop();
+    const books = ['open', 'sentry'].map((name) => readFileSync(file(name), 'utf8'));
+    rmSync(directory, { recursive: true });
+    for (const text of [...shown, ...books]) {
+      assert.ok(!text.includes(hidden.network.peerId) && !text.includes(`/tcp/${hidden.port}`), text);
+    }
+  });
+
+  it('say why they refuse a validator, or are of no use to it', async (t) => {
+    const [unaware, validator, alone] = await Promise.all([
+      start(t, {}),
+      startSentry(t, [1], { index: 0 }),
+      startSentry(t, [1]),
+    ]);
+    const hidden = await startHidden(t, 1, [unaware, validator, alone]);
+    const expected = [
+      `SENTRY_ISOLATED ${alone.address}`,
+      `SENTRY_REFUSED ${unaware.address} (its p2p.private_peers does not list ${hidden.network.peerId})`,
+      `SENTRY_REFUSED ${validator.address} (it is a validator itself, and a sentry must be a full node)`,
+    ];
+    await until(() => problemsOf(hidden).sort().join() === expected.sort().join(), 'the reasons');
+  });
+
+  it('stand in for the validator towards a release without sentries, which gets one copy of a broadcast', async (t) => {
+    const sentries = await Promise.all([startSentry(t, [1]), startSentry(t, [1])]);
+    const hidden = await startHidden(t, 1, sentries);
+    await until(() => problemsOf(hidden).every((problem) => problem.startsWith('SENTRY_ISOLATED')), 'the links');
+    const older = await Promise.all(sentries.map((sentry) => connectValidator(sentry, TREE_PROTOCOL)));
+    await until(() => problemsOf(hidden).length === 0, 'the routes');
+    for (const { hellos } of older) assert.deepEqual(hellos, [hexOf(1)]);
+
+    const vote = randomBytes(200);
+    older[0]!.stream.send(encodeFrame(FRAME_MESSAGES, joinByteList([vote])));
+    await arrives(hidden, vote);
+    const [proposal, direct] = [randomBytes(200), randomBytes(200)];
+    hidden.network.broadcast(proposal);
+    hidden.network.send([addressOfValidator(3)], direct);
+    await until(() => older.every(({ messages }) => messages.some((one) => equalBytes(one, direct))), 'the message');
+    assert.equal(older.flatMap(({ messages }) => messages).filter((one) => equalBytes(one, proposal)).length, 1);
+    await Promise.all(older.map(({ stop }) => stop()));
+  });
+
+  it('cannot pose as their validator while another sentry carries it', async (t) => {
+    const { open } = await startTwoSentries(t);
+    const impostor = await start(t, { index: 1, peers: [open.address], discover: false });
+    await reaches(1, impostor);
+    const message = randomBytes(200);
+    impostor.network.broadcast(message);
+    await arrives(open, message);
+    assert.notEqual(copiesOf(open, message)[0]!.from, hexOf(1));
+    assert.ok(!open.known().includes(hexOf(1)), 'consensus would drop what the honest sentries deliver');
+  });
+
+  it('penalize the source of a forgery, and are not penalized for it', async (t) => {
+    const { open, sentries, hidden } = await startTwoSentries(t);
+    const forgery = randomBytes(200);
+    open.network.broadcast(forgery);
+    await arrives(hidden, forgery, 2);
+    hidden.network.accuse(fromHex(copiesOf(hidden, forgery)[0]!.from), 'forged');
+    const scores = (node: TestNode) => node.network.admin.list().peers.filter(({ score }) => score > 0);
+    await until(() => sentries.flatMap(scores).length > 0, 'the penalty');
+    assert.deepEqual(
+      sentries.flatMap(scores).map(({ address }) => address),
+      [hexOf(0)],
+    );
+    assert.deepEqual(scores(hidden), []);
+  });
+
+  it('are refused with a certificate that is expired or belongs to another sentry', async (t) => {
+    const open = await start(t, { index: 0 });
+    for (const [forgery, reason] of [
+      [{ lifetimeMs: -1 }, 'certificate_expired'],
+      [{ peerId: open.network.peerId }, 'certificate_invalid'],
+    ] as const) {
+      const peer = await stranger({});
+      t.after(() => peer.stop());
+      const request = { peerId: peer.peerId.toString(), expires_ms: Date.now() + 60_000 };
+      const own = await testSigner(seedOf(9), 'test').ask('certify', request);
+      const { certificate } = await testSigner(seedOf(1), 'test', forgery).ask('certify', request);
+      const hello = encodeHello({ version: P2P_VERSION, networkId: 'test', certificate: own.certificate });
+      const stream = await (await peer.dial(multiaddr(open.address))).newStream(CONSENSUS_PROTOCOL);
+      stream.send(encodeFrame(FRAME_SENTRY_HELLO, joinByteList([hello, certificate])));
+      await until(async () => (await open.metric(VIOLATIONS, { reason })) === 1, reason);
+    }
+    assert.deepEqual(open.known(), []);
+  });
+
+  it('stop carrying a validator whose certificate expires', async (t) => {
+    const open = await start(t, { index: 0 });
+    const sentry = await startSentry(t, [1], { peers: [open.address] });
+    const [lasting, brief] = [testSigner(seedOf(1), 'test'), testSigner(seedOf(1), 'test', { lifetimeMs: 2_000 })];
+    const ask = (type: 'certify', body: never) => (type.endsWith('Sentry') ? brief : lasting).ask(type, body);
+    const hidden = await startHidden(t, 1, [sentry], { signer: { ...lasting, ask } as typeof lasting });
+    await until(() => problemsOf(hidden).join().includes('expired'), 'the expiry');
+    await reaches(0, open);
+  });
+});
