@@ -18,6 +18,7 @@ import {
   isOwnerParam,
   RELAY_PARAMS,
   V2_PARAMS,
+  V4_PARAMS,
 } from '../state/params.ts';
 import { ALL_POOLS, POOLS, RELAY_POOLS } from '../state/pools.ts';
 import { type FullGenesis, type Genesis, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from './genesis.ts';
@@ -164,6 +165,7 @@ const NO_RELAYS = 'add "relays_from_height": 0 to the file, or remove it: it exi
 
 const NOT_V2 = 'add "protocol_version": 2 to the file, or remove it: it exists only from protocol version 2';
 
+const NOT_V4 = 'remove it, or set protocol_version to 4';
 const NO_IBC = 'add "ibc" to "features", or remove it: it exists only on networks with IBC';
 
 function requireV1State(file: GenesisFile): void {
@@ -195,9 +197,14 @@ function v1Params({ params, features }: GenesisFile, defaults: Params): Params {
 /** An owner that the file omits is `acl_owner`. */
 function v2Params({ params, features, protocol_version: version }: GenesisFile): Params {
   const owner = params[ACL_OWNER] ?? DEFAULT_OWNER;
-  const defaults = new Map([...V2_PARAMS, ...(features.includes('ibc') ? IBC_PARAMS : [])]);
+  const defaults = new Map([
+    ...V2_PARAMS,
+    ...(hasRule(version, 'publicParams') ? V4_PARAMS : []),
+    ...(features.includes('ibc') ? IBC_PARAMS : []),
+  ]);
   const foreign = Object.keys(params).find((name) => !defaults.has(name));
-  if (foreign !== undefined) throw invalid(`params.${foreign}`, params[foreign], NO_IBC);
+  if (foreign !== undefined)
+    throw invalid(`params.${foreign}`, params[foreign], V4_PARAMS.has(foreign) ? NOT_V4 : NO_IBC);
   return new Map([
     ...[...defaults].map(([name, value]) => [name, params[name] ?? (isOwnerParam(name) ? owner : value)] as const),
     [PROTOCOL_VERSION, String(version)],

@@ -1,6 +1,15 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { relayRulesOf } from '../relays/relay-rules.ts';
-import { addedByIbc, addedByRelays, DEFAULT_OWNER, decodeParam, isOwnerParam, V2_PARAMS } from '../state/params.ts';
+import {
+  addedByRelays,
+  DEFAULT_OWNER,
+  decodeParam,
+  IBC_PARAMS,
+  isOwnerParam,
+  missingParams,
+  V2_PARAMS,
+  V4_PARAMS,
+} from '../state/params.ts';
 import type { Param } from '../state/state-values.ts';
 import { findOversizedTerms } from './conditions.ts';
 import {
@@ -69,11 +78,14 @@ export function activatedAt(parent: Params, height: bigint, { relaysFrom, upgrad
     if (relaysFrom !== null) entries.push([RELAYS_FROM, String(relaysFrom)]);
   }
   const upgrade = pendingUpgrade(parent);
-  if (upgrade?.height === height) entries.push([PROTOCOL_VERSION, String(upgrade.version)], ...upgradeEntries(null));
+  if (upgrade?.height === height) {
+    entries.push([PROTOCOL_VERSION, String(upgrade.version)], ...upgradeEntries(null));
+    if (hasRule(upgrade.version, 'publicParams')) entries.push(...missingParams(parent, V4_PARAMS));
+  }
   for (const { name, isEnabled, switchHeight } of listFeatures(parent)) {
     if (switchHeight !== height) continue;
     entries.push(featureEntry({ name, isEnabled: !isEnabled, switchHeight: null }));
-    if (name === 'ibc') entries.push(...addedByIbc(parent));
+    if (name === 'ibc') entries.push(...missingParams(parent, IBC_PARAMS));
   }
   return new Map(entries);
 }

@@ -8,7 +8,7 @@ export interface ParamSpec {
   /** The values that governance may set. */
   readonly type: ParamType;
   /** The networks that have it: all, those with relays, those at or above a protocol version, or those that have had IBC. */
-  readonly since: 'genesis' | 'relays' | 2 | 'ibc';
+  readonly since: 'genesis' | 'relays' | 2 | 4 | 'ibc';
   /** When a change takes effect. A session keeps the `session` parameters that it began with. */
   readonly applies: 'block' | 'session';
 }

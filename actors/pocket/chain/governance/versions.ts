@@ -1,5 +1,5 @@
 /** The highest protocol version that this software implements. */
-export const LATEST_VERSION = 3;
+export const LATEST_VERSION = 4;
 
 /** The protocol version from which each rule holds. Code asks `hasRule` and never compares versions itself. */
 export const RULES_SINCE = {
@@ -24,6 +24,8 @@ export const RULES_SINCE = {
   promptEvidence: 2,
   /** A block adds its replay keys to the state in groups (trie `replay`), and not one leaf per transaction. */
   compactReplayWindow: 3,
+  /** The state has the parameters of version 4. */
+  publicParams: 4,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

@@ -25,9 +25,15 @@ export const V2_PARAMS: ReadonlyMap<string, string> = byName([...RELAY_PARAMS, .
 /** The parameters that a network gains when the feature `ibc` is first turned on. */
 export const IBC_PARAMS: ReadonlyMap<string, string> = byName(defaults('ibc'));
 
-/** The IBC parameters that are missing, with their defaults. `acl_owner` owns them. */
-export function addedByIbc(params: ReadonlyMap<string, string>): [string, string][] {
-  const missing = [...IBC_PARAMS].filter(([name]) => !params.has(name));
+/** The parameters that protocol version 4 adds. */
+export const V4_PARAMS: ReadonlyMap<string, string> = byName(defaults(4));
+
+/** Those of the added parameters that a network lacks, with their defaults. `acl_owner` owns them. */
+export function missingParams(
+  params: ReadonlyMap<string, string>,
+  added: ReadonlyMap<string, string>,
+): [string, string][] {
+  const missing = [...added].filter(([name]) => !params.has(name));
   return missing.map(([name, value]) => [name, isOwnerParam(name) ? params.get(ACL_OWNER)! : value]);
 }
 
