@@ -1,4 +1,5 @@
-import { feeParam, isMeteredBySize, type Message } from './messages.ts';
+import { feeParam } from './message-codecs.ts';
+import { isMeteredBySize, type Message } from './messages.ts';
 
 export const IBC_BYTE_FEE_PARAM = 'ibc_fee_per_byte';
 

@@ -188,23 +188,4 @@ export function recipientOf(message: Message): Uint8Array {
   return isEvidence(message) ? offenceOf(message).address : new Uint8Array();
 }
 
-/** Names of the actor types in parameters, by type. */
-const ACTOR_PARAM_NAMES = ['', 'app', 'servicer', 'fisherman', 'validator', 'gateway'] as const;
-
 export const SEND_FEE_PARAM = 'message_send_fee';
-
-/** The name of the parameter that holds the message's fee. Null if it is free. */
-export function feeParam(message: Message): string | null {
-  if (message.type === 'utility.MessageSend' || message.type === 'utility.MessageVoucherSend') return SEND_FEE_PARAM;
-  if (isEvidence(message)) return null;
-  const verbs = {
-    'utility.MessageStake': 'stake',
-    'utility.MessageEditStake': 'edit_stake',
-    'utility.MessageUnstake': 'unstake',
-    'utility.MessagePause': 'pause',
-    'utility.MessageUnpause': 'unpause',
-  } as const;
-  if (!('actorType' in message))
-    return `message${message.type.slice('utility.Message'.length).replace(/[A-Z]/g, '_$&').toLowerCase()}_fee`;
-  return `message_${verbs[message.type]}_${ACTOR_PARAM_NAMES[message.actorType]}_fee`;
-}

@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { toHex } from '../../chain/encoding/hex.ts';
 import { PARAM_SPECS } from '../../chain/governance/parameters.ts';
 import {
   findUnsupported,
@@ -12,7 +11,6 @@ import {
 import { FEATURES, LATEST_VERSION } from '../../chain/governance/versions.ts';
 import { DEFAULT_OWNER, isOwnerParam, ownerOf } from '../../chain/state/params.ts';
 import type { Param } from '../../chain/state/state-values.ts';
-import type { GovernanceMessage } from '../../chain/transactions/governance-messages.ts';
 
 /** The schemas and rendering of the governance routes. */
 
@@ -129,23 +127,3 @@ export const governanceMessages = [
     signer: z.string(),
   }),
 ] as const;
-
-export function renderGovernanceMessage(message: GovernanceMessage): z.infer<(typeof governanceMessages)[number]> {
-  const signer = toHex(message.signer);
-  switch (message.type) {
-    case 'utility.MessageChangeParameter':
-      return { parameter_name: message.name, parameter_value: message.value, signer };
-    case 'utility.MessageUpgrade':
-      return { version: message.version, height: Number(message.height), signer };
-    case 'utility.MessageFeature':
-      return { feature: message.name, enabled: message.enabled, height: Number(message.height), signer };
-    case 'utility.MessageDaoTreasury':
-      return {
-        action: message.action,
-        to_addr: toHex(message.to),
-        amount: String(message.amount),
-        denom: 'upokt',
-        signer,
-      };
-  }
-}

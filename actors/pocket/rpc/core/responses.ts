@@ -459,7 +459,6 @@ export type BlockResponse = z.infer<typeof blockResponse>;
 export type BlockLineResponse = z.infer<typeof blockLine>;
 export type BalanceResponse = z.infer<typeof balanceLine>;
 export type TxResponse = z.infer<typeof txResponse>;
-export type MessageResponse = z.infer<typeof message>;
 export type ActorResponse = z.infer<typeof actor>;
 export type SessionResponse = z.infer<typeof sessionResponse>;
 export type ClaimResponse = z.infer<typeof claim>;

@@ -9,6 +9,7 @@ import { ACTOR_TYPE_NAMES, stakesItself } from '../../chain/state/actor.ts';
 import { claimKey } from '../../chain/state/claim.ts';
 import { reportKey } from '../../chain/state/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
+import { payeesOf, requirementOf } from '../../chain/transactions/message-codecs.ts';
 import {
   isClaimOrProof,
   isEvidence,
@@ -17,7 +18,6 @@ import {
   type Message,
   type MessageEditStake,
   type MessageStake,
-  needsIbc,
   type Offence,
   offenceOf,
   signerOf,
@@ -127,58 +127,28 @@ export function requireBoundClaim({ transaction, claim }: PreparedTransaction): 
 function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: LedgerRules, height: bigint): void {
   if ('geoZone' in message) requireRule(rules, 'geoZones', 'A geo zone');
   if ('vrfProof' in message) requireRule(rules, 'relayMining', 'A VRF proof');
-  if (rules.ibc === null && (needsIbc(message) || message.type === 'utility.MessageFalseCheckpoint')) {
+  checkRequirement(message, rules, height);
+  for (const address of payeesOf(message)) requireNoPool(address, rules, height);
+  if ('chains' in message) checkStakeTerms(message, rules, height);
+  else if ('actorType' in message) stakeableAt(rules, height, message.actorType);
+  if (message.type === 'utility.MessageStake') checkStakeSigner(message);
+  if (message.type === 'utility.MessageDoubleSign') checkEvidenceTerms(message, validUntilHeight, rules, height);
+}
+
+/** @throws CodedError TX_UNKNOWN_MESSAGE */
+function checkRequirement(message: Message, rules: LedgerRules, height: bigint): void {
+  const requirement = requirementOf(message);
+  if (requirement === 'ibc') {
+    if (rules.ibc !== null) return;
     throw new CodedError('TX_UNKNOWN_MESSAGE', 'The feature ibc is not enabled on this network at this height.');
   }
-  switch (message.type) {
-    case 'utility.MessageIbc':
-    case 'utility.MessageTransfer':
-    case 'utility.MessageFalseCheckpoint':
-      return;
-    case 'utility.MessageService':
-      requireRule(rules, 'services', 'Adding a service');
-      return;
-    case 'utility.MessageRevenueShare':
-      requireRule(rules, 'revenueShare', 'A revenue share');
-      for (const { address } of message.shares) requireNoPool(address, rules, height);
-      return;
-    case 'utility.MessageReport':
-    case 'utility.MessageReportProof':
-      requireRule(rules, 'reports', 'A report');
-      return;
-    case 'utility.MessageChangeParameter':
-    case 'utility.MessageUpgrade':
-    case 'utility.MessageFeature':
-    case 'utility.MessageDaoTreasury':
-      requireRule(rules, 'governance', 'Governance');
-      if ('to' in message && message.action === 'send') requireNoPool(message.to, rules, height);
-      return;
-    case 'utility.MessageSend':
-    case 'utility.MessageVoucherSend':
-      requireNoPool(message.to, rules, height);
-      return;
-    case 'utility.MessageDelegate':
-    case 'utility.MessageUndelegate':
-    case 'utility.MessageClaim':
-    case 'utility.MessageProof':
-      if (relaysAt(rules, height) !== null) return;
-      throw new CodedError('TX_UNKNOWN_MESSAGE', 'Relays are not enabled on this network at this height.', {
-        type: message.type,
-      });
-    case 'utility.MessageDoubleSign':
-      checkEvidenceTerms(message, validUntilHeight, rules, height);
-      return;
-    case 'utility.MessageStake':
-      requireNoPool(message.output, rules, height);
-      checkStakeTerms(message, rules, height);
-      checkStakeSigner(message);
-      return;
-    case 'utility.MessageEditStake':
-      checkStakeTerms(message, rules, height);
-      return;
-    default:
-      stakeableAt(rules, height, message.actorType);
+  if (requirement === 'relays') {
+    if (relaysAt(rules, height) !== null) return;
+    throw new CodedError('TX_UNKNOWN_MESSAGE', 'Relays are not enabled on this network at this height.', {
+      type: message.type,
+    });
   }
+  if (requirement !== null) requireRule(rules, requirement.rule, requirement.what);
 }
 
 /** @throws CodedError TX_UNKNOWN_MESSAGE */

@@ -1,11 +1,6 @@
 import * as z from 'zod';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
-import { type IbcMessage, packIbcMessage } from '../../../chain/ibc/messages.ts';
-import { parseTransferData } from '../../../chain/ibc/packet.ts';
-import type { IbcTransactionMessage } from '../../../chain/transactions/ibc-messages.ts';
 
-/** The schemas and rendering of the IBC messages in transactions. */
+/** The schemas of the IBC messages in transactions. */
 
 const packet = z.strictObject({
   sequence: z.string(),
@@ -43,58 +38,3 @@ export const ibcMessages = [
       .describe('The message has no `amount` of its own, so that it cannot be mistaken for a payment in uPOKT.'),
   }),
 ] as const;
-
-export function renderIbcMessage(message: IbcTransactionMessage): z.infer<(typeof ibcMessages)[number]> {
-  if (message.type === 'utility.MessageIbc') {
-    return { messages: message.messages.map(renderInner), signer: toHex(message.signer) };
-  }
-  if (message.type === 'utility.MessageVoucherSend') {
-    const { from, to, denom, amount } = message;
-    return { from_addr: toHex(from), to_addr: toHex(to), voucher: { denom, amount: String(amount) } };
-  }
-  const { from, channel, amount, denom, receiver, timeoutNs, memo } = message;
-  return {
-    from_addr: toHex(from),
-    channel,
-    amount: String(amount),
-    denom,
-    receiver,
-    timeout_ns: String(timeoutNs),
-    memo,
-  };
-}
-
-function renderInner(message: IbcMessage): z.infer<typeof innerMessage> {
-  const { typeUrl, value } = packIbcMessage(message);
-  const id = idOf(message);
-  return {
-    type_url: typeUrl,
-    value: toHex(value),
-    ...(id !== null && { id }),
-    ...('packet' in message && message.packet && { packet: renderPacket(message.packet) }),
-  };
-}
-
-function idOf(message: IbcMessage): string | null {
-  if ('clientId' in message) return message.clientId;
-  if ('subjectClientId' in message) return message.subjectClientId;
-  if ('connectionId' in message) return message.connectionId;
-  return 'channelId' in message ? message.channelId : null;
-}
-
-function renderPacket({ sequence, sourceChannel, destinationChannel, data }: Packet): z.infer<typeof packet> {
-  const parsed = parseTransferData(data);
-  const transfer = parsed && {
-    amount: String(parsed.amount),
-    path: parsed.denom,
-    sender: parsed.sender,
-    receiver: parsed.receiver,
-    memo: parsed.memo,
-  };
-  return {
-    sequence: String(sequence),
-    source_channel: sourceChannel,
-    destination_channel: destinationChannel,
-    transfer,
-  };
-}

@@ -1,10 +1,11 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
+import { upokt } from '../../../chain/transactions/rows/row.ts';
 import type { UtilityProtocol } from '../../../utility/protocol.ts';
 import { paginate } from '../../core/paging.ts';
 import type { RecentBlocks } from '../../core/recent-blocks.ts';
-import { renderBlock, renderIndexed, renderTransaction, upokt } from '../../core/render.ts';
+import { renderBlock, renderIndexed, renderTransaction } from '../../core/render.ts';
 import {
   addressHeightRequest,
   blockRequest,

@@ -1,18 +1,10 @@
-import { addressOf } from '../../../chain/encoding/address.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import {
-  ACTOR_APP,
-  ACTOR_FISHERMAN,
-  ACTOR_SERVICER,
-  ACTOR_VALIDATOR,
-  type Actor,
-  termAt,
-} from '../../../chain/state/actor.ts';
+import { ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, termAt } from '../../../chain/state/actor.ts';
 import { claimKey } from '../../../chain/state/claim.ts';
 import { reportIdOf, reportKey } from '../../../chain/state/report.ts';
-import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
-import { isClaimOrProof, isReportOrProof, type Message } from '../../../chain/transactions/messages.ts';
-import type { ActorKey, RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
+import { actorsOf } from '../../../chain/transactions/message-codecs.ts';
+import { isClaimOrProof, isReportOrProof } from '../../../chain/transactions/messages.ts';
+import type { RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
 import { dueActors } from '../staking.ts';
@@ -87,41 +79,4 @@ export function relayPayees({ actors, claims, reports, services }: RelayView, he
 
 function relayTypes(staking: LedgerRules['staking']): number[] {
   return [...staking.keys()].filter((type) => type !== ACTOR_VALIDATOR);
-}
-
-/** The actors that a message refers to. */
-function actorsOf(message: Message): ActorKey[] {
-  if (isGovernanceMessage(message)) return [];
-  switch (message.type) {
-    case 'utility.MessageSend':
-    case 'utility.MessageIbc':
-    case 'utility.MessageTransfer':
-    case 'utility.MessageVoucherSend':
-    case 'utility.MessageFalseCheckpoint':
-    case 'utility.MessageDoubleSign':
-    case 'utility.MessageService':
-      return [];
-    case 'utility.MessageRevenueShare':
-      return [{ type: ACTOR_SERVICER, address: message.servicer }];
-    case 'utility.MessageReport':
-    case 'utility.MessageReportProof':
-      return [
-        { type: ACTOR_FISHERMAN, address: message.fisherman },
-        { type: ACTOR_APP, address: message.application },
-        { type: ACTOR_SERVICER, address: message.servicer },
-      ];
-    case 'utility.MessageStake':
-      return [{ type: message.actorType, address: addressOf(message.publicKey) }];
-    case 'utility.MessageDelegate':
-    case 'utility.MessageUndelegate':
-      return [{ type: ACTOR_APP, address: message.application }];
-    case 'utility.MessageClaim':
-    case 'utility.MessageProof':
-      return [
-        { type: ACTOR_APP, address: message.application },
-        { type: ACTOR_SERVICER, address: message.servicer },
-      ];
-    default:
-      return [{ type: message.actorType, address: message.address }];
-  }
 }

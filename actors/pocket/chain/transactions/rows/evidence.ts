@@ -1,0 +1,70 @@
+import { MESSAGE_VOTE } from '../../consensus/consensus.ts';
+import { stepName } from '../../consensus/step-name.ts';
+import { toHex } from '../../encoding/hex.ts';
+import {
+  MessageDoubleSignSchema,
+  MessageFalseCheckpointSchema,
+  type Statement as WireStatement,
+} from '../../gen/message_pb.ts';
+import { type CheckpointVote, findVoteProblem, readCheckpointVote } from '../../ibc/checkpoint-vote.ts';
+import { type Evidence, findEvidenceProblem, type Statement } from '../evidence.ts';
+import { check, row } from './row.ts';
+
+const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckpointSchema, {
+  requires: 'ibc',
+  fee: () => null,
+  json: ({ vote }) => voteJson(vote),
+  wire: ({ vote }) => ({ vote }),
+  read({ vote }) {
+    check(vote !== undefined, 'TX_EVIDENCE_INVALID', 'invalid evidence: the vote is missing');
+    return { vote: readCheckpointVote(vote) };
+  },
+  check({ vote }) {
+    const problem = findVoteProblem(vote);
+    check(problem === null, 'TX_EVIDENCE_INVALID', `invalid evidence: ${problem}`);
+  },
+});
+
+const doubleSign = row('utility.MessageDoubleSign', MessageDoubleSignSchema, {
+  fee: () => null,
+  json: evidenceJson,
+  wire: ({ first, second, address }) => ({ first, second, address }),
+  read: ({ first, second, address }) => ({ first: readStatement(first), second: readStatement(second), address }),
+  check(message) {
+    const problem = findEvidenceProblem(message);
+    check(problem === null, 'TX_EVIDENCE_INVALID', `invalid evidence: ${problem}`);
+  },
+});
+
+export const EVIDENCE_ROWS = [falseCheckpoint, doubleSign];
+
+function voteJson({ address, height, round, headerHash, signature }: CheckpointVote) {
+  return { address: toHex(address), height, round, header_hash: toHex(headerHash), signature: toHex(signature) };
+}
+
+function evidenceJson({ address, first, second }: Evidence) {
+  const { type, height, round, step } = first;
+  const shown = ({ blockHash, justifyHash, signature }: Statement) => ({
+    block: toHex(blockHash),
+    justify_hash: toHex(justifyHash),
+    signature: toHex(signature),
+  });
+  return {
+    address: toHex(address),
+    type: type === MESSAGE_VOTE ? ('VOTE' as const) : ('PROPOSE' as const),
+    height,
+    round,
+    step: stepName(step),
+    first: shown(first),
+    second: shown(second),
+  };
+}
+
+/** A missing statement becomes one that fails validation. */
+function readStatement(wire: WireStatement | undefined): Statement {
+  const { type, height, round, step, blockHash, justifyHash, signature } = wire ?? {
+    ...{ type: 0, height: 0n, round: 0, step: 0 },
+    ...{ blockHash: new Uint8Array(), justifyHash: new Uint8Array(), signature: new Uint8Array() },
+  };
+  return { type, height, round, step, blockHash, justifyHash, signature };
+}

@@ -1,0 +1,101 @@
+import { formatAmount } from '../../encoding/amounts.ts';
+import { toHex } from '../../encoding/hex.ts';
+import {
+  MessageChangeParameterSchema,
+  MessageDaoTreasurySchema,
+  MessageFeatureSchema,
+  MessageUpgradeSchema,
+} from '../../gen/governance_pb.ts';
+import { MAX_PARAM_CHARACTERS } from '../../governance/param-value.ts';
+import { FEATURE_NAME } from '../../governance/protocol-state.ts';
+import type { MessageDaoTreasury } from '../governance-messages.ts';
+import { check, checkAddress, checkAmount, readAmount, row, upokt } from './row.ts';
+
+const MAX_VERSION = 65_535;
+/** Heights are JSON numbers in the API. */
+const MAX_HEIGHT = BigInt(Number.MAX_SAFE_INTEGER);
+
+const requires = { rule: 'governance', what: 'Governance' } as const;
+
+const changeParameter = row('utility.MessageChangeParameter', MessageChangeParameterSchema, {
+  requires,
+  fee: () => 'message_change_parameter_fee',
+  json: ({ name, value, signer }) => ({ parameter_name: name, parameter_value: value, signer: toHex(signer) }),
+  wire: ({ signer, name, value }) => ({ signer, name, value }),
+  read: ({ signer, name, value }) => ({ signer, name, value }),
+  check({ signer, name, value }) {
+    checkAddress('signer', signer);
+    check(/^[a-z0-9_]{1,64}$/.test(name), 'PARAM_UNKNOWN', 'a parameter name is 1 to 64 characters of a-z, 0-9 and _');
+    check(
+      value.length <= MAX_PARAM_CHARACTERS && /^[ -~]*$/.test(value),
+      'PARAM_VALUE_INVALID',
+      `a value is at most ${MAX_PARAM_CHARACTERS} printable ASCII characters`,
+    );
+  },
+});
+
+const upgrade = row('utility.MessageUpgrade', MessageUpgradeSchema, {
+  requires,
+  fee: () => 'message_upgrade_fee',
+  json: ({ version, height, signer }) => ({ version, height: Number(height), signer: toHex(signer) }),
+  wire: ({ signer, version, height }) => ({ signer, version, height }),
+  read: ({ signer, version, height }) => ({ signer, version, height }),
+  check({ signer, version, height }) {
+    checkAddress('signer', signer);
+    check(version >= 0 && version <= MAX_VERSION, 'UPGRADE_VERSION_INVALID', `a version is at most ${MAX_VERSION}`);
+    checkHeight(height);
+  },
+});
+
+const feature = row('utility.MessageFeature', MessageFeatureSchema, {
+  requires,
+  fee: () => 'message_feature_fee',
+  json: ({ name, enabled, height, signer }) => ({
+    feature: name,
+    enabled,
+    height: Number(height),
+    signer: toHex(signer),
+  }),
+  wire: ({ signer, name, enabled, height }) => ({ signer, name, enabled, height }),
+  read: ({ signer, name, enabled, height }) => ({ signer, name, enabled, height }),
+  check({ signer, name, height }) {
+    checkAddress('signer', signer);
+    check(
+      FEATURE_NAME.test(name),
+      'FEATURE_INVALID',
+      'a feature name is a letter and up to 31 characters of a-z, 0-9 and _',
+    );
+    checkHeight(height);
+  },
+});
+
+const daoTreasury = row('utility.MessageDaoTreasury', MessageDaoTreasurySchema, {
+  requires,
+  fee: () => 'message_dao_treasury_fee',
+  payees: ({ action, to }) => (action === 'send' ? [to] : []),
+  json: ({ action, to, amount, signer }) => ({ action, to_addr: toHex(to), ...upokt(amount), signer: toHex(signer) }),
+  wire: ({ signer, action, to, amount }) => ({ signer, action, toAddress: to, amount: formatAmount(amount) }),
+  read: ({ signer, action, toAddress, amount }) => ({
+    signer,
+    action: action as MessageDaoTreasury['action'],
+    to: toAddress,
+    amount: readAmount(amount),
+  }),
+  check({ signer, action, to, amount }) {
+    checkAddress('signer', signer);
+    checkAmount(amount);
+    if (action === 'send') checkAddress('to', to);
+    else
+      check(
+        action === 'burn' && to.length === 0,
+        'TX_MALFORMED',
+        'the action is "send", or "burn" without a recipient',
+      );
+  },
+});
+
+export const GOVERNANCE_ROWS = [changeParameter, upgrade, feature, daoTreasury];
+
+function checkHeight(height: bigint): void {
+  check(height >= 0n && height <= MAX_HEIGHT, 'ACTIVATION_HEIGHT_INVALID', `a height is at most ${MAX_HEIGHT}`);
+}

@@ -1,0 +1,131 @@
+import { formatAmount } from '../../encoding/amounts.ts';
+import { isUint64 } from '../../encoding/canonical.ts';
+import { toHex } from '../../encoding/hex.ts';
+import { MAX_IBC_TRANSACTION_BYTES } from '../../encoding/sizes.ts';
+import type { Packet } from '../../gen/ibc/channel_pb.ts';
+import { MessageIbcSchema, MessageTransferSchema, MessageVoucherSendSchema } from '../../gen/ibc/transfer_pb.ts';
+import { checkIbcMessageForm, checkId, ensureForm } from '../../ibc/message-form.ts';
+import { type IbcMessage, packIbcMessage, unpackIbcMessage } from '../../ibc/messages.ts';
+import { NATIVE_DENOM, parseTransferData, VOUCHER_DENOM } from '../../ibc/packet.ts';
+import { MAX_IBC_MESSAGES } from '../ibc-messages.ts';
+import { SEND_FEE_PARAM } from '../messages.ts';
+import { checkAddress, checkAmount, readAmount, row } from './row.ts';
+
+/** ibc-go's limit. */
+const MAX_RECEIVER_BYTES = 2_048;
+/** Half of a transaction. */
+const MAX_MEMO_BYTES = 8_192;
+
+const ibc = row('utility.MessageIbc', MessageIbcSchema, {
+  requires: 'ibc',
+  fee: () => 'message_ibc_fee',
+  json: ({ messages, signer }) => ({ messages: messages.map(innerJson), signer: toHex(signer) }),
+  limits: { maxBytes: MAX_IBC_TRANSACTION_BYTES, mustBeSparse: true },
+  wire: ({ messages, signer }) => ({ messages: messages.map(packIbcMessage), signer }),
+  read({ messages, signer }) {
+    checkCount(messages);
+    return { messages: messages.map(unpackIbcMessage), signer };
+  },
+  check({ messages, signer }) {
+    checkAddress('signer', signer);
+    checkCount(messages);
+    for (const message of messages) checkIbcMessageForm(message);
+  },
+});
+
+const transfer = row('utility.MessageTransfer', MessageTransferSchema, {
+  requires: 'ibc',
+  fee: () => 'message_transfer_fee',
+  json: ({ from, channel, amount, denom, receiver, timeoutNs, memo }) => ({
+    from_addr: toHex(from),
+    channel,
+    amount: String(amount),
+    denom,
+    receiver,
+    timeout_ns: String(timeoutNs),
+    memo,
+  }),
+  wire: ({ type: _, amount, ...fields }) => ({ ...fields, amount: formatAmount(amount) }),
+  read: ({ from, channel, denom, amount, receiver, timeoutNs, memo }) => ({
+    ...{ from, channel, denom, receiver, timeoutNs, memo },
+    amount: readAmount(amount),
+  }),
+  check({ from, channel, denom, amount, receiver, timeoutNs, memo }) {
+    checkAddress('from', from);
+    checkId('channel', channel);
+    if (denom !== NATIVE_DENOM) checkVoucher(denom);
+    checkAmount(amount);
+    const receiverFits = receiver !== '' && utf8Length(receiver) <= MAX_RECEIVER_BYTES;
+    ensureForm(receiverFits, `the receiver must have 1 to ${MAX_RECEIVER_BYTES} bytes`);
+    ensureForm(utf8Length(memo) <= MAX_MEMO_BYTES, `the memo can have at most ${MAX_MEMO_BYTES} bytes`);
+    ensureForm(timeoutNs > 0n && isUint64(timeoutNs), 'the timeout must be from 1 to 2^64 - 1 nanoseconds');
+  },
+});
+
+const voucherSend = row('utility.MessageVoucherSend', MessageVoucherSendSchema, {
+  requires: 'ibc',
+  fee: () => SEND_FEE_PARAM,
+  payees: ({ to }) => [to],
+  json: ({ from, to, denom, amount }) => ({
+    from_addr: toHex(from),
+    to_addr: toHex(to),
+    voucher: { denom, amount: String(amount) },
+  }),
+  wire: ({ from, to, denom, amount }) => ({ from, to, denom, amount: formatAmount(amount) }),
+  read: ({ from, to, denom, amount }) => ({ from, to, denom, amount: readAmount(amount) }),
+  check({ from, to, denom, amount }) {
+    checkAddress('from', from);
+    checkAddress('to', to);
+    checkVoucher(denom);
+    checkAmount(amount);
+  },
+});
+
+export const IBC_ROWS = [ibc, transfer, voucherSend];
+
+function innerJson(message: IbcMessage) {
+  const { typeUrl, value } = packIbcMessage(message);
+  const id = idOf(message);
+  return {
+    type_url: typeUrl,
+    value: toHex(value),
+    ...(id !== null && { id }),
+    ...('packet' in message && message.packet && { packet: packetJson(message.packet) }),
+  };
+}
+
+function idOf(message: IbcMessage): string | null {
+  if ('clientId' in message) return message.clientId;
+  if ('subjectClientId' in message) return message.subjectClientId;
+  if ('connectionId' in message) return message.connectionId;
+  return 'channelId' in message ? message.channelId : null;
+}
+
+function packetJson({ sequence, sourceChannel, destinationChannel, data }: Packet) {
+  const parsed = parseTransferData(data);
+  const transfer = parsed && {
+    amount: String(parsed.amount),
+    path: parsed.denom,
+    sender: parsed.sender,
+    receiver: parsed.receiver,
+    memo: parsed.memo,
+  };
+  return {
+    sequence: String(sequence),
+    source_channel: sourceChannel,
+    destination_channel: destinationChannel,
+    transfer,
+  };
+}
+
+function checkVoucher(denom: string): void {
+  ensureForm(VOUCHER_DENOM.test(denom), 'the denom of a voucher must be ibc/ and 64 upper-case hex digits');
+}
+
+function checkCount({ length }: readonly unknown[]): void {
+  ensureForm(length > 0 && length <= MAX_IBC_MESSAGES, `a MessageIbc must carry 1 to ${MAX_IBC_MESSAGES} messages`);
+}
+
+function utf8Length(text: string): number {
+  return new TextEncoder().encode(text).length;
+}

@@ -1,0 +1,89 @@
+import { VRF_PROOF_BYTES } from '../../consensus/ecvrf.ts';
+import { toHex } from '../../encoding/hex.ts';
+import {
+  MessageClaimSchema,
+  MessageDelegateSchema,
+  MessageProofSchema,
+  MessageUndelegateSchema,
+} from '../../gen/message_pb.ts';
+import { ACTOR_APP, ACTOR_SERVICER } from '../../state/actor.ts';
+import { CLAIM_ROOT_BYTES, type ClaimId } from '../../state/claim.ts';
+import type { MessageDelegate } from '../messages.ts';
+import { type ActorRef, check, checkAddress, checkOnClaim, row } from './row.ts';
+
+type OnGateway = Omit<MessageDelegate, 'type'>;
+
+const onGateway = {
+  requires: 'relays' as const,
+  actors: ({ application }: OnGateway) => [{ type: ACTOR_APP, address: application }],
+  json: ({ application, gateway, signer }: OnGateway) => ({
+    application: toHex(application),
+    gateway: toHex(gateway),
+    signer: toHex(signer),
+  }),
+  wire: ({ application, gateway, signer }: OnGateway) => ({ application, gateway, signer }),
+  read: ({ application, gateway, signer }: OnGateway) => ({ application, gateway, signer }),
+  check({ application, gateway, signer }: OnGateway): void {
+    checkAddress('application', application);
+    checkAddress('gateway', gateway);
+    checkAddress('signer', signer);
+  },
+};
+
+const claim = row('utility.MessageClaim', MessageClaimSchema, {
+  requires: 'relays',
+  fee: () => 'message_claim_fee',
+  actors: claimActors,
+  json: (message) => ({ ...claimIdJson(message), root: toHex(message.root), signer: toHex(message.signer) }),
+  wire: ({ type: _, ...fields }) => fields,
+  read: ({ servicer, application, service, sessionHeight, root, signer }) => ({
+    ...{ servicer, application, service, sessionHeight, root, signer },
+  }),
+  check(message) {
+    checkOnClaim(message);
+    const { length } = message.root;
+    check(length === CLAIM_ROOT_BYTES, 'TX_CLAIM_INVALID', `the root of a claim has ${CLAIM_ROOT_BYTES} bytes`, {
+      bytes: length,
+    });
+  },
+});
+
+const proof = row('utility.MessageProof', MessageProofSchema, {
+  requires: 'relays',
+  fee: () => 'message_proof_fee',
+  actors: claimActors,
+  json: (message) => ({ ...claimIdJson(message), record: toHex(message.record), signer: toHex(message.signer) }),
+  wire: ({ type: _, ...fields }) => fields,
+  read: ({ servicer, application, service, sessionHeight, vrfProof, record, path, signer }) => {
+    check(path?.nonMembershipLeaf.length === 0, 'TX_CLAIM_INVALID', 'the path must be a membership proof');
+    const { sideNodes, bitMask, numSideNodes } = path;
+    return {
+      ...{ servicer, application, service, sessionHeight, record, signer },
+      ...(vrfProof.length === 0 ? {} : { vrfProof }),
+      path: { sideNodes, bitMask, numSideNodes },
+    };
+  },
+  check(message) {
+    checkOnClaim(message);
+    const bytes = message.vrfProof?.length ?? VRF_PROOF_BYTES;
+    check(bytes === VRF_PROOF_BYTES, 'TX_CLAIM_INVALID', `vrf_proof must be empty or ${VRF_PROOF_BYTES} bytes`);
+  },
+});
+
+export const RELAY_ROWS = [
+  row('utility.MessageDelegate', MessageDelegateSchema, { ...onGateway, fee: () => 'message_delegate_fee' }),
+  row('utility.MessageUndelegate', MessageUndelegateSchema, { ...onGateway, fee: () => 'message_undelegate_fee' }),
+  claim,
+  proof,
+];
+
+function claimActors({ application, servicer }: ClaimId): ActorRef[] {
+  return [
+    { type: ACTOR_APP, address: application },
+    { type: ACTOR_SERVICER, address: servicer },
+  ];
+}
+
+function claimIdJson({ servicer, application, service, sessionHeight }: ClaimId) {
+  return { servicer: toHex(servicer), application: toHex(application), service, session_height: sessionHeight };
+}

@@ -1,0 +1,129 @@
+import type { DescMessage, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
+import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
+import { ADDRESS_BYTES } from '../../encoding/address.ts';
+import { MAX_AMOUNT, parseAmount } from '../../encoding/amounts.ts';
+import { decodeCanonical, encodeCanonical, type Format } from '../../encoding/canonical.ts';
+import { MAX_TRANSACTION_BYTES } from '../../encoding/sizes.ts';
+import type { ChainErrorCode } from '../../errors.ts';
+import type { ProtocolRule } from '../../governance/versions.ts';
+import type { ClaimId } from '../../state/claim.ts';
+import { SERVICE_ID } from '../../state/service.ts';
+import type { Message } from '../messages.ts';
+
+/** What a network must have for a message type to be valid. `what` names the message in the error. */
+export type Requirement = { readonly rule: ProtocolRule; readonly what: string } | 'relays' | 'ibc';
+
+/** A staked actor that a message refers to. */
+export interface ActorRef {
+  readonly type: number;
+  readonly address: Uint8Array;
+}
+
+/** What the ledger and the API need to know about a message type, apart from its effect. */
+export interface MessageTraits<M, J> {
+  /** Absent if the type is valid on every network. */
+  readonly requires?: Requirement;
+  /** The parameter that holds its fee. Null if it is free. */
+  fee(message: M): string | null;
+  /** The actors that the ledger must load for it. */
+  actors?(message: M): ActorRef[];
+  /** The addresses that it pays, now or later. None may be a pool. */
+  payees?(message: M): Uint8Array[];
+  /** Its form in the API: V1's field names, or our own for a type that V1 lacks. */
+  json(message: M): J;
+}
+
+/** One message type in the table of `message-codecs.ts`. */
+export interface MessageRow<M extends Message, J> extends MessageTraits<M, J> {
+  readonly type: M['type'];
+  encode(message: M): Uint8Array;
+  decode(bytes: Uint8Array): M;
+  check(message: M): void;
+}
+
+type MessageOf<T> = Extract<Message, { type: T }>;
+
+export function row<T extends Message['type'], D extends DescMessage, J>(
+  type: T,
+  schema: D,
+  definition: MessageTraits<MessageOf<T>, J> & {
+    limits?: Pick<Format<D>, 'maxBytes' | 'mustBeSparse'>;
+    wire(message: MessageOf<T>): MessageInitShape<D>;
+    read(wire: MessageShape<D>): Omit<MessageOf<T>, 'type'>;
+    check(message: MessageOf<T>): void;
+  },
+): MessageRow<MessageOf<T>, J> {
+  const { limits, wire, read, ...traits } = definition;
+  const format = { schema, name: type, prefix: 'TX' as const, maxBytes: MAX_TRANSACTION_BYTES, ...limits };
+  return {
+    ...traits,
+    type: type as MessageOf<T>['type'],
+    encode: (message) => encodeCanonical(schema, wire(message)),
+    decode(bytes) {
+      const message = read(decodeCanonical(format, bytes, true)) as MessageOf<T>;
+      // Copying it into a new object with the type would double the time to decode a transfer.
+      message.type = type;
+      return message;
+    },
+  };
+}
+
+export function upokt(amount: bigint): { amount: string; denom: 'upokt' } {
+  return { amount: amount.toString(), denom: 'upokt' };
+}
+
+export function checkOnClaim({ servicer, application, service, signer }: ClaimId & { signer: Uint8Array }): void {
+  checkAddress('servicer', servicer);
+  checkAddress('application', application);
+  checkAddress('signer', signer);
+  checkChain(service);
+}
+
+export function checkChain(id: string): void {
+  check(SERVICE_ID.test(id), 'TX_CHAINS_INVALID', 'a relay chain ID must be four letters or digits');
+}
+
+export function checkAddress(field: string, address: Uint8Array): void {
+  check(address.length > 0, 'TX_ADDRESS_EMPTY', `the ${field} address is missing`, { field });
+  check(address.length === ADDRESS_BYTES, 'TX_ADDRESS_LENGTH', `the ${field} address must be ${ADDRESS_BYTES} bytes`, {
+    field,
+    bytes: address.length,
+  });
+}
+
+export function check(
+  ok: boolean,
+  code: ChainErrorCode,
+  message: string,
+  data: Record<string, unknown> = {},
+): asserts ok {
+  if (!ok) throw new CodedError(code, message, data);
+}
+
+export function checkAmount(amount: bigint): void {
+  if (amount <= 0n || amount > MAX_AMOUNT) throw invalidAmount(String(amount));
+}
+
+export function readAmount(text: string): bigint {
+  try {
+    return parseAmount(text);
+  } catch (error) {
+    if (!hasCode(error, 'AMOUNT_INVALID')) throw error;
+    throw invalidAmount(text.slice(0, 80));
+  }
+}
+
+function invalidAmount(value: string): CodedError {
+  const problem =
+    value === '0'
+      ? 'zero'
+      : /^-[0-9]+$/.test(value)
+        ? 'negative'
+        : /^[1-9][0-9]*$/.test(value)
+          ? 'too large'
+          : 'not a plain base-10 number';
+  return new CodedError('TX_AMOUNT_INVALID', `the amount is ${problem}: it must be from 1 to ${MAX_AMOUNT} uPOKT`, {
+    value,
+    problem,
+  });
+}

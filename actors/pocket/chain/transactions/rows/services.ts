@@ -1,0 +1,106 @@
+import { toHex } from '../../encoding/hex.ts';
+import {
+  MessageReportProofSchema,
+  MessageReportSchema,
+  MessageRevenueShareSchema,
+  MessageServiceSchema,
+} from '../../gen/service_pb.ts';
+import { copyPrices, findPricesProblem } from '../../relays/price.ts';
+import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../state/actor.ts';
+import { copyShares, findSharesProblem, sharesJson } from '../../state/actor-options.ts';
+import { measurementsJson, pricesJson, reportIdJson } from '../../state/record-json.ts';
+import { findMeasurementsProblem, reportedFields, reportIdOf } from '../../state/report.ts';
+import { isServiceName, SERVICE_ID, SERVICE_NAME_FIX } from '../../state/service.ts';
+import type { MessageReport, MessageReportProof, MessageRevenueShare, MessageService } from '../service-messages.ts';
+import { type ActorRef, check, checkAddress, checkOnClaim, row } from './row.ts';
+
+type Fields<M> = Omit<M, 'type'>;
+
+/** These messages have the same fields on the wire and in the code, so one function copies them in both directions. */
+function sameFields<M, W>(copy: (message: M) => W) {
+  return { wire: copy, read: copy };
+}
+
+const service = row('utility.MessageService', MessageServiceSchema, {
+  requires: { rule: 'services', what: 'Adding a service' },
+  fee: () => 'message_service_fee',
+  json: (message) => ({ id: message.id, name: message.name, ...pricesJson(message), signer: toHex(message.signer) }),
+  ...sameFields(({ id, name, signer, ...prices }: Fields<MessageService>) => ({
+    id,
+    name,
+    signer,
+    ...copyPrices(prices),
+  })),
+  check(message) {
+    checkAddress('signer', message.signer);
+    check(SERVICE_ID.test(message.id), 'SERVICE_TERMS', 'a service ID is four letters or digits');
+    check(isServiceName(message.name), 'SERVICE_TERMS', SERVICE_NAME_FIX);
+    const problem = findPricesProblem(message);
+    check(problem === null, 'SERVICE_TERMS', `invalid prices: ${problem}`);
+  },
+});
+
+const revenueShare = row('utility.MessageRevenueShare', MessageRevenueShareSchema, {
+  requires: { rule: 'revenueShare', what: 'A revenue share' },
+  fee: () => 'message_revenue_share_fee',
+  actors: ({ servicer }) => [{ type: ACTOR_SERVICER, address: servicer }],
+  payees: ({ shares }) => shares.map(({ address }) => address),
+  json: ({ servicer, shares, signer }) => ({
+    servicer: toHex(servicer),
+    revenue_shares: sharesJson(shares),
+    signer: toHex(signer),
+  }),
+  ...sameFields(({ servicer, shares, signer }: Fields<MessageRevenueShare>) => ({
+    servicer,
+    signer,
+    shares: copyShares(shares),
+  })),
+  check({ servicer, shares, signer }) {
+    checkAddress('servicer', servicer);
+    checkAddress('signer', signer);
+    const problem = findSharesProblem(shares);
+    check(problem === null, 'TX_SHARES_INVALID', `invalid revenue shares: ${problem}`);
+  },
+});
+
+const report = row('utility.MessageReport', MessageReportSchema, {
+  requires: { rule: 'reports', what: 'A report' },
+  fee: () => 'message_report_fee',
+  actors: reportActors,
+  json: (message) => ({ ...reportIdJson(message), ...measurementsJson(message), signer: toHex(message.signer) }),
+  ...sameFields((message: Fields<MessageReport>) => ({ ...reportedFields(message), signer: message.signer })),
+  check(message) {
+    checkOnReport(message);
+    const problem = findMeasurementsProblem(message);
+    check(problem === null, 'REPORT_INVALID', `invalid report: ${problem}`);
+  },
+});
+
+const reportProof = row('utility.MessageReportProof', MessageReportProofSchema, {
+  requires: { rule: 'reports', what: 'A report' },
+  fee: () => 'message_report_proof_fee',
+  actors: reportActors,
+  json: (message) => ({ ...reportIdJson(message), record: toHex(message.record), signer: toHex(message.signer) }),
+  ...sameFields(({ record, path, signer, ...id }: Fields<MessageReportProof>) => ({
+    ...reportIdOf(id),
+    record,
+    path,
+    signer,
+  })),
+  check: checkOnReport,
+});
+
+export const SERVICE_ROWS = [service, revenueShare, report, reportProof];
+
+function reportActors({ fisherman, application, servicer }: MessageReport | MessageReportProof): ActorRef[] {
+  return [
+    { type: ACTOR_FISHERMAN, address: fisherman },
+    { type: ACTOR_APP, address: application },
+    { type: ACTOR_SERVICER, address: servicer },
+  ];
+}
+
+function checkOnReport(message: MessageReport | MessageReportProof): void {
+  checkAddress('fisherman', message.fisherman);
+  checkOnClaim(message);
+}

@@ -1,0 +1,132 @@
+import { addressOf } from '../../encoding/address.ts';
+import { formatAmount } from '../../encoding/amounts.ts';
+import { toHex } from '../../encoding/hex.ts';
+import { PUBLIC_KEY_BYTES } from '../../encoding/sizes.ts';
+import {
+  MessageEditStakeSchema,
+  MessagePauseSchema,
+  MessageStakeSchema,
+  MessageUnpauseSchema,
+  MessageUnstakeSchema,
+} from '../../gen/message_pb.ts';
+import { ACTOR_APP, ACTOR_GATEWAY, ACTOR_TYPE_NAMES, ACTOR_VALIDATOR } from '../../state/actor.ts';
+import { actorOptions, actorOptionsJson, GEO_ZONE_FIX, isGeoZone } from '../../state/actor-options.ts';
+import type { MessageEditStake, MessageStake, MessageUnstake } from '../messages.ts';
+import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../service-url.ts';
+import { type ActorRef, check, checkAddress, checkAmount, checkChain, readAmount, row, upokt } from './row.ts';
+
+/** Names of the actor types in parameters, by type. */
+const ACTOR_PARAM_NAMES = ['', 'app', 'servicer', 'fisherman', 'validator', 'gateway'] as const;
+
+type OnActor = Omit<MessageUnstake, 'type'>;
+
+const stake = row('utility.MessageStake', MessageStakeSchema, {
+  fee: actorFee('stake'),
+  actors: ({ actorType, publicKey }) => [{ type: actorType, address: addressOf(publicKey) }],
+  payees: ({ output }) => [output],
+  json: (message) => ({
+    public_key: toHex(message.publicKey),
+    output_address: toHex(message.output),
+    ...stakeJson(message),
+  }),
+  wire: ({ output, amount, ...rest }) => ({ ...rest, amount: formatAmount(amount), outputAddress: output }),
+  read: ({ actorType, publicKey, chains, amount, serviceUrl, outputAddress, signer, geoZone }) => ({
+    ...{ actorType, publicKey, chains, serviceUrl, signer, ...actorOptions({ geoZone }) },
+    amount: readAmount(amount),
+    output: outputAddress,
+  }),
+  check(message) {
+    check(message.publicKey.length === PUBLIC_KEY_BYTES, 'TX_PUBLIC_KEY_LENGTH', 'an ed25519 public key is 32 bytes', {
+      key_bytes: message.publicKey.length,
+    });
+    checkAddress('output', message.output);
+    checkAddress('signer', message.signer);
+    checkStake(message);
+  },
+});
+
+const editStake = row('utility.MessageEditStake', MessageEditStakeSchema, {
+  fee: actorFee('edit_stake'),
+  actors: namedActor,
+  json: (message) => ({ address: toHex(message.address), ...stakeJson(message) }),
+  wire: ({ amount, ...rest }) => ({ ...rest, amount: formatAmount(amount) }),
+  read: ({ actorType, address, chains, amount, serviceUrl, signer, geoZone }) => ({
+    ...{ actorType, address, chains, serviceUrl, signer, ...actorOptions({ geoZone }) },
+    amount: readAmount(amount),
+  }),
+  check(message) {
+    checkOnActor(message);
+    checkStake(message);
+  },
+});
+
+export const STAKING_ROWS = [
+  stake,
+  editStake,
+  row('utility.MessageUnstake', MessageUnstakeSchema, onActor('unstake')),
+  row('utility.MessagePause', MessagePauseSchema, onActor('pause')),
+  row('utility.MessageUnpause', MessageUnpauseSchema, onActor('unpause')),
+];
+
+/** The definition of a message that only names an actor. */
+function onActor(verb: string) {
+  const copy = ({ actorType, address, signer }: OnActor): OnActor => ({ actorType, address, signer });
+  return {
+    fee: actorFee(verb),
+    actors: namedActor,
+    json: ({ actorType, address, signer }: OnActor) => ({
+      actor_type: ACTOR_TYPE_NAMES[actorType] ?? '',
+      address: toHex(address),
+      signer: toHex(signer),
+    }),
+    wire: copy,
+    read: copy,
+    check: checkOnActor,
+  };
+}
+
+function actorFee(verb: string): (message: { actorType: number }) => string {
+  return ({ actorType }) => `message_${verb}_${ACTOR_PARAM_NAMES[actorType]}_fee`;
+}
+
+function namedActor({ actorType, address }: OnActor): ActorRef[] {
+  return [{ type: actorType, address }];
+}
+
+function stakeJson({ actorType, chains, serviceUrl, signer, amount, geoZone }: MessageStake | MessageEditStake) {
+  const actor_type = ACTOR_TYPE_NAMES[actorType] ?? '';
+  return {
+    actor_type,
+    chains,
+    service_url: serviceUrl,
+    signer: toHex(signer),
+    ...upokt(amount),
+    ...actorOptionsJson({ geoZone }),
+  };
+}
+
+function checkOnActor(message: OnActor): void {
+  checkActorType(message.actorType);
+  checkAddress('actor', message.address);
+  checkAddress('signer', message.signer);
+}
+
+function checkStake(message: MessageStake | MessageEditStake): void {
+  const { actorType, chains, amount, serviceUrl, geoZone = '' } = message;
+  checkActorType(actorType);
+  checkAmount(amount);
+  for (const id of chains) checkChain(id);
+  check(new Set(chains).size === chains.length, 'TX_CHAINS_INVALID', 'a relay chain is listed twice');
+  // An application is never called, so its URL has no required format.
+  const isReached = actorType === ACTOR_APP ? serviceUrl.length <= MAX_URL_CHARACTERS : isServiceUrl(serviceUrl);
+  check(isReached, 'TX_SERVICE_URL_INVALID', `invalid service URL: ${SERVICE_URL_FIX}`, {
+    service_url: serviceUrl.slice(0, 80),
+  });
+  check(isGeoZone(geoZone), 'TX_GEO_ZONE_INVALID', GEO_ZONE_FIX);
+  check(actorType !== ACTOR_VALIDATOR || geoZone === '', 'TX_GEO_ZONE_INVALID', 'a validator has no geo zone');
+}
+
+function checkActorType(type: number): void {
+  const known = type >= ACTOR_APP && type <= ACTOR_GATEWAY;
+  check(known, 'TX_ACTOR_TYPE', 'the actor type must be from 1 to 5', { actor_type: type });
+}
