@@ -47,7 +47,7 @@ export const consensusConfigSchema = z.strictObject({
     .max(1_000_000_000)
     .default(2_000)
     .describe(
-      'A node that is more than this many blocks behind syncs from a snapshot, if a peer has one, and then fetches the later blocks. With 0, a snapshot is used only if no peer serves the missing blocks',
+      'A node that is more than this many blocks behind syncs from a snapshot, if a peer has one, and then fetches the later blocks. With 0, a snapshot is used only if no peer serves the missing blocks. An archive that has blocks never uses one',
     ),
 });
 type ConsensusConfig = z.infer<typeof consensusConfigSchema>;

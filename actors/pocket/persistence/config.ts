@@ -64,8 +64,15 @@ export const databaseConfigSchema = z
       })
       .default('archive')
       .describe(
-        'History to keep: `archive` for all of it, or the number of latest blocks. Older blocks, transactions and states are deleted ' +
+        'History to keep: `archive` for every block that the node has had, or the number of latest blocks. Older blocks, transactions and states are deleted ' +
           'permanently while the node runs',
+      ),
+    start_from: z
+      .enum(['snapshot', 'genesis'])
+      .default('snapshot')
+      .describe(
+        'Where a new node starts. `snapshot`: from the snapshot of a peer, without the earlier history, if the chain is longer than ' +
+          'consensus.snapshot_threshold_blocks or no peer has its first block. `genesis`: it fetches every block and never syncs from a snapshot',
       ),
     snapshot_interval_blocks: z
       .int()

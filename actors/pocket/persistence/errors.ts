@@ -23,11 +23,14 @@ export const PERSISTENCE_ERRORS = {
   ROLLBACK_BEYOND_GENESIS: 'The chain has fewer blocks than the rollback would remove.',
   ROLLBACK_BEFORE_STATE:
     'The node was pruned or started from a snapshot, and has no earlier state. Remove fewer blocks, or delete the database and sync again.',
-  HEIGHT_PRUNED: 'This node has pruned the height. Request a later one, or use an archive node.',
+  HEIGHT_PRUNED:
+    'This node has pruned the height, or started from a later snapshot. Request a later one, or use an archive node.',
   PRUNE_BUSY: 'Another process is pruning this database. Try again when it has finished.',
   SNAPSHOT_MISSING: 'The directory contains no snapshot.',
   SNAPSHOT_HEIGHT: 'A snapshot needs the state at its height and the next block, and the node lacks one of them.',
   SNAPSHOT_NOT_NEEDED: 'The snapshot would not skip any block. Fetch blocks instead.',
+  SNAPSHOT_FORBIDDEN:
+    'Sync may not replace the chain with a snapshot: the node is an archive with blocks, or database.start_from is "genesis".',
   SNAPSHOT_WRONG_NETWORK: 'The snapshot belongs to another network.',
   SNAPSHOT_NOT_BEGUN: 'No snapshot restore is in progress. Send the manifest first.',
   SNAPSHOT_CHUNK_MISMATCH: 'The chunk does not match the manifest. Fetch it from another peer.',
@@ -47,6 +50,8 @@ export const PERSISTENCE_ERRORS = {
     'A migration must drop a table that your own view, function or foreign key uses. Drop or rewrite that object.',
   DATABASE_SCHEMA_MISPLACED: 'The configured schema is empty, but an earlier version wrote a chain into schema public.',
   DATABASE_SCHEMA_NEWER: 'The schema was written by a newer version of Potoroo.',
+  DATABASE_SCHEMA_OLDER:
+    'An earlier version of Potoroo is running on this database. Restart the node with this version.',
   DATABASE_SCHEMA_CHANGED: 'A released migration differs from the one that built this schema.',
   DATABASE_READER_REFUSED:
     'A read-only role cannot be created, granted access or removed. The message gives the reason.',

@@ -2,7 +2,7 @@ import { defineActor } from '../../../runtime/actor/actor.ts';
 import type { PersistenceStart } from './config.ts';
 import { checkpointHandlers } from './handlers/checkpoints.ts';
 import { Committer } from './handlers/commit.ts';
-import { getBlock, getBlocks, getHeaders, getValidatorSetChanges } from './handlers/history.ts';
+import { getBlock, getBlocks, getHeaders } from './handlers/history.ts';
 import { prove } from './handlers/prove.ts';
 import { proveIbc } from './handlers/prove-ibc.ts';
 import { finishRestore, listSnapshots } from './handlers/snapshots.ts';
@@ -16,6 +16,7 @@ import {
   listSessions,
   readState,
 } from './handlers/state.ts';
+import { fillChangeGap, getChangeGap, getValidatorSetChanges } from './handlers/validator-changes.ts';
 import { deleteFromJournal, readJournal } from './io/journal.ts';
 import { persistenceProtocol } from './protocol.ts';
 import { closeStore, openStore, type Store } from './store.ts';
@@ -55,11 +56,16 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
           proveIbc({ chain: store.chain.state, database: store.database }, body, deadlineMs),
         headers: (body, envelope) => getHeaders(store, body, envelope),
         changes: (body, envelope) => getValidatorSetChanges(store, body, envelope),
+        changeGap: (_, envelope) => getChangeGap(store, envelope),
+        fillChangeGap: (body, envelope) => fillChangeGap(store, body, envelope),
+        historyPolicy: (_, { deadlineMs }) => store.snapshots.policy(deadlineMs),
         snapshots: (_, envelope) => listSnapshots(store, envelope),
         manifest: async ({ height }) => ({ manifest: await store.snapshots.manifest(height) }),
         chunk: async ({ height, index }) => ({ chunk: await store.snapshots.chunk(height, index) }),
-        restoreBegin: async ({ manifest }) => ({
-          missing: await store.snapshots.begin(manifest, store.chain.tip.height),
+        restoreChanges: ({ after, changes }, { deadlineMs }) =>
+          store.snapshots.putChanges(after, changes, deadlineMs).then(() => ({})),
+        restoreBegin: async ({ manifest }, { deadlineMs }) => ({
+          missing: await store.snapshots.begin(manifest, store.chain.tip.height, deadlineMs),
         }),
         restoreChunk: ({ index, chunk }) => store.snapshots.put(index, chunk).then(() => ({})),
         restoreEnd: (_, envelope) => finishRestore(store, envelope),

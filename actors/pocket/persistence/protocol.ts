@@ -11,6 +11,7 @@ import type { Report, ReportId } from '../chain/state/report.ts';
 import type { ReportCards } from '../chain/state/report-cards.ts';
 import type { Service, ServiceSettings } from '../chain/state/service.ts';
 import type { SessionParam, SessionStart } from '../chain/state/session-start.ts';
+import type { HistoryPolicy } from '../chain/state/snapshot-policy.ts';
 import type { StateProof } from '../chain/state/state-proof.ts';
 import type { PackedReceipts, ReceiptRow } from '../chain/transactions/receipts.ts';
 import { CHECKPOINT_REQUESTS } from './checkpoint-protocol.ts';
@@ -196,6 +197,13 @@ export interface StoredHeader {
   validators: Uint8Array;
 }
 
+/** At least one change of the validator set is missing strictly between these heights. */
+export interface ChangeGap {
+  /** Genesis, or the last change before the gap. */
+  after: bigint;
+  before: bigint;
+}
+
 /**
  * Every request is safe to retry. Repeating a `commit` returns the same reply. There are no one-way messages, so nothing is lost
  * silently.
@@ -366,7 +374,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
     >('sync', 10_000, ['height', 'keys'], ['height', 'proofs']),
     /**
      * At most `count` committed headers, and about 4 MB, for light clients. Empty above the tip and below the first stored header.
-     * On a pruned chain, a `count` above 1 then gets the next header that was kept: a validator set change, or the first stored one.
+     * Below it, a `count` above 1 gets the next header that was kept: a validator set change, or the first stored one.
+     * From CHANGES_OFFSET + h, the reply has the validator set changes from height h on.
      */
     headers: question<{ from: bigint; count: number }, { headers: StoredHeader[] }>(
       'sync',
@@ -381,6 +390,25 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['from'],
       ['headers', 'next'],
     ),
+    /** The first gap in those changes, or null. */
+    changeGap: question<object, { gap: ChangeGap | null }>('sync', 60_000, [], ['gap']),
+    /**
+     * Verifies a peer's changes, and stores those that continue the record into a gap. Replies with the first gap that is left.
+     * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_* if a change is false. None is stored then
+     */
+    fillChangeGap: question<{ gap: ChangeGap; changes: StoredHeader[] }, { gap: ChangeGap | null }>(
+      'sync',
+      60_000,
+      ['gap', 'changes'],
+      ['gap'],
+    ),
+    /** What decides whether sync may replace the chain with a snapshot. */
+    historyPolicy: question<object, HistoryPolicy>(
+      'control',
+      10_000,
+      [],
+      ['retention', 'startFrom', 'stateFrom', 'joiningUntil'],
+    ),
     /** The heights of the local snapshots in ascending order, and the first height that `blocks` serves. */
     snapshots: question<object, { heights: bigint[]; earliest: bigint }>('sync', 10_000, [], ['heights', 'earliest']),
     /** The canonical manifest (chain/state/snapshot.ts) of the snapshot at a height; null if there is none. */
@@ -393,9 +421,19 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['chunk'],
     ),
     /**
+     * Keeps validator set changes that the caller has verified on its way to a snapshot, in place of any above `after`. `restoreEnd`
+     * adds them to the chain.
+     */
+    restoreChanges: question<{ after: bigint; changes: StoredHeader[] }, object>(
+      'sync',
+      60_000,
+      ['after', 'changes'],
+      [],
+    ),
+    /**
      * Starts or resumes a snapshot restore and lists the missing chunks. The caller has verified the manifest's header and QC. The
      * chunks are checked later against that header's state hash.
-     * @throws SNAPSHOT_NOT_NEEDED, SNAPSHOT_WRONG_NETWORK; SNAPSHOT_*, HEADER_*, QC_*, VALIDATORS_* for a malformed manifest
+     * @throws SNAPSHOT_FORBIDDEN, SNAPSHOT_NOT_NEEDED, SNAPSHOT_WRONG_NETWORK; SNAPSHOT_*, HEADER_*, QC_*, VALIDATORS_* for a malformed manifest
      */
     restoreBegin: question<{ manifest: Uint8Array }, { missing: number[] }>('sync', 60_000, ['manifest'], ['missing']),
     /** Stores one chunk durably. @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_CHUNK_MISMATCH (try another peer) */
@@ -404,7 +442,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * Replaces the chain with the snapshot in one database transaction and emits `committed`. Meanwhile `stage` and `commit` fail with
      * SNAPSHOT_RESTORING. After a failure, request the tip; if it is unchanged, start again.
      * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE (`restoreBegin` lists what is missing), SNAPSHOT_NOT_NEEDED, SNAPSHOT_RESTORING;
-     * SNAPSHOT_INVALID and STATE_HASH_MISMATCH, after which the snapshot is dropped
+     * SNAPSHOT_FORBIDDEN, SNAPSHOT_INVALID and STATE_HASH_MISMATCH, after which the snapshot is dropped
      */
     restoreEnd: question<object, Tip>(
       'sync',
@@ -493,6 +531,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ['name', 'value'],
     ['address', 'publicKey', 'serviceUrl', 'power'],
     ['block', 'commitQc'],
+    ['after', 'before'],
     ['header', 'commitQc', 'validators'],
   ],
 });

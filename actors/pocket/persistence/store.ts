@@ -78,7 +78,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const facts = { height, staged: chain.state.stagedBlocks };
     log.info({ database: database.address, ...facts, took_ms: clock.monotonicMs() - startedMs }, 'chain opened');
     const snapshots = new Snapshots({
-      ...{ genesis, relays, database, clock, log, metrics },
+      ...{ genesis, relays, settings, database, clock, log, metrics },
       directory: config.snapshots,
       interval: settings.snapshot_interval_blocks,
       openDatabase: () => connect(SNAPSHOT_CONNECTIONS),

@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
@@ -7,7 +7,7 @@ import { defaultHome, resolveNodeUrl, withHome } from '../../client/resolve-node
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
 import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
 import { fetchGenesis, genesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from './genesis.ts';
-import { initializeHome } from './home.ts';
+import { type HomeOptions, initializeHome } from './home.ts';
 import { fetchPeerAddresses, parsePeerAddress } from './peers.ts';
 import { parseKeyProtection } from './validator-key.ts';
 
@@ -19,6 +19,7 @@ interface InitFlags {
   genesisHash?: string;
   peer: string[];
   announce?: string;
+  startFrom?: HomeOptions['startFrom'];
   passwordFile?: string;
   unencrypted: boolean;
   json: boolean;
@@ -33,6 +34,12 @@ export function initCommand(): Command {
     .option('--genesis-hash <hash>', 'expected SHA-256 of the genesis file, from a source you trust')
     .option('--peer <address>', 'host:port or multiaddr of a peer; repeatable', collect, [])
     .option('--announce <host>', 'public host or host:port of this node; also makes it listen on all interfaces')
+    .addOption(
+      new Option(
+        '--start-from <start>',
+        'snapshot: join quickly, without the earlier history (default); genesis: fetch every block',
+      ).choices(['snapshot', 'genesis']),
+    )
     .option('--password-file <file>', 'file with the password of the validator key; the node reads it at each start')
     .option('--unencrypted', 'store the validator key unencrypted', false)
     .option('--json', 'print JSON', false)
@@ -44,6 +51,7 @@ An existing home is never overwritten. If keys/validator.json already exists, it
 Examples:
   $ potoroo init --join https://rpc.example.org --announce node.example.org --password-file ./secret
   $ potoroo init --genesis ./genesis.json --peer 203.0.113.7:42069 --home ./node --unencrypted
+  $ potoroo init --join https://rpc.example.org --start-from genesis --password-file ./secret
   $ potoroo init --join 1 --unencrypted            join the local network in ./localnet
 `,
     )
@@ -72,9 +80,10 @@ async function init(flags: InitFlags): Promise<void> {
     heights,
     peers: [...new Set([...given, ...peers])],
     announce: flags.announce,
+    startFrom: flags.startFrom,
     protection,
   });
-  const { rpc, p2p } = loadConfig(layout.home);
+  const { rpc, p2p, database } = loadConfig(layout.home);
   const made = {
     home: layout.home,
     network_id: genesis.networkId,
@@ -82,6 +91,7 @@ async function init(flags: InitFlags): Promise<void> {
     validator: key.address,
     public_key: key.publicKey,
     peers: p2p.peers.length,
+    start_from: database.start_from,
     listen: p2p.listen[0],
     rpc_url: httpUrl(rpc.host, rpc.port),
   };
@@ -89,6 +99,11 @@ async function init(flags: InitFlags): Promise<void> {
   else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);
   if (flags.genesisHash === undefined) {
     note('Compare genesis_sha256 with a source you trust: the genesis file defines the validators.');
+  }
+  if (flags.startFrom === undefined) {
+    note(
+      'On a long chain this node starts from a snapshot. For the whole history, set database.start_from to "genesis" first.',
+    );
   }
   if (made.peers === 0) note('This node has no peers. Add some to p2p.peers in its config.json.');
   note(`Next: ${programName()} start${flags.home === undefined ? '' : ` --home ${flags.home}`}`);

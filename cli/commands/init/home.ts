@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import type { DatabaseConfig } from '../../../actors/pocket/persistence/config.ts';
 import { createHome, requireNoHome } from '../../../config/home.ts';
 import { parseConfig } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
@@ -20,6 +21,8 @@ export interface HomeOptions {
   readonly peers: readonly string[];
   /** host, or host:port. */
   readonly announce: string | undefined;
+  /** Undefined for the default. */
+  readonly startFrom: DatabaseConfig['start_from'] | undefined;
   readonly protection: KeyProtection;
 }
 
@@ -38,7 +41,7 @@ export async function initializeHome(layout: HomeLayout, parts: HomeOptions): Pr
   return key;
 }
 
-function configOf(ports: NodePorts, { peers, announce, protection, heights }: HomeOptions): NodeConfigInput {
+function configOf(ports: NodePorts, { peers, announce, startFrom, protection, heights }: HomeOptions): NodeConfigInput {
   const listen = `/ip4/${announce === undefined ? '127.0.0.1' : '0.0.0.0'}/tcp/${ports.p2p}`;
   return {
     version: 1,
@@ -49,6 +52,7 @@ function configOf(ports: NodePorts, { peers, announce, protection, heights }: Ho
       ...(announce === undefined ? {} : { announce: [announced(announce, ports.p2p)] }),
       peers: [...peers],
     },
+    ...(startFrom && { database: { start_from: startFrom } }),
     rpc: { port: ports.rpc },
     telemetry: { port: ports.metrics },
   };

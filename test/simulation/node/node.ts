@@ -116,6 +116,7 @@ const SERVICE: Record<CoreRequest['kind'], Service> = {
   fetchHeader: 'network',
   fetchManifest: 'network',
   fetchChunk: 'network',
+  restoreChanges: 'persistence',
   restoreBegin: 'persistence',
   restoreChunk: 'persistence',
   restoreEnd: 'persistence',
@@ -361,6 +362,7 @@ export class SimulatedNode {
         return fixed({ kind: 'block', id, block: disk.find(ask.blockHash) });
       case 'tip':
         return fixed({ kind: 'tip', id, tip: disk.tip() });
+      case 'restoreChanges':
       case 'restoreBegin':
       case 'restoreChunk':
       case 'restoreEnd':

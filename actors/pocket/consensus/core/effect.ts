@@ -1,7 +1,8 @@
 import type { Header } from '../../chain/blocks/block.ts';
+import type { SyncedHeader } from '../../chain/blocks/sync.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
-import type { ShownHeader, SignRequest } from '../../signer/protocol.ts';
+import type { SignRequest } from '../../signer/protocol.ts';
 import type { BlockTimestamp } from './clock-estimator.ts';
 import type { TimerName } from './input.ts';
 import type { VerifiedQc } from './rules.ts';
@@ -16,6 +17,17 @@ export interface DecidedBlock {
 export interface RunBlock {
   readonly hash: Uint8Array;
   readonly bytes: Uint8Array;
+}
+
+/** Selects headers, which come with their commit QCs. */
+export interface HeaderQuery {
+  /**
+   * - `exact`: the header of the height.
+   * - `next`: the first header that a pruned peer has kept from the height on.
+   * - `changes`: a page of the headers from the height on that change the validator set.
+   */
+  readonly select: 'exact' | 'next' | 'changes';
+  readonly height: bigint;
 }
 
 /**
@@ -50,10 +62,11 @@ export type CoreRequest =
   | { kind: 'fetchBlocks'; from: Uint8Array; height: bigint; count: number; timeoutMs: number }
   /** The blocks and snapshots that a peer can serve. */
   | { kind: 'fetchMetadata'; from: Uint8Array; timeoutMs: number }
-  /** One header with its commit QC. If the height is pruned at the peer, it sends the next header that it has kept. */
-  | { kind: 'fetchHeader'; from: Uint8Array; height: bigint; isPruned: boolean; timeoutMs: number }
+  | ({ kind: 'fetchHeader'; from: Uint8Array; timeoutMs: number } & HeaderQuery)
   | { kind: 'fetchManifest'; from: Uint8Array; height: bigint; timeoutMs: number }
   | { kind: 'fetchChunk'; from: Uint8Array; height: bigint; index: number; timeoutMs: number }
+  /** The validator set changes above `after` that were verified on the way to a snapshot. */
+  | { kind: 'restoreChanges'; after: bigint; changes: SyncedHeader[] }
   /** Restoring a snapshot in persistence: begin (returns the missing chunks), store each chunk, finish. */
   | { kind: 'restoreBegin'; manifest: Uint8Array }
   | { kind: 'restoreChunk'; index: number; chunk: Uint8Array }
@@ -118,8 +131,6 @@ export type Effect =
   /** Replaces any timer with the same name. */
   | { kind: 'setTimer'; timer: TimerName; token: number; delayMs: number }
   | { kind: 'cancelTimer'; timer: TimerName }
-  /** A validator set change that was verified during snapshot sync. The signer cannot get it from the local chain. */
-  | { kind: 'setChanged'; shown: ShownHeader }
   /** A message of this validator that is missing from the signer's record. It proves that the record is stale. */
   | { kind: 'recognize'; message: ConsensusMessage }
   /** Double-sign evidence to submit to the ledger. */

@@ -5,6 +5,7 @@ import type { RoundEntry } from '../../chain/consensus/timeout-certificate.ts';
 import type { Validator, ValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { LeaderElection } from '../../chain/genesis/genesis.ts';
+import type { HistoryPolicy } from '../../chain/state/snapshot-policy.ts';
 import type { Statement } from '../../chain/transactions/evidence.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';
@@ -33,6 +34,8 @@ export interface Settings {
   readonly haltHeight?: number | undefined;
   /** How many blocks behind a node must be to sync from a snapshot. With 0, only if no peer serves the blocks. */
   readonly snapshotThresholdBlocks: number;
+  /** When sync may replace the chain with a snapshot, as of the start. */
+  readonly history: HistoryPolicy;
 }
 
 /** What the core starts from: the chain tip, the signer's record and the settings. */

@@ -110,7 +110,7 @@ export function initialState(start: Start, nowMs: number): State {
     blocks: new Map(),
     search: null,
     catchup: null,
-    sync: newSync(height, nowMs),
+    sync: newSync(height, nowMs, settings.history),
     source: 0,
     rounds: new Map(),
     proofs: new Map(),

@@ -1,5 +1,6 @@
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { firstBeaconHeight } from '../../chain/governance/activation.ts';
+import type { HistoryPolicy } from '../../chain/state/snapshot-policy.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';
 import type { ConsensusStart } from '../config.ts';
@@ -19,6 +20,7 @@ interface StartingPoint {
   /** The address of the validator key. */
   readonly self: Uint8Array;
   readonly tip: Tip;
+  readonly history: HistoryPolicy;
   /** Null if the signer is unreachable. */
   readonly record: SafetyRecord | null;
   /** The number of transactions in the mempool. */
@@ -57,10 +59,10 @@ export class Driver {
   }
 
   /** Starts the core, from the journal if possible. Replaces any previous state. */
-  start({ self, tip, record, mempool }: StartingPoint): StartResult {
+  start({ self, tip, history, record, mempool }: StartingPoint): StartResult {
     const { clock, config } = this.#context;
     this.#reset();
-    const settings = toSettings(config, self);
+    const settings = toSettings(config, self, history);
     const { manual } = config.consensus;
     this.#journal = this.#openJournal(settings);
     const start = { settings, rules: hotpokt, tip, record: record ?? EMPTY_RECORD, manual, mempool };
@@ -112,7 +114,11 @@ export class Driver {
   }
 }
 
-function toSettings({ genesis, upgradeV2, haltHeight, consensus }: ConsensusStart, self: Uint8Array): Settings {
+function toSettings(
+  { genesis, upgradeV2, haltHeight, consensus }: ConsensusStart,
+  self: Uint8Array,
+  history: HistoryPolicy,
+): Settings {
   const { networkId, blockInterval_ms, emptyBlockInterval_ms, maxBlockBytes, leaderElection } = genesis;
   const { timeout_ms, timeout_cap_ms, resend_ms, max_clock_drift_ms, snapshot_threshold_blocks } = consensus;
   return {
@@ -129,5 +135,6 @@ function toSettings({ genesis, upgradeV2, haltHeight, consensus }: ConsensusStar
     beaconFrom: firstBeaconHeight(genesis.params, upgradeV2),
     haltHeight,
     snapshotThresholdBlocks: snapshot_threshold_blocks,
+    history,
   };
 }

@@ -32,6 +32,8 @@ interface Dependencies {
   readonly outbox: Outbox;
   /** Feeds a response or an expired timer back into the core. */
   input(input: Input): void;
+  /** A snapshot may have replaced the chain. The core learns of it afterwards. */
+  onRestored(): Promise<void>;
 }
 
 /** Performs the effects of the core: requests to other actors, messages to peers, timers and reports. */
@@ -90,9 +92,6 @@ export class EffectRunner {
           isWanted: (until) => !driver.isStopped && driver.requireState().height <= until,
         }).catch((error) => context.fail(error));
         return;
-      case 'setChanged':
-        void signerUpdates.show(effect.shown);
-        return;
       case 'recognize':
         void signerUpdates.recognize(effect.message);
         return;
@@ -120,6 +119,8 @@ export class EffectRunner {
       for (const qc of certificatesToWitness(state, blocks)) signerUpdates.witness(qc);
       await signerUpdates.onCommitted(blocks.map(({ header }) => header));
     }
+    // After a failure too, because only the response may have been lost.
+    if (ask.kind === 'restoreEnd') await this.#deps.onRestored();
     if (response?.kind === 'signed') reporter.clearSignerError();
     if (!response || driver.state !== state) return;
     const phase = TIMED_PHASES[ask.kind];

@@ -3,6 +3,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../chain/blocks/sync.ts';
+import { CHANGES_OFFSET } from '../../chain/blocks/validator-changes.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol, Tip } from '../../persistence/protocol.ts';
@@ -103,6 +104,7 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
     }
     case 'tip':
       return { kind: 'tip', id, tip: await peers.persistence.ask('tip', {}) };
+    case 'restoreChanges':
     case 'restoreBegin':
     case 'restoreChunk':
     case 'restoreEnd':
@@ -133,7 +135,9 @@ async function restore({ persistence }: Peers, id: number, ask: RestoreRequest):
     return { kind: 'missing', id, missing };
   }
   if (ask.kind === 'restoreEnd') return { kind: 'tip', id, tip: await persistence.ask('restoreEnd', {}) };
-  await persistence.ask('restoreChunk', { index: ask.index, chunk: ask.chunk });
+  if (ask.kind === 'restoreChanges')
+    await persistence.ask('restoreChanges', { after: ask.after, changes: ask.changes });
+  else await persistence.ask('restoreChunk', { index: ask.index, chunk: ask.chunk });
   return { kind: 'stored', id };
 }
 
@@ -150,6 +154,8 @@ async function commit(
 
 /** The timeout for fetching the block of a round from one validator. After that, the next validator is asked. */
 const BLOCK_TIMEOUT_MS = 10_000;
+/** About 1 MB with a hundred validators. */
+const CHANGES_PER_REQUEST = 32;
 
 /** A failure is never retried here, because the core asks another peer instead. */
 async function fetchFrom({ p2p }: Peers, id: number, ask: PeerRequest): Promise<Input> {
@@ -174,8 +180,10 @@ function requestOf(ask: PeerRequest): SyncRequest {
     case 'fetchMetadata':
       return { kind: 'metadata' };
     case 'fetchHeader':
+      if (ask.select === 'changes')
+        return { kind: 'headers', from: CHANGES_OFFSET + ask.height, count: CHANGES_PER_REQUEST };
       // A request for a single header is never answered with another height.
-      return { kind: 'headers', from: ask.height, count: ask.isPruned ? 2 : 1 };
+      return { kind: 'headers', from: ask.height, count: ask.select === 'next' ? 2 : 1 };
     case 'fetchManifest':
       return { kind: 'manifest', height: ask.height };
     case 'fetchChunk':

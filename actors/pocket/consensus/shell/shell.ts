@@ -8,6 +8,7 @@ import type { Input } from '../core/input.ts';
 import { getSyncStatus } from '../core/sync/sync.ts';
 import { consensusMetrics } from '../metrics.ts';
 import type { ConsensusState } from '../protocol.ts';
+import { ChangeBackfill } from './change-backfill.ts';
 import type { ConsensusContext } from './context.ts';
 import { Driver } from './driver.ts';
 import { EffectRunner } from './effect-runner.ts';
@@ -17,8 +18,14 @@ import { validateMessage } from './inbound.ts';
 import { Outbox } from './outbox.ts';
 import { Reachability } from './reachability.ts';
 import { Reporter } from './reporter.ts';
-import { type Peers, retryWhileWanted } from './requests.ts';
+import { type Peers, retryWhileWanted, UNAVAILABLE_CODES } from './requests.ts';
 import { SignerUpdates } from './signer-updates.ts';
+
+const START_TEXTS = {
+  genesis: 'new node: it fetches every block from genesis',
+  snapshot:
+    'new node: if the network is far ahead, it starts from a snapshot and lacks the earlier history. Set database.start_from to "genesis" for a complete archive',
+} as const;
 
 /** Starts the core and turns the actor's messages into its inputs. */
 export class Shell {
@@ -31,6 +38,7 @@ export class Shell {
   readonly #health: HealthMonitor;
   readonly #reachability: Reachability;
   readonly #signerUpdates: SignerUpdates;
+  readonly #backfill: ChangeBackfill;
   readonly #outbox: Outbox;
   /** The last reported mempool size, kept for a core that starts later. */
   #mempoolSize: number | null = null;
@@ -52,6 +60,15 @@ export class Shell {
     const signerUpdates = new SignerUpdates({ ...peers, clock, log, isWanted: () => !driver.isStopped });
     const outbox = new Outbox(peers.p2p, metrics);
     const input = (input: Input) => this.input(input);
+    const onRestored = () => {
+      this.#backfill.start();
+      return signerUpdates.followBriefly();
+    };
+    this.#backfill = new ChangeBackfill({
+      ...{ ...peers, clock, log },
+      peers: () => this.#reachability.connected,
+      onFilled: () => void signerUpdates.follow(),
+    });
     this.events = events;
     this.#context = context;
     this.#peers = peers;
@@ -59,7 +76,17 @@ export class Shell {
     this.#driver = driver;
     this.#signerUpdates = signerUpdates;
     this.#outbox = outbox;
-    this.#effects = new EffectRunner({ context, peers, driver, reporter, events, signerUpdates, outbox, input });
+    this.#effects = new EffectRunner({
+      context,
+      peers,
+      driver,
+      reporter,
+      events,
+      signerUpdates,
+      outbox,
+      input,
+      onRestored,
+    });
     this.#reachability = new Reachability(clock, config.genesis.emptyBlockInterval_ms);
     this.#health = new HealthMonitor(context, reporter, this.#reachability);
   }
@@ -70,6 +97,7 @@ export class Shell {
    */
   async start(): Promise<void> {
     this.#health.start();
+    this.#backfill.start();
     const { signer } = this.#peers;
     const identity = await this.#retry(() => nullIfUnreachable(this.#reporter.watchSigner(signer.ask('identity', {}))));
     const record =
@@ -82,6 +110,7 @@ export class Shell {
 
   stop(): void {
     this.#health.stop();
+    this.#backfill.stop();
     this.#effects.cancelTimers();
     this.#driver.stop();
   }
@@ -169,16 +198,25 @@ export class Shell {
   }
 
   async #startCore(self: Uint8Array, record: SafetyRecord | null): Promise<void> {
-    const { config, log } = this.#context;
+    const { config, clock, log } = this.#context;
     await this.#signerUpdates.followBriefly();
-    const tip = await this.#retry(() => this.#peers.persistence.ask('tip', {}));
-    if (this.#driver.isStopped || !tip) return;
+    const { persistence } = this.#peers;
+    const isWanted = () => !this.#driver.isStopped;
+    const history = await retryWhileWanted(
+      clock,
+      isWanted,
+      () => persistence.ask('historyPolicy', {}),
+      UNAVAILABLE_CODES,
+    );
+    const tip = await this.#retry(() => persistence.ask('tip', {}));
+    if (this.#driver.isStopped || !tip || !history) return;
     this.#effects.cancelTimers();
-    const { state, effects } = this.#driver.start({ self, tip, record, mempool: this.#mempoolSize ?? 0 });
+    const { state, effects } = this.#driver.start({ self, tip, history, record, mempool: this.#mempoolSize ?? 0 });
     const { manual } = config.consensus;
     const facts = { height: state.height, round: state.view.round, validator: state.selfHex, manual };
     if (state.isValidator) log.info(facts, 'consensus started');
     else log.warn(facts, 'this node is not in the validator set: it follows the chain without voting');
+    if (tip.height === 0n) log.info({ start_from: history.startFrom }, START_TEXTS[history.startFrom]);
     void this.#signerUpdates.lookBack(tip);
     this.#effects.run(effects);
     this.input({ kind: 'peers', addresses: this.#reachability.connected });

@@ -3,9 +3,9 @@ import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
+import { changesValidators } from '../../chain/blocks/validator-changes.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 import { decodeValidatorSet } from '../../chain/consensus/validators.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { ShownHeader, SignerProtocol } from '../../signer/protocol.ts';
 import { retryWhileWanted, UNAVAILABLE_CODES } from './requests.ts';
@@ -22,9 +22,9 @@ const MAX_WAITING = 64;
 const LOOKBACK_BLOCKS = 16n;
 /** A reachable signer applies a validator set change within milliseconds. */
 const FOLLOW_TIMEOUT_MS = 1_000;
-/** A node that was restored from a snapshot does not have the earlier validator set changes. */
+/** A node that was restored from a snapshot may lack earlier validator set changes until a peer serves them. */
 const UNFOLLOWED =
-  'the signer cannot verify a validator set change and will refuse certificates of the new set. Copy record.voters from its previous home directory next to its record, or resync this node while the signer is connected';
+  'the signer cannot verify a validator set change and refuses certificates of the new set. Connect to a peer that has all changes, or copy record.voters from its previous home directory next to its record';
 
 export interface SignerUpdatesOptions {
   readonly signer: Peer<SignerProtocol>;
@@ -78,13 +78,7 @@ export class SignerUpdates {
 
   /** Reports committed blocks. The signer must know the next validator set before it is asked to sign at that height. */
   async onCommitted(headers: readonly Header[]): Promise<void> {
-    const hasChange = headers.some(({ valSetHash, nextValSetHash }) => !equalBytes(valSetHash, nextValSetHash));
-    if (hasChange) await this.followBriefly();
-  }
-
-  /** Sends a validator set change that this node verified during snapshot sync. */
-  show(shown: ShownHeader): Promise<void> {
-    return this.#inTurn(() => this.#show(shown));
+    if (headers.some(changesValidators)) await this.followBriefly();
   }
 
   /** Queues the commit QC of a block for the signer. */

@@ -12,4 +12,5 @@ export const TEST_SETTINGS: Omit<Settings, 'networkId' | 'self'> = {
   election: 'round_robin',
   beaconFrom: null,
   snapshotThresholdBlocks: 0,
+  history: { retention: 1, startFrom: 'snapshot', stateFrom: 0n, joiningUntil: 0n },
 };

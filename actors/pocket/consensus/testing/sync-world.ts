@@ -1,8 +1,11 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { blockHash, decodeBlock, encodeBlock, encodeHeader } from '../../chain/blocks/block.ts';
+import { blockHash, decodeBlock, decodeHeader, encodeBlock, encodeHeader } from '../../chain/blocks/block.ts';
+import type { SyncedHeader } from '../../chain/blocks/sync.ts';
+import { changesValidators } from '../../chain/blocks/validator-changes.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../chain/state/snapshot.ts';
-import type { CoreEvent, CoreRequest, Effect, PeerRequest, RunBlock } from '../core/effect.ts';
+import type { HistoryPolicy } from '../../chain/state/snapshot-policy.ts';
+import type { CoreEvent, CoreRequest, Effect, HeaderQuery, PeerRequest, RunBlock } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import { hotpokt, type Rules } from '../core/rules.ts';
 import type { State } from '../core/state.ts';
@@ -27,6 +30,8 @@ export type Behaviour =
   | 'pruned'
   /** Has nothing below its snapshot. */
   | 'restored'
+  /** Started from its snapshot, and has the headers that change the validator set. */
+  | 'joined'
   /** Serves certificates with invalid signatures. */
   | 'forges certificates'
   /** Serves false blocks with the certificates of the decided ones. */
@@ -67,6 +72,8 @@ const UNKNOWN_FIELD = [0xf8, 0x01, 0x01];
 export interface ScriptedPeer {
   readonly address: Uint8Array;
   readonly behaviour: Behaviour;
+  /** Like releases up to 0.5.0, it does not list the validator set changes. */
+  readonly isReleased?: boolean;
 }
 
 export interface WorldOptions {
@@ -83,6 +90,7 @@ export interface WorldOptions {
   /** From this height on, blocks have a field that the node does not know. */
   readonly upgradeAt?: bigint;
   readonly haltHeight?: number;
+  readonly history?: Partial<HistoryPolicy>;
 }
 
 interface Incoming {
@@ -97,7 +105,7 @@ interface Task {
   run(): void;
 }
 
-const SHORT: readonly Behaviour[] = ['pruned', 'restored'];
+const SHORT: readonly Behaviour[] = ['pruned', 'restored', 'joined'];
 const LATENCY_MS = 5;
 /** A peer's speed in bytes per ms. */
 const SPEED = 1_000;
@@ -105,6 +113,7 @@ const EXECUTION_MS = 4;
 const COMMIT_MS = 6;
 /** As in persistence. */
 const MAX_STAGED = 128n;
+const CHANGES_PER_PAGE = 32;
 const CLAIMED = 1_000_000n;
 /** Bisecting to this height takes sixty requests. */
 const ENDLESS = 2n ** 62n;
@@ -135,6 +144,8 @@ export class SyncWorld {
   earliest: bigint;
   /** Requests for blocks that the peer had pruned. */
   prunedRequests = 0;
+  /** The heights of the validator set changes that were handed to persistence. */
+  storedChanges: bigint[] = [];
   #drips = 0;
   readonly #options: WorldOptions;
   readonly #peers: ScriptedPeer[] = [];
@@ -165,6 +176,7 @@ export class SyncWorld {
       ...TEST_SETTINGS,
       snapshotThresholdBlocks: options.snapshotThresholdBlocks ?? 0,
       haltHeight: options.haltHeight,
+      history: { ...TEST_SETTINGS.history, ...options.history },
     };
     const verifyQc: Rules['verifyQc'] = (qc, set) => {
       this.verifications++;
@@ -270,6 +282,7 @@ export class SyncWorld {
         return answer(1, () => ({ kind: 'block', id, block: null }));
       case 'tip':
         return answer(1, () => ({ kind: 'tip', id, tip: this.#options.chain.tip(this.height) }));
+      case 'restoreChanges':
       case 'restoreBegin':
       case 'restoreChunk':
       case 'restoreEnd':
@@ -326,6 +339,11 @@ export class SyncWorld {
 
   #restore(id: number, ask: Extract<CoreRequest, { kind: `restore${string}` }>): Input {
     const failed = (code: string): Input => ({ kind: 'failed', id, code, message: '' });
+    if (ask.kind === 'restoreChanges') {
+      const heights = ask.changes.map(({ header }) => decodeHeader(header).height);
+      this.storedChanges = [...this.storedChanges.filter((height) => height <= ask.after), ...heights];
+      return { kind: 'stored', id };
+    }
     if (ask.kind === 'restoreBegin') {
       const manifest = decodeSnapshotManifest(ask.manifest);
       this.#incoming ??= this.#kept;
@@ -362,7 +380,10 @@ export class SyncWorld {
     this.requests.set(toHex(ask.from), asked);
     const isMute = peer.behaviour === 'stalls' && ask.kind !== 'fetchMetadata';
     if (isMute || (peer.behaviour === 'moody' && asked % 2 === 0)) return fail(timeoutMs, 'DEADLINE_EXCEEDED');
-    const answer = this.#answer(id, ask, peer.behaviour);
+    const isUnknown = peer.isReleased && ask.kind === 'fetchHeader' && ask.select === 'changes';
+    const answer: Input | null = isUnknown
+      ? { kind: 'headers', id, headers: [] }
+      : this.#answer(id, ask, peer.behaviour);
     if (!answer) return fail(LATENCY_MS, 'PEER_UNREACHABLE');
     const speed = peer.behaviour === 'slow' ? SPEED / 100 : SPEED;
     const dripping = { drips: 'fetchChunk', 'drips headers': 'fetchHeader' } as Partial<Record<Behaviour, string>>;
@@ -410,6 +431,7 @@ export class SyncWorld {
     if (behaviour === 'drips headers') return { minHeight: 1n, maxHeight: ENDLESS, tipHash, snapshots: [ENDLESS] };
     if (behaviour === 'plants') return { minHeight: 1n, maxHeight: CLAIMED, tipHash, snapshots: [CLAIMED] };
     if (behaviour === 'empty') return { minHeight: 1n, maxHeight: 0n, tipHash, snapshots: [] };
+    if (behaviour === 'joined') return { minHeight: snapshotAt + 1n, maxHeight: chain.height, tipHash, snapshots };
     const minHeight = SHORT.includes(behaviour) ? this.earliest : 1n;
     return { minHeight, maxHeight: chain.height, tipHash, snapshots };
   }
@@ -450,12 +472,24 @@ export class SyncWorld {
     return found;
   }
 
-  #headers({ height, isPruned }: { height: bigint; isPruned: boolean }, behaviour: Behaviour) {
+  #headers({ height, select }: HeaderQuery, behaviour: Behaviour): SyncedHeader[] {
     const { chain, snapshotAt = 0n } = this.#options;
+    if (select === 'changes') {
+      const first = behaviour === 'restored' && height < snapshotAt ? snapshotAt : height;
+      const changes = chain.blocks.filter(({ header }) => header.height >= first && changesValidators(header));
+      if (behaviour === 'drips headers' || EMPTY_HANDED.includes(behaviour)) return [];
+      return changes
+        .slice(0, CHANGES_PER_PAGE)
+        .flatMap(({ header }) =>
+          SHORT.includes(behaviour)
+            ? chain.shown(header.height)!
+            : this.#headers({ height: header.height, select: 'exact' }, behaviour),
+        );
+    }
     if (SHORT.includes(behaviour) && height < snapshotAt) {
-      let kept = behaviour === 'pruned' ? height : snapshotAt - 1n;
+      let kept = behaviour === 'restored' ? snapshotAt - 1n : height;
       while (kept < snapshotAt - 1n && chain.shown(kept)!.validators.length === 0) kept++;
-      return isPruned ? [chain.shown(kept)!] : [];
+      return select === 'next' || kept === height ? [chain.shown(kept)!] : [];
     }
     if (behaviour === 'drips headers') {
       const { header } = decodeBlock(this.#options.chain.at(1n)!.bytes);

@@ -1,7 +1,7 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { encodeHeader } from '../../chain/blocks/block.ts';
 import { joinBlock } from '../../chain/blocks/body.ts';
-import { readBlock, readBlocks, readHeaders, readValidatorSetChanges } from '../io/read-chain.ts';
+import { readBlock, readBlocks, readHeaders } from '../io/read-chain.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
 export async function getBlock(
@@ -23,17 +23,9 @@ export async function getBlocks(
 }
 
 export async function getHeaders(
-  { database, rules }: Store,
+  { database }: Store,
   range: Request<'headers'>,
   { deadlineMs }: Envelope,
 ): Promise<Reply<'headers'>> {
-  return { headers: await database.run(deadlineMs, (sql) => readHeaders(sql, range, rules)) };
-}
-
-export function getValidatorSetChanges(
-  { database, rules }: Store,
-  { from }: Request<'changes'>,
-  { deadlineMs }: Envelope,
-): Promise<Reply<'changes'>> {
-  return database.run(deadlineMs, (sql) => readValidatorSetChanges(sql, from, rules));
+  return { headers: await database.run(deadlineMs, (sql) => readHeaders(sql, range)) };
 }

@@ -21,10 +21,10 @@ export async function exportState(
 ): Promise<{ height: bigint; blockHash: Uint8Array; state: ExportedState }> {
   await tx()`set transaction isolation level repeatable read, read only`;
   await tx()`set local statement_timeout = 0`;
-  const { stateFrom, latest, isPruned } = await readExtent(tx());
+  const { stateFrom, latest } = await readExtent(tx());
   const height = wanted === 0n ? latest : wanted;
-  requireUnpruned(height, { stateFrom, isPruned });
-  if (height < stateFrom || height > latest) {
+  requireUnpruned(height, stateFrom);
+  if (height > latest) {
     const text = `This node has the state of heights ${stateFrom} to ${latest}, but not of ${height}.`;
     throw new CodedError('BLOCK_NOT_FOUND', text, { height });
   }

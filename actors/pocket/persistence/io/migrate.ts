@@ -67,6 +67,11 @@ export async function migrate(
   }
 }
 
+/** False if a command runs beside a node of an earlier release, whose schema it must not migrate. */
+export async function isMigrated(sql: Sql, { version }: Migration): Promise<boolean> {
+  return (await sql`select from migration where version = ${version}`).length > 0;
+}
+
 /** Locks the schema and creates it if it is new. @returns the migrations that it has */
 async function openSchema(tx: Transaction, schema: string): Promise<{ version: number; checksum: string }[]> {
   await requireServerSettings(tx());

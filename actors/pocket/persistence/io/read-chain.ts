@@ -1,15 +1,11 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { decodeHeader } from '../../chain/blocks/block.ts';
 import { encodeBody, joinBlock } from '../../chain/blocks/body.ts';
-import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
+import { CHANGES_OFFSET } from '../../chain/blocks/validator-changes.ts';
 import type { StoredTransaction } from '../core/history/transaction-pages.ts';
-import type { ValidatorRules } from '../core/validators.ts';
 import type { StoredBlock, StoredHeader } from '../protocol.ts';
 import { readTransactions } from './history/read-pages.ts';
-import { readValidators } from './load-state.ts';
 import type { Sql } from './pool.ts';
+import { heightAfter, readChanges } from './validator-changes/read.ts';
 
 /** The most blocks in one reply, whatever was requested. It bounds memory use. */
 const MAX_BLOCKS = 256;
@@ -19,13 +15,10 @@ const MAX_ANSWER_BYTES = 16_000_000;
 /** The most header bytes in one reply: enough for 256 headers with certificates of 100 validators. */
 const MAX_HEADER_BYTES = 4_000_000;
 
-interface StoredRow {
+interface FullRow {
   height: bigint;
   header: Uint8Array;
   commit_qc: Uint8Array | null;
-}
-
-interface FullRow extends StoredRow {
   transactions: number;
 }
 
@@ -72,24 +65,20 @@ export async function readBlocks(
 
 /**
  * Committed headers from a height on, each with the validators of the next height where it changes them: as many as fit,
- * but at least one if there is one at that height. If the height is pruned, a request for several gets the next header that was kept.
+ * but at least one if there is one at that height. If this node lacks the height, a request for several gets the next header
+ * that it has. A height above CHANGES_OFFSET selects only the changes.
  */
-export async function readHeaders(
-  sql: Sql,
-  range: { from: bigint; count: number },
-  rules: ValidatorRules,
-): Promise<StoredHeader[]> {
+export async function readHeaders(sql: Sql, range: { from: bigint; count: number }): Promise<StoredHeader[]> {
   const first = range.from > 1n ? range.from : 1n;
   const count = Math.min(range.count, MAX_BLOCKS);
-  if (count < 1 || first > MAX_FIRST) return [];
-  const rows = await sql<StoredRow[]>`
-    select height, header, commit_qc from block where height >= ${first} and height < ${first + BigInt(count)}
-    order by height`;
-  if (rows[0]?.height !== first) return count > 1 ? readNextKeptHeader(sql, first, rules) : [];
+  if (count < 1) return [];
+  if (first > CHANGES_OFFSET) return readChanges(sql, first - CHANGES_OFFSET, count);
+  if (first > MAX_FIRST) return [];
+  const rows = await readHeaderRange(sql, first, count);
+  if (rows[0]?.height !== first) return count > 1 ? readNextKeptHeader(sql, first) : [];
   const headers: StoredHeader[] = [];
   let bytes = 0;
-  for (const row of rows) {
-    const stored = await withValidators(sql, row, rules);
+  for (const { height: _, ...stored } of rows) {
     bytes += stored.header.length + stored.commitQc.length + stored.validators.length;
     if (bytes > MAX_HEADER_BYTES && headers.length > 0) break;
     headers.push(stored);
@@ -97,76 +86,44 @@ export async function readHeaders(
   return headers;
 }
 
-/** On a pruned chain, the next change of the validator set, or else the header that the chain now begins with. */
-async function readNextKeptHeader(sql: Sql, from: bigint, rules: ValidatorRules): Promise<StoredHeader[]> {
-  const [beginning] = await sql<StoredRow[]>`
-    select height, header, commit_qc from beginning join block using (height) where pruned and height > ${from}`;
-  if (beginning === undefined) return [];
-  const [change] = await readKeptChanges(sql, from);
-  return [change ?? (await withValidators(sql, beginning, rules))];
+function readHeaderRange(sql: Sql, first: bigint, count: number) {
+  return sql<(StoredHeader & { height: bigint })[]>`
+    select height, header, commit_qc as "commitQc",
+      coalesce((select validators from validator_change c where c.height = b.height), '') as validators
+    from block b where height >= ${first} and height < ${first + BigInt(count)} order by height`;
 }
 
-/** The validator set changes of pruned blocks. */
-function readKeptChanges(sql: Sql, from: bigint): Promise<StoredHeader[]> {
-  return sql<StoredHeader[]>`
-    select header, commit_qc as "commitQc", validators from validator_change where height >= ${from}
-    order by height limit ${MAX_CHANGES}`;
+/** Below the first stored header: the next change of the validator set, or else that header. */
+async function readNextKeptHeader(sql: Sql, from: bigint): Promise<StoredHeader[]> {
+  const kept = await sql<StoredHeader[]>`
+    select header, commit_qc as "commitQc", validators from (
+      (select * from validator_change where height >= ${from} order by height limit 1)
+      union all select height, header, commit_qc, '' from beginning join block using (height)) kept
+    where ${from} < (select height from beginning) and height <= (select height from beginning)
+    order by height, length(validators) desc limit 1`;
+  return [...kept];
 }
 
-/** Blocks with a validator change that are examined per query. Most change only a stake or a missed-block count. */
-const MAX_CHANGES = 64;
-
-/**
- * The headers that changed the validator set, starting at a height, and the height to continue from (null at the end).
- */
+/** One page of the headers that changed the validator set, from a height on, and the height to continue from (null at the end). */
 export async function readValidatorSetChanges(
   sql: Sql,
   from: bigint,
-  rules: ValidatorRules,
 ): Promise<{ headers: StoredHeader[]; next: bigint | null }> {
-  const rows = await sql<StoredRow[]>`
-    select height, header, commit_qc from block b
-    where height >= ${from} and height > 0
-      and exists (select from actor a where a.height = b.height and a.actor_type = ${ACTOR_VALIDATOR})
-    order by height limit ${MAX_CHANGES}`;
-  const headers: StoredHeader[] = [];
-  for (const row of rows) {
-    const stored = await withValidators(sql, row, rules);
-    if (stored.validators.length > 0) headers.push(stored);
-  }
-  // Read last, in case pruning has moved changes out of the blocks meanwhile.
-  const kept = await readKeptChanges(sql, from);
-  if (kept.length > 0) return { headers: [...kept], next: decodeHeader(kept.at(-1)!.header).height + 1n };
-  const last = rows.at(-1);
-  return { headers, next: last && rows.length === MAX_CHANGES ? last.height + 1n : null };
-}
-
-/** Adds the next height's validator set to a header that changes it. */
-async function withValidators(sql: Sql, row: StoredRow, rules: ValidatorRules): Promise<StoredHeader> {
-  const { height, header, commit_qc } = row;
-  const { valSetHash, nextValSetHash } = decodeHeader(header);
-  const isChange = !equalBytes(valSetHash, nextValSetHash);
-  const validators = isChange
-    ? encodeValidatorSet((await readValidators(sql, height, rules)).active)
-    : new Uint8Array();
-  return { header, commitQc: commit_qc ?? new Uint8Array(), validators };
+  const headers = await readChanges(sql, from);
+  if (headers.length === 0) return { headers, next: null };
+  const next = heightAfter(headers);
+  const later = await sql`select from validator_change where height >= ${next} limit 1`;
+  return { headers, next: later.length > 0 ? next : null };
 }
 
 /**
  * The lowest heights with a stored state and a full block (above 1 after pruning or a snapshot restore), and the height of the
  * tip.
  */
-export async function readExtent(
-  sql: Sql,
-): Promise<{ stateFrom: bigint; blocksFrom: bigint; latest: bigint; isPruned: boolean }> {
-  const [row] = await sql<{ state_from: bigint; blocks_from: bigint; latest: bigint | null; pruned: boolean }[]>`
-    select state_from, blocks_from, latest, pruned from v_retention`;
-  return {
-    stateFrom: row?.state_from ?? 0n,
-    blocksFrom: row?.blocks_from ?? 0n,
-    latest: row?.latest ?? 0n,
-    isPruned: row?.pruned ?? false,
-  };
+export async function readExtent(sql: Sql): Promise<{ stateFrom: bigint; blocksFrom: bigint; latest: bigint }> {
+  const [row] = await sql<{ state_from: bigint; blocks_from: bigint; latest: bigint | null }[]>`
+    select state_from, blocks_from, latest from v_extent`;
+  return { stateFrom: row?.state_from ?? 0n, blocksFrom: row?.blocks_from ?? 0n, latest: row?.latest ?? 0n };
 }
 
 /** Null if the body was pruned after the header was read. A peer would ban this node for an incomplete block. */
@@ -176,11 +133,8 @@ function assemble(row: FullRow, bodies: ReadonlyMap<bigint, readonly StoredTrans
 }
 
 /** @throws HEIGHT_PRUNED */
-export function requireUnpruned(
-  height: bigint,
-  { stateFrom, isPruned }: { stateFrom: bigint; isPruned: boolean },
-): void {
-  if (!isPruned || height >= stateFrom) return;
+export function requireUnpruned(height: bigint, stateFrom: bigint): void {
+  if (height >= stateFrom) return;
   const message = `Height ${height} is pruned: this node has the state from height ${stateFrom} on. Use an archive node.`;
   throw new CodedError('HEIGHT_PRUNED', message, { height, earliest: stateFrom });
 }

@@ -1,6 +1,8 @@
 import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { encodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { type Body, splitBody } from '../../chain/blocks/body.ts';
+import { changesValidators } from '../../chain/blocks/validator-changes.ts';
+import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { sharesJson } from '../../chain/state/actor-options.ts';
@@ -21,6 +23,7 @@ import { IBC_VALUES, ibcRows } from './ibc/ibc-rows.ts';
 import type { ColumnValue, CopyTarget } from './sql/copy.ts';
 import { insertRows, type TableRows } from './sql/insert.ts';
 import { encodeTermsJson } from './terms.ts';
+import { VALIDATOR_CHANGES } from './validator-changes/write.ts';
 
 const BLOCKS: CopyTarget = {
   table: 'block',
@@ -90,6 +93,17 @@ export function tablesOf(decided: readonly { block: StagedBlock; commitQc: Uint8
     {
       target: BLOCKS,
       rows: decided.map(({ block, commitQc }) => blockRow({ ...block, commitQc, body: measure(block.body) })),
+    },
+    {
+      target: VALIDATOR_CHANGES,
+      rows: decided
+        .filter(({ block }) => changesValidators(block.header))
+        .map(({ block: { header, validators }, commitQc }) => [
+          header.height,
+          encodeHeader(header),
+          commitQc,
+          encodeValidatorSet(validators.active),
+        ]),
     },
     { target: POOLS, rows: all(({ changes }, height) => balanceRows(height, changes.pools)) },
     { target: ACTORS, rows: all(({ changes }, height) => changes.actors.map((actor) => actorRow(height, actor))) },

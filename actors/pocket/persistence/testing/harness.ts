@@ -154,6 +154,7 @@ export async function startActor(
     snapshots?: string;
     interval?: number;
     retention?: number;
+    startFrom?: 'genesis';
     relaysFrom?: number | null;
     upgradeV2?: UpgradeV2 | undefined;
   } = {},
@@ -180,6 +181,7 @@ export async function startActor(
         proof_heights: options.proofHeights ?? 100,
         proof_memory_mb: 32,
         retention: options.retention ?? 'archive',
+        start_from: options.startFrom ?? 'snapshot',
         snapshot_interval_blocks: options.interval ?? 0,
       },
       genesis: parseGenesis(text),

@@ -1,76 +1,120 @@
 import { blockHash, decodeHeader, type Header } from '../../../chain/blocks/block.ts';
 import { verifyHeader } from '../../../chain/blocks/light-client.ts';
 import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
-import { decodeValidatorSet, type ValidatorSet, validatorSetHash } from '../../../chain/consensus/validators.ts';
+import { changesValidators, decodeNextValidators } from '../../../chain/blocks/validator-changes.ts';
+import { validatorSetHash } from '../../../chain/consensus/validators.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
-import { emit, type State } from '../state.ts';
+import type { HeaderQuery } from '../effect.ts';
+import type { State } from '../state.ts';
 import { backOffPeer, penalizePeer } from './peers.ts';
 import type { Anchor, SyncPeer } from './state.ts';
 
 /** The local tip is trusted: it is either the genesis block or was verified by certificates. */
-export function anchorAtTip(s: State): Anchor {
+export function anchorAtTip(s: State, goal: bigint): Anchor {
   const { height, stateHash, timestamp_ms, blockHash: hash } = s.tip;
   const { networkId } = s.settings;
   const nextValSetHash = validatorSetHash(s.validators);
   return {
+    goal,
     trusted: { header: { networkId, height, stateHash, timestamp_ms, nextValSetHash }, hash },
     validators: s.validators,
     changed: null,
+    isListed: false,
+    listed: new Set(),
+    lacking: new Set(),
+    changes: [],
+    storedTo: height,
   };
 }
 
 /**
- * The height of the next header to request on the way to `goal`. This is the goal itself unless the validator set is
- * known to have changed. Then it bisects towards the last header signed by the trusted set, which names the next set.
+ * What to request from this peer on the way to the goal, or null if it cannot help. A list of the changes comes first. Without
+ * one, the goal is probed, and if its validator set differs, bisection finds the last header signed by the trusted set, which names
+ * the next set. Bisection skips a set that is replaced by the trusted one again; the changes that it finds still form a chain.
  */
-export function nextProbe({ trusted, changed }: Anchor, goal: bigint): bigint {
-  return changed ? (trusted.header.height + changed.height) / 2n : goal;
+export function nextQuery(anchor: Anchor, peer: SyncPeer): HeaderQuery | null {
+  const { goal, trusted, changed } = anchor;
+  if (!peer.known || peer.max < goal || anchor.lacking.has(peer)) return null;
+  const next = trusted.header.height + 1n;
+  if (!anchor.listed.has(peer) && (changed || !anchor.isListed)) return { select: 'changes', height: next };
+  const probe = changed ? (trusted.header.height + changed.height) / 2n : goal;
+  // A peer also has the header before its first block, such as that of the snapshot that it restored.
+  if (probe + 1n >= peer.min) return { select: 'exact', height: probe };
+  // A pruned peer cannot bisect, but it keeps the headers that change the validator set.
+  return changed ? { select: 'next', height: next } : null;
 }
 
-/** Verifies a probed header and advances the anchor. A peer that sends a provably false header is penalized. */
-export function verifyProbe(s: State, anchor: Anchor, probe: bigint, shown: SyncedHeader, peer: SyncPeer) {
+/** Verifies the response to a query and advances the anchor. A peer that sends a provably false header is penalized. */
+export function verifyHeaders(
+  s: State,
+  anchor: Anchor,
+  query: HeaderQuery,
+  headers: readonly SyncedHeader[],
+  peer: SyncPeer,
+) {
+  if (query.select === 'changes') return verifyList(s, anchor, headers, peer);
+  const [shown] = headers;
+  if (!shown) return backOffPeer(s, peer, 'empty');
   const header = nullIfInvalid(() => decodeHeader(shown.header));
-  if (!header || header.height !== probe) return penalizePeer(s, peer, 'header_malformed');
-  const { trusted, validators } = anchor;
-  if (!equalBytes(header.valSetHash, trusted.header.nextValSetHash)) {
-    // The trusted header names the set of the next height, so a different set there is a lie.
-    if (probe === trusted.header.height + 1n) return penalizePeer(s, peer, 'header_validators');
-    anchor.changed = { height: probe, peer };
-    return;
+  const isRequested = query.select === 'exact' ? header?.height === query.height : isAhead(anchor, header);
+  if (!header || !isRequested) return penalizePeer(s, peer, 'header_malformed');
+  if (query.select === 'exact') return verifyProbe(s, anchor, header, shown, peer);
+  // An honest peer that started from a snapshot may lack earlier changes, and one that went on pruning may have passed the goal.
+  if (header.height <= anchor.goal && isOfTrustedSet(anchor, header)) advance(s, anchor, header, shown, peer);
+  else anchor.lacking.add(peer);
+}
+
+/** The peer is asked for more until its list is empty, passes the goal or has a gap. */
+function verifyList(s: State, anchor: Anchor, changes: readonly SyncedHeader[], peer: SyncPeer) {
+  let verified = 0;
+  for (const shown of changes) {
+    const header = nullIfInvalid(() => decodeHeader(shown.header));
+    if (!header || !isAhead(anchor, header) || !changesValidators(header))
+      return penalizePeer(s, peer, 'header_malformed');
+    if (header.height > anchor.goal || !isOfTrustedSet(anchor, header)) break;
+    if (!advance(s, anchor, header, shown, peer)) return;
+    verified++;
   }
-  const next = nextSet(header, shown.validators, validators);
-  if (!next || !isProven(s, anchor, header, shown.commitQc)) return penalizePeer(s, peer, 'header_forged');
+  anchor.isListed = verified === 0 || verified < changes.length;
+  if (anchor.isListed) anchor.listed.add(peer);
+}
+
+function verifyProbe(s: State, anchor: Anchor, header: Header, shown: SyncedHeader, peer: SyncPeer) {
+  if (isOfTrustedSet(anchor, header)) advance(s, anchor, header, shown, peer);
+  // The trusted header names the set of the next height, so a different set there is a lie.
+  else if (header.height === anchor.trusted.header.height + 1n) penalizePeer(s, peer, 'header_validators');
+  else anchor.changed = { height: header.height, peer };
+}
+
+/** Makes a header of the trusted set the trusted one. Returns false if it is forged. */
+function advance(s: State, anchor: Anchor, header: Header, shown: SyncedHeader, peer: SyncPeer): boolean {
+  const { trusted, validators, changed } = anchor;
+  const next = nullIfInvalid(() => {
+    verifyHeader(trusted, header, shown.commitQc, validators, s.rules.verifyQc);
+    return changesValidators(header) ? decodeNextValidators(header, shown.validators) : validators;
+  });
+  if (!next) {
+    penalizePeer(s, peer, 'header_forged');
+    return false;
+  }
   anchor.trusted = { header, hash: blockHash(header) };
-  const { changed } = anchor;
   if (next !== validators) {
     anchor.validators = next;
     anchor.changed = null;
-    emit(s, { kind: 'setChanged', shown: { ...shown, validators: [...next.list] } });
-  } else if (changed && changed.height === header.height + 1n) {
+    anchor.lacking.clear();
+    anchor.changes.push(shown);
+  } else if (changed && changed.height <= header.height + 1n) {
     anchor.changed = null;
-    penalizePeer(s, changed.peer, 'header_validators');
+    if (changed.height > header.height) penalizePeer(s, changed.peer, 'header_validators');
   }
+  return true;
 }
 
-/** Verifies the first header after the trusted one that a pruned peer has kept, and advances the anchor. */
-export function verifyKeptHeader(s: State, anchor: Anchor, goal: bigint, shown: SyncedHeader, peer: SyncPeer) {
-  const header = nullIfInvalid(() => decodeHeader(shown.header));
-  if (!header || header.height <= anchor.trusted.header.height) return penalizePeer(s, peer, 'header_malformed');
-  // An honest peer that started from a snapshot lacks the earlier changes, and one that went on pruning may have passed the goal.
-  const isUsable = header.height <= goal && equalBytes(header.valSetHash, anchor.trusted.header.nextValSetHash);
-  if (!isUsable) return backOffPeer(s, peer, 'empty');
-  verifyProbe(s, anchor, header.height, shown, peer);
-  if (anchor.changed && anchor.changed.height <= anchor.trusted.header.height) anchor.changed = null;
+function isAhead({ trusted }: Anchor, header: Header | null): boolean {
+  return header !== null && header.height > trusted.header.height;
 }
 
-function isProven(s: State, { trusted, validators }: Anchor, header: Header, commitQc: Uint8Array): boolean {
-  return nullIfInvalid(() => verifyHeader(trusted, header, commitQc, validators, s.rules.verifyQc)) !== null;
-}
-
-/** The validator set of the height after the header: unchanged, or the one sent with it. Null if that is invalid. */
-function nextSet(header: Header, shown: Uint8Array, same: ValidatorSet): ValidatorSet | null {
-  if (equalBytes(header.nextValSetHash, header.valSetHash)) return same;
-  const set = nullIfInvalid(() => decodeValidatorSet(shown));
-  return set && equalBytes(validatorSetHash(set), header.nextValSetHash) ? set : null;
+function isOfTrustedSet({ trusted }: Anchor, header: Header): boolean {
+  return equalBytes(header.valSetHash, trusted.header.nextValSetHash);
 }

@@ -1,5 +1,18 @@
+import { snapshotUse } from '../../../chain/state/snapshot-policy.ts';
 import { report, type State } from '../state.ts';
 import { isSilent } from './peers.ts';
+
+/** After this many consecutive failures, a peer's claim to have a block no longer counts: it has left, or it lies. */
+const DOUBTED_FAILURES = 4;
+
+/** The next block, which no peer serves. */
+export interface MissingBlock {
+  readonly height: bigint;
+  /** The first block that any peer has. */
+  readonly earliest: bigint;
+  /** True if this node may not use a snapshot instead. */
+  readonly keepsHistory: boolean;
+}
 
 /**
  * The lowest height that any peer serves, if all peers that are ahead have pruned the next block. Null if one has it, or
@@ -7,16 +20,24 @@ import { isSilent } from './peers.ts';
  */
 export function prunedUpTo(s: State): bigint | null {
   let earliest: bigint | null = null;
-  for (const { known, min, max } of s.sync.peers.values()) {
+  for (const { known, min, max, failures } of s.sync.peers.values()) {
     if (!known || max < s.height) continue;
-    if (min <= s.height) return null;
-    if (earliest === null || min < earliest) earliest = min;
+    if (min <= s.height && failures < DOUBTED_FAILURES) return null;
+    if (min > s.height && (earliest === null || min < earliest)) earliest = min;
   }
   return earliest;
 }
 
-/** Runs at every tick. Reports a node that makes no progress because neither blocks nor a snapshot are available. */
-export function reportPruned(s: State) {
+/** Null unless the node makes no progress because neither its next block nor a snapshot is available to it. */
+export function findMissingBlock(s: State): MissingBlock | null {
   const earliest = isSilent(s) && !s.sync.snapshot ? prunedUpTo(s) : null;
-  if (earliest !== null) report(s, { fact: 'pruned', height: s.height, earliest });
+  if (earliest === null) return null;
+  const keepsHistory = snapshotUse(s.sync.history, s.tip.height, earliest) === 'forbidden';
+  return { height: s.height, earliest, keepsHistory };
+}
+
+/** Runs at every tick. */
+export function reportPruned(s: State) {
+  const missing = findMissingBlock(s);
+  if (missing) report(s, { fact: 'pruned', height: missing.height, earliest: missing.earliest });
 }

@@ -6,13 +6,21 @@ import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../../chain/state/snapshot.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
 import type { RestoreRequest, SnapshotStage } from '../effect.ts';
-import { ask, cancelRequests, canRequest, findPendingRequest, getKnownBlock, report, type State } from '../state.ts';
+import { ask, cancelRequests, canRequest, findPendingRequest, report, type State } from '../state.ts';
 import { enterHeight } from '../voting/pacemaker.ts';
-import { anchorAtTip, nextProbe, verifyKeptHeader, verifyProbe } from './anchor.ts';
+import { anchorAtTip, nextQuery, verifyHeaders } from './anchor.ts';
 import { startCatchup } from './catchup.ts';
 import { backOffPeer, choosePeer, isAvailable, measureRate, penalizePeer, send, timeoutFor } from './peers.ts';
+import {
+  bestOffer,
+  chooseSnapshot,
+  extendHold,
+  holdFirstBlock,
+  isReached,
+  releaseHold,
+  useOf,
+} from './snapshot-choice.ts';
 import type { Offer, PendingRequest, SnapshotSync, SyncPeer } from './state.ts';
-import { highestOffer } from './window.ts';
 
 /** The most chunks that persistence writes concurrently. */
 const STORING = 4;
@@ -25,7 +33,7 @@ const MAX_RETRY_EXPONENT = 5;
 const EXCLUSIVE_MS = 60_000;
 /** A snapshot with an unverified header is only a claim, so it delays block sync only briefly. */
 const UNVERIFIED_EXCLUSIVE_MS = 1_000;
-/** The assumed size of a chunk or manifest, if the real size is unknown. */
+/** The assumed size of a chunk, a manifest or a page of changes, if the real size is unknown. */
 const CHUNK_BYTES = 1_000_000;
 /** The assumed size of a header with its certificates. */
 const HEADER_BYTES = 4_000;
@@ -36,10 +44,12 @@ const HEADER_BYTES = 4_000;
  * hash.
  */
 export function syncSnapshot(s: State) {
+  holdFirstBlock(s);
   s.sync.snapshot ??= begin(s);
   const { snapshot } = s.sync;
   if (!snapshot) return;
-  if (snapshot.stage !== 'closing' && isReached(s, snapshot.height)) return abandon(s, snapshot);
+  const isObsolete = isReached(s, snapshot.height) || useOf(s, snapshot.height) === 'forbidden';
+  if (snapshot.stage !== 'closing' && isObsolete) return abandon(s, snapshot);
   switch (snapshot.stage) {
     case 'headers':
       return askHeader(s, snapshot);
@@ -62,19 +72,15 @@ export function isSnapshotExclusive(s: State): boolean {
   return s.nowMs - snapshot.begunMs < (snapshot.stage === 'headers' ? UNVERIFIED_EXCLUSIVE_MS : EXCLUSIVE_MS);
 }
 
-/** A snapshot is not needed for the block after the tip, which is fetched as a block. */
-function isReached(s: State, height: bigint): boolean {
-  return height <= s.tip.height + 1n;
-}
-
 function begin(s: State): SnapshotSync | null {
-  const height = worthwhile(s);
-  if (height === null) return null;
+  const height = chooseSnapshot(s);
+  // The response to a request of an abandoned attempt must not be taken for one of this attempt.
+  if (height === null || isPending(s, 'fetchHeader')) return null;
   const snapshot: SnapshotSync = {
     height,
     begunMs: s.nowMs,
     stage: 'headers',
-    anchor: anchorAtTip(s),
+    anchor: anchorAtTip(s, height),
     asked: new Set(),
     offers: new Map(),
     chosen: null,
@@ -85,77 +91,39 @@ function begin(s: State): SnapshotSync | null {
   return snapshot;
 }
 
-/** The height of the snapshot to fetch, or null if none is worthwhile. */
-function worthwhile(s: State): bigint | null {
-  const { snapshotThresholdBlocks } = s.settings;
-  const { height: tip } = s.tip;
-  // A decided block that is still missing may be pruned everywhere, so only one that is at hand goes first.
-  const isCommitting = s.decided && getKnownBlock(s, s.decided.qc.blockHash);
-  if (isCommitting || s.nowMs < s.sync.noSnapshotUntilMs) return null;
-  const best = bestOffer(s);
-  if (!best) return null;
-  const { height } = best;
-  const threshold = BigInt(snapshotThresholdBlocks);
-  const isFar = threshold > 0n && highestOffer(s) - tip > threshold && 2n * (height - tip) > threshold;
-  return isFar || !isServed(s, s.height) ? height : null;
-}
-
-/** The highest snapshot among the peers with the fewest abandoned ones, so that a false claim cannot block others. */
-function bestOffer(s: State): { height: bigint; letDowns: number } | null {
-  let best = null;
-  for (const peer of s.sync.peers.values()) {
-    if (!peer.known || !isAvailable(s, peer)) continue;
-    const { letDowns } = peer;
-    for (const height of peer.snapshots) {
-      if (height > (s.settings.haltHeight ?? height)) continue;
-      if (isReached(s, height)) continue;
-      const isBetter = !best || letDowns < best.letDowns || (letDowns === best.letDowns && height > best.height);
-      if (isBetter) best = { height, letDowns };
-    }
-  }
-  return best;
-}
-
-/** True if an available peer serves the block of this height. */
-function isServed(s: State, height: bigint): boolean {
-  for (const peer of s.sync.peers.values()) {
-    if (peer.known && isAvailable(s, peer) && peer.min <= height && height <= peer.max) return true;
-  }
-  return false;
-}
-
+/** Any peer may supply the headers, because one that offers the snapshot may lack earlier changes of the validator set. */
 function askHeader(s: State, snapshot: SnapshotSync) {
-  if (isPending(s, 'fetchHeader')) return;
+  if (isPending(s, 'fetchHeader') || snapshot.storing > 0) return;
   const { anchor } = snapshot;
-  const probe = nextProbe(anchor, snapshot.height);
-  const has = (peer: SyncPeer) =>
-    peer.known && (peer.min <= probe || anchor.changed !== null) && probe <= peer.max && offers(peer, snapshot);
-  const peer = choosePeer(s, has);
-  if (!peer && ![...s.sync.peers.values()].some((one) => isAvailable(s, one) && has(one))) return abandon(s, snapshot);
-  if (!peer) return;
-  // A pruned peer cannot bisect, but it keeps the headers that change the validator set.
-  const isPruned = probe < peer.min;
-  const height = isPruned ? anchor.trusted.header.height + 1n : probe;
-  send(s, peer, {
-    kind: 'fetchHeader',
-    from: peer.address,
-    height,
-    isPruned,
-    timeoutMs: timeoutFor(peer, HEADER_BYTES),
-  });
+  if (anchor.trusted.header.height === snapshot.height) {
+    enter(s, snapshot, 'manifests');
+    return askManifests(s, snapshot);
+  }
+  const canHelp = (peer: SyncPeer) => nextQuery(anchor, peer) !== null;
+  const peer = choosePeer(s, canHelp);
+  if (peer) {
+    const query = nextQuery(anchor, peer)!;
+    const timeoutMs = timeoutFor(peer, query.select === 'changes' ? CHUNK_BYTES : HEADER_BYTES);
+    send(s, peer, { kind: 'fetchHeader', from: peer.address, ...query, timeoutMs });
+  } else if (![...s.sync.peers.values()].some((one) => isAvailable(s, one) && canHelp(one))) abandon(s, snapshot);
 }
 
-/** Handles a probed header. Once the snapshot's header is verified, its height is proven to be decided. */
+/** Verifies headers, and has the changes among them stored. Once the snapshot's header is verified, its height is proven to be decided. */
 export function onHeader(s: State, { peer, ask: question }: PendingRequest, headers: readonly SyncedHeader[]) {
   const { snapshot } = s.sync;
   if (snapshot?.stage !== 'headers' || question.kind !== 'fetchHeader') return;
-  const [shown] = headers;
-  if (!shown) return backOffPeer(s, peer, 'empty');
-  if (question.isPruned) verifyKeptHeader(s, snapshot.anchor, snapshot.height, shown, peer);
-  else verifyProbe(s, snapshot.anchor, question.height, shown, peer);
-  if (snapshot.anchor.trusted.header.height !== snapshot.height) return;
-  startCatchup(s, snapshot.height);
-  enter(s, snapshot, 'manifests');
+  const { anchor } = snapshot;
+  const before = anchor.trusted;
+  verifyHeaders(s, anchor, question, headers, peer);
+  if (anchor.trusted === before) return;
+  extendHold(s);
+  const { height } = anchor.trusted.header;
+  if (height === snapshot.height) startCatchup(s, height);
+  // The last request is sent even without a change, because it drops those of an earlier attempt.
+  else if (anchor.changes.length === 0) return;
+  snapshot.storing++;
+  ask(s, { kind: 'restoreChanges', after: anchor.storedTo, changes: anchor.changes.splice(0) });
+  anchor.storedTo = height;
 }
 
 /** Requests the manifest from every peer that offers the snapshot. Peers with the same manifest share its chunks. */
@@ -205,6 +173,7 @@ function open(s: State, { chosen }: SnapshotSync) {
 export function onRestoreBegun(s: State, missing: readonly number[]) {
   const { snapshot } = s.sync;
   if (snapshot?.stage !== 'opening' || !snapshot.chosen) return;
+  releaseHold(s, snapshot.height);
   snapshot.missing.splice(0, snapshot.missing.length, ...missing);
   enter(s, snapshot, 'chunks');
 }
@@ -265,6 +234,7 @@ export function onRestored(s: State, tip: Tip) {
   if (!snapshot) return;
   enter(s, snapshot, 'restored');
   s.sync.snapshot = null;
+  s.sync.history = { ...s.sync.history, stateFrom: tip.height, joiningUntil: 0n };
   enterHeight(s, tip);
 }
 
@@ -312,7 +282,7 @@ function withdraw(s: State, snapshot: SnapshotSync, peer: SyncPeer) {
 /** Gives up the snapshot. Blocks are fetched instead, and another snapshot may be started later. */
 function abandon(s: State, snapshot: SnapshotSync) {
   enter(s, snapshot, 'abandoned');
-  cancelRequests(s, 'restoreBegin', 'restoreChunk');
+  cancelRequests(s, 'restoreChanges', 'restoreBegin', 'restoreChunk');
   s.sync.snapshot = null;
   for (const peer of s.sync.peers.values()) if (offers(peer, snapshot) || snapshot.asked.has(peer)) peer.letDowns++;
   const exponent = Math.min(bestOffer(s)?.letDowns ?? 0, MAX_RETRY_EXPONENT);

@@ -1,7 +1,9 @@
 import type { Header } from '../../../chain/blocks/block.ts';
 import type { TrustedHeader } from '../../../chain/blocks/light-client.ts';
+import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
 import type { ValidatorSet } from '../../../chain/consensus/validators.ts';
 import type { SnapshotManifest } from '../../../chain/state/snapshot.ts';
+import type { HistoryPolicy } from '../../../chain/state/snapshot-policy.ts';
 import type { SnapshotStage, SyncPeerRequest, SyncPhase } from '../effect.ts';
 import type { VerifiedQc } from '../rules.ts';
 
@@ -56,11 +58,22 @@ export interface FetchedBlock {
 
 /** The progress of verifying a later header, starting from the local tip. */
 export interface Anchor {
+  /** The height of the header to verify. */
+  readonly goal: bigint;
   trusted: TrustedHeader;
   /** The validator set that the trusted header names for the next height. */
   validators: ValidatorSet;
   /** A height above the trusted one at which, according to this peer, the validator set is different. */
   changed: { readonly height: bigint; readonly peer: SyncPeer } | null;
+  /** True once a peer has listed the changes up to the goal. */
+  isListed: boolean;
+  /** The peers that list no further changes. Releases up to 0.5.0 list none. */
+  readonly listed: Set<SyncPeer>;
+  /** The peers that lack the change after the trusted header. */
+  readonly lacking: Set<SyncPeer>;
+  /** The verified changes that persistence does not have yet. It has those up to `storedTo`. */
+  readonly changes: SyncedHeader[];
+  storedTo: bigint;
 }
 
 /** One manifest of a snapshot and the peers that serve it. Peers can offer conflicting manifests for one height. */
@@ -82,7 +95,7 @@ export interface SnapshotSync {
   chosen: Offer | null;
   /** The indexes of the chunks still to be fetched. */
   readonly missing: number[];
-  /** The number of chunks that persistence is writing. */
+  /** The number of chunks, or lists of changes, that persistence is writing. */
   storing: number;
 }
 
@@ -120,11 +133,13 @@ export interface Sync {
   enteredMs: number;
   /** The hash of the current validator set, computed on first use. */
   setHash: { readonly set: ValidatorSet; readonly hash: Uint8Array } | null;
-  /** No blocks are fetched before this time, because the last one contradicted the local chain. */
+  /** No blocks are fetched before this time: the last one contradicted the local chain, or a new node waits for a snapshot. */
   holdUntilMs: number;
   /** When the last block arrived. */
   arrivedMs: number;
   snapshot: SnapshotSync | null;
+  /** Follows the policy in persistence as snapshots are begun and restored. */
+  history: HistoryPolicy;
   /** After an abandoned snapshot, no new one is started before this time. */
   noSnapshotUntilMs: number;
   readonly progress: Progress;
@@ -138,7 +153,7 @@ export function smoothed(before: number | null, sample: number): number {
   return before === null ? sample : before + SMOOTHING * (sample - before);
 }
 
-export function newSync(height: bigint, nowMs: number): Sync {
+export function newSync(height: bigint, nowMs: number, history: HistoryPolicy): Sync {
   return {
     phase: 'unsynced',
     peers: new Map(),
@@ -157,6 +172,7 @@ export function newSync(height: bigint, nowMs: number): Sync {
     holdUntilMs: 0,
     arrivedMs: 0,
     snapshot: null,
+    history,
     noSnapshotUntilMs: 0,
     progress: { sinceMs: nowMs, blocks: 0, rate: 0, reportedMs: nowMs },
   };

@@ -73,7 +73,7 @@ export async function readMissedChanges(
   const { stateFrom, latest } = await readExtent(sql);
   const first = from > stateFrom ? from : stateFrom + 1n;
   if (first > latest) return { heights: [], next: null };
-  const { headers, next } = await readValidatorSetChanges(sql, await skipLinked(sql, first, rules), rules);
+  const { headers, next } = await readValidatorSetChanges(sql, await skipLinked(sql, first, rules));
   const heights: bigint[] = [];
   for (const { header } of headers) {
     const { height } = decodeHeader(header);

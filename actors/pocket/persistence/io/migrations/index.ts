@@ -18,6 +18,7 @@ import { pruning } from './017-pruning.ts';
 import { cursors } from './018-cursors.ts';
 import { checkpoints } from './019-checkpoints.ts';
 import { ibc } from './020-ibc.ts';
+import { validatorChanges } from './021-validator-changes.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -42,4 +43,5 @@ export const MIGRATIONS: readonly Migration[] = [
   cursors,
   checkpoints,
   ibc,
+  validatorChanges,
 ];

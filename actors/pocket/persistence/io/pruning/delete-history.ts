@@ -9,7 +9,7 @@ import { findCheckpoint } from '../history/read-pages.ts';
 import { dropHistoryBelow } from '../history/trim.ts';
 import { readVoters } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
-import { readExtent, readValidatorSetChanges } from '../read-chain.ts';
+import { readExtent } from '../read-chain.ts';
 import { lockSchema } from '../schema-lock.ts';
 import type { Maintenance } from './maintenance.ts';
 import { rememberWindow } from './remember-window.ts';
@@ -43,7 +43,6 @@ export async function deleteHistory(
       if ((await findCheckpoint(tx(), height)) !== height) {
         throw new CodedError('DATABASE_DIVERGED', `Block ${height} was removed while pruning. Try again.`, { height });
       }
-      await keepValidatorChanges(tx, validatorRules(genesis), from, height);
       await rememberWindow(tx, sql, { height, windowBlocks: genesis.txWindowBlocks });
       await moveBeginning(tx, validatorRules(genesis), height);
       await deleteBlocks(tx, from, height);
@@ -61,23 +60,6 @@ async function chooseStep(sql: Sql, from: bigint, goal: bigint): Promise<bigint>
       select height, sum(size_bytes) over (order by height) as total from block where height > ${from} and height <= ${last}) b
     where total >= ${STEP.bodyBytes}`;
   return row?.height ?? last;
-}
-
-async function keepValidatorChanges(
-  tx: Transaction,
-  rules: ValidatorRules,
-  first: bigint,
-  last: bigint,
-): Promise<void> {
-  for (let from: bigint | null = first; from !== null && from <= last; ) {
-    const { headers, next } = await readValidatorSetChanges(tx(), from, rules);
-    for (const { header, commitQc, validators } of headers) {
-      const { height } = decodeHeader(header);
-      if (height > last) return;
-      await tx()`insert into validator_change values (${height}, ${header}, ${commitQc}, ${validators}) on conflict do nothing`;
-    }
-    from = next;
-  }
 }
 
 async function moveBeginning(tx: Transaction, rules: ValidatorRules, height: bigint): Promise<void> {

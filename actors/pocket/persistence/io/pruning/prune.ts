@@ -1,5 +1,6 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { CodedError } from '../../../../../runtime/errors.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import type { DatabaseConfig } from '../../config.ts';
@@ -7,6 +8,8 @@ import { planRetention, type RetentionFacts, type RetentionPlan } from '../../co
 import { validatorRules } from '../../core/validators.ts';
 import { compactIndex } from '../history/merge.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
+import { isMigrated } from '../migrate.ts';
+import { validatorChanges } from '../migrations/021-validator-changes.ts';
 import type { Sql } from '../pool.ts';
 import { readExtent } from '../read-chain.ts';
 import { createPacer } from '../snapshots/snapshot-scheduler.ts';
@@ -84,10 +87,11 @@ export async function planPrune(sql: Sql, target: PruneTarget, request: PruneReq
 /**
  * Deletes old history and returns its disk space. The node may be running, in this process or another. Every step is a transaction
  * that leaves a valid chain, and a repeated run finishes an interrupted one.
- * @throws PRUNE_BUSY
+ * @throws PRUNE_BUSY, DATABASE_SCHEMA_OLDER
  */
 export function prune(target: PruneTarget, options: PruneOptions): Promise<PruneResult> {
   return withMaintenance({ ...options, settings: target.settings }, async (maintenance) => {
+    await requireChangeRecord(maintenance.sql);
     const facts = await readFacts(maintenance.sql, target, options);
     const store = new SnapshotStore(target.snapshots);
     const { plan, snapshot } = await planWithSnapshot(maintenance, store, { target, facts, options });
@@ -101,6 +105,14 @@ export function prune(target: PruneTarget, options: PruneOptions): Promise<Prune
     const isCompacted = isIdle || (await returnSpace(maintenance, target, options));
     return { ...plan, latest: facts.latest, removedTransactions, snapshot, isCompacted };
   });
+}
+
+/** An earlier release has the validator set changes only in the blocks that would be deleted. @throws DATABASE_SCHEMA_OLDER */
+async function requireChangeRecord(sql: Sql): Promise<void> {
+  if (await isMigrated(sql, validatorChanges)) return;
+  const message =
+    'An earlier version of Potoroo is running on this database. Stop it, or restart it with this version.';
+  throw new CodedError('DATABASE_SCHEMA_OLDER', message);
 }
 
 async function readFacts(

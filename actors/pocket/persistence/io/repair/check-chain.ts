@@ -1,4 +1,5 @@
 import { hasValidBeaconProof, type ValidatorKeys } from '../../../chain/blocks/beacon.ts';
+import { changesValidators } from '../../../chain/blocks/validator-changes.ts';
 import { decodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
@@ -9,7 +10,10 @@ import { findIbcCheckpointFaults } from '../checkpoints/check.ts';
 import type { Transaction } from '../database.ts';
 import { BATCH_PAGES } from '../history/read-pages.ts';
 import { hasSoundIbcKeys } from '../ibc/ibc-rows.ts';
+import { isMigrated } from '../migrate.ts';
+import { validatorChanges } from '../migrations/021-validator-changes.ts';
 import { readExtent } from '../read-chain.ts';
+import { findChangeFaults } from '../validator-changes/check.ts';
 import { decodeBlockPages, findCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
 import { openTokenCheck } from './check-tokens.ts';
 import { HeightRows } from './height-rows.ts';
@@ -45,7 +49,7 @@ export interface ChainReport {
 /**
  * Checks the chain in one pass over one database snapshot. At each height, it checks the block against its hash, body,
  * parent and beacon proof, the index against the transactions, the state rebuilt from the rows against the header's state hash,
- * and the tokens of IBC against what backs them.
+ * the tokens of IBC against what backs them, and the record of validator set changes.
  * @param onProgress called after each height
  */
 export async function checkChain(
@@ -76,6 +80,7 @@ export async function checkChain(
   const faults = new Faults();
   let parent: StoredHeader | null = null;
   let transactions = 0;
+  const changes: bigint[] = [];
   try {
     for (let next = await blocks.next(), due = stateFrom; next !== null; due = next + 1n, next = await blocks.next()) {
       if (next > due) faults.add('blocks', 'blocks are missing', due, next - 1n);
@@ -87,6 +92,7 @@ export async function checkChain(
       parent = tryDecode(row);
       if (parent !== null && !hasValidBeaconProof(parent.header, keys))
         faults.add('blocks', 'the beacon proof is invalid', next);
+      if (parent !== null && changesValidators(parent.header)) changes.push(next);
       const tries = await state.advance(next, body, balances);
       if (parent !== null) checkState(parent, tries, faults);
       for (const fault of await findTokenFaults(next)) faults.add('state', fault, next);
@@ -101,6 +107,11 @@ export async function checkChain(
     }
     for await (const height of findIbcCheckpointFaults(tx, stateFrom)) {
       if (!faults.has(height)) faults.add('blocks', 'the IBC checkpoint does not match the block', height);
+    }
+    if (await isMigrated(tx(), validatorChanges)) {
+      for await (const { height, message } of findChangeFaults(tx, stateFrom, changes)) {
+        if (!faults.has(height)) faults.add('blocks', message, height > latest ? latest + 1n : height);
+      }
     }
     if (!(await hasSoundIbcKeys(tx()))) faults.add('index', 'the list of IBC keys does not match their rows', latest);
     if (await state.isLeft()) {

@@ -179,8 +179,9 @@ describe('a stopped chain', () => {
       'block',
       'proposal',
       'beginning',
-      // Only heights at or below the beginning, which no rollback reaches.
       'validator_change',
+      // Verified on the way to a snapshot, and not part of the chain yet.
+      'incoming_validator_change',
     ];
     assert.deepEqual(found.map(({ name }) => name).sort(), known.sort());
   });

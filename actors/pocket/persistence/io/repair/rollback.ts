@@ -47,12 +47,14 @@ export async function rollBack(
       requireState(height, { latest, stateFrom: (await readExtent(tx())).stateFrom });
       const again = await journalAgain(tx, height);
       if (again.journaled + again.dropped > 0) returned = again;
-      for (const table of [...STATE_TABLES.map(({ name }) => name), 'ibc_checkpoint', 'block']) {
+      for (const table of [...STATE_TABLES.map(({ name }) => name), 'ibc_checkpoint', 'validator_change', 'block']) {
         await tx()`delete from ${tx()(table)} where height > ${height}`;
       }
       await rebuildIbcKeys(tx);
       await dropHistoryAbove(tx, height);
       await tx()`delete from proposal`;
+      // A node that had caught up does not become a new one again.
+      await tx()`delete from joining where until_height <= ${latest}`;
       const { tip } = await loadState(tx, genesis.txWindowBlocks, validatorRules(genesis));
       tip.tries.release();
       return tip;

@@ -1,7 +1,9 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { syncDirectory } from '../../../../../runtime/files/atomic-write.ts';
+import { decodeHeader } from '../../../chain/blocks/block.ts';
+import { decodeSyncResponse, encodeSyncResponse } from '../../../chain/blocks/sync.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
@@ -15,14 +17,21 @@ import {
 import { snapshotTrieEntry } from '../../core/snapshot-keys.ts';
 import { StateTries } from '../../core/tries.ts';
 import { validatorRules } from '../../core/validators.ts';
+import type { StoredHeader } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
 import { readExtent, requireUnpruned } from '../read-chain.ts';
+import { fillGap, findGap } from '../validator-changes/gaps.ts';
+import { heightAfter, readChanges } from '../validator-changes/read.ts';
+import { writeDurable } from './durable-file.ts';
 import { chunkFile, manifestFile, readIfExists, type SnapshotSource } from './snapshot-files.ts';
 import { restoreSnapshot } from './snapshot-restore.ts';
 import { UnfinishedSnapshot } from './snapshot-store.ts';
 import { writeSnapshot } from './snapshot-write.ts';
 
-/** An exported snapshot. Its directory has the same layout as those in a home's `snapshots/`. */
+/**
+ * An exported snapshot. Its directory has the same layout as those in a home's `snapshots/`, and also holds the validator set
+ * changes up to its height.
+ */
 export class SnapshotDirectory implements SnapshotSource {
   readonly manifest: SnapshotManifest;
   readonly #directory: string;
@@ -57,6 +66,16 @@ export class SnapshotDirectory implements SnapshotSource {
       yield { info, bytes };
     }
   }
+
+  /** The validator set changes in pages. They are not verified. @throws SYNC_* if a file is damaged */
+  async *changes(): AsyncGenerator<StoredHeader[]> {
+    for (let index = 0; ; index++) {
+      const bytes = await readIfExists(changesFile(this.#directory, index));
+      const page = bytes && decodeSyncResponse(bytes);
+      if (page?.kind !== 'headers') return;
+      yield page.headers;
+    }
+  }
 }
 
 /**
@@ -69,14 +88,15 @@ export async function createSnapshot(
   folder: string,
   { height, genesis }: { height: bigint; genesis: Genesis },
 ): Promise<SnapshotDirectory> {
-  const { stateFrom, latest, isPruned } = await database.run(Number.POSITIVE_INFINITY, readExtent);
+  const { stateFrom, latest } = await database.run(Number.POSITIVE_INFINITY, readExtent);
   const last = latest - 1n;
   const first = stateFrom > 1n ? stateFrom : 1n;
   const chosen = height === 0n ? last : height;
-  if (height > 0n) requireUnpruned(height, { stateFrom, isPruned });
+  if (height > 0n) requireUnpruned(height, stateFrom);
   if (chosen < first || chosen > last) throw noHeight(first, last);
   const unfinished = await mkdtemp(`${folder}.`);
   try {
+    await exportChanges(database, unfinished, chosen);
     const finish = async () => {
       await syncDirectory(unfinished);
       await rename(unfinished, folder);
@@ -96,6 +116,20 @@ export async function createSnapshot(
   }
 }
 
+async function exportChanges(database: Database, directory: string, height: bigint): Promise<void> {
+  for (let index = 0, from = 1n; ; index++) {
+    const page = await database.run(Number.POSITIVE_INFINITY, (sql) => readChanges(sql, from));
+    const headers = page.filter(({ header }) => decodeHeader(header).height <= height);
+    if (headers.length === 0) return;
+    await writeDurable(changesFile(directory, index), encodeSyncResponse({ kind: 'headers', headers }));
+    from = heightAfter(headers);
+  }
+}
+
+function changesFile(directory: string, index: number): string {
+  return join(directory, `validator-changes-${index}`);
+}
+
 function noHeight(first: bigint, last: bigint): CodedError {
   const message =
     first > last
@@ -105,18 +139,22 @@ function noHeight(first: bigint, last: bigint): CodedError {
 }
 
 /**
- * Replaces the chain with the state of a snapshot, in one transaction.
- * @throws as restoreSnapshot
+ * Replaces the chain with the state of a snapshot, in one transaction, and records the validator set changes that lead to it.
+ * @throws as restoreSnapshot and fillGap
  */
 export async function restoreFrom(
   database: Database,
-  snapshot: SnapshotSource,
+  snapshot: SnapshotDirectory,
   { genesis, relays }: { genesis: Genesis; relays: RelayRules | null },
 ): Promise<void> {
   const options = { windowBlocks: genesis.txWindowBlocks, rules: validatorRules(genesis), relays };
   await database.transaction(
     Number.POSITIVE_INFINITY,
-    async (tx) => (await restoreSnapshot(tx, snapshot, options)).tip.tries.release(),
+    async (tx) => {
+      (await restoreSnapshot(tx, snapshot, options)).tip.tries.release();
+      let gap = await findGap(tx());
+      for await (const changes of snapshot.changes()) gap &&= await fillGap(tx, genesis, gap, changes);
+    },
     LONG_ATTEMPT_MS,
   );
 }

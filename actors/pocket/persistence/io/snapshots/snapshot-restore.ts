@@ -1,5 +1,6 @@
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import { blockHash } from '../../../chain/blocks/block.ts';
+import { blockHash, encodeHeader } from '../../../chain/blocks/block.ts';
+import { changesValidators } from '../../../chain/blocks/validator-changes.ts';
 import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
@@ -7,17 +8,18 @@ import { packBalances } from '../../../chain/state/balance-list.ts';
 import type { SnapshotManifest } from '../../../chain/state/snapshot.ts';
 import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
 import { SnapshotReader } from '../../core/snapshot-rows.ts';
-import type { ValidatorRules } from '../../core/validators.ts';
+import type { ValidatorRules, Validators } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
 import { writeBaseCheckpoint } from '../history/checkpoints.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
 import { loadState } from '../load-state.ts';
 import { lockSchema } from '../schema-lock.ts';
 import { STATE_TABLES } from '../state-tables.ts';
+import { insertChanges } from '../validator-changes/write.ts';
 import { writeRows, writeSnapshotBase } from '../write-block.ts';
 import type { SnapshotSource } from './snapshot-files.ts';
 
-/** The tables of blocks and state. Genesis (block 0 and its file) and the journal are kept. */
+/** The tables of blocks and state. Genesis (block 0 and its file), the validator set changes and the journal are kept. */
 const EMPTIED = [
   ...STATE_TABLES.map(({ name }) => name),
   ...HISTORY_TABLES,
@@ -26,7 +28,17 @@ const EMPTIED = [
   'remembered',
   'remembered_page',
   'beginning',
+  'joining',
+  'incoming_validator_change',
 ];
+
+interface RestoreOptions {
+  readonly windowBlocks: number;
+  readonly rules: ValidatorRules;
+  readonly relays: RelayRules | null;
+  /** Runs before anything is deleted, with the height of the tip. It may refuse the restore. */
+  beforeReplace?(tip: bigint): Promise<void>;
+}
 
 /**
  * Replaces the chain in the database with a snapshot, in the caller's transaction, and rebuilds the state from the rows
@@ -36,36 +48,33 @@ const EMPTIED = [
 export async function restoreSnapshot(
   tx: Transaction,
   incoming: SnapshotSource,
-  options: { windowBlocks: number; rules: ValidatorRules; relays: RelayRules | null },
+  options: RestoreOptions,
 ): ReturnType<typeof loadState> {
   const { manifest } = incoming;
   await tx()`set local statement_timeout = 0`;
   // If this actor restarts, its migration waits on this lock until this transaction has ended.
   await lockSchema(tx);
-  if (!(await isThere(tx, manifest))) await replaceChain(tx, incoming, options.relays);
+  const [tip] = await tx()<{ height: bigint; hash: Uint8Array }[]>`
+    select height, hash from block order by height desc limit 1`;
+  // An earlier attempt may have succeeded, and only its reply was lost.
+  if (!equalBytes(tip!.hash, blockHash(manifest.header))) {
+    requireBelow(tip!.height, manifest.header.height);
+    await options.beforeReplace?.(tip!.height);
+    await replaceChain(tx, incoming, options.relays);
+  }
   try {
     const state = await loadState(tx, options.windowBlocks, options.rules);
-    if (equalBytes(state.tip.validators.hash, manifest.header.nextValSetHash)) return state;
-    state.tip.tries.release();
-    throw otherValidators(state.tip.validators.hash, manifest);
+    await adoptValidators(tx, manifest, state.tip.validators).catch((error: unknown) => {
+      state.tip.tries.release();
+      throw error;
+    });
+    return state;
   } catch (error) {
     if (!hasCode(error, 'STATE_CORRUPT')) throw error;
     const { height } = manifest.header;
     const message = `The snapshot does not match the state hash of block ${height}. Fetch it from another peer.`;
     throw new CodedError('STATE_HASH_MISMATCH', message, { ...(error as CodedError).data }, { cause: error });
   }
-}
-
-/**
- * True if an earlier attempt succeeded and only its reply was lost.
- * @throws SNAPSHOT_NOT_NEEDED
- */
-async function isThere(tx: Transaction, { header }: SnapshotManifest): Promise<boolean> {
-  const [tip] = await tx()<{ height: bigint; hash: Uint8Array }[]>`
-    select height, hash from block order by height desc limit 1`;
-  if (tip !== undefined && equalBytes(tip.hash, blockHash(header))) return true;
-  requireBelow(tip?.height ?? 0n, header.height);
-  return false;
 }
 
 /**
@@ -97,6 +106,18 @@ async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: R
   await writeBaseCheckpoint(tx, header.height, balances);
   await writeSnapshotBase(tx, { header, hash: blockHash(header), commitQc, voters: encodeValidatorSet(voters) });
   await tx()`delete from journal using remembered where journal.hash = remembered.hash`;
+}
+
+/** Checks the validators of the restored state, and records them if the snapshot's own block changes the set. */
+async function adoptValidators(
+  tx: Transaction,
+  manifest: SnapshotManifest,
+  { hash, active }: Validators,
+): Promise<void> {
+  const { header, commitQc } = manifest;
+  if (!equalBytes(hash, header.nextValSetHash)) throw otherValidators(hash, manifest);
+  if (!changesValidators(header)) return;
+  await insertChanges(tx, [{ header: encodeHeader(header), commitQc, validators: encodeValidatorSet(active) }]);
 }
 
 /** The state hash commits to the validators, so only another network's rules can give a different set. */

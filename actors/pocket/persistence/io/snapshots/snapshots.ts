@@ -7,23 +7,28 @@ import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { decodeSnapshotManifest } from '../../../chain/state/snapshot.ts';
+import type { HistoryPolicy } from '../../../chain/state/snapshot-policy.ts';
 import { type ValidatorRules, validatorRules } from '../../core/validators.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
+import type { StoredHeader } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
 import type { loadState } from '../load-state.ts';
 import { readExtent, readHashAt } from '../read-chain.ts';
+import { adoptStagedChanges, stageChanges } from '../validator-changes/write.ts';
+import { type HistorySettings, markJoining, readHistoryPolicy, requireReplaceable } from './history-policy.ts';
 import { IncomingSnapshot } from './snapshot-incoming.ts';
 import { requireBelow, restoreSnapshot } from './snapshot-restore.ts';
 import { SnapshotScheduler } from './snapshot-scheduler.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 
 /** A downloaded snapshot that fails with one of these errors is discarded. */
-const CONDEMNED = ['SNAPSHOT_INVALID', 'STATE_HASH_MISMATCH', 'SNAPSHOT_NOT_NEEDED'];
+const CONDEMNED = ['SNAPSHOT_INVALID', 'STATE_HASH_MISMATCH', 'SNAPSHOT_NOT_NEEDED', 'SNAPSHOT_FORBIDDEN'];
 
 export interface SnapshotsOptions {
   /** `<home>/snapshots`. */
   readonly directory: string;
   readonly interval: number;
+  readonly settings: HistorySettings;
   readonly genesis: Genesis;
   readonly relays: RelayRules | null;
   readonly database: Database;
@@ -43,6 +48,8 @@ export class Snapshots {
   /** Serializes operations on the incoming snapshot. */
   #turn: Promise<unknown> = Promise.resolve();
   #listedFrom = 0n;
+  /** Set to the first stored block while there is no snapshot at or above it. */
+  #lacksSnapshotFrom: bigint | null = null;
 
   constructor(options: SnapshotsOptions) {
     const { directory, genesis } = options;
@@ -63,11 +70,21 @@ export class Snapshots {
       log.warn({ height, tip }, 'removing a snapshot that is damaged or does not belong to the stored chain');
       await this.#store.remove(height);
     }
-    const { stateFrom, blocksFrom, isPruned } = await database.run(deadlineMs, readExtent);
+    const { stateFrom, blocksFrom } = await database.run(deadlineMs, readExtent);
     this.#maker.catchUp(tip, stateFrom);
-    // A rollback may have removed the snapshot that new nodes need to join a pruned network.
-    const isJoinable = !isPruned || this.#store.heights.some((height) => height >= blocksFrom);
-    if (!isJoinable && tip > blocksFrom) this.#maker.request(tip - 1n);
+    if (blocksFrom > 0n && !this.#store.heights.some((height) => height >= blocksFrom))
+      this.#lacksSnapshotFrom = blocksFrom;
+    this.#makeJoinable(tip);
+  }
+
+  /**
+   * Without the first blocks, this node admits new ones only through a snapshot. A restore from a file or a rollback may leave it
+   * none, and releases up to 0.5.0 do not use the one that it restored, which lies below its first block.
+   */
+  #makeJoinable(tip: bigint): void {
+    if (this.#lacksSnapshotFrom === null || tip <= this.#lacksSnapshotFrom) return;
+    this.#lacksSnapshotFrom = null;
+    this.#maker.request(tip - 1n);
   }
 
   /** Blocks matter more than snapshots, so the node keeps running if this directory is unusable. */
@@ -87,6 +104,7 @@ export class Snapshots {
 
   committed(tip: bigint): void {
     this.#maker.committed(tip);
+    this.#makeJoinable(tip);
   }
 
   /** @param blocksFrom the first stored block. When it has moved, pruning may have replaced the snapshots. */
@@ -107,15 +125,28 @@ export class Snapshots {
     return this.#store.chunk(height, index);
   }
 
+  policy(deadlineMs: number): Promise<HistoryPolicy> {
+    const { database, settings } = this.#options;
+    return database.run(deadlineMs, (sql) => readHistoryPolicy(sql, settings));
+  }
+
+  putChanges(after: bigint, changes: readonly StoredHeader[], deadlineMs: number): Promise<void> {
+    return this.#inTurn(() => this.#options.database.transaction(deadlineMs, (tx) => stageChanges(tx, after, changes)));
+  }
+
   /**
    * @returns the indexes of the chunks to fetch
    * @throws SNAPSHOT_*, and the decoding errors of the manifest's parts
    */
-  begin(manifest: Uint8Array, tip: bigint): Promise<number[]> {
+  begin(manifest: Uint8Array, tip: bigint, deadlineMs: number): Promise<number[]> {
     const { header } = decodeSnapshotManifest(manifest);
     this.#requireNetwork(header.networkId);
     requireBelow(tip, header.height);
-    return this.#inTurn(() => this.#incoming.begin(manifest));
+    return this.#inTurn(async () => {
+      requireReplaceable(await this.policy(deadlineMs), tip, header.height);
+      if (tip === 0n) await this.#options.database.run(deadlineMs, (sql) => markJoining(sql, header.height));
+      return this.#incoming.begin(manifest);
+    });
   }
 
   /** @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_CHUNK_MISMATCH */
@@ -125,23 +156,32 @@ export class Snapshots {
 
   /**
    * Replaces the chain with the incoming snapshot, atomically in one database transaction.
-   * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE, SNAPSHOT_INVALID, SNAPSHOT_NOT_NEEDED, STATE_HASH_MISMATCH
+   * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE, SNAPSHOT_INVALID, SNAPSHOT_NOT_NEEDED, SNAPSHOT_FORBIDDEN, STATE_HASH_MISMATCH
    */
   restore(deadlineMs: number): ReturnType<typeof loadState> {
     return this.#inTurn(async () => {
-      const { database, genesis, relays, clock, log, metrics } = this.#options;
+      const { database, genesis, relays, settings, clock, log, metrics } = this.#options;
       this.#incoming.requireComplete();
       const beganMs = clock.monotonicMs();
       const options = { windowBlocks: genesis.txWindowBlocks, rules: this.#rules, relays };
       try {
-        const work = (tx: Transaction) => restoreSnapshot(tx, this.#incoming, options);
+        const { height } = this.#incoming.manifest.header;
+        const work = (tx: Transaction) =>
+          restoreSnapshot(tx, this.#incoming, {
+            ...options,
+            async beforeReplace(tip) {
+              requireReplaceable(await readHistoryPolicy(tx(), settings), tip, height);
+              await adoptStagedChanges(tx, tip, height);
+            },
+          });
         const state = await database.transaction(deadlineMs, work, LONG_ATTEMPT_MS);
         await this.#adopt();
+        this.#lacksSnapshotFrom = height + 1n;
         const tookMs = clock.monotonicMs() - beganMs;
         metrics.restoreSeconds.set(tookMs / 1_000);
         log.info(
-          { height: state.tip.header.height, took_ms: tookMs },
-          'snapshot restored: the chain begins at its height',
+          { height, took_ms: tookMs },
+          'snapshot restored: the chain begins at its height, and this node has no earlier history',
         );
         return state;
       } catch (error) {

@@ -1,0 +1,24 @@
+import type { Envelope } from '../../../../runtime/actor/actor.ts';
+import { readValidatorSetChanges } from '../io/read-chain.ts';
+import { fillGap, findGap } from '../io/validator-changes/gaps.ts';
+import type { Reply, Request, Store } from '../store.ts';
+
+export function getValidatorSetChanges(
+  { database }: Store,
+  { from }: Request<'changes'>,
+  { deadlineMs }: Envelope,
+): Promise<Reply<'changes'>> {
+  return database.run(deadlineMs, (sql) => readValidatorSetChanges(sql, from));
+}
+
+export async function getChangeGap({ database }: Store, { deadlineMs }: Envelope): Promise<Reply<'changeGap'>> {
+  return { gap: await database.run(deadlineMs, findGap) };
+}
+
+export async function fillChangeGap(
+  { database, context }: Store,
+  { gap, changes }: Request<'fillChangeGap'>,
+  { deadlineMs }: Envelope,
+): Promise<Reply<'fillChangeGap'>> {
+  return { gap: await database.transaction(deadlineMs, (tx) => fillGap(tx, context.config.genesis, gap, changes)) };
+}

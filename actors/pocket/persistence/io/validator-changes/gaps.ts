@@ -1,0 +1,75 @@
+import { decodeHeader, type Header } from '../../../chain/blocks/block.ts';
+import { trustHeader, verifyHeader } from '../../../chain/blocks/light-client.ts';
+import { changesValidators, decodeNextValidators } from '../../../chain/blocks/validator-changes.ts';
+import { decodeValidatorSet, type ValidatorSet } from '../../../chain/consensus/validators.ts';
+import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { type Genesis, genesisValidators } from '../../../chain/genesis/genesis.ts';
+import type { ChangeGap, StoredHeader } from '../../protocol.ts';
+import type { Transaction } from '../database.ts';
+import type { Sql } from '../pool.ts';
+import { insertChanges } from './write.ts';
+
+/** Headers per query while searching for a gap. */
+const BATCH = 256;
+
+/**
+ * The first gap in the recorded changes, or null. There can be one only below the first stored block: a snapshot file, and snapshot
+ * sync up to release 0.5.0, may skip changes.
+ * @param linkedTo 0, or the height of a change up to which there is no gap
+ */
+export async function findGap(sql: Sql, linkedTo = 0n): Promise<ChangeGap | null> {
+  const [base] = await sql<{ header: Uint8Array }[]>`select header from beginning join block using (height)`;
+  if (base === undefined) return null;
+  const first = decodeHeader(base.header);
+  let last = await readLink(sql, linkedTo);
+  for (;;) {
+    const rows = await sql<{ header: Uint8Array }[]>`
+      select header from validator_change where height > ${last.height} and height < ${first.height}
+      order by height limit ${BATCH}`;
+    for (const header of rows.length > 0 ? rows.map((row) => decodeHeader(row.header)) : [first]) {
+      if (!equalBytes(header.valSetHash, last.nextValSetHash)) return { after: last.height, before: header.height };
+      last = header;
+    }
+    if (rows.length === 0) return null;
+  }
+}
+
+/**
+ * Verifies changes from an untrusted source, and stores those that continue the record into the gap.
+ * @returns the first gap that is left
+ * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_* if a change is provably false
+ */
+export async function fillGap(
+  tx: Transaction,
+  genesis: Genesis,
+  gap: ChangeGap,
+  changes: readonly StoredHeader[],
+): Promise<ChangeGap | null> {
+  let trusted = trustHeader(await readLink(tx(), gap.after));
+  let validators = await readSetAfter(tx(), genesis, gap.after);
+  for (const change of changes) {
+    const header = decodeHeader(change.header);
+    if (header.height <= trusted.header.height) continue;
+    // An honest source may have a gap of its own.
+    const isNext = changesValidators(header) && equalBytes(header.valSetHash, trusted.header.nextValSetHash);
+    if (!isNext || header.height >= gap.before) break;
+    trusted = verifyHeader(trusted, header, change.commitQc, validators);
+    validators = decodeNextValidators(header, change.validators);
+    await insertChanges(tx, [change]);
+  }
+  return findGap(tx(), trusted.header.height);
+}
+
+/** The header of genesis, or of the recorded change at this height. */
+async function readLink(sql: Sql, height: bigint): Promise<Header> {
+  const table = height === 0n ? 'block' : 'validator_change';
+  const [row] = await sql<{ header: Uint8Array }[]>`select header from ${sql(table)} where height = ${height}`;
+  return decodeHeader(row!.header);
+}
+
+async function readSetAfter(sql: Sql, genesis: Genesis, height: bigint): Promise<ValidatorSet> {
+  const [row] = await sql<
+    { validators: Uint8Array }[]
+  >`select validators from validator_change where height = ${height}`;
+  return row === undefined ? genesisValidators(genesis) : decodeValidatorSet(row.validators);
+}

@@ -1,0 +1,23 @@
+import { decodeHeader } from '../../../chain/blocks/block.ts';
+import type { StoredHeader } from '../../protocol.ts';
+import type { Sql } from '../pool.ts';
+
+/** The most changes in one page, and the size at which a page ends early. */
+const PAGE = { count: 64, bytes: 4_000_000 };
+
+/** One page of the headers that changed the validator set, from a height on, each with the new set. */
+export async function readChanges(sql: Sql, from: bigint, count = PAGE.count): Promise<StoredHeader[]> {
+  const rows = await sql<StoredHeader[]>`
+    select header, commit_qc as "commitQc", validators from (
+      select *, row_number() over (order by height) as position,
+        sum(length(header) + length(commit_qc) + length(validators)) over (order by height) as total
+      from (select * from validator_change where height >= ${from} order by height limit ${Math.min(count, PAGE.count)}) c) c
+    where total <= ${PAGE.bytes} or position = 1
+    order by height`;
+  return [...rows];
+}
+
+/** @param page not empty */
+export function heightAfter(page: readonly StoredHeader[]): bigint {
+  return decodeHeader(page.at(-1)!.header).height + 1n;
+}
