@@ -6,8 +6,9 @@ export const RPC_ERRORS = {
   BAD_HTTP: 'The request is not valid HTTP, or its headers are too large (400, 431).',
   REQUEST_TIMEOUT: 'The request was not received in time (408).',
   ROUTE_NOT_FOUND: 'No such path or method (404). See /v1/openapi.json.',
-  BLOCK_NOT_FOUND: 'No block is committed at this height yet, or this node started from a later snapshot (404).',
-  HEIGHT_PRUNED: 'This node has pruned the height (410). The message names the first height that it has.',
+  BLOCK_NOT_FOUND: 'No block is committed at this height yet, or no stored block has this hash (404).',
+  HEIGHT_PRUNED:
+    'This node has pruned the height, or started from a later snapshot (410). The message names the first height that it has.',
   PROOF_PRUNED:
     'The state at this height is no longer kept for proofs (410). The message names the oldest available height.',
   IBC_STATE_EMPTY: 'The chain has no IBC state at this height, so there is nothing to prove (404).',

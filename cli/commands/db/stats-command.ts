@@ -38,6 +38,7 @@ Examples:
 
 function formatStats(stats: DatabaseStats): string[] {
   const { retention, pruned, blocks_from, height, blocks, transactions } = stats;
+  const archive = pruned ? `archive from block ${blocks_from} on, not of the whole chain` : 'archive';
   const size = (bytes: number | null): string => (bytes === null ? '-' : formatBytes(bytes));
   const sizes = [
     ...Object.entries(stats.sizes),
@@ -47,8 +48,8 @@ function formatStats(stats: DatabaseStats): string[] {
     ['free on disk', stats.disk_free_bytes],
   ] as const;
   return [
-    `retention  ${retention === 'archive' ? retention : `${retention} blocks`}`,
-    `heights    ${blocks_from} to ${height}${pruned ? '; earlier ones are pruned' : ''}`,
+    `retention  ${retention === 'archive' ? archive : `${retention} blocks`}`,
+    `heights    ${blocks_from} to ${height}${pruned ? '; earlier ones are pruned or were never fetched' : ''}`,
     `stored     ${blocks} blocks, ${transactions} transactions`,
     `average    ${size(stats.bytes_per_block)} per block, ${size(stats.bytes_per_transaction)} per transaction`,
     '',

@@ -125,7 +125,7 @@ async function list({ path, columns, rows }: History, address: string, flags: Fl
       cursor = page.next_cursor;
       if (cursor === undefined && page.pruned_below !== undefined) {
         note(
-          `This node has pruned the blocks below height ${page.pruned_below}. Use an archive node for earlier items.`,
+          `This node does not have the blocks below height ${page.pruned_below}. Use an archive node for earlier items.`,
         );
       }
     } while (flags.all && cursor !== undefined);

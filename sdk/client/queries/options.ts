@@ -12,6 +12,6 @@ export interface ClaimsOptions extends QueryOptions {
 }
 
 export interface HistoryOptions extends RequestOptions {
-  /** Ends without an error where the history of a pruned node ends. */
+  /** Ends without an error where the node's history ends, if it was pruned or started from a snapshot. */
   readonly allowPruned?: boolean | undefined;
 }

@@ -80,6 +80,6 @@ function checkComplete(
   if (isFirstPage && total_pages > 1)
     throw new CodedError('NODE_ANSWER', `${url} returns no cursor for the rest. Use a node of version 0.5 or later`);
   if (pruned_below === undefined || allowPruned) return;
-  const message = `${url} has pruned the history below height ${pruned_below}. Use an archive node, or set allowPruned.`;
+  const message = `${url} does not have the history below height ${pruned_below}. Use an archive node, or set allowPruned.`;
   throw new CodedError('HEIGHT_PRUNED', message, { prunedBelow: BigInt(pruned_below) });
 }

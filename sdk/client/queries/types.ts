@@ -161,6 +161,7 @@ export interface Governance {
 
 /** The heights that a node has. */
 export interface Retention {
+  /** True if it lacks the first blocks, because it deleted them or started from a snapshot. */
   readonly pruned: boolean;
   readonly stateFrom: bigint;
   readonly blocksFrom: bigint;

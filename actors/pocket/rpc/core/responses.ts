@@ -130,15 +130,21 @@ export const heightResponse = z.strictObject({ height: integer('Latest committed
 
 export const retentionResponse = z
   .strictObject({
-    pruned: z.boolean().describe('True if this node has deleted history.'),
+    pruned: z
+      .boolean()
+      .describe('True if this node lacks the first blocks, because it deleted them or never fetched them.'),
+    from_snapshot: z
+      .boolean()
+      .optional()
+      .describe('Present and true if its history begins at a snapshot that it restored.'),
     state_from: integer('Lowest height whose state can be queried. 0: all.'),
     blocks_from: integer('Lowest height whose block and transactions can be queried. 0: all.'),
     latest: integer('Latest committed height.'),
   })
   .describe('The heights that this node has. Extension of V1.');
 
-/** Present only on a pruned node. */
-const prunedBelow = integer('Blocks below this height are pruned, so the list is incomplete.').optional();
+/** Present only on a node that lacks the first blocks. */
+const prunedBelow = integer('This node lacks the blocks below this height, so the list is incomplete.').optional();
 
 export const submitResponse = z
   .strictObject({

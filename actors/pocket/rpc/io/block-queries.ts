@@ -16,9 +16,7 @@ interface CommittedBlock extends Omit<BlockEvent, 'event'> {
   readonly header: Header;
 }
 
-interface CommittedRow extends Omit<BlockEvent, 'event' | 'round' | 'signers' | 'transactions' | 'size_bytes'> {
-  transactions: number | null;
-  size_bytes: number | null;
+interface CommittedRow extends Omit<BlockEvent, 'event' | 'round' | 'signers'> {
   header: Uint8Array;
   commit_qc: Uint8Array | null;
 }
@@ -50,14 +48,11 @@ export function blockQueries(database: Database, { resolveBlock, prunedBelow }: 
         from v_blocks where height = ${height} and require_block(${height})`,
       );
       if (row === undefined) throw unknownHeight(height);
-      const { header, commit_qc, transactions, size_bytes, ...block } = row;
+      const { header, commit_qc, ...block } = row;
       const qc = commit_qc === null ? null : decodeQc(commit_qc);
       return {
         ...block,
         header: decodeHeader(header),
-        // A block restored from a snapshot has only its header.
-        transactions: transactions ?? 0,
-        size_bytes: size_bytes ?? 0,
         round: qc?.round ?? 0,
         signers: qc?.signatures.length ?? 0,
       };

@@ -5,8 +5,10 @@ import type { Database } from './database.ts';
 
 /** The lowest heights for which the database has the state and the full block, and the latest height. */
 interface Extent {
-  /** False also after a snapshot restore. */
+  /** True if the first blocks are missing, for whatever reason. */
   readonly pruned: boolean;
+  /** True if they were never fetched. */
+  readonly from_snapshot: boolean;
   readonly state_from: bigint;
   readonly blocks_from: bigint;
   readonly latest: bigint;
@@ -29,16 +31,16 @@ export function heightQueries(database: Database) {
   const extent = async (): Promise<Extent> => {
     const [row] = await database.query('extent', (sql) => sql<Extent[]>`select * from v_retention`);
     if (row !== undefined) return { ...row, latest: present(row.latest) };
-    return { pruned: false, state_from: 0n, blocks_from: 0n, latest: present(null) };
+    return { pruned: false, from_snapshot: false, state_from: 0n, blocks_from: 0n, latest: present(null) };
   };
 
   const resolveFrom =
     (lowest: 'state_from' | 'blocks_from') =>
     async (height: bigint): Promise<bigint> => {
-      const { latest, pruned, [lowest]: earliest } = await extent();
+      const { latest, [lowest]: earliest } = await extent();
       if (height > latest) throw unknownHeight(height, latest);
       const at = height === 0n ? latest : height;
-      if (at < earliest) throw pruned ? prunedHeight(at, earliest) : beforeBeginning(at, earliest);
+      if (at < earliest) throw prunedHeight(at, earliest);
       return at;
     };
   /** Resolves the height of a state query. 0 means the tip. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
@@ -96,18 +98,10 @@ export function unknownHeight(height: bigint, latest?: bigint): CodedError {
 export function prunedHint({ pruned_below }: { pruned_below?: bigint }): string {
   return pruned_below === undefined
     ? ''
-    : ` from height ${pruned_below} on. Earlier blocks are pruned: use an archive node`;
+    : ` from height ${pruned_below} on. This node lacks the earlier blocks: use an archive node`;
 }
 
 function prunedHeight(height: bigint, earliest: bigint): CodedError {
   const message = `height ${height} is pruned: this node has data from height ${earliest} on. Use an archive node`;
   return new CodedError('HEIGHT_PRUNED', message, { height, earliest });
-}
-
-function beforeBeginning(height: bigint, earliest: bigint): CodedError {
-  const hint = `it started from a snapshot and has data from height ${earliest} on. Use a node with a longer history`;
-  return new CodedError('BLOCK_NOT_FOUND', `this node has no block or state at height ${height}: ${hint}`, {
-    height,
-    earliest,
-  });
 }

@@ -62,7 +62,10 @@ function chainRoutes(app: FastifyInstance, queries: Queries, recent: RecentBlock
   app.get(
     '/v1/query/retention',
     about('Get the range of heights that this node has. Extension of V1.', retentionResponse),
-    () => queries.extent(),
+    async () => {
+      const { from_snapshot, ...extent } = await queries.extent();
+      return { ...extent, ...(from_snapshot && { from_snapshot }) };
+    },
   );
   app.get<{ Querystring: z.infer<typeof hashesQuery> }>(
     HASHES_ROUTE,
