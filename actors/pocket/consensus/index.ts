@@ -26,6 +26,7 @@ export default defineActor<typeof consensusProtocol, ConsensusStart>({
         ...listen(p2pProtocol, {
           consensusMessage: ({ from, message }) => shell.onMessage(from, message),
           connected: ({ validators, addresses }) => shell.onPeersChanged(validators, addresses),
+          announcement: ({ from, announcement }) => shell.input({ kind: 'announcement', from, announcement }),
           wanted: ({ addresses }) => shell.onForwardingRequested(addresses),
         }),
       },

@@ -82,7 +82,7 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
     ),
     syncRequests: counter(
       'sync_requests',
-      'Block range requests, by peer address (other after the first 100 peers) and outcome: ok, empty, unreachable, stalled or lie',
+      'Block range requests, by peer address (other after the first 100 peers) and outcome: ok, empty, unreachable, stalled or lie. A block that came without a request counts as pushed',
       'peer',
       'outcome',
     ),

@@ -35,6 +35,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         consensusMessage: (from, message) => context.emit('consensusMessage', { from, message }),
         transactions: (transactions, peerId, isForwarded) =>
           context.emit('transactions', { transactions, peerId, isForwarded }),
+        announcement: (from, announcement) => context.emit('announcement', { from, announcement }),
         checkpointVote: (id, peerId, vote) => context.emit('checkpointVote', { id, peerId, vote }),
         transactionsWanted: () => utility.ready,
         connected: (validators, addresses) => context.emit('connected', { validators, addresses }),
@@ -56,6 +57,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         gossipCheckpointVote: ({ vote }) => network.checkpoints.publish(vote),
         checkpointVerdict: ({ id, verdict }) => network.checkpoints.settle(id, verdict),
         invalidCheckpointVote: ({ peerId }) => network.invalidCheckpointVote(peerId),
+        followBlocks: ({ isOn, source }) => network.followBlocks(isOn, source),
         accuse: ({ address, reason }) => network.accuse(address, reason),
       },
       ask: {
@@ -70,7 +72,10 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         }),
       },
       on: listen(persistenceProtocol, {
-        committed: ({ height, validators }) => network.committed(height, validators),
+        committed: ({ height, blockHash, validators }) => {
+          network.committed(height, validators);
+          network.announce(height, blockHash);
+        },
       }),
       parallel: { sync: MAX_REQUESTS },
       ready: () => network.start(),

@@ -1,4 +1,5 @@
 import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
+import type { Announcement } from '../chain/blocks/announcement.ts';
 import type { ByteList } from '../chain/encoding/byte-list.ts';
 import type { PeerChange, PeerChangeResult, PeerList } from './core/peer-control.ts';
 
@@ -106,6 +107,11 @@ export const p2pProtocol = defineProtocol('p2p', {
     checkpointVerdict: message<{ id: number; verdict: Verdict }>('bulk', ['id', 'verdict']),
     /** Penalizes a peer that sent a checkpoint vote which no honest node would send. */
     invalidCheckpointVote: message<{ peerId: string }>('bulk', ['peerId']),
+    /**
+     * Subscribes to the block announcements of all peers, or unsubscribes. The peer with the address `source` also pushes its
+     * blocks. A new incarnation of this actor is not subscribed.
+     */
+    followBlocks: message<{ isOn: boolean; source: Uint8Array | null }>('control', ['isOn', 'source']),
     /** Penalizes the peer with this address for serving provably false data. Repeating it leads to a ban. */
     accuse: message<{ address: Uint8Array; reason: string }>('sync', ['address', 'reason']),
   },
@@ -169,6 +175,8 @@ export const p2pProtocol = defineProtocol('p2p', {
       'peerId',
       'isForwarded',
     ]),
+    /** An unverified announcement of the peer with this address. If it is lost, the block is fetched after a poll. */
+    announcement: message<{ from: Uint8Array; announcement: Announcement }>('sync', ['from', 'announcement']),
     /** An undecoded checkpoint vote. It is forwarded if `checkpointVerdict` accepts it within ten seconds. */
     checkpointVote: message<{ id: number; peerId: string; vote: Uint8Array }>('bulk', ['id', 'peerId', 'vote']),
     /**
@@ -179,6 +187,10 @@ export const p2pProtocol = defineProtocol('p2p', {
     /** The validators whose messages must be forwarded because some peer is not connected to them. */
     wanted: message<{ addresses: Uint8Array[] }>('control', ['addresses']),
   },
-  records: [['peerId', 'address', 'multiaddr', 'connected', 'direction', 'addresses']],
+  records: [
+    ['height', 'blockHash', 'pushBytes', 'block'],
+    ['block', 'commitQc'],
+    ['peerId', 'address', 'multiaddr', 'connected', 'direction', 'addresses'],
+  ],
 });
 export type P2pProtocol = typeof p2pProtocol;

@@ -199,6 +199,7 @@ export class HostedValidator {
             remind: heard,
             gossip: () => undefined,
             relay: () => undefined,
+            followBlocks: () => undefined,
             worthless: () => undefined,
             accuse: () => undefined,
             followCheckpoints: () => undefined,

@@ -64,6 +64,7 @@ export class LyingPeer {
       {
         consensusMessage: () => undefined,
         transactions: () => undefined,
+        announcement: () => undefined,
         checkpointVote: () => undefined,
         transactionsWanted: () => true,
         connected: () => undefined,

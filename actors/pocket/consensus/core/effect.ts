@@ -107,7 +107,7 @@ export type CoreEvent =
   | { fact: 'phase'; from: SyncPhase; to: SyncPhase; height: bigint; target: bigint }
   /** Reported every few seconds while syncing. `eta_s` is null if unknown. */
   | { fact: 'progress'; height: bigint; target: bigint; rate_blocks_per_s: number; eta_s: number | null }
-  | { fact: 'fetched'; address: string; blocks: number; outcome: FetchOutcome }
+  | { fact: 'fetched'; address: string; blocks: number; outcome: FetchOutcome | 'pushed' }
   | { fact: 'snapshot'; stage: SnapshotStage; height: bigint; chunks: number; missing: number }
   /** Every peer that is ahead has pruned the block of `height`, and none offers a snapshot that can be used. */
   | { fact: 'pruned'; height: bigint; earliest: bigint }

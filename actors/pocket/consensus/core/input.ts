@@ -1,3 +1,4 @@
+import type { Announcement } from '../../chain/blocks/announcement.ts';
 import type { SyncedBlock, SyncedHeader, SyncMetadata } from '../../chain/blocks/sync.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 import type { ReceivedMessage } from './messages/forwarding-state.ts';
@@ -5,9 +6,10 @@ import type { ReceivedMessage } from './messages/forwarding-state.ts';
 /**
  * - `view`: the round has timed out.
  * - `propose`: the block interval has elapsed.
+ * - `push`: a block that a peer should have pushed is overdue.
  * - `tick`: nothing was sent for a while, so messages are resent and failed requests are retried.
  */
-export type TimerName = 'view' | 'propose' | 'tick';
+export type TimerName = 'view' | 'propose' | 'push' | 'tick';
 
 /**
  * An event for the core. A response carries the id of its request and is ignored if that was cancelled. The journal
@@ -26,6 +28,8 @@ export type Input =
   | { kind: 'peers'; addresses: readonly Uint8Array[] }
   /** The validators whose messages peers have asked this node to forward. */
   | { kind: 'wanted'; addresses: readonly Uint8Array[] }
+  /** A peer has announced a block to this full node. */
+  | { kind: 'announcement'; from: Uint8Array; announcement: Announcement }
   | { kind: 'trigger' }
   | { kind: 'setManual'; manual: boolean }
   | { kind: 'signed'; id: number; signature: Uint8Array }

@@ -24,6 +24,7 @@ import {
   setTimer,
   wallClockMs,
 } from './state.ts';
+import { onAnnouncement } from './sync/announcements.ts';
 import { onPeersConnected } from './sync/peers.ts';
 import { reportPruned } from './sync/pruned.ts';
 import { newSync } from './sync/state.ts';
@@ -159,6 +160,8 @@ function handle(s: State, input: Input) {
       return onRecovered(s);
     case 'peers':
       return onPeersConnected(s, input.addresses);
+    case 'announcement':
+      return onAnnouncement(s, input.from, input.announcement);
     case 'wanted':
       s.relay.wanted = new Set(input.addresses.map(toHex));
       return;

@@ -8,6 +8,7 @@ import type { Input } from '../core/input.ts';
 import { getSyncStatus } from '../core/sync/sync.ts';
 import { consensusMetrics } from '../metrics.ts';
 import type { ConsensusState } from '../protocol.ts';
+import { BlockSubscription } from './block-subscription.ts';
 import { ChangeBackfill } from './change-backfill.ts';
 import type { ConsensusContext } from './context.ts';
 import { Driver } from './driver.ts';
@@ -40,6 +41,7 @@ export class Shell {
   readonly #signerUpdates: SignerUpdates;
   readonly #backfill: ChangeBackfill;
   readonly #outbox: Outbox;
+  readonly #subscription: BlockSubscription;
   /** The last reported mempool size, kept for a core that starts later. */
   #mempoolSize: number | null = null;
   /** The validators whose messages peers have asked this node to forward. */
@@ -76,6 +78,7 @@ export class Shell {
     this.#driver = driver;
     this.#signerUpdates = signerUpdates;
     this.#outbox = outbox;
+    this.#subscription = new BlockSubscription(peers.p2p);
     this.#effects = new EffectRunner({
       context,
       peers,
@@ -123,6 +126,7 @@ export class Shell {
       this.#reachability.onDecided(state.decided.qc.signatures);
     }
     this.#effects.run(this.#driver.apply(input));
+    this.#subscription.update(state);
   }
 
   onMessage(from: Uint8Array, bytes: Uint8Array): void {
@@ -146,6 +150,7 @@ export class Shell {
   /** Another actor has restarted. */
   onRebound(): void {
     this.#outbox.reset();
+    this.#subscription.reset();
     this.input({ kind: 'rebound' });
   }
 

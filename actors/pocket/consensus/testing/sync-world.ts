@@ -91,6 +91,8 @@ export interface WorldOptions {
   readonly upgradeAt?: bigint;
   readonly haltHeight?: number;
   readonly history?: Partial<HistoryPolicy>;
+  /** The node's link. A request then takes two round trips more, and ranges of blocks queue for the bandwidth. */
+  readonly link?: { readonly rttMs: number; readonly megabits: number };
 }
 
 interface Incoming {
@@ -147,6 +149,7 @@ export class SyncWorld {
   /** The heights of the validator set changes that were handed to persistence. */
   storedChanges: bigint[] = [];
   #drips = 0;
+  #linkBusyUntilMs = 0;
   readonly #options: WorldOptions;
   readonly #peers: ScriptedPeer[] = [];
   readonly #tasks: Task[] = [];
@@ -390,7 +393,15 @@ export class SyncWorld {
     const drips = dripping[peer.behaviour] === ask.kind;
     const delayMs = drips ? timeoutMs - 1 : LATENCY_MS + sizeOf(answer) / speed;
     if (delayMs > timeoutMs) fail(timeoutMs, 'DEADLINE_EXCEEDED');
-    else this.after(delayMs, () => this.input(answer));
+    else this.after(delayMs + this.#linkDelayMs(answer), () => this.input(answer));
+  }
+
+  #linkDelayMs(answer: Input): number {
+    const { link } = this.#options;
+    if (!link || answer.kind !== 'blocks') return 2 * (link?.rttMs ?? 0);
+    const startMs = Math.max(this.nowMs + 2 * link.rttMs, this.#linkBusyUntilMs);
+    this.#linkBusyUntilMs = startMs + sizeOf(answer) / (125 * link.megabits);
+    return this.#linkBusyUntilMs - this.nowMs;
   }
 
   #answer(id: number, ask: PeerRequest, behaviour: Behaviour): Input | null {

@@ -4,7 +4,7 @@ export const FRAME_HELLO = 1;
 export const FRAME_VERDICT = 2;
 /** A list of consensus messages. */
 export const FRAME_MESSAGES = 3;
-/** The single frame in each direction of a sync stream. */
+/** The single frame in each direction of a sync stream. It also carries a block that is pushed to a follower. */
 export const FRAME_SYNC = 4;
 /** Addresses of the validators whose messages the sender wants forwarded. Each list replaces the previous one. */
 export const FRAME_FORWARD_REQUEST = 5;
@@ -28,3 +28,5 @@ export const FRAME_SENTRY_HELLO = 13;
 export const FRAME_OFFER = 14;
 /** Requests an offered message. */
 export const FRAME_PULL = 15;
+/** Announces a committed block to a follower, on a stream of its own. */
+export const FRAME_TIP = 32;

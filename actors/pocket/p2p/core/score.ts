@@ -47,7 +47,7 @@ const OFFENCES = {
   peers_malformed: 25,
   sync_malformed: TWICE,
   sync_before_handshake: 10,
-  /** A sync stream without a request, or with an unread response. It blocks a slot. */
+  /** A sync stream without a request, or an unread response or announcement. */
   sync_idle: 10,
   /** Sync requests above the rate limit. The peer gets a busy response. */
   sync_rate: 0,
@@ -55,6 +55,8 @@ const OFFENCES = {
   sync_answer: 25,
   /** A block, certificate, header or snapshot that is provably false. */
   sync_lie: TWICE,
+  /** Block announcements above the rate limit. The subscription is closed and opened again. */
+  announce_rate: 25,
 } as const;
 export type Violation = keyof typeof OFFENCES;
 

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { decodeSyncRequest, decodeSyncResponse, type SyncResponse } from '../../chain/blocks/sync.ts';
+import { decodeSyncRequest, decodeSyncResponse, type SyncedBlock, type SyncResponse } from '../../chain/blocks/sync.ts';
 import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 
 /** First byte of a reply. */
@@ -39,6 +39,13 @@ export function decodeSyncReply(request: Uint8Array, answer: Uint8Array): Uint8A
   const tooMany = 'count' in asked && entries(got) > asked.count;
   if (!fits || tooMany) throw new CodedError('PEER_PROTOCOL', "the peer's response does not match the request");
   return response;
+}
+
+/** Returns the block of a reply that was pushed without a request. @throws PEER_PROTOCOL */
+export function decodeBlockReply(reply: Uint8Array): SyncedBlock {
+  const response = reply[0] === ANSWER_OK ? decoded(reply.subarray(1)) : undefined;
+  if (response?.kind === 'blocks' && response.blocks.length === 1) return response.blocks[0]!;
+  throw new CodedError('PEER_PROTOCOL', 'the peer announced a block and sent something else');
 }
 
 function entries(response: SyncResponse): number {

@@ -8,11 +8,12 @@ export interface Gauges {
   gossipPeers(): number;
   validators(): number;
   queued(): number;
+  followers(): number;
   routeProblems(): number;
   carried(): number;
 }
 
-export type ProtocolName = 'consensus' | 'sentry' | 'gossip' | 'sync';
+export type ProtocolName = 'consensus' | 'sentry' | 'gossip' | 'sync' | 'announce';
 type Direction = 'in' | 'out';
 type Traffic = Record<'bytes' | 'messages', number>;
 
@@ -35,6 +36,7 @@ export class P2pMetrics {
     sentry: {},
     gossip: {},
     sync: {},
+    announce: {},
   };
 
   constructor(registry: Registry, gauges: Gauges) {
@@ -45,7 +47,7 @@ export class P2pMetrics {
     });
     this.#exportTraffic(registry, 'messages', {
       name: 'potoroo_p2p_messages_total',
-      help: 'Consensus messages, gossiped transactions, and sync requests exchanged with peers.',
+      help: 'Consensus messages, gossiped transactions, sync requests and block announcements exchanged with peers.',
     });
     this.dropped = new Counter({
       name: 'potoroo_p2p_dropped_total',
@@ -131,6 +133,12 @@ export class P2pMetrics {
     );
     gauge(registry, 'potoroo_p2p_validators_carried', 'Private validators whose sentry this node is.', gauges.carried);
     gauge(registry, 'potoroo_p2p_queued_messages', 'Consensus messages queued for slow peers.', gauges.queued);
+    gauge(
+      registry,
+      'potoroo_p2p_followers',
+      'Peers subscribed to the block announcements of this node.',
+      gauges.followers,
+    );
   }
 
   moved(protocol: ProtocolName, direction: Direction, bytes: number, messages: number): void {

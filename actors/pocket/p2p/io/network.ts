@@ -7,6 +7,7 @@ import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
+import type { Announcement } from '../../chain/blocks/announcement.ts';
 import { decodeSyncResponse, encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import type { Validator } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
@@ -43,8 +44,11 @@ import { type Host, startHost } from './libp2p-host.ts';
 import { P2pMetrics } from './metrics.ts';
 import { PeerAdmin } from './peer-admin.ts';
 import { SENTRY_PROTOCOL } from './sentries/sentry-link.ts';
+import { Announcer, BLOCKS_PROTOCOL, TIPS_PROTOCOL } from './sync/announcer.ts';
 import { SYNC_PROTOCOL, SyncClient } from './sync/client.ts';
+import { RecentBlocks } from './sync/recent-blocks.ts';
 import { SyncServer } from './sync/server.ts';
+import { Subscriptions } from './sync/subscriptions.ts';
 import { ViolationTracker } from './violations.ts';
 
 /** Time that a refused connection stays open, so that the reason reaches the peer. */
@@ -84,6 +88,7 @@ export interface NetworkEvents {
   consensusMessage(from: Uint8Array, message: Uint8Array): void;
   /** @param peerId the sender, if the listener must forward what it admits; null if they are already forwarded */
   transactions(transactions: ByteList, peerId: string, isForwarded: boolean): void;
+  announcement(from: Uint8Array, announcement: Announcement): void;
   checkpointVote(id: number, peerId: string, vote: Uint8Array): void;
   /** False while utility cannot accept transactions. */
   transactionsWanted(): boolean;
@@ -117,6 +122,9 @@ export class Network implements ConsensusSender {
   #gossipStarter!: GossipStarter;
   #syncClient!: SyncClient;
   #syncServer!: SyncServer;
+  #recent!: RecentBlocks;
+  #announcer!: Announcer;
+  #subscriptions!: Subscriptions;
 
   private constructor(options: NetworkOptions, events: NetworkEvents) {
     this.#options = options;
@@ -132,6 +140,7 @@ export class Network implements ConsensusSender {
     this.#metrics = new P2pMetrics(options.metrics, {
       peers: () => this.#sessions.size,
       connections: () => this.connections,
+      followers: () => this.#announcer.followers,
       gossipPeers: () => this.gossipPeers,
       validators: () => this.provenValidators,
       routeProblems: () => this.#router.listProblems().length,
@@ -187,6 +196,7 @@ export class Network implements ConsensusSender {
     this.#gossipStarter.stop();
     this.#gossip.stop();
     this.#checkpoints.stop();
+    this.#subscriptions.follow(false, null);
     this.#router.stop();
     this.#redialler.stop();
     await this.#discovery.stop();
@@ -251,6 +261,17 @@ export class Network implements ConsensusSender {
   /** Reports a committed block. @param validators the new validator set, or null if it is unchanged */
   committed(height: bigint, validators: readonly Validator[] | null): void {
     this.#validators.committed(height, validators);
+  }
+
+  /** Announces a committed block to the peers that follow this node. */
+  announce(height: bigint, blockHash: Uint8Array): void {
+    this.#recent.add(height, blockHash);
+    this.#announcer.onCommitted();
+  }
+
+  /** Subscribes to the announcements of all peers and to the blocks of `source`, or unsubscribes. */
+  followBlocks(isOn: boolean, source: Uint8Array | null): void {
+    this.#subscriptions.follow(isOn, source);
   }
 
   /** Penalizes the peer with this address for serving provably false data. */
@@ -406,6 +427,7 @@ export class Network implements ConsensusSender {
         connected: (validators, addresses) => {
           this.#redialler.onPeersChanged(validators, addresses.length);
           this.#events.connected(validators, addresses);
+          this.#subscriptions.onPeersChanged(addresses);
         },
         carrying: () => this.#redial(),
         wanted: (addresses) => this.#events.wanted(addresses),
@@ -486,7 +508,7 @@ export class Network implements ConsensusSender {
   }
 
   #makeSync(): void {
-    const { persistence, checkpointer, clock, log } = this.#options;
+    const { persistence, checkpointer, genesis, clock, random, log } = this.#options;
     const metrics = this.#metrics;
     const offence = (peerId: string, what: Violation, error?: unknown): void =>
       this.#offences.count(peerId, what, error);
@@ -495,14 +517,16 @@ export class Network implements ConsensusSender {
       metrics,
       offence: (peerId, error) => offence(peerId, 'sync_answer', error),
     });
-    this.#syncServer = new SyncServer({
-      persistence,
-      checkpointer,
-      clock,
-      log,
-      metrics,
-      maxPeers: MAX_REMEMBERED,
-      offence,
+    this.#recent = new RecentBlocks(persistence, log);
+    const parts = { recent: this.#recent, clock, metrics, maxPeers: MAX_REMEMBERED, offence };
+    this.#syncServer = new SyncServer({ ...parts, persistence, checkpointer, log });
+    this.#announcer = new Announcer(parts);
+    this.#subscriptions = new Subscriptions({
+      ...parts,
+      random,
+      maxBlockBytes: genesis.maxBlockBytes,
+      connectionOf: (address) => this.#sessions.ofAddress(address).find(({ isKnown }) => isKnown)?.current,
+      announced: (from, announcement) => this.#events.announcement(from, announcement),
     });
   }
 
@@ -517,6 +541,9 @@ export class Network implements ConsensusSender {
       maxInboundStreams: MAX_SYNC_STREAMS,
       maxOutboundStreams: MAX_SYNC_STREAMS,
     });
+    await host.handle([TIPS_PROTOCOL, BLOCKS_PROTOCOL], (stream, connection) =>
+      this.#onSubscription(stream, connection),
+    );
     this.#gossip.start();
     if (!this.#isHidden) {
       await host.handle(SENTRY_PROTOCOL, (stream, connection) => this.#onSentryStream(stream, connection), {
@@ -537,6 +564,11 @@ export class Network implements ConsensusSender {
   #onSentryStream(stream: Stream, connection: Connection): void {
     const session = this.#admitted(stream, connection);
     if (session !== undefined) this.#router.acceptSentryLink(stream, session);
+  }
+
+  #onSubscription(stream: Stream, connection: Connection): void {
+    const session = this.#admitted(stream, connection);
+    if (session !== undefined) this.#announcer.accept(stream, session.peerId);
   }
 
   #onPeersStream(stream: Stream, connection: Connection): void {

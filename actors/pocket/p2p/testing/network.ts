@@ -11,6 +11,7 @@ import { type Clock, systemClock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
+import type { Announcement } from '../../chain/blocks/announcement.ts';
 import { certificateSignBytes, encodeCertificate } from '../../chain/consensus/certificate.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
@@ -138,6 +139,7 @@ export interface TestNodeOptions {
   /** What its checkpointer serves to peers. */
   checkpointVotes?: Uint8Array[];
   onCheckpointVote?: (id: number, vote: Uint8Array) => void;
+  onAnnouncement?: (from: Uint8Array, announcement: Announcement) => void;
   clock?: Clock;
 }
 
@@ -184,6 +186,7 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
       consensusMessage: (from, message) => received.push({ from: toHex(from), message: Uint8Array.from(message) }),
       transactions: (list, peerId, isForwarded) =>
         batches.push({ transactions: toArrays(splitByteList(list)), peerId: isForwarded ? null : peerId }),
+      announcement: (from, announcement) => options.onAnnouncement?.(from, announcement),
       checkpointVote: (id, _peerId, vote) => options.onCheckpointVote?.(id, vote),
       transactionsWanted: options.wanted ?? (() => true),
       connected: (validators, addresses) => {

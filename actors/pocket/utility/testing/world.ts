@@ -323,6 +323,7 @@ export class World {
             send: () => undefined,
             remind: () => undefined,
             accuse: () => undefined,
+            followBlocks: () => undefined,
             followCheckpoints: () => undefined,
             gossipCheckpointVote: () => undefined,
             checkpointVerdict: () => undefined,

@@ -9,10 +9,15 @@ import { type PendingRequest, type SyncPeer, smoothed } from './state.ts';
 const MAX_REQUESTS_PER_PEER = 2;
 /** Concurrent requests in total. The p2p actor allows eight. */
 const MAX_REQUESTS = 6;
+/** The requests that block download leaves to a snapshot in progress: half, or one while it verifies headers in turn. */
+const SNAPSHOT_REQUESTS = MAX_REQUESTS / 2;
+const HEADER_REQUESTS = 1;
 /** Concurrent metadata requests. */
 const MAX_METADATA_REQUESTS = 4;
 /** The poll interval of a full node or a node that is behind, so that it learns of a block within a second. */
 const POLL_MS = 1_000;
+/** The poll interval for a peer that announces its blocks. A poll shows what it has pruned, and if it has fallen silent. */
+const POLL_ANNOUNCING_MS = 10_000;
 /** The poll interval of a voting validator, which learns of blocks through consensus. Each poll opens a stream. */
 const POLL_IN_ROUNDS_MS = 60_000;
 /** Hundreds of messages arrive per second, so the peer table is scanned at most this often. */
@@ -65,6 +70,9 @@ function newPeer(address: Uint8Array, hex: string): SyncPeer {
     letDowns: 0,
     restUntilMs: 0,
     delivered: false,
+    announced: [],
+    leads: 0,
+    misses: 0,
   };
 }
 
@@ -75,6 +83,9 @@ export function onPeersConnected(s: State, addresses: readonly Uint8Array[]) {
   sync.connected = addresses;
   sync.set = null;
   refreshPeers(s);
+  // A validator stays in the table when it disconnects.
+  const connected = new Set(addresses.map(toHex));
+  for (const peer of sync.peers.values()) if (!connected.has(peer.hex)) peer.announced = [];
   for (const address of addresses) {
     const peer = sync.peers.get(toHex(address));
     if (!peer || before.has(peer.hex) || peer.lies > 0) continue;
@@ -93,7 +104,6 @@ export function pollPeers(s: State) {
   const { peers, flights } = s.sync;
   if (s.nowMs < s.sync.pollAtMs) return;
   s.sync.pollAtMs = s.nowMs + POLL_PAUSE_MS;
-  const intervalMs = s.isValidator && !s.catchup && s.sync.heard && !isSilent(s) ? POLL_IN_ROUNDS_MS : POLL_MS;
   let free = MAX_METADATA_REQUESTS;
   const waiting = new Set<SyncPeer>();
   for (const { peer, ask } of flights.values()) {
@@ -103,13 +113,21 @@ export function pollPeers(s: State) {
   }
   if (free <= 0) return;
   const due = [...peers.values()].filter(
-    (peer) => isAvailable(s, peer) && !waiting.has(peer) && s.nowMs - peer.askedMs >= intervalMs,
+    (peer) => isAvailable(s, peer) && !waiting.has(peer) && s.nowMs - peer.askedMs >= pollIntervalOf(s, peer),
   );
   due.sort((a, b) => a.askedMs - b.askedMs || (a.hex < b.hex ? -1 : 1));
   for (const peer of limitPolls(s, due).slice(0, free)) {
     peer.askedMs = s.nowMs;
     send(s, peer, { kind: 'fetchMetadata', from: peer.address, timeoutMs: FIRST_TIMEOUT_MS });
   }
+}
+
+function pollIntervalOf(s: State, peer: SyncPeer): number {
+  if (s.catchup || !s.sync.heard || isSilent(s)) return POLL_MS;
+  if (s.isValidator) return POLL_IN_ROUNDS_MS;
+  // A peer that reports a block which it has not announced is polled like one that does not announce.
+  const isAnnouncing = peer.known && peer.announced.at(-1)?.height === peer.max;
+  return isAnnouncing && s.sync.phase === 'synced' ? POLL_ANNOUNCING_MS : POLL_MS;
 }
 
 /**
@@ -144,7 +162,9 @@ export function onMetadata(s: State, peer: SyncPeer, metadata: SyncMetadata) {
   s.sync.heard = true;
   peer.known = true;
   peer.min = metadata.minHeight;
-  peer.max = metadata.maxHeight;
+  // An announcement can overtake the response.
+  const announced = peer.announced.at(-1)?.height ?? 0n;
+  peer.max = announced > metadata.maxHeight ? announced : metadata.maxHeight;
   peer.snapshots = metadata.snapshots;
 }
 
@@ -166,6 +186,22 @@ export function choosePeer(s: State, isEligible: (peer: SyncPeer) => boolean): S
     bestCost = cost;
   }
   return best;
+}
+
+/**
+ * Picks a peer for the blocks from this height. A snapshot in progress keeps its share of the requests, and one request at
+ * each peer that offers it. Otherwise a block download that is limited by the link would take every slot as it comes free.
+ */
+export function choosePeerForBlocks(s: State, from: bigint): SyncPeer | null {
+  const { snapshot, flights } = s.sync;
+  if (!snapshot) return choosePeer(s, (peer) => serves(peer, from));
+  const ranges = [...flights.values()].filter(({ ask }) => ask.kind === 'fetchBlocks');
+  const reserved = snapshot.stage === 'headers' ? HEADER_REQUESTS : SNAPSHOT_REQUESTS;
+  if (ranges.length >= MAX_REQUESTS - reserved) return null;
+  const isReserved = (peer: SyncPeer) =>
+    peer.snapshots.includes(snapshot.height) &&
+    ranges.filter((range) => range.peer === peer).length >= MAX_REQUESTS_PER_PEER - 1;
+  return choosePeer(s, (peer) => serves(peer, from) && !isReserved(peer));
 }
 
 /** True if the peer has reported that it has the block of this height. */
@@ -228,6 +264,7 @@ export function penalizePeer(s: State, peer: SyncPeer, reason: string) {
   peer.known = false;
   peer.max = 0n;
   peer.snapshots = [];
+  peer.announced = [];
   peer.restUntilMs = s.nowMs + restMs;
   report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'lie' });
   report(s, { fact: 'badPeer', address: peer.hex, reason, rest_ms: restMs });

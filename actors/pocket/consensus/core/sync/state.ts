@@ -1,3 +1,4 @@
+import type { Announcement } from '../../../chain/blocks/announcement.ts';
 import type { Header } from '../../../chain/blocks/block.ts';
 import type { TrustedHeader } from '../../../chain/blocks/light-client.ts';
 import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
@@ -33,6 +34,21 @@ export interface SyncPeer {
   restUntilMs: number;
   /** True once it has served a block with a valid certificate. */
   delivered: boolean;
+  /** Its latest announcements with their arrival times, oldest first. Empty if it does not announce. */
+  announced: readonly (Omit<Announcement, 'block'> & { readonly atMs: number })[];
+  /** Consecutive blocks that it announced well before the source. */
+  leads: number;
+  /** How often it was dropped as the source without having pushed the block that was due. */
+  misses: number;
+}
+
+/** The peer that pushes its new blocks to this full node. */
+export interface BlockSource {
+  readonly peer: SyncPeer;
+  /** When it was chosen. */
+  readonly sinceMs: number;
+  /** The height of the last block that it pushed, or 0. */
+  pushed: bigint;
 }
 
 /** A pending request to a peer. */
@@ -137,6 +153,9 @@ export interface Sync {
   holdUntilMs: number;
   /** When the last block arrived. */
   arrivedMs: number;
+  source: BlockSource | null;
+  /** The last block whose request was put off because the source should push it, and when that began. */
+  awaited: { readonly height: bigint; readonly sinceMs: number } | null;
   snapshot: SnapshotSync | null;
   /** Follows the policy in persistence as snapshots are begun and restored. */
   history: HistoryPolicy;
@@ -171,6 +190,8 @@ export function newSync(height: bigint, nowMs: number, history: HistoryPolicy): 
     setHash: null,
     holdUntilMs: 0,
     arrivedMs: 0,
+    source: null,
+    awaited: null,
     snapshot: null,
     history,
     noSnapshotUntilMs: 0,

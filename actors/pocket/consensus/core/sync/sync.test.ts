@@ -337,6 +337,26 @@ describe('snapshot sync', () => {
     assert.equal(never.restores, 0);
   });
 
+  for (const peers of [1, 4]) {
+    it(`shares the requests to ${peers} peers with a block download that fills a slow link`, () => {
+      const chain = new Chain(2_010, [700]);
+      const honest = peersOf(...new Array<Behaviour>(peers).fill('honest'));
+      const one = world({ chain, peers: honest, ...options, snapshotAt: 2_000n, link: { rttMs: 300, megabits: 0.2 } });
+      assert.ok(one.run(TEN_MINUTES_MS, () => one.restores === 1));
+      const blocks = one.facts.filter((fact) => fact.fact === 'committed').length;
+      assert.ok(blocks > 0 && blocks < 700, `${blocks} blocks before the snapshot`);
+    });
+  }
+
+  it('keeps fetching chunks beside a block download after its first minute', () => {
+    const chain = new Chain(2_010);
+    const link = { rttMs: 300, megabits: 0.05 };
+    const one = world({ chain, peers: peersOf('honest'), ...options, snapshotAt: 2_000n, link });
+    assert.ok(one.run(TEN_MINUTES_MS, () => one.state.sync.snapshot?.stage === 'chunks'));
+    one.aheadMs = 60_000;
+    assert.ok(one.run(20_000, () => one.restores === 1));
+  });
+
   it('is used when no peer has the blocks any more', () => {
     const chain = new Chain(320);
     const peers = peersOf('pruned', 'pruned');

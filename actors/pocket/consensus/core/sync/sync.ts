@@ -2,6 +2,7 @@ import type { SyncStatus } from '../../protocol.ts';
 import type { FetchOutcome, RestoreRequest, SyncPeerRequest, SyncPhase } from '../effect.ts';
 import type { Input } from '../input.ts';
 import { findPendingRequest, report, type State } from '../state.ts';
+import { rankAnnouncers, updateSource } from './announcements.ts';
 import { decideFetchedBlock, endCatchup } from './catchup.ts';
 import { backOffPeer, completeRequest, measureRate, onMetadata, pollPeers, refreshPeers } from './peers.ts';
 import { prunedUpTo } from './pruned.ts';
@@ -40,8 +41,9 @@ export function synchronize(s: State) {
   if (sync.height !== s.height) heightEntered(s);
   refreshPeers(s);
   decideFetchedBlock(s);
+  updateSource(s);
   pollPeers(s);
-  // Blocks go first. Otherwise chunk requests would use up every peer's request slots.
+  // Blocks go first, up to their share. Otherwise chunk requests would use up every peer's request slots.
   if (sync.snapshot && !isSnapshotExclusive(s)) fetchBlocks(s);
   syncSnapshot(s);
   if (!sync.snapshot) fetchBlocks(s);
@@ -57,6 +59,7 @@ function heightEntered(s: State) {
   sync.enteredMs = s.nowMs;
   // The validator set may have changed.
   certifyWindow(s);
+  rankAnnouncers(s);
 }
 
 /** Handles the response to a sync request to a peer, or to a snapshot request to persistence. */

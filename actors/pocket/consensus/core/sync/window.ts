@@ -2,18 +2,17 @@ import { hasCode } from '../../../../../runtime/errors.ts';
 import { blockHash, decodeBlock, type Header, verifiedHeader } from '../../../chain/blocks/block.ts';
 import type { SyncedBlock } from '../../../chain/blocks/sync.ts';
 import { isInvalidData, nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
-import { getKnownBlock, report, type State } from '../state.ts';
+import { getKnownBlock, report, type State, setTimer } from '../state.ts';
 import { certifyBlock, isOfCurrentSet } from './certify.ts';
 import {
   askSoon,
   backOffPeer,
-  choosePeer,
+  choosePeerForBlocks,
   isAvailable,
   isSilent,
   measureRate,
   penalizePeer,
   send,
-  serves,
   timeoutFor,
 } from './peers.ts';
 import { type FetchedBlock, type PendingRequest, type SyncPeer, smoothed } from './state.ts';
@@ -29,6 +28,12 @@ const FIRST_ASKED = 16;
 /** The target response size: small enough to spread over peers and to retry, large enough to be efficient. */
 const ANSWER_BYTES = 1_000_000;
 
+/** How long a full node waits for its source to announce a block that another peer has: one long round trip. */
+const SOURCE_GRACE_MS = 300;
+/** A block that the source is pushing is awaited as on a link of 2 Mbit/s, up to a limit. */
+const PUSH_BYTES_PER_MS = 250;
+const LONGEST_PUSH_MS = 5_000;
+
 const NEWER_VERSION = 'newer_version';
 
 /** Requests the blocks that are missing from the window, as separate ranges from different peers. */
@@ -38,8 +43,8 @@ export function fetchBlocks(s: State) {
     const top = highestOffer(s);
     if (top < s.height || !mayFetch(s, top)) return;
     const from = firstGap(s);
-    if (from === null || from > top) return;
-    const peer = choosePeer(s, (one) => serves(one, from));
+    if (from === null || from > top || waitForPush(s, from, top)) return;
+    const peer = choosePeerForBlocks(s, from);
     if (!peer) return;
     const count = rangeLength(s, from, peer.max);
     if (count === 0) return;
@@ -61,6 +66,24 @@ export function highestOffer(s: State): bigint {
  */
 function mayFetch(s: State, top: bigint): boolean {
   return s.catchup !== null || !s.isValidator || top > s.height || isSilent(s);
+}
+
+/** Puts off the request for a block that the source should push. Returns false if it must be fetched now. */
+function waitForPush(s: State, height: bigint, top: bigint): boolean {
+  const { sync } = s;
+  if (!sync.source) return false;
+  const { peer, pushed } = sync.source;
+  if (sync.awaited?.height !== height) sync.awaited = { height, sinceMs: s.nowMs };
+  const announced = peer.announced.find((one) => one.height === height);
+  let untilMs = 0;
+  if (announced && announced.pushBytes > 0 && pushed < height) {
+    untilMs = announced.atMs + Math.min(LONGEST_PUSH_MS, SOURCE_GRACE_MS + announced.pushBytes / PUSH_BYTES_PER_MS);
+  } else if (peer.max < height && top <= height + 1n) untilMs = sync.awaited.sinceMs + SOURCE_GRACE_MS;
+  const delayMs = Math.ceil(untilMs - s.nowMs);
+  if (delayMs <= 0) return false;
+  const timer = s.timers.get('push');
+  if (!timer || timer.setMs + timer.delayMs > s.nowMs + delayMs) setTimer(s, 'push', delayMs);
+  return true;
 }
 
 /** The first height in the window that is neither fetched nor requested. */
@@ -105,18 +128,34 @@ function rangeLength(s: State, from: bigint, last: bigint): number {
   return isFar && !isLast && count < most / 2 ? 0 : count;
 }
 
-/** Adds the blocks of a response to the window. Stops at the first block that is provably invalid. */
 export function onBlocks(s: State, flight: PendingRequest, blocks: readonly SyncedBlock[]) {
   const { peer, ask } = flight;
   if (ask.kind !== 'fetchBlocks') return;
   if (blocks.length === 0) return served(s, peer, ask.height);
-  const bytes = blocks.reduce((sum, { block, commitQc }) => sum + block.length + commitQc.length, 0);
-  measureRate(s, flight, bytes);
+  measureRate(s, flight, sizeOf(blocks));
+  addBlocks(s, peer, { from: ask.height, blocks: blocks.slice(0, ask.count) }, 'ok');
+}
+
+export function onPushedBlock(s: State, peer: SyncPeer, height: bigint, block: SyncedBlock) {
+  const hasRoom = height === s.height || s.sync.windowBytes + block.block.length <= WINDOW_BYTES;
+  if (hasRoom && s.sync.holdUntilMs <= s.nowMs) addBlocks(s, peer, { from: height, blocks: [block] }, 'pushed');
+}
+
+function sizeOf(blocks: readonly SyncedBlock[]): number {
+  return blocks.reduce((sum, { block, commitQc }) => sum + block.length + commitQc.length, 0);
+}
+
+/** Adds consecutive blocks to the window. Stops at the first block that is provably invalid. */
+function addBlocks(
+  s: State,
+  peer: SyncPeer,
+  { from, blocks }: { from: bigint; blocks: readonly SyncedBlock[] },
+  outcome: 'ok' | 'pushed',
+) {
   s.sync.arrivedMs = s.nowMs;
-  const each = bytes / blocks.length;
-  s.sync.blockBytes = smoothed(s.sync.blockBytes, each);
-  for (const [index, one] of blocks.slice(0, ask.count).entries()) {
-    const height = ask.height + BigInt(index);
+  s.sync.blockBytes = smoothed(s.sync.blockBytes, sizeOf(blocks) / blocks.length);
+  for (const [index, one] of blocks.entries()) {
+    const height = from + BigInt(index);
     if (height < s.height || s.sync.window.has(height)) continue;
     const arrival = examine(s, peer, height, one);
     // The network has upgraded. The blocks before this one are still needed, because the last of them names the version.
@@ -129,13 +168,14 @@ export function onBlocks(s: State, flight: PendingRequest, blocks: readonly Sync
   }
   const { lies } = peer;
   certifyWindow(s);
-  if (peer.lies === lies) report(s, { fact: 'fetched', address: peer.hex, blocks: blocks.length, outcome: 'ok' });
+  if (peer.lies === lies) report(s, { fact: 'fetched', address: peer.hex, blocks: blocks.length, outcome });
 }
 
 /** The peer did not serve a block that it claimed to have, so its range is reduced. It may have pruned the block. */
 function served(s: State, peer: SyncPeer, height: bigint) {
   report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'empty' });
   if (peer.max >= height) peer.max = height - 1n;
+  peer.announced = [];
   backOffPeer(s, peer, 'empty');
   askSoon(s, peer);
 }

@@ -15,8 +15,8 @@ export const MAX_REQUESTS = 8;
 const MAX_PER_PEER = 4;
 
 /** A response that grows by this much per timeout period is awaited, up to the total time below. */
-const MIN_PROGRESS_BYTES = 64 * 1024;
-const LONGEST_ANSWER_MS = 60_000;
+export const MIN_PROGRESS_BYTES = 64 * 1024;
+export const LONGEST_ANSWER_MS = 60_000;
 
 export interface SyncClientOptions {
   readonly clock: Clock;

@@ -4,39 +4,38 @@ import type { Logger } from 'pino';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import { encodeFrame, type Frame } from '../../../../../runtime/libp2p/frame.ts';
+import { encodeFrame, FRAME_HEADER_BYTES, type Frame } from '../../../../../runtime/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
 import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
-import {
-  decodeSyncRequest,
-  encodeSyncResponse,
-  MAX_SYNC_SNAPSHOTS,
-  type SyncMetadata,
-  type SyncRequest,
-} from '../../../chain/blocks/sync.ts';
+import { decodeSyncRequest, encodeSyncResponse, type SyncRequest } from '../../../chain/blocks/sync.ts';
 import type { CheckpointerProtocol } from '../../../checkpointer/protocol.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import type { Violation } from '../../core/score.ts';
-import { encodeSyncReply, MAX_REQUEST_BYTES, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-response.ts';
+import { type Slot, SyncSlots } from '../../core/sync/slots.ts';
+import { encodeSyncReply, MAX_REQUEST_BYTES } from '../../core/sync-response.ts';
 import type { P2pMetrics } from '../metrics.ts';
+import type { RecentBlocks } from './recent-blocks.ts';
+import { ResponseReader } from './responses.ts';
+import { watchSending } from './send-watch.ts';
 
 /** A syncing peer requests 64 blocks at a time and cannot execute them faster than this. */
 const RATE = { perSecond: 100, burst: 200 };
-/** Concurrent requests, per peer and in total. Each may hold 4 MB and a database connection. */
+/** Open streams per peer, with or without a request. This also bounds the queue for slots. */
 const MAX_PER_PEER = 4;
-const MAX_IN_WORK = 8;
-/** Of the total, the slots for all non-validators together. A per-peer limit is not enough, because keys are free. */
-const MAX_OF_OTHERS = 4;
 /** Time for the request to arrive. It is sent as the stream opens. */
 const REQUEST_MS = 5_000;
-/** Time for the database read, and then for each MIN_PROGRESS_BYTES of the response. */
-const DEADLINE_MS = 15_000;
-const MIN_PROGRESS_BYTES = 64 * 1024;
+/** The longest wait for a slot. A client's shortest timeout is longer, so it gets a busy response and does not time out. */
+const QUEUE_MS = 1_000;
+/** Time for the end of the stream to be sent. */
+const FINISH_MS = 30_000;
+
+const BUSY_FRAME = encodeFrame(FRAME_SYNC, encodeSyncReply(undefined));
 
 export interface SyncServerOptions {
   readonly persistence: Peer<PersistenceProtocol>;
   readonly checkpointer: Peer<CheckpointerProtocol>;
+  readonly recent: RecentBlocks;
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: P2pMetrics;
@@ -44,103 +43,104 @@ export interface SyncServerOptions {
   offence(peerId: string, offence: Violation, error?: unknown): void;
 }
 
+/** One stream and its request. */
+interface Exchange {
+  readonly stream: Stream;
+  readonly peerId: string;
+  readonly isValidator: boolean;
+  slot?: Slot;
+}
+
 /** Serves blocks, headers, snapshots and checkpoint votes to peers. */
 export class SyncServer {
   readonly #options: SyncServerOptions;
   readonly #rates: RateLimiter;
-  readonly #inWork = new Map<string, number>();
-  #total = 0;
-  #ofOthers = 0;
+  readonly #reader: ResponseReader;
+  readonly #slots = new SyncSlots();
+  /** Open streams by peer id. */
+  readonly #streams = new Map<string, number>();
 
   constructor(options: SyncServerOptions) {
     this.#options = options;
     this.#rates = new RateLimiter(RATE, options.maxPeers);
+    this.#reader = new ResponseReader(options.persistence, options.checkpointer);
   }
 
   /** Serves the single request of a stream. */
   serve(stream: Stream, peerId: string, isValidator: boolean): void {
     if (stream.status !== 'open') return;
-    const refusal = this.#enter(peerId, isValidator);
-    if (refusal !== undefined) {
-      stream.abort(new Error(refusal));
+    const { clock, offence } = this.#options;
+    const open = this.#streams.get(peerId) ?? 0;
+    if (open >= MAX_PER_PEER) {
+      offence(peerId, 'too_many_streams');
+      stream.abort(new Error('too many requests from this peer'));
       return;
     }
-    const { clock, offence } = this.#options;
-    let asked = false;
-    let answered = false;
-    let reading: Promise<void> | undefined;
-    const giveUp = (isTheirFault: boolean) => {
-      if (isTheirFault) offence(peerId, 'sync_idle');
+    this.#streams.set(peerId, open + 1);
+    const exchange: Exchange = { stream, peerId, isValidator };
+    let answering: Promise<void> | undefined;
+    let isAnswered = false;
+    const giveUp = (): void => {
+      offence(peerId, 'sync_idle');
       framed.abort('deadline');
     };
-    let sent = 0;
-    const watch = (): void => {
-      cancel = clock.after(DEADLINE_MS, () => {
-        if (framed.sent - sent < MIN_PROGRESS_BYTES) {
-          giveUp(answered);
-          return;
-        }
-        sent = framed.sent;
-        watch();
-      });
+    let cancel = clock.after(REQUEST_MS, giveUp);
+    const respond = (reply: Uint8Array | undefined): void => {
+      if (reply === undefined) framed.abort('malformed request');
+      if (reply === undefined || stream.status !== 'open') return;
+      isAnswered = true;
+      framed.write(reply);
+      cancel = watchSending(framed, clock, giveUp);
     };
-    let cancel = clock.after(REQUEST_MS, () => giveUp(true));
     const framed: FramedStream = new FramedStream(stream, MAX_REQUEST_BYTES, clock, {
       frame: (frame) => {
-        if (asked) {
-          framed.abort('second request');
-          return;
-        }
-        asked = true;
         cancel();
-        watch();
-        reading = this.#answer(frame, peerId).then((answer) => {
-          if (answer === undefined) {
-            framed.abort('malformed request');
-            return;
-          }
-          answered = true;
-          framed.write(encodeFrame(FRAME_SYNC, answer));
-        });
+        if (answering !== undefined) framed.abort('second request');
+        else answering = this.#answer(exchange, frame).then(respond);
       },
       writable: () => {
-        if (answered) framed.finish(2 * DEADLINE_MS);
+        if (isAnswered) framed.finish(FINISH_MS);
       },
       broken: (what, error) => offence(peerId, what, error),
       // A peer half-closes after its request. Without a request there is nothing to wait for.
       closed: () => {
-        if (!asked) framed.abort('no request');
+        if (answering === undefined) framed.abort('no request');
       },
     });
     stream.addEventListener('close', () => {
       cancel();
-      // A reset does not cancel the database read, so the slot stays taken until the read ends.
-      const leave = (): void => this.#leave(peerId, isValidator);
-      if (reading === undefined || answered) leave();
-      else void reading.then(leave);
+      // A reset does not cancel the database read, so the request counts until the read ends.
+      if (answering === undefined || isAnswered) this.#end(exchange);
+      else void answering.then(() => this.#end(exchange));
     });
   }
 
-  /** Returns undefined for a malformed request. */
-  async #answer(frame: Frame, peerId: string): Promise<Uint8Array | undefined> {
-    const { clock, metrics, log } = this.#options;
+  /** Returns the reply frame, or undefined for a malformed request. */
+  async #answer(exchange: Exchange, frame: Frame): Promise<Uint8Array | undefined> {
+    const { clock, metrics, log, offence } = this.#options;
+    const { peerId } = exchange;
     const request = this.#decode(frame, peerId);
     if (request === undefined) return undefined;
     if (!this.#rates.take(peerId, 1, clock.now())) {
-      this.#options.offence(peerId, 'sync_rate');
-      metrics.sync.inc({ side: 'served', outcome: 'busy' });
-      return encodeSyncReply(undefined);
+      offence(peerId, 'sync_rate');
+      return this.#refuse('busy');
     }
     metrics.moved('sync', 'in', frame.payload.length, 1);
-    let response: Uint8Array | undefined;
     try {
-      response = await this.#read(request);
+      const reply = (await this.#findShared(request)) ?? (await this.#read(exchange, request));
+      if (reply === null) return this.#refuse('busy');
+      metrics.sync.inc({ side: 'served', outcome: 'ok' });
+      metrics.moved('sync', 'out', reply.length - FRAME_HEADER_BYTES - 1, 1);
+      return reply;
     } catch (error) {
       log.warn({ ...toErrorRecord(error), peerId }, 'could not serve a sync request');
+      return this.#refuse('failed');
     }
-    metrics.sync.inc({ side: 'served', outcome: response === undefined ? 'failed' : 'ok' });
-    metrics.moved('sync', 'out', response?.length ?? 0, 1);
-    return encodeSyncReply(response);
+  }
+
+  #refuse(outcome: 'busy' | 'failed'): Uint8Array {
+    this.#options.metrics.sync.inc({ side: 'served', outcome });
+    return BUSY_FRAME;
   }
 
   #decode({ kind, payload }: Frame, peerId: string): SyncRequest | undefined {
@@ -153,73 +153,43 @@ export class SyncServer {
     return undefined;
   }
 
-  async #read(request: SyncRequest): Promise<Uint8Array> {
-    const { persistence } = this.#options;
-    switch (request.kind) {
-      case 'block': {
-        const { block } = await persistence.ask('block', { blockHash: request.blockHash });
-        return encodeSyncResponse({ kind: 'block', block });
-      }
-      case 'blocks': {
-        const count = Math.min(request.count, MAX_SERVED_BLOCKS);
-        const { blocks } = await persistence.ask('blocks', { from: request.from, count, maxBytes: MAX_SERVED_BYTES });
-        return encodeSyncResponse({ kind: 'blocks', blocks });
-      }
-      case 'metadata':
-        return encodeSyncResponse({ kind: 'metadata', metadata: await this.#metadata() });
-      case 'headers': {
-        const count = Math.min(request.count, MAX_SERVED_BLOCKS);
-        const { headers } = await persistence.ask('headers', { from: request.from, count });
-        return encodeSyncResponse({ kind: 'headers', headers });
-      }
-      case 'manifest': {
-        const { manifest } = await persistence.ask('manifest', { height: request.height });
-        return encodeSyncResponse({ kind: 'manifest', manifest });
-      }
-      case 'chunk': {
-        const { height, index } = request;
-        const { chunk } = await persistence.ask('chunk', { height, index });
-        return encodeSyncResponse({ kind: 'chunk', chunk });
-      }
-      case 'checkpoint': {
-        // The request fails while the feature `ibc` is off, and then there are no votes.
-        const reply = await this.#options.checkpointer.ask('votes', { height: request.height }).catch(() => null);
-        return encodeSyncResponse({ kind: 'checkpoint', votes: reply?.votes ?? [] });
-      }
+  /** All followers request a new block at about the same time. They share one reply, which needs no slot. */
+  async #findShared(request: SyncRequest): Promise<Uint8Array | null> {
+    if (request.kind !== 'blocks') return null;
+    const { recent } = this.#options;
+    const block = recent.find(request.from);
+    return block && (request.count === 1 || block === recent.tip) ? recent.frameOf(block) : null;
+  }
+
+  /** Returns null if no slot became free in time. A height poll needs none. */
+  async #read(exchange: Exchange, request: SyncRequest): Promise<Uint8Array | null> {
+    if (request.kind !== 'metadata' && !(await this.#waitForSlot(exchange))) return null;
+    let bytes = 0;
+    try {
+      const response = encodeSyncResponse(await this.#reader.read(request));
+      bytes = response.length;
+      return encodeFrame(FRAME_SYNC, encodeSyncReply(response));
+    } finally {
+      if (exchange.slot) this.#slots.onRead(exchange.slot, bytes);
     }
   }
 
-  async #metadata(): Promise<SyncMetadata> {
-    const { persistence } = this.#options;
-    const { heights, earliest } = await persistence.ask('snapshots', {});
-    // Read the tip after the snapshots, so that it is not older than they are.
-    const { height, blockHash } = await persistence.ask('tip', {});
-    const snapshots = heights.slice(-MAX_SYNC_SNAPSHOTS);
-    return { minHeight: earliest, maxHeight: height, tipHash: blockHash, snapshots };
+  /** False after the time limit, or if the peer has given up meanwhile. */
+  async #waitForSlot(exchange: Exchange): Promise<boolean> {
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const cancel = this.#options.clock.after(QUEUE_MS, () => resolve(false));
+    exchange.stream.addEventListener('close', () => resolve(false));
+    exchange.slot = this.#slots.enqueue(exchange.isValidator, () => resolve(true));
+    const isGranted = (await promise) && exchange.stream.status === 'open';
+    cancel();
+    if (!isGranted) this.#slots.release(exchange.slot);
+    return isGranted;
   }
 
-  /** Takes a slot, or returns why none is free. */
-  #enter(peerId: string, isValidator: boolean): string | undefined {
-    const ofPeer = this.#inWork.get(peerId) ?? 0;
-    if (ofPeer >= MAX_PER_PEER) {
-      this.#options.offence(peerId, 'too_many_streams');
-      return 'too many requests from this peer';
-    }
-    if (this.#total >= MAX_IN_WORK || (!isValidator && this.#ofOthers >= MAX_OF_OTHERS)) {
-      this.#options.metrics.sync.inc({ side: 'served', outcome: 'busy' });
-      return 'too many requests in flight';
-    }
-    this.#inWork.set(peerId, ofPeer + 1);
-    this.#total++;
-    if (!isValidator) this.#ofOthers++;
-    return undefined;
-  }
-
-  #leave(peerId: string, isValidator: boolean): void {
-    const left = (this.#inWork.get(peerId) ?? 1) - 1;
-    if (left === 0) this.#inWork.delete(peerId);
-    else this.#inWork.set(peerId, left);
-    this.#total--;
-    if (!isValidator) this.#ofOthers--;
+  #end({ peerId, slot }: Exchange): void {
+    if (slot) this.#slots.release(slot);
+    const left = (this.#streams.get(peerId) ?? 1) - 1;
+    if (left === 0) this.#streams.delete(peerId);
+    else this.#streams.set(peerId, left);
   }
 }

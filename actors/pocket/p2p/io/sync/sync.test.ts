@@ -169,6 +169,36 @@ describe('sync', () => {
   });
 });
 
+describe('sync while every slot is taken', () => {
+  it('answers polls, lets a request wait for a slot, and refuses it if none comes free', async (t) => {
+    const store = new FakePersistence();
+    const reads: (() => void)[] = [];
+    store.answer = async (type) => {
+      if (type === 'snapshots') return { heights: [], earliest: 1n };
+      return new Promise((resolve) => reads.push(() => resolve({ blocks: [] })));
+    };
+    const server = await testNode({ index: 0, discover: false, persistence: store.peer });
+    const join = (index: number) => testNode({ index, discover: false, peers: [server.address] });
+    const [first, second] = await Promise.all([join(10), join(11)]);
+    t.after(() => Promise.all([server.stop(), first.stop(), second.stop()]));
+    await until(() => first.known().length + second.known().length === 2, 'the handshakes');
+    const ask = ({ network }: TestNode, request = blocks(1)) => network.request(addressOfValidator(0), request, 30_000);
+    const held = Array.from({ length: 4 }, () => ask(first));
+    await until(() => reads.length === 4, 'the reads');
+
+    await ask(second, encodeSyncRequest({ kind: 'metadata' }));
+    await assert.rejects(ask(second), { code: 'PEER_UNREACHABLE', data: { busy: true } });
+    const received = () => server.metric('potoroo_p2p_messages_total', { protocol: 'sync', direction: 'in' });
+    const waiting = ask(second);
+    await until(async () => (await received()) === 7, 'the request');
+    assert.equal(reads.length, 4);
+    for (const finish of reads.splice(0)) finish();
+    await until(() => reads.length === 1, 'the read of the waiting request');
+    reads[0]!();
+    await Promise.all([...held, waiting]);
+  });
+});
+
 describe('sync with a peer that violates the protocol', () => {
   it('serves no peer without a handshake', async (t) => {
     const store = new FakePersistence();
