@@ -39,7 +39,7 @@ export function updateSource(s: State) {
   const { sync } = s;
   if (sync.source && !canPush(s, sync.source.peer)) {
     // Otherwise a source that holds this node back until it is out of range would be picked again.
-    if (sync.source.pushed < s.height) sync.source.peer.misses++;
+    if (hasMissed(s, sync.source, s.height)) sync.source.peer.misses++;
     sync.source = null;
   }
   if (sync.source || s.isValidator) return;
@@ -64,7 +64,7 @@ export function rankAnnouncers(s: State) {
     if (isTrue && peer !== source?.peer && canPush(s, peer)) rivals.push(peer);
   }
   if (!source || rivals.length === 0) return;
-  const isMissed = hasMissedTip(s, source);
+  const isMissed = hasMissed(s, source, s.tip.height);
   if (isMissed) source.peer.misses++;
   setSource(s, isMissed ? rivals : rivals.filter(isLeading));
 }
@@ -73,8 +73,8 @@ function findTipAnnouncement(s: State, peer: SyncPeer): SyncPeer['announced'][nu
   return peer.announced.find(({ height }) => height === s.tip.height);
 }
 
-function hasMissedTip(s: State, { pushed, sinceMs }: BlockSource): boolean {
-  return pushed < s.tip.height && s.nowMs - sinceMs >= SUBSCRIBE_MS;
+function hasMissed(s: State, { pushed, sinceMs }: BlockSource, height: bigint): boolean {
+  return pushed < height && s.nowMs - sinceMs >= SUBSCRIBE_MS;
 }
 
 function isLeading({ leads, misses }: SyncPeer): boolean {
