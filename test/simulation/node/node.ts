@@ -256,6 +256,7 @@ export class SimulatedNode {
         this.#serve(effect.id, effect.ask);
         return;
       case 'send':
+      case 'remind':
         if (this.options.broadcastsNewRound && effect.message.step === STEP_NEWROUND) {
           this.#do({ kind: 'broadcast', message: effect.message });
         } else this.#say(effect.to.map((to) => ({ to, message: effect.message })));

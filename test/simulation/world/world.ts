@@ -7,6 +7,7 @@ import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/valida
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Effect } from '../../../actors/pocket/consensus/core/effect.ts';
 import { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
+import { MIN_OFFERED_BYTES, OFFER_BYTES } from '../../../actors/pocket/p2p/core/offers.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
@@ -46,6 +47,7 @@ export class World implements NodeEnvironment {
   readonly #timeline = new Timeline();
   readonly #door: Door;
   /** Who hears what is sent to an address: addresses are objects that all of a world share. */
+  readonly #blockStreams = new WeakMap<ConsensusMessage, Set<string>>();
   readonly #receivers = new WeakMap<Uint8Array, readonly SimulatedNode[]>();
   /** What the next proposer puts into its block. */
   readonly pool: Uint8Array[] = [];
@@ -128,10 +130,21 @@ export class World implements NodeEnvironment {
   }
 
   #carry(from: SimulatedNode, to: SimulatedNode, message: ConsensusMessage) {
-    const bytes = this.#door.sizeOf(message);
+    const bytes = this.#hasCarriedBlock(from, to, message) ? OFFER_BYTES : this.#door.sizeOf(message);
     this.sent.messages++;
     this.sent.bytes += bytes;
     this.network.carry(from, to, message, () => to.receive(message, from.options.address), bytes);
+  }
+
+  /** p2p sends a block once on a stream, and repeats it by its hash. Records this copy. */
+  #hasCarriedBlock(from: SimulatedNode, to: SimulatedNode, message: ConsensusMessage): boolean {
+    if (!message.block || message.block.length < MIN_OFFERED_BYTES) return false;
+    const streams = this.#blockStreams.get(message) ?? new Set();
+    this.#blockStreams.set(message, streams);
+    const stream = `${from.index} ${from.crashes} ${to.index} ${to.crashes}`;
+    const hasCarried = streams.has(stream);
+    streams.add(stream);
+    return hasCarried;
   }
 
   #receiversOf(address: Uint8Array): readonly SimulatedNode[] {

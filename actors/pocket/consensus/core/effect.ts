@@ -56,7 +56,7 @@ export type CoreRequest =
   | { kind: 'commit'; blockHash: Uint8Array; commitQc: Uint8Array; after: readonly DecidedBlock[] }
   /** A staged or committed block from persistence. */
   | { kind: 'load'; blockHash: Uint8Array }
-  /** A block of this height from another validator. */
+  /** A block of this height from a peer. */
   | { kind: 'fetchBlock'; from: Uint8Array; blockHash: Uint8Array }
   /** Committed blocks from a peer. */
   | { kind: 'fetchBlocks'; from: Uint8Array; height: bigint; count: number; timeoutMs: number }
@@ -121,6 +121,8 @@ export type SnapshotStage = 'headers' | 'manifests' | 'opening' | 'chunks' | 'cl
 export type Effect =
   | { kind: 'ask'; id: number; ask: CoreRequest }
   | { kind: 'send'; to: readonly Uint8Array[]; message: ConsensusMessage }
+  /** Repeats a proposal to validators whose vote is missing. Its block travels again only if they lack it. */
+  | { kind: 'remind'; to: readonly Uint8Array[]; message: ConsensusMessage }
   | { kind: 'broadcast'; message: ConsensusMessage }
   /** Forwards another validator's message to the peers that cannot reach it, except to `from`. */
   | { kind: 'relay'; message: ConsensusMessage; from: Uint8Array }

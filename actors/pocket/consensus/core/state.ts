@@ -88,8 +88,6 @@ interface Lead {
   /** Votes by step. */
   readonly votes: Map<number, PartialSignature[]>;
   readonly certificates: Map<number, VerifiedQc>;
-  /** Ticks since the last message was sent, or since messages may have been lost. */
-  silences: number;
 }
 
 /** One round of one height. */
@@ -121,11 +119,11 @@ export interface View {
   readonly lead: Lead;
 }
 
-/** A search for a block by hash: first in the database, then at each validator in turn. */
+/** A search for a block by hash: first in the database, then at each of its sources in turn. */
 interface Search {
   readonly blockHash: Uint8Array;
   loaded: boolean;
-  /** The number of validators asked since the search last started over. */
+  /** The number of sources asked since the search last started over. */
   asked: number;
 }
 

@@ -79,6 +79,18 @@ test('a later step may arrive before an earlier one: missing data is fetched bef
   assert.equal(node.votes(STEP_PRECOMMIT).length, 1);
 });
 
+test('a validator that reaches no other validator asks its sentries for a missing block', () => {
+  const node = new Harness(replica!);
+  const sentry = new Uint8Array(20).fill(7);
+  node.input({ kind: 'peers', addresses: [sentry] });
+  node.take(certified(STEP_PRECOMMIT, block().hash));
+  const pending = () => [...node.state.asks].find(([, ask]) => ask.kind === 'fetchBlock')!;
+  for (let validator = 0; validator < 3; validator++) {
+    node.input({ kind: 'failed', id: pending()[0], code: 'PEER_UNREACHABLE', message: '' });
+  }
+  assert.deepEqual(pending()[1], { kind: 'fetchBlock', from: sentry, blockHash: block().hash });
+});
+
 test('messages for other rounds do not evict what a validator signed in the current round', () => {
   const node = new Harness(replica!);
   node.take(vote(other!, STEP_PREPARE, block().hash));
@@ -379,23 +391,14 @@ test('a validator that missed the last decision is sent it once per tick', () =>
   assert.equal(told(), 4, 'nobody who is not connected');
 });
 
-test('a large block is resent to a silent validator after 1, 2, 4 and 8 ticks, and immediately if it was lost', () => {
+test('a leader reminds silent validators at every tick, and immediately if the proposal may have been lost', () => {
   const node = new Harness(leader);
-  node.proposed = block(
-    {},
-    Array.from({ length: 20 }, () => new Uint8Array(10_000)),
-  ).bytes;
+  node.proposed = block({}, [new Uint8Array(10_000)]).bytes;
   node.take(...[replica!, other!].map((from) => message({ from, step: STEP_NEWROUND })));
-  const sent: number[] = [];
-  for (let tick = 1; tick <= 10; tick++) {
-    const before = node.proposals(STEP_PREPARE).length;
-    node.tick();
-    if (node.proposals(STEP_PREPARE).length > before) sent.push(tick);
-  }
-  assert.deepEqual(sent, [1, 2, 4, 8]);
   const before = node.proposals(STEP_PREPARE).length;
+  for (let tick = 0; tick < 3; tick++) node.tick();
   node.input({ kind: 'rebound' });
-  assert.equal(node.proposals(STEP_PREPARE).length, before + 1);
+  assert.equal(node.proposals(STEP_PREPARE).length, before + 4);
 });
 
 test('responses that match no pending request are ignored', () => {

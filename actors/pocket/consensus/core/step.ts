@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
 import { validatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { nextSource, onSearchResponse, otherValidators } from './commit/blocks.ts';
+import { blockSources, nextSource, onSearchResponse } from './commit/blocks.ts';
 import { commitDecided, onCommitFailed, onCommitted, onTipRead } from './commit/decide.ts';
 import { onRunExecuted } from './commit/runs.ts';
 import type { CoreRequest, Effect } from './effect.ts';
@@ -154,7 +154,6 @@ function handle(s: State, input: Input) {
       return;
     case 'rebound':
       s.paused.clear();
-      s.view.lead.silences = 0;
       return resendMessages(s);
     case 'recovered':
       return onRecovered(s);
@@ -254,7 +253,6 @@ function onRecovered(s: State) {
     setTimer(s, timer, Math.max(0, setMs + delayMs - nowMs));
   }
   s.paused.clear();
-  s.view.lead.silences = 0;
   resendMessages(s);
 }
 
@@ -264,10 +262,9 @@ function tick(s: State) {
   s.proofs.clear();
   s.reminded.clear();
   s.relay.passed.clear();
-  if (s.search && s.search.asked >= otherValidators(s).length) s.search = null;
+  if (s.search && s.search.asked >= blockSources(s).length) s.search = null;
   measureProgress(s);
   reportPruned(s);
-  s.view.lead.silences++;
   resendMessages(s);
   setTimer(s, 'tick', s.settings.resendMs);
 }

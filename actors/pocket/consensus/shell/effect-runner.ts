@@ -63,6 +63,8 @@ export class EffectRunner {
         return;
       case 'send':
         return outbox.send(driver.requireState(), effect.to, effect.message);
+      case 'remind':
+        return outbox.remind(driver.requireState(), effect.to, effect.message);
       case 'broadcast':
         return outbox.broadcast(driver.requireState(), effect.message);
       case 'verified':

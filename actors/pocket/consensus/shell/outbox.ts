@@ -22,6 +22,11 @@ export class Outbox {
     this.#count('send', this.#p2p.tell('send', { to, message: encodeConsensusMessage(message) }));
   }
 
+  remind(state: State, to: readonly Uint8Array[], message: ConsensusMessage): void {
+    this.announceView(state);
+    this.#count('send', this.#p2p.tell('remind', { to, message: encodeConsensusMessage(message) }));
+  }
+
   broadcast(state: State, message: ConsensusMessage): void {
     this.announceView(state);
     const bytes = encodeConsensusMessage(message);

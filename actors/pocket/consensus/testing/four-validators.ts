@@ -182,7 +182,8 @@ export class Harness {
   #perform(effects: readonly Effect[]) {
     for (const effect of effects) {
       if (effect.kind === 'fact') this.facts.push(effect.fact);
-      else if (effect.kind === 'send' || effect.kind === 'broadcast') this.sent.push(effect.message);
+      else if (effect.kind === 'send' || effect.kind === 'remind' || effect.kind === 'broadcast')
+        this.sent.push(effect.message);
       else if (effect.kind === 'relay') this.relayed.push({ message: effect.message, from: effect.from });
       else if (effect.kind === 'accuse') this.accused.push(effect.address);
       else if (effect.kind === 'ask') this.#answer(effect.id, effect.ask);

@@ -18,6 +18,7 @@ const PULL_BYTES_PER_MS = 1_250;
 const LONGEST_PULL_MS = 10_000;
 
 const ID_BYTES = 32;
+export const OFFER_BYTES = ID_BYTES + 4;
 
 /** Names a message that the sender has for the receiver. */
 export interface Offer {
@@ -27,7 +28,7 @@ export interface Offer {
 }
 
 export function encodeOffer({ id, size }: Offer): Uint8Array {
-  const bytes = new Uint8Array(ID_BYTES + 4);
+  const bytes = new Uint8Array(OFFER_BYTES);
   bytes.set(fromHex(id));
   new DataView(bytes.buffer).setUint32(ID_BYTES, size);
   return bytes;
@@ -35,7 +36,7 @@ export function encodeOffer({ id, size }: Offer): Uint8Array {
 
 /** @throws FRAME_MALFORMED */
 export function decodeOffer(bytes: Uint8Array): Offer {
-  if (bytes.length !== ID_BYTES + 4) throw new CodedError('FRAME_MALFORMED', 'a peer sent a malformed offer');
+  if (bytes.length !== OFFER_BYTES) throw new CodedError('FRAME_MALFORMED', 'a peer sent a malformed offer');
   const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(ID_BYTES);
   return { id: toHex(bytes.subarray(0, ID_BYTES)), size };
 }

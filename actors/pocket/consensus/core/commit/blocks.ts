@@ -56,7 +56,7 @@ export function getOrFetchBlock(s: State, hash: Uint8Array): KnownBlock | null {
   }
   if (findPendingRequest(s, 'load') || findPendingRequest(s, 'fetchBlock')) return null;
   if (!s.search.loaded) ask(s, { kind: 'load', blockHash: hash });
-  else if (s.search.asked < otherValidators(s).length) ask(s, { kind: 'fetchBlock', from: source(s), blockHash: hash });
+  else if (s.search.asked < blockSources(s).length) ask(s, { kind: 'fetchBlock', from: source(s), blockHash: hash });
   return null;
 }
 
@@ -98,14 +98,20 @@ export function otherValidators(s: State): readonly Validator[] {
   return s.validators.list.filter(({ address }) => toHex(address) !== s.selfHex);
 }
 
-/** The validator to ask for a block next. */
+/** Who may have a block: the other validators, and then the other peers, which are all that a hidden validator reaches. */
+export function blockSources(s: State): Uint8Array[] {
+  const peers = s.sync.connected.filter((address) => s.validators.byAddress(toHex(address)) === undefined);
+  return [...otherValidators(s).map(({ address }) => address), ...peers];
+}
+
+/** The node to ask for a block next. */
 function source(s: State): Uint8Array {
-  const list = otherValidators(s);
-  return list[s.source % list.length]!.address;
+  const list = blockSources(s);
+  return list[s.source % list.length]!;
 }
 
 export function nextSource(s: State) {
-  s.source = (s.source + 1) % Math.max(1, otherValidators(s).length);
+  s.source = (s.source + 1) % Math.max(1, blockSources(s).length);
 }
 
 /** Asks this validator first, because it has referred to the block. */

@@ -1,10 +1,4 @@
-import {
-  type ConsensusMessage,
-  MESSAGE_PROPOSE,
-  MESSAGE_VOTE,
-  STEP_DECIDE,
-  STEP_PREPARE,
-} from '../../../chain/consensus/consensus.ts';
+import { MESSAGE_PROPOSE, MESSAGE_VOTE, STEP_DECIDE, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { otherValidators } from '../commit/blocks.ts';
 import { ask, canRequest, emit, isViewOpen, positionOf, report, type State, setTimer } from '../state.ts';
@@ -14,9 +8,6 @@ import { isForLeaderOnly, newRoundToRepeat } from '../voting/new-round.ts';
 import { proposalDueMs } from '../voting/pacemaker.ts';
 import { nextLateVote, nextNewRound, nextVote, type UnsignedMessage } from '../voting/replica.ts';
 import { dispatchMessage } from './inbox.ts';
-
-/** A block of this size takes 0.1 s to send at 10 Mbit/s. */
-const LARGE_BLOCK_BYTES = 131_072;
 
 /** Requests the signature for the next outbound message. Messages are signed one at a time, in the signer's order. */
 export function signNextMessage(s: State) {
@@ -47,7 +38,6 @@ export function onSigned(s: State, signature: Uint8Array) {
   else if (!leads) emit(s, { kind: 'send', to: [leader.address], message });
   if (message.type === MESSAGE_PROPOSE || leads) dispatchMessage(s, message);
   if (isCommitVote(message)) sendCommitVote(s, message);
-  s.view.lead.silences = 0;
   setTimer(s, 'tick', s.settings.resendMs);
 }
 
@@ -89,21 +79,14 @@ function repeatVote(s: State) {
   if (message?.type === MESSAGE_VOTE) emit(s, { kind: 'send', to: [s.view.leader.address], message });
 }
 
-/** A proposal can carry a block, so it is resent only to validators whose vote is missing. */
+/** Reminds the validators whose vote is missing. p2p does not send them a block that they have. */
 function repeatProposal(s: State) {
   for (let step = STEP_DECIDE; step >= STEP_PREPARE; step--) {
     const message = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step }));
     if (!message) continue;
     const votes = s.view.lead.votes.get(step) ?? [];
     const silent = otherValidators(s).filter(({ address }) => !votes.some((vote) => equalBytes(vote.address, address)));
-    if (silent.length === 0 || !isRepeatDue(s, message)) return;
-    return emit(s, { kind: 'send', to: silent.map(({ address }) => address), message });
+    if (silent.length === 0) return;
+    return emit(s, { kind: 'remind', to: silent.map(({ address }) => address), message });
   }
-}
-
-/** A large block may still be in transit, so it is resent only after 1, 2, 4, 8, ... ticks. */
-function isRepeatDue(s: State, { block }: ConsensusMessage): boolean {
-  const { silences } = s.view.lead;
-  const isPowerOfTwo = (silences & (silences - 1)) === 0;
-  return isPowerOfTwo || !block || block.length < LARGE_BLOCK_BYTES;
 }

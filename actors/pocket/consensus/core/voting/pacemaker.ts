@@ -55,7 +55,6 @@ export function newView(
       block: null,
       votes: new Map(),
       certificates: new Map(),
-      silences: 0,
     },
   };
 }
