@@ -81,6 +81,14 @@ groups:
           summary: "Another process signs with the validator key of {{ $labels.instance }}: stop one of them"
           page: docs/operate/signer.md#moving-a-validator
 
+      - alert: PotorooValidatorRouteProblem
+        expr: potoroo_p2p_route_problems > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has a sentry that is of no use, or only full nodes as peers"
+          page: docs/operate/troubleshooting.md#the-validator-has-no-route
+
       - alert: PotorooClockWrong
         expr: potoroo_consensus_clock_offset_seconds and on (instance) potoroo_consensus_clock_wrong == 1
         for: 1m

@@ -156,6 +156,23 @@ tests:
               summary: "right rejects proposals of validator ff, whose clock is ahead"
               page: docs/operate/troubleshooting.md#the-clock-is-wrong
 
+  - name: a sentry that restarts, and one that stays down
+    interval: 1m
+    input_series:
+      - series: potoroo_p2p_route_problems{instance="hidden", actor="p2p"}
+        values: 0 1 0x3 1x10
+    alert_rule_test:
+      - alertname: PotorooValidatorRouteProblem
+        eval_time: 4m
+        exp_alerts: []
+      - alertname: PotorooValidatorRouteProblem
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: hidden, actor: p2p }
+            exp_annotations:
+              summary: "hidden has a sentry that is of no use, or only full nodes as peers"
+              page: docs/operate/troubleshooting.md#the-validator-has-no-route
+
   - name: accepted transactions that stay pending or are dropped
     interval: 1m
     input_series:

@@ -172,6 +172,14 @@ export const SCENARIOS: readonly Scenario[] = [
     cores: 1,
   },
   {
+    name: 'sentries',
+    summary: 'A validator is hidden as the manual says, and votes while either sentry is frozen or dead',
+    when: [...pocket('p2p/'), 'test/sentries/', 'docs/operate/sentries.md'],
+    command: [SPEC_REPORTER, 'dist/test/sentries/recipe.js'],
+    short: { seconds: 60 },
+    cores: 1,
+  },
+  {
     name: 'raintree',
     summary: 'Broadcasts among real hosts, floods, and in the full size up to 10,000 simulated nodes',
     when: BROADCAST,
