@@ -116,6 +116,7 @@ const SERVICE: Record<CoreRequest['kind'], Service> = {
   fetchHeader: 'network',
   fetchManifest: 'network',
   fetchChunk: 'network',
+  restoreChanges: 'persistence',
   restoreBegin: 'persistence',
   restoreChunk: 'persistence',
   restoreEnd: 'persistence',
@@ -255,6 +256,7 @@ export class SimulatedNode {
         this.#serve(effect.id, effect.ask);
         return;
       case 'send':
+      case 'remind':
         if (this.options.broadcastsNewRound && effect.message.step === STEP_NEWROUND) {
           this.#do({ kind: 'broadcast', message: effect.message });
         } else this.#say(effect.to.map((to) => ({ to, message: effect.message })));
@@ -361,6 +363,7 @@ export class SimulatedNode {
         return fixed({ kind: 'block', id, block: disk.find(ask.blockHash) });
       case 'tip':
         return fixed({ kind: 'tip', id, tip: disk.tip() });
+      case 'restoreChanges':
       case 'restoreBegin':
       case 'restoreChunk':
       case 'restoreEnd':

@@ -5,6 +5,7 @@ import type { RoundEntry } from '../../chain/consensus/timeout-certificate.ts';
 import type { Validator, ValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { LeaderElection } from '../../chain/genesis/genesis.ts';
+import type { HistoryPolicy } from '../../chain/state/snapshot-policy.ts';
 import type { Statement } from '../../chain/transactions/evidence.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';
@@ -33,6 +34,8 @@ export interface Settings {
   readonly haltHeight?: number | undefined;
   /** How many blocks behind a node must be to sync from a snapshot. With 0, only if no peer serves the blocks. */
   readonly snapshotThresholdBlocks: number;
+  /** When sync may replace the chain with a snapshot, as of the start. */
+  readonly history: HistoryPolicy;
 }
 
 /** What the core starts from: the chain tip, the signer's record and the settings. */
@@ -85,8 +88,6 @@ interface Lead {
   /** Votes by step. */
   readonly votes: Map<number, PartialSignature[]>;
   readonly certificates: Map<number, VerifiedQc>;
-  /** Ticks since the last message was sent, or since messages may have been lost. */
-  silences: number;
 }
 
 /** One round of one height. */
@@ -118,11 +119,11 @@ export interface View {
   readonly lead: Lead;
 }
 
-/** A search for a block by hash: first in the database, then at each validator in turn. */
+/** A search for a block by hash: first in the database, then at each of its sources in turn. */
 interface Search {
   readonly blockHash: Uint8Array;
   loaded: boolean;
-  /** The number of validators asked since the search last started over. */
+  /** The number of sources asked since the search last started over. */
   asked: number;
 }
 

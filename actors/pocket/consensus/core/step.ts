@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
 import { validatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { nextSource, onSearchResponse, otherValidators } from './commit/blocks.ts';
+import { blockSources, nextSource, onSearchResponse } from './commit/blocks.ts';
 import { commitDecided, onCommitFailed, onCommitted, onTipRead } from './commit/decide.ts';
 import { onRunExecuted } from './commit/runs.ts';
 import type { CoreRequest, Effect } from './effect.ts';
@@ -24,6 +24,7 @@ import {
   setTimer,
   wallClockMs,
 } from './state.ts';
+import { onAnnouncement } from './sync/announcements.ts';
 import { onPeersConnected } from './sync/peers.ts';
 import { reportPruned } from './sync/pruned.ts';
 import { newSync } from './sync/state.ts';
@@ -110,7 +111,7 @@ export function initialState(start: Start, nowMs: number): State {
     blocks: new Map(),
     search: null,
     catchup: null,
-    sync: newSync(height, nowMs),
+    sync: newSync(height, nowMs, settings.history),
     source: 0,
     rounds: new Map(),
     proofs: new Map(),
@@ -153,12 +154,13 @@ function handle(s: State, input: Input) {
       return;
     case 'rebound':
       s.paused.clear();
-      s.view.lead.silences = 0;
       return resendMessages(s);
     case 'recovered':
       return onRecovered(s);
     case 'peers':
       return onPeersConnected(s, input.addresses);
+    case 'announcement':
+      return onAnnouncement(s, input.from, input.announcement);
     case 'wanted':
       s.relay.wanted = new Set(input.addresses.map(toHex));
       return;
@@ -251,7 +253,6 @@ function onRecovered(s: State) {
     setTimer(s, timer, Math.max(0, setMs + delayMs - nowMs));
   }
   s.paused.clear();
-  s.view.lead.silences = 0;
   resendMessages(s);
 }
 
@@ -261,10 +262,9 @@ function tick(s: State) {
   s.proofs.clear();
   s.reminded.clear();
   s.relay.passed.clear();
-  if (s.search && s.search.asked >= otherValidators(s).length) s.search = null;
+  if (s.search && s.search.asked >= blockSources(s).length) s.search = null;
   measureProgress(s);
   reportPruned(s);
-  s.view.lead.silences++;
   resendMessages(s);
   setTimer(s, 'tick', s.settings.resendMs);
 }
