@@ -108,6 +108,7 @@ export function devnetGenesis(plan: DevnetPlan, source = 'genesis'): string {
     accounts: [...funded.map((address) => ({ address, amount: BALANCE_UPOKT })), ...accounts],
     validators: plan.validators.map((one) => genesisActor(one.publicKey, one.serviceUrl, validatorStake.toString())),
     relays_from_height: 0,
+    vote_weight: 'stake',
     protocol_version: plan.version ?? LATEST_VERSION,
     ...(owner && { pools: [{ address: toHex(POOL_DAO), amount: BALANCE_UPOKT }] }),
     ...entries,

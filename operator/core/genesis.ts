@@ -29,6 +29,7 @@ export function renderGenesis(network: Network, treasury: string, publicKeys: Re
     chain_id: chainIdOf(network),
     protocol_version: LATEST_VERSION,
     relays_from_height: 0,
+    vote_weight: settings.params?.vote_weight ?? 'stake',
     block_interval_ms: settings.blockIntervalMs,
     empty_block_interval_ms: settings.emptyBlockIntervalMs,
     params: { ...networkParams(LATEST_VERSION), acl_owner: settings.owner ?? treasury, ...settings.params },

@@ -89,6 +89,8 @@ export interface ChainState {
 }
 
 export interface Stake {
+  /** Its voting power. Absent if each validator has one vote. */
+  readonly power?: bigint;
   readonly pausedHeight: bigint | undefined;
   readonly isUnstaking: boolean;
   /** The height of its last double-signing, or 0. */

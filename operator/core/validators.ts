@@ -74,7 +74,7 @@ function findUnready(
   return pod.isReady ? undefined : `pod ${name} has not passed its readiness probe`;
 }
 
-/** What the validator set would be without one validator. The operator's networks give each validator one vote. */
+/** What the validator set would be without one validator. */
 export function setWithout(
   { member }: Validator,
   validators: readonly Validator[],
@@ -88,7 +88,9 @@ export function setWithout(
     (address) =>
       validators.find((one) => one.member.address === address)?.isHealthy ?? chain.recentSigners.has(address),
   );
-  return 3 * healthy.length > 2 * others.length ? 'quorum' : 'noQuorum';
+  const powerOf = (addresses: string[]): bigint =>
+    addresses.reduce((sum, address) => sum + (chain.stakes.get(address)!.power ?? 1n), 0n);
+  return 3n * powerOf(healthy) > 2n * powerOf(others) ? 'quorum' : 'noQuorum';
 }
 
 /** The validator whose absence costs least: one that is out of the set or unhealthy, or else the newest. */

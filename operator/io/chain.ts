@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { voteWeightInForce } from '../../actors/pocket/chain/governance/voting-rules.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { httpUrl } from '../../runtime/http/listen.ts';
 import { Client, messages, type SignedTransaction, signerFromKey, signTransaction } from '../../sdk/client.ts';
@@ -77,12 +78,19 @@ export class Chain {
       transaction && this.#sign(transaction).then(({ hash }) => client.transaction(hash)),
     ]);
     const param = (name: string): bigint => BigInt(params.get(`validator_${name}`)!);
+    // The networks that the operator created before protocol version 4 give each validator one vote.
+    const isByStake = voteWeightInForce(params, 'validator') === 'stake';
     return {
       height,
       stakes: new Map(
-        validators.map(({ address, pausedHeight, unstakingHeight, punishedHeight }) => [
+        validators.map(({ address, pausedHeight, unstakingHeight, punishedHeight, stakedAmount }) => [
           address,
-          { pausedHeight: pausedHeight ?? undefined, isUnstaking: unstakingHeight !== null, punishedHeight },
+          {
+            pausedHeight: pausedHeight ?? undefined,
+            isUnstaking: unstakingHeight !== null,
+            punishedHeight,
+            ...(isByStake && { power: stakedAmount }),
+          },
         ]),
       ),
       recentMembers: new Set(blocks.flatMap(({ signers, missed }) => [...signers, ...(missed ?? [])])),

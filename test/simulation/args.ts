@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { type BrokenRulesName, brokenRules, RULES } from './broken-rules.ts';
 import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault } from './faults/faults.ts';
 import type { Drawn, Scenario } from './scenario.ts';
@@ -24,6 +25,7 @@ export interface SimulationArgs {
   readonly wideArea: WideAreaProfile | null;
   /** Kilobytes of transactions that every block carries in addition. */
   readonly blockKb: number;
+  readonly protocolVersion: number;
   /** Threads. */
   readonly jobs: number;
   readonly json: boolean;
@@ -66,6 +68,7 @@ export function parseSimulationArgs(args: readonly string[]): SimulationArgs | n
     broadcast: values.broadcast,
     wideArea: wideAreaOf(values.rtt, values.bandwidth),
     blockKb: range('--block-kb', values['block-kb'], [0, MAX_BLOCK_KB])[0],
+    protocolVersion: range('--protocol-version', values['protocol-version'], [1, LATEST_VERSION])[0],
     jobs: values.jobs === undefined ? availableParallelism() : range('--jobs', values.jobs, [1, MOST_JOBS])[0],
     json: values.json,
   };
@@ -96,6 +99,7 @@ function parsed(args: readonly string[]) {
         rtt: { type: 'string' },
         bandwidth: { type: 'string' },
         'block-kb': { type: 'string', default: '0' },
+        'protocol-version': { type: 'string', default: String(LATEST_VERSION) },
         jobs: { type: 'string' },
         json: { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h', default: false },
@@ -156,7 +160,7 @@ function rulesNamed(name: string): BrokenRulesName {
 
 /** What a seed means under an order. */
 export function scenarioOf(order: SimulationArgs, seed: number): Scenario {
-  const { nodes, faults, rules, election, broadcast, wideArea, blockKb } = order;
+  const { nodes, faults, rules, election, broadcast, wideArea, blockKb, protocolVersion } = order;
   const real = rules === null && seed > 0 && seed % REAL_EVERY === 0;
   const faultsMs = order.faultsMs ?? (real ? REAL_FAULTS_MS : undefined);
   return {
@@ -169,13 +173,14 @@ export function scenarioOf(order: SimulationArgs, seed: number): Scenario {
     broadcast,
     wideArea,
     blockKb,
+    protocolVersion,
     ...(faultsMs !== undefined && { faultsMs }),
   };
 }
 
 /** The command that runs it again. */
 export function commandOf(scenario: Drawn): string {
-  const { seed, nodes, faults, rules, faultsMs, election, broadcast, wideArea, blockKb } = scenario;
+  const { seed, nodes, faults, rules, faultsMs, election, broadcast, wideArea, blockKb, protocolVersion } = scenario;
   const all = faults.join() === ALL_FAULTS.join();
   const chosen = all ? 'all' : faults.join(',') || 'none';
   return [
@@ -185,6 +190,7 @@ export function commandOf(scenario: Drawn): string {
     wideArea && `--rtt ${wideArea.rttMs.join('..')}`,
     wideArea?.kbitPerSecond && `--bandwidth ${wideArea.kbitPerSecond.join('..')}`,
     blockKb > 0 && `--block-kb ${blockKb}`,
+    protocolVersion !== LATEST_VERSION && `--protocol-version ${protocolVersion}`,
     rules && `--rules ${rules}`,
   ]
     .filter(Boolean)
@@ -213,6 +219,7 @@ safety at every step and liveness at the end. A seed gives the same run on every
   --rtt MS, --rtt A..B     round trip of the links; each link picks from a range (default: chosen by the fault wan)
   --bandwidth KBIT, A..B   kbit/s in each direction of a link; needs --rtt (default: unlimited)
   --block-kb N             add N kilobytes of transactions to every block, up to ${MAX_BLOCK_KB} (default: 0)
+  --protocol-version N     headers and leader schedule of this protocol version (default: ${LATEST_VERSION})
   --jobs N                 number of threads (default: one per core)
   --json                   print one line with seeds, steps, blocks_committed, block_interval_ms,
                            bytes_per_node_and_block, messages_per_node_and_block, faults, violations, seconds and caught;

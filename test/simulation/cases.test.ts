@@ -147,11 +147,11 @@ function assertNoDelay(world: World, blocks: number) {
   assert.ok(Math.max(...intervals) < 1_100, `${intervals}`);
 }
 
-test('a node of 50 sends at most 35 KB and 11 messages per block, and all votes are in the headers', () => {
+test('a node of 50 sends at most 35 KB and 12 messages per block, and all votes are in the headers', () => {
   const world = network(50);
   reach(world, 4);
   const { bytes, messages } = world.sent;
-  assert.ok(bytes / 50 / 4 <= 35_000 && messages / 50 / 4 <= 11, `${bytes} bytes in ${messages} messages`);
+  assert.ok(bytes / 50 / 4 <= 35_000 && messages / 50 / 4 <= 12, `${bytes} bytes in ${messages} messages`);
   const { quorumCertificate } = world.nodes[0]!.disk.committed[3]!.block.header;
   assert.ok(decodeQc(quorumCertificate).signatures.length >= 48);
 });

@@ -1,5 +1,6 @@
 import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { type BrokenRules, type BrokenRulesName, brokenRules } from './broken-rules.ts';
@@ -55,6 +56,8 @@ export interface Scenario {
   readonly wideArea?: WideAreaProfile | null;
   /** Transactions that every block carries in addition, in kilobytes. */
   readonly blockKb?: number;
+  /** The latest unless given. */
+  readonly protocolVersion?: number;
 }
 
 export interface Outcome {
@@ -122,7 +125,7 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
   };
   const faults = new Set(drawn.faults);
   const keys = (real ? realKeys : modelKeys)(nodes, drawMembership(own, faults));
-  const world = new World(keys, seededRandom(BigInt(seed)), settings);
+  const world = new World(keys, seededRandom(BigInt(seed)), settings, drawn.protocolVersion);
   const wideArea = drawn.wideArea ?? drawWideArea(seed, faults);
   if (wideArea) world.network.spread(seed, wideArea);
   world.paddingBytes = 1_000 * drawn.blockKb;
@@ -183,8 +186,8 @@ function draw(scenario: Scenario): Drawn {
   const [least, most] = typeof scenario.nodes === 'number' ? [scenario.nodes, scenario.nodes] : scenario.nodes;
   const nodes = RandomSource.of(seed, 'nodes').between(least, most + 1);
   const faultsMs = scenario.faultsMs ?? RandomSource.of(seed, 'time').between(3_000, 8_000);
-  const { wideArea = null, blockKb = 0 } = scenario;
-  return { seed, nodes, faults, rules, faultsMs, real, broadcast, election, wideArea, blockKb };
+  const { wideArea = null, blockKb = 0, protocolVersion = LATEST_VERSION } = scenario;
+  return { seed, nodes, faults, rules, faultsMs, real, broadcast, election, wideArea, blockKb, protocolVersion };
 }
 
 /** Quick rounds, so that much happens in a short time. */

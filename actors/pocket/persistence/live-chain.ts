@@ -1,6 +1,8 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { beaconOf } from '../chain/blocks/beacon.ts';
 import { type IbcNetwork, isIbcEnabledAt } from '../chain/governance/ibc-feature.ts';
+import { protocolVersion } from '../chain/governance/protocol-state.ts';
+import { hasRule } from '../chain/governance/versions.ts';
 import type { ChainState } from './core/chain-state.ts';
 import type { Tip } from './protocol.ts';
 
@@ -35,6 +37,7 @@ export class LiveChain {
       validators: [...validators.active.list],
       beacon: header.beacon && beaconOf(header),
       hasIbc: isIbcEnabledAt(params, this.#network, header.height + 1n),
+      missedBlocks: hasRule(protocolVersion(params), 'weightedLeaders') ? validators.missedBlocks : undefined,
     };
   }
 

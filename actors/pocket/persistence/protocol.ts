@@ -170,7 +170,15 @@ export interface Tip {
   beacon?: Uint8Array | undefined;
   /** True if the feature `ibc` is on in the next block. */
   hasIbc?: boolean | undefined;
+  /**
+   * The consecutive blocks that each of `validators` has missed, in the same order. Present from protocol version 4, where it
+   * determines the leaders and headers can carry late votes.
+   */
+  missedBlocks?: number[] | undefined;
 }
+
+/** What consensus learns about the next height from a commit. */
+export type NextHeight = Pick<Tip, 'validators' | 'hasIbc' | 'missedBlocks'>;
 
 /** The key and height to prove. */
 export interface ProofRequest extends Pick<StateProof, 'tree' | 'key'> {
@@ -216,7 +224,18 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'control',
       10_000,
       [],
-      ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators', 'beacon', 'hasIbc'],
+      [
+        'height',
+        'blockHash',
+        'stateHash',
+        'timestamp_ms',
+        'commitQc',
+        'voters',
+        'validators',
+        'beacon',
+        'hasIbc',
+        'missedBlocks',
+      ],
     ),
     /**
      * The state at the tip (`at` is null) or a staged block: balances, pools, and which replay keys are in the window. `accounts` holds
@@ -335,11 +354,11 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * validators of the next height.
      * @throws BLOCK_NOT_STAGED (execute it again), COMMIT_CONFLICT, DATABASE_DIVERGED, SNAPSHOT_RESTORING
      */
-    commit: question<{ blockHash: Uint8Array; commitQc: Uint8Array }, Pick<Tip, 'height' | 'validators' | 'hasIbc'>>(
+    commit: question<{ blockHash: Uint8Array; commitQc: Uint8Array }, Pick<Tip, 'height'> & NextHeight>(
       'consensus',
       30_000,
       ['blockHash', 'commitQc'],
-      ['height', 'validators', 'hasIbc'],
+      ['height', 'validators', 'hasIbc', 'missedBlocks'],
     ),
     /** A staged or committed block by hash; null if unknown. */
     block: question<{ blockHash: Uint8Array }, { block: Uint8Array | null }>('sync', 10_000, ['blockHash'], ['block']),
@@ -449,7 +468,18 @@ export const persistenceProtocol = defineProtocol('persistence', {
       // A million accounts take a minute. Only the caller waits for it.
       3_600_000,
       [],
-      ['height', 'blockHash', 'stateHash', 'timestamp_ms', 'commitQc', 'voters', 'validators', 'beacon', 'hasIbc'],
+      [
+        'height',
+        'blockHash',
+        'stateHash',
+        'timestamp_ms',
+        'commitQc',
+        'voters',
+        'validators',
+        'beacon',
+        'hasIbc',
+        'missedBlocks',
+      ],
     ),
     /**
      * A page of the transactions that a rollback or an earlier release left for utility's journal, oldest first. Pass `last` as

@@ -158,7 +158,7 @@ export class BlockExecutor {
     if (view.relays !== null && batch.decodeOthers().some(({ claim }) => claim !== null)) {
       await this.#verifier.verifyRecords(batch, batch.others, new RelayOverlay(view.relays, rules.relays!, height));
     }
-    const parentSigners = judged(() => signersOf(header.quorumCertificate));
+    const parentSigners = judged(() => signersOf(header));
     const terms = { height, timestamp_ms, proposer, parentSigners };
     const outcome = judged(() => new BatchLedger(batch, view, rules, terms).applyAll());
     const { blockHash } = await this.#stage(block.headerBytes, batch, outcome, { isDecided, trace }).catch(

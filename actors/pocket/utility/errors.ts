@@ -49,6 +49,7 @@ export const UTILITY_ERRORS = {
   SERVICE_TAKEN: 'The service has another owner, or servicers are staked for its ID and only acl_owner can add it.',
   SERVICES_FULL: 'The state holds the maximum number of services.',
   FISHERMAN_NOT_LISTED: 'The address is not in the parameter fisherman_allow_list.',
+  VALIDATOR_NOT_LISTED: 'The address is not in the validator_allow_list that is in force.',
   REPORT_EXISTS: 'The fisherman has already reported on this servicer, application, service and session.',
   REPORT_UNKNOWN: 'The report for this proof does not exist or is already settled.',
 

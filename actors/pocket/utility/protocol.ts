@@ -79,12 +79,14 @@ export const utilityProtocol = defineProtocol('utility', {
         quorumCertificate: Uint8Array;
         /** Required from protocol version 2 on. */
         beacon?: BeaconProof | undefined;
+        /** COMMIT votes for the grandparent, from protocol version 4 on. */
+        lateVotes?: Uint8Array | undefined;
       },
       { block: Uint8Array; blockHash: Uint8Array }
     >(
       'consensus',
       10_000,
-      ['parent', 'height', 'timestamp_ms', 'proposer', 'quorumCertificate', 'beacon'],
+      ['parent', 'height', 'timestamp_ms', 'proposer', 'quorumCertificate', 'beacon', 'lateVotes'],
       ['block', 'blockHash'],
     ),
     /**

@@ -33,7 +33,7 @@ export async function readTip(
   const keys = { accounts: batch.payers(), pools: governs ? [POOL_DAO] : [], replayKeys: batch.replayKeys };
   const [read, { actors }, relays, vouchers, checkpoints] = await Promise.all([
     persistence.ask('read', { at: null, ...keys }),
-    needsValidators ? persistence.ask('validators', { at: null }) : { actors: [] },
+    needsValidators || governs ? persistence.ask('validators', { at: null }) : { actors: [] },
     claims.length > 0 || governs ? readRelays(persistence, claims, rules, nextHeight) : null,
     readVouchers(persistence, prepared),
     prepared.some((one) => getFalseVote(one) !== null) ? readCheckpoints(persistence, null, prepared) : undefined,

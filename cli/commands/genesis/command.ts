@@ -1,6 +1,9 @@
-import { Command } from 'commander';
-import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { FEATURES, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
+import { Command, Option } from 'commander';
+import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
+import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
+import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { FEATURES, hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
+import { VALIDATOR_ALLOW_LIST } from '../../../actors/pocket/chain/governance/voting-rules.ts';
 import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
@@ -15,6 +18,8 @@ interface Flags {
   validator: string[];
   account: string[];
   stake: string;
+  voteWeight: VoteWeight;
+  validatorAllowList?: string;
   owner?: string;
   protocolVersion: string;
   feature?: string[];
@@ -31,6 +36,18 @@ export function genesisCommand(): Command {
     .option('--validator <key@host:port>', 'public key and P2P address of a validator; repeatable (required)', collect)
     .option('--account <address=amount>', 'account and its balance in uPOKT; repeatable (required)', collect)
     .option('--stake <amount>', 'stake of each validator in uPOKT', RECOMMENDED_STAKE.toString())
+    .addOption(
+      new Option(
+        '--vote-weight <weight>',
+        'what a vote weighs: the stake, or one per validator, which also restricts who can validate',
+      )
+        .choices(['stake', 'validator'])
+        .default('stake'),
+    )
+    .option(
+      '--validator-allow-list <addresses>',
+      'only these comma-separated addresses and the first validators can validate (default: anyone; with --vote-weight validator: the first validators)',
+    )
     .option('--owner <address>', 'address that governs the network: it owns every parameter (default: nobody governs)')
     .addOption(protocolVersionOption().default(String(LATEST_VERSION)))
     .option(
@@ -70,10 +87,8 @@ function collect(one: string, before: string[] = []): string[] {
   return [...before, one];
 }
 
-function write(
-  file: string,
-  { chainId, validator, account, stake, owner, protocolVersion, feature, json }: Flags,
-): void {
+function write(file: string, flags: Flags): void {
+  const { chainId, validator, account, stake, owner, protocolVersion, feature, json } = flags;
   const version = Number(protocolVersion);
   const entries = {
     genesis_time: new Date().toISOString(),
@@ -81,7 +96,12 @@ function write(
     relays_from_height: 0,
     protocol_version: version,
     features: feature,
-    params: { ...networkParams(version), ...ownerParams(owner === undefined ? undefined : parseOwner(owner)) },
+    vote_weight: flags.voteWeight,
+    params: {
+      ...networkParams(version),
+      ...ownerParams(owner === undefined ? undefined : parseOwner(owner)),
+      ...allowListParam(flags),
+    },
     accounts: account.map((text) => {
       const [, address, amount] = /^([^=]+)=(\d+)$/.exec(text) ?? [];
       if (address === undefined)
@@ -89,11 +109,8 @@ function write(
       return { address, amount };
     }),
     validators: validator.map((text) => {
-      const [, key = '', serviceUrl] = /^([^@]+)@(.+)$/.exec(text) ?? [];
-      if (!/^[0-9a-f]{64}$/.test(normalizeHex(key)) || serviceUrl === undefined) {
-        throw usageError(`--validator must be a public key of 64 hex digits, @ and host:port, not "${text}"`);
-      }
-      return genesisActor(normalizeHex(key), serviceUrl, stake);
+      const { publicKey, serviceUrl } = parseValidator(text);
+      return genesisActor(publicKey, serviceUrl, stake);
     }),
   };
   // Parsing validates the entries, and serializing writes out every default.
@@ -101,4 +118,22 @@ function write(
   writeGenesisFile(file, genesis, json);
   const warning = slashWarning(genesis.validators[0]!.stakedAmount, genesis.params);
   if (warning !== null) note(warning);
+}
+
+function parseValidator(text: string): { publicKey: string; serviceUrl: string } {
+  const [, key = '', serviceUrl] = /^([^@]+)@(.+)$/.exec(text) ?? [];
+  if (/^[0-9a-f]{64}$/.test(normalizeHex(key)) && serviceUrl !== undefined)
+    return { publicKey: normalizeHex(key), serviceUrl };
+  throw usageError(`--validator must be a public key of 64 hex digits, @ and host:port, not "${text}"`);
+}
+
+/** One vote per validator comes with an allow list wherever the protocol version has one. */
+function allowListParam({ validator, voteWeight, validatorAllowList, protocolVersion }: Flags): object {
+  if (!hasRule(Number(protocolVersion), 'governedVoting')) {
+    if (validatorAllowList === undefined) return {};
+    throw usageError('--validator-allow-list needs protocol version 4 or later');
+  }
+  if (voteWeight === 'stake' && validatorAllowList === undefined) return {};
+  const first = validator.map((text) => toHex(addressOf(fromHex(parseValidator(text).publicKey))));
+  return { [VALIDATOR_ALLOW_LIST]: [...first, validatorAllowList ?? ''].join(',') };
 }

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { type FullGenesis, genesisJson } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { type FullGenesis, genesisJson, genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { openNetworkWarning } from '../../../actors/pocket/chain/governance/voting-rules.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
@@ -19,6 +20,9 @@ export function writeGenesisFile(file: string, genesis: FullGenesis, json: boole
     throw error;
   }
   if (genesis.params.get(ACL_OWNER) === DEFAULT_OWNER) note(NO_OWNER);
+  const { length } = genesisValidators(genesis).list;
+  const warning = genesis.voteWeight === 'validator' ? openNetworkWarning(genesis.params, length) : null;
+  if (warning !== null) note(`warning: ${warning}`);
   const made = { file, genesis_sha256: hashGenesisText(text), ...facts };
   if (json) printJson(made);
   else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);

@@ -30,6 +30,7 @@ export const healthSchema = z.object({
   ready: z.boolean(),
   degraded: z.boolean(),
   reasons: z.array(z.string()),
+  warnings: z.array(z.string()).optional(),
   height: z.number(),
   block_time: z.string(),
   peers: z.number(),

@@ -48,6 +48,8 @@ export interface StatusReport extends RelayStatus {
   readonly last_death: { readonly actor: string; readonly code: string; readonly ago_s: number } | null;
   /** The problems of the node and of the relay roles. */
   readonly problems: readonly Problem[];
+  /** Risks in the configuration of the network, if any. They do not affect the exit code. */
+  readonly warnings?: readonly string[];
 }
 
 const NO_ROLES: RelayStatus = { servicer: null, gateway: null, fisherman: null };
@@ -83,6 +85,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     last_death: lastDeath(actors, nowMs),
     ...relays,
     problems,
+    ...(health?.warnings && { warnings: health.warnings }),
   };
 }
 
@@ -140,6 +143,7 @@ export function formatStatusReport(verdict: StatusReport): string[] {
     lines.push(`history  blocks from ${verdict.blocks_from} on; ${cause}`);
   }
   lines.push(...verdict.standbys.map(standbyLine), ...formatRelayRoles(verdict));
+  for (const warning of verdict.warnings ?? []) lines.push(`warning  ${warning}`);
   if (problems.length === 0) lines.push('problem  none');
   for (const { reason, todo, page } of problems) lines.push(`problem  ${reason}`, `to do    ${todo} (${page})`);
   return lines;

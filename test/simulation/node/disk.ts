@@ -1,3 +1,4 @@
+import { beaconOf } from '../../../actors/pocket/chain/blocks/beacon.ts';
 import {
   type Block,
   blockHash,
@@ -9,13 +10,15 @@ import {
 import type { Validator, ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../actors/pocket/chain/encoding/invalid-data.ts';
+import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import type { Tip } from '../../../actors/pocket/persistence/protocol.ts';
 import { type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { Durable } from './durable.ts';
+import type { HeaderRules } from './header-rules.ts';
 import { NETWORK_ID } from './keys.ts';
-import { applyTransactions, type LedgerState, setHash } from './ledger.ts';
+import { applyBlock, type LedgerState, setHash } from './ledger.ts';
 
 const GENESIS_HASH = sha256(new TextEncoder().encode('genesis'));
 /** Time zero of every run, in ms of the virtual clock. */
@@ -41,6 +44,7 @@ export interface Plan {
   timestamp_ms: bigint;
   proposer: Uint8Array;
   quorumCertificate: Uint8Array;
+  lateVotes?: Uint8Array;
 }
 
 /** Reading a block is pure, and all nodes of a world read the same bytes. */
@@ -60,12 +64,17 @@ export class Disk {
   readonly #genesis: LedgerState;
   /** All that may be validators, by ascending address. */
   readonly #keys: readonly Validator[];
+  readonly #headers: HeaderRules | null;
   /** Transactions under way, in order. */
   #open: (() => void)[] = [];
 
-  /** @param keys who may become a validator later; those of the genesis are among them */
-  constructor(genesis: ValidatorSet, keys: readonly Validator[] = genesis.list) {
-    this.#genesis = { hash: GENESIS_HASH, validators: genesis };
+  /**
+   * @param keys who may become a validator later; those of the genesis are among them
+   * @param headers null for protocol version 1
+   */
+  constructor(genesis: ValidatorSet, keys: readonly Validator[] = genesis.list, headers: HeaderRules | null = null) {
+    this.#genesis = { hash: GENESIS_HASH, validators: genesis, voters: genesis, missed: new Map() };
+    this.#headers = headers;
     this.#keys = keys;
   }
 
@@ -82,20 +91,35 @@ export class Disk {
   tip(): Tip {
     const last = this.committed.at(-1);
     const validators = [...this.state.validators.list];
+    const hasSchedule = hasRule(this.#headers?.version ?? 1, 'weightedLeaders');
+    const missed = hasSchedule && {
+      missedBlocks: validators.map(({ address }) => this.state.missed.get(toHex(address)) ?? 0),
+    };
     if (!last) {
       const block = { height: 0n, blockHash: GENESIS_HASH, stateHash: GENESIS_HASH, timestamp_ms: BigInt(GENESIS_MS) };
-      return { ...block, commitQc: null, voters: validators, validators };
+      return { ...block, commitQc: null, voters: validators, validators, ...missed };
     }
     const { hash, commitQc, state } = last;
     const { height, timestamp_ms } = last.block.header;
     const voters = [...last.voters.list];
-    return { height, blockHash: hash, stateHash: state.hash, timestamp_ms, commitQc, voters, validators };
+    const beacon = last.block.header.beacon && { beacon: beaconOf(last.block.header) };
+    return {
+      height,
+      blockHash: hash,
+      stateHash: state.hash,
+      timestamp_ms,
+      commitQc,
+      voters,
+      validators,
+      ...beacon,
+      ...missed,
+    };
   }
 
   /** A block on our tip, or on a staged one. @throws PARENT_UNKNOWN */
   build(plan: Plan, transactions: Uint8Array[]): Uint8Array {
     const before = this.#stateAfter(plan.parent);
-    const after = applyTransactions(before, transactions, this.#keys);
+    const after = applyBlock(before, { header: plan, transactions }, this.#keys);
     const header: Header = {
       height: plan.height,
       networkId: NETWORK_ID,
@@ -103,11 +127,12 @@ export class Disk {
       prevStateHash: before.hash,
       proposerAddress: plan.proposer,
       quorumCertificate: plan.quorumCertificate,
+      ...(plan.lateVotes && { lateVotes: plan.lateVotes }),
       timestamp_ms: plan.timestamp_ms,
       stateTreeHashes: [{ name: 'account', root: after.hash }],
       valSetHash: setHash(before.validators),
       nextValSetHash: setHash(after.validators),
-      version: 1,
+      ...(this.#headers?.beaconFields(plan, this.#headerOf(plan.parent)) ?? { version: 1 }),
       parentHash: plan.parent,
       bodyRoot: bodyRoot(transactions),
     };
@@ -117,7 +142,9 @@ export class Disk {
   /** Executes a block. @throws PARENT_UNKNOWN, BLOCK_INVALID */
   check(bytes: Uint8Array) {
     const { header, transactions } = read(bytes).block;
-    const after = applyTransactions(this.#stateAfter(header.parentHash), transactions, this.#keys);
+    const before = this.#stateAfter(header.parentHash);
+    this.#headers?.check(header, this.#headerOf(header.parentHash), before);
+    const after = applyBlock(before, { header, transactions }, this.#keys);
     if (!equalBytes(header.stateHash, after.hash)) throw new CodedError('BLOCK_INVALID', 'the state hash differs');
     if (!equalBytes(header.nextValSetHash, setHash(after.validators))) {
       throw new CodedError('BLOCK_INVALID', 'the next validators differ');
@@ -140,7 +167,7 @@ export class Disk {
     const path = this.committable(hash);
     for (const [index, stored] of path.entries()) {
       const { state } = this;
-      const after = applyTransactions(state, stored.block.transactions, this.#keys);
+      const after = applyBlock(state, stored.block, this.#keys);
       const proof = path[index + 1]?.block.header.quorumCertificate ?? commitQc;
       this.committed.push({ ...stored, commitQc: proof, voters: state.validators, state: after });
     }
@@ -153,7 +180,7 @@ export class Disk {
 
   /** The staged blocks from the tip to this one; none if it is committed already. @throws BLOCK_NOT_STAGED, COMMIT_CONFLICT */
   committable(hash: Uint8Array): Stored[] {
-    const { blockHash: tip } = this.tip();
+    const tip = this.#tipHash;
     const path: Stored[] = [];
     let at = hash;
     while (!equalBytes(at, tip)) {
@@ -210,11 +237,19 @@ export class Disk {
   }
 
   #stateAfter(hash: Uint8Array): LedgerState {
-    if (equalBytes(hash, this.tip().blockHash)) return this.state;
+    if (equalBytes(hash, this.#tipHash)) return this.state;
     const staged = this.#staged.get(toHex(hash));
     if (!staged) throw new CodedError('PARENT_UNKNOWN', 'neither our tip nor staged');
-    const { header, transactions } = staged.block;
-    return applyTransactions(this.#stateAfter(header.parentHash), transactions, this.#keys);
+    return applyBlock(this.#stateAfter(staged.block.header.parentHash), staged.block, this.#keys);
+  }
+
+  /** The header of a staged block, or else of the tip. Null for genesis. */
+  #headerOf(hash: Uint8Array): Header | null {
+    return (this.#staged.get(toHex(hash)) ?? this.committed.at(-1))?.block.header ?? null;
+  }
+
+  get #tipHash(): Uint8Array {
+    return this.committed.at(-1)?.hash ?? GENESIS_HASH;
   }
 }
 

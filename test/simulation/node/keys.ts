@@ -1,4 +1,5 @@
 import { createHash, hash } from 'node:crypto';
+import { hasValidBeaconProof, proveBeacon } from '../../../actors/pocket/chain/blocks/beacon.ts';
 import {
   type ConsensusMessage,
   consensusSignBytes,
@@ -6,6 +7,7 @@ import {
   encodeConsensusMessage,
   type QuorumCertificate,
   verifyQc,
+  verifyVotes,
   voteSignBytes,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { VRF_PROOF_BYTES, vrfProve, vrfVerify } from '../../../actors/pocket/chain/consensus/ecvrf.ts';
@@ -34,7 +36,11 @@ export interface Keys {
   sign(address: Uint8Array, bytes: Uint8Array): Uint8Array;
   verify(address: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean;
   verifyQc: Rules['verifyQc'];
+  verifyVotes: typeof verifyVotes;
   verifyTimeout: Rules['verifyTimeout'];
+  /** A header's beacon proof, and its check. */
+  proveBeacon(address: Uint8Array, height: bigint, previous: Uint8Array): Uint8Array;
+  hasValidBeaconProof: typeof hasValidBeaconProof;
   /** A VRF proof, and its output or null. */
   prove(address: Uint8Array, input: Uint8Array): Uint8Array;
   draw: Rules['draw'];
@@ -98,7 +104,11 @@ export function realKeys(count: number, membership: Membership = {}): Keys {
     sign: (address, bytes) => sign(seeds.get(toHex(address))!, bytes),
     verify: (address, bytes, signature) => verify(publicKeys.get(toHex(address)) ?? NOBODY, bytes, signature),
     verifyQc: once(verifyQc),
+    verifyVotes,
     verifyTimeout: verifyTimeoutCertificate,
+    proveBeacon: (address, height, previous) =>
+      proveBeacon(seeds.get(toHex(address))!, { networkId: NETWORK_ID, height, previous }),
+    hasValidBeaconProof,
     prove: (address, input) => vrfProve(seeds.get(toHex(address))!, input),
     draw: ({ publicKey }, input, proof) => vrfVerify(publicKey, input, proof),
   };
@@ -111,6 +121,13 @@ export function modelKeys(count: number, membership: Membership = {}): Keys {
     Uint8Array.from(hash('sha512', Buffer.concat([seeds.get(toHex(address)) ?? NOBODY, bytes]), 'buffer'));
   const isValid = (address: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean =>
     equalBytes(signatureOf(address, bytes), signature);
+  // The core derives the beacon from the proof, so it must decode: a curve point, 16 bytes of challenge, and a scalar.
+  const beaconProof: Keys['proveBeacon'] = (address, height, previous) => {
+    const proof = new Uint8Array(VRF_PROOF_BYTES);
+    proof.set(all[Number(height) % all.length]!.publicKey);
+    proof.set(signatureOf(address, Buffer.concat([Buffer.from(`beacon ${height}`), previous])).subarray(0, 16), 32);
+    return proof;
+  };
   return {
     validators,
     all,
@@ -123,6 +140,12 @@ export function modelKeys(count: number, membership: Membership = {}): Keys {
       if (!areKnown || !enough) throw new CodedError('QC_TOO_FEW_SIGNERS', 'invalid certificate');
       if (!signaturesFit(qc, set, networkId, isValid)) throw new CodedError('QC_SIGNATURE_INVALID', 'forged');
     }),
+    verifyVotes(votes, set, networkId) {
+      if (!signaturesFit(votes, set, networkId, isValid)) throw new CodedError('QC_SIGNATURE_INVALID', 'forged');
+    },
+    proveBeacon: beaconProof,
+    hasValidBeaconProof: ({ beacon, proposerAddress, height }) =>
+      beacon === undefined || equalBytes(beacon.proof, beaconProof(proposerAddress, height, beacon.previous)),
     verifyTimeout(certificate, set, networkId) {
       const fit = certificate.entries.every(({ address, justifyHash, signature }) =>
         isValid(address, roundSignBytes(certificate, { justifyHash }, networkId), signature),

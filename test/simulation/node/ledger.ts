@@ -1,3 +1,5 @@
+import type { HeaderCertificates } from '../../../actors/pocket/chain/blocks/header-certificates.ts';
+import { presentValidators } from '../../../actors/pocket/chain/blocks/late-votes.ts';
 import {
   type Validator,
   type ValidatorSet,
@@ -15,6 +17,10 @@ const LEAVES = 0xa1;
 export interface LedgerState {
   readonly hash: Uint8Array;
   readonly validators: ValidatorSet;
+  /** Who decided the last block. */
+  readonly voters: ValidatorSet;
+  /** Consecutive missed blocks by hex address, of those that have any. */
+  readonly missed: ReadonlyMap<string, number>;
 }
 
 export function joins(index: number): Uint8Array {
@@ -26,12 +32,12 @@ export function leaves(index: number): Uint8Array {
 }
 
 /**
- * Executes a block's transactions. Those that would change nothing, or leave no validator, do nothing.
+ * Executes a block. Transactions that would change nothing, or leave no validator, do nothing.
  * @param keys all that may be validators, by ascending address
  */
-export function applyTransactions(
+export function applyBlock(
   state: LedgerState,
-  transactions: readonly Uint8Array[],
+  { header, transactions }: { header: HeaderCertificates; transactions: readonly Uint8Array[] },
   keys: readonly Validator[],
 ): LedgerState {
   const members = new Map(state.validators.list.map((one) => [toHex(one.address), one]));
@@ -45,7 +51,20 @@ export function applyTransactions(
     changed = true;
   }
   const validators = changed ? validatorSet([...members.values()]) : state.validators;
-  return { hash: sha256(Buffer.concat([state.hash, ...transactions.map(framed)])), validators };
+  const hash = sha256(Buffer.concat([state.hash, ...transactions.map(framed)]));
+  return { hash, validators, voters: state.validators, missed: countMissedBlocks(state, header) };
+}
+
+/** Who a header proves present. All nodes of a world execute the same header object. */
+const PRESENT = new WeakMap<HeaderCertificates, ReadonlySet<string>>();
+
+/** As the real ledger counts, but nobody is paused. */
+function countMissedBlocks({ voters, missed }: LedgerState, header: HeaderCertificates): LedgerState['missed'] {
+  if (header.quorumCertificate.length === 0) return missed;
+  const present = PRESENT.get(header) ?? presentValidators(header);
+  PRESENT.set(header, present);
+  const absent = voters.list.map(({ address }) => toHex(address)).filter((address) => !present.has(address));
+  return new Map(absent.map((address) => [address, (missed.get(address) ?? 0) + 1]));
 }
 
 const HASHES = new WeakMap<ValidatorSet, Uint8Array>();

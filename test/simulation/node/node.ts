@@ -27,6 +27,7 @@ import type { RandomSource } from '../world/random-source.ts';
 import type { WorldSettings } from '../world/settings.ts';
 import type { SyncExchange } from '../world/sync-exchange.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
+import type { HeaderRules } from './header-rules.ts';
 import { type Keys, NETWORK_ID } from './keys.ts';
 import { type SignerModel, safeSigner, signsAnything } from './signer.ts';
 
@@ -78,6 +79,7 @@ export interface NodeEnvironment {
   readonly nowMs: number;
   readonly keys: Keys;
   readonly settings: WorldSettings;
+  readonly headers: HeaderRules;
   /** What its own actors do, and what its crash leaves. */
   readonly chance: RandomSource;
   readonly trouble: number;
@@ -161,7 +163,7 @@ export class SimulatedNode {
     this.options = options;
     this.index = index;
     this.name = name;
-    this.disk = new Disk(world.keys.validators, world.keys.all);
+    this.disk = new Disk(world.keys.validators, world.keys.all, world.headers);
     const { signer, rules } = options;
     if (signer === 'safe') this.#signer = safeSigner(rules);
     else this.#signer = signer === 'signs anything' ? signsAnything : signer;
@@ -357,7 +359,10 @@ export class SimulatedNode {
           disk.commit(ask.blockHash, ask.commitQc);
           for (let height = length + 1; height <= disk.committed.length; height++) this.#world.committed(this, height);
         };
-        return this.#transaction(change, () => ({ kind: 'committed', id, validators: disk.tip().validators }));
+        return this.#transaction(change, () => {
+          const { validators, missedBlocks } = disk.tip();
+          return { kind: 'committed', id, validators, ...(missedBlocks && { missedBlocks }) };
+        });
       }
       case 'load':
         return fixed({ kind: 'block', id, block: disk.find(ask.blockHash) });

@@ -5,12 +5,14 @@ import {
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import type { Effect } from '../../../actors/pocket/consensus/core/effect.ts';
 import { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
 import { MIN_OFFERED_BYTES, OFFER_BYTES } from '../../../actors/pocket/p2p/core/offers.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
+import { HeaderRules } from '../node/header-rules.ts';
 import { Door, type Keys } from '../node/keys.ts';
 import { type NodeEnvironment, type NodeOptions, type SimulatedMessage, SimulatedNode } from '../node/node.ts';
 import { Mesh } from './mesh.ts';
@@ -27,6 +29,7 @@ const PADDING_TRANSACTION_BYTES = 1_000;
 export class World implements NodeEnvironment {
   readonly keys: Keys;
   readonly settings: WorldSettings;
+  readonly headers: HeaderRules;
   readonly chance: RandomSource;
   readonly network: Network;
   readonly mesh: Mesh;
@@ -55,14 +58,15 @@ export class World implements NodeEnvironment {
   paddingBytes = 0;
   #transactions = 0;
 
-  constructor(keys: Keys, random: Random, settings: Partial<WorldSettings> = {}) {
+  constructor(keys: Keys, random: Random, settings: Partial<WorldSettings> = {}, protocolVersion = LATEST_VERSION) {
     this.keys = keys;
     this.chance = new RandomSource(random);
     this.network = new Network(this.#timeline, this.chance);
     this.mesh = new Mesh(this.network);
     this.judge = new InvariantChecker(keys.validators);
     this.#door = new Door(keys);
-    this.settings = { ...TEST_SETTINGS, ...settings };
+    this.headers = new HeaderRules(protocolVersion, keys);
+    this.settings = { ...TEST_SETTINGS, beaconFrom: hasRule(protocolVersion, 'beacon') ? 1n : null, ...settings };
   }
 
   get nowMs(): number {

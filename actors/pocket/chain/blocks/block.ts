@@ -18,6 +18,7 @@ import { HASH_BYTES, MAX_BLOCK_BYTES, MAX_HEADER_BYTES, MAX_QC_BYTES } from '../
 import { type BlockHeader, BlockHeaderSchema, BlockSchema } from '../gen/block_pb.ts';
 import { maxTransactionBytes } from '../transactions/size-limit.ts';
 import { splitBlock, splitBody } from './body.ts';
+import { type HeaderCertificates, joinCertificates, splitCertificates } from './header-certificates.ts';
 
 export { HASH_BYTES };
 /** The header version of genesis, and of all blocks before protocol version 2. */
@@ -44,7 +45,7 @@ export interface BeaconProof {
  * A header is complete when it is proposed and never changes. A draft, which the proposer passes to persistence, has
  * empty state hashes.
  */
-export interface Header {
+export interface Header extends HeaderCertificates {
   height: bigint;
   networkId: string;
   /** Root over the state tries after this block, 32 bytes; empty in a draft. */
@@ -53,8 +54,6 @@ export interface Header {
   prevStateHash: Uint8Array;
   /** 20 bytes. */
   proposerAddress: Uint8Array;
-  /** Canonical commit QC of the parent; empty at height 1, whose parent is genesis. */
-  quorumCertificate: Uint8Array;
   timestamp_ms: bigint;
   /** By ascending name; empty in a draft. */
   stateTreeHashes: { name: string; root: Uint8Array }[];
@@ -185,7 +184,7 @@ function headerFields(header: Header, prefix: CodePrefix) {
     stateHash: toHex(header.stateHash),
     prevStateHash: toHex(header.prevStateHash),
     proposerAddress: header.proposerAddress,
-    quorumCertificate: header.quorumCertificate,
+    quorumCertificate: joinCertificates(header),
     timestamp: { seconds: header.timestamp_ms / 1_000n, nanos: Number(header.timestamp_ms % 1_000n) * 1_000_000 },
     stateTreeHashes: trees.map(({ name, root }) => ({ key: name, value: toHex(root) })),
     valSetHash: toHex(header.valSetHash),
@@ -208,7 +207,7 @@ function headerOf(wire: BlockHeader, prefix: CodePrefix): Header {
     stateHash: hashOf(wire.stateHash, prefix, 'state_hash'),
     prevStateHash: hashOf(wire.prevStateHash, prefix, 'prev_state_hash'),
     proposerAddress: wire.proposerAddress,
-    quorumCertificate: wire.quorumCertificate,
+    ...splitCertificates(wire.quorumCertificate),
     timestamp_ms: seconds * 1_000n + BigInt(nanos / 1_000_000),
     stateTreeHashes: wire.stateTreeHashes.map(({ key, value }) => ({
       name: key,

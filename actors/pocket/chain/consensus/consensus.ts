@@ -242,6 +242,18 @@ export function verifyQc(qc: QuorumCertificate, validators: ValidatorSet, networ
       validators: validators.list.length,
     });
   }
+  verifySignatures(qc, signers, networkId);
+}
+
+/**
+ * Like verifyQc, for votes that need not be a quorum.
+ * @throws QC_DUPLICATE_SIGNER, QC_UNKNOWN_SIGNER, QC_SIGNATURE_INVALID
+ */
+export function verifyVotes(votes: QuorumCertificate, validators: ValidatorSet, networkId: string): void {
+  verifySignatures(votes, knownSigners(votes, validators), networkId);
+}
+
+function verifySignatures(qc: QuorumCertificate, signers: Map<Validator, Uint8Array>, networkId: string): void {
   const { height, round, step, blockHash } = qc;
   const signed = voteSignBytes({ networkId, height, round, step, blockHash });
   const items = [...signers].map(([{ publicKey }, signature]) => ({ publicKey, message: signed, signature }));

@@ -29,7 +29,7 @@ export const MAX_EXPECTED_CANDIDATES = 100;
 const MAX_WEIGHT = 512;
 
 /** The step of the round robin on a ring of size 2^64: 2^64 divided by the golden ratio, rounded down. */
-const GOLDEN_STEP = 0x9e37_79b9_7f4a_7c15n;
+export const GOLDEN_STEP = 0x9e37_79b9_7f4a_7c15n;
 const TURN_BITS = 64n;
 
 export interface StakedValidator {
@@ -152,19 +152,29 @@ export function betterCandidate<C extends Candidate>(a: C, b: C): C {
 export function weightedRoundRobin<S extends StakedValidator>(entries: readonly S[], height: bigint, round: number): S {
   checkView(height, round);
   const ring = [...entries].sort((a, b) => compareBytes(a.address, b.address));
-  let total = 0n;
-  for (const { stake } of ring) {
-    check(stake >= 0n, 'a stake must not be negative', { stake });
-    total += stake;
-  }
-  check(total > 0n, 'at least one validator must have a stake', { validators: ring.length });
-  const turn = BigInt.asUintN(Number(TURN_BITS), (height + BigInt(round)) * GOLDEN_STEP);
-  const position = (turn * total) >> TURN_BITS;
+  for (const { stake } of ring) check(stake >= 0n, 'a stake must not be negative', { stake });
+  const leader = ownerOfTurn(ring, ({ stake }) => stake, height + BigInt(round), GOLDEN_STEP);
+  check(leader !== undefined, 'at least one validator must have a stake', { validators: ring.length });
+  return leader as S;
+}
+
+/**
+ * The entry on whose arc a turn falls, on a ring where each has an arc as long as its weight. Undefined if all weights are 0.
+ * @param step how far each turn advances, in 2^-64 of the ring
+ */
+export function ownerOfTurn<T>(
+  ring: readonly T[],
+  weightOf: (entry: T) => bigint,
+  turn: bigint,
+  step: bigint,
+): T | undefined {
+  const total = ring.reduce((sum, entry) => sum + weightOf(entry), 0n);
+  const position = (BigInt.asUintN(Number(TURN_BITS), turn * step) * total) >> TURN_BITS;
   let end = 0n;
-  return ring.find(({ stake }) => {
-    end += stake;
+  return ring.find((entry) => {
+    end += weightOf(entry);
     return position < end;
-  }) as S;
+  });
 }
 
 /**

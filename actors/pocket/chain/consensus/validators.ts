@@ -29,11 +29,11 @@ export interface Validator {
   publicKey: Uint8Array;
   /** `host:port`, or with http:// or https:// before it. */
   serviceUrl: string;
-  /** Its voting power: 1, or its stake if the genesis file says so. */
+  /** Its voting power: 1, or its stake (`vote_weight`). */
   power: bigint;
 }
 
-/** Whether each validator has one vote or votes with its stake. Set in the genesis file. */
+/** Whether each validator has one vote or votes with its stake. */
 export type VoteWeight = 'validator' | 'stake';
 
 export interface ValidatorSet {

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file block.proto.
  */
 export const file_block: GenFile = /*@__PURE__*/
-  fileDesc("CgtibG9jay5wcm90bxIEY29yZSKIAwoLQmxvY2tIZWFkZXISDgoGaGVpZ2h0GAEgASgEEhIKCm5ldHdvcmtfaWQYAiABKAkSEgoKc3RhdGVfaGFzaBgDIAEoCRIXCg9wcmV2X3N0YXRlX2hhc2gYBCABKAkSGAoQcHJvcG9zZXJfYWRkcmVzcxgFIAEoDBIaChJxdW9ydW1fY2VydGlmaWNhdGUYBiABKAwSLQoJdGltZXN0YW1wGAcgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIuChFzdGF0ZV90cmVlX2hhc2hlcxgIIAMoCzITLmNvcmUuU3RhdGVUcmVlSGFzaBIUCgx2YWxfc2V0X2hhc2gYCSABKAkSGQoRbmV4dF92YWxfc2V0X2hhc2gYCiABKAkSDwoHdmVyc2lvbhgLIAEoDRITCgtwYXJlbnRfaGFzaBgMIAEoDBIRCglib2R5X3Jvb3QYDSABKAwSFAoMYmVhY29uX3Byb29mGA4gASgMEhMKC3ByZXZfYmVhY29uGA8gASgMIlMKC0JlYWNvbklucHV0Eg4KBmRvbWFpbhgBIAEoCRISCgpuZXR3b3JrX2lkGAIgASgJEg4KBmhlaWdodBgDIAEoBBIQCghwcmV2aW91cxgEIAEoDCIrCg1TdGF0ZVRyZWVIYXNoEgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCSJGCgVCbG9jaxInCgxibG9ja19oZWFkZXIYASABKAsyES5jb3JlLkJsb2NrSGVhZGVyEhQKDHRyYW5zYWN0aW9ucxgCIAMoDGIGcHJvdG8z", [file_google_protobuf_timestamp]);
+  fileDesc("CgtibG9jay5wcm90bxIEY29yZSKIAwoLQmxvY2tIZWFkZXISDgoGaGVpZ2h0GAEgASgEEhIKCm5ldHdvcmtfaWQYAiABKAkSEgoKc3RhdGVfaGFzaBgDIAEoCRIXCg9wcmV2X3N0YXRlX2hhc2gYBCABKAkSGAoQcHJvcG9zZXJfYWRkcmVzcxgFIAEoDBIaChJxdW9ydW1fY2VydGlmaWNhdGUYBiABKAwSLQoJdGltZXN0YW1wGAcgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIuChFzdGF0ZV90cmVlX2hhc2hlcxgIIAMoCzITLmNvcmUuU3RhdGVUcmVlSGFzaBIUCgx2YWxfc2V0X2hhc2gYCSABKAkSGQoRbmV4dF92YWxfc2V0X2hhc2gYCiABKAkSDwoHdmVyc2lvbhgLIAEoDRITCgtwYXJlbnRfaGFzaBgMIAEoDBIRCglib2R5X3Jvb3QYDSABKAwSFAoMYmVhY29uX3Byb29mGA4gASgMEhMKC3ByZXZfYmVhY29uGA8gASgMIjsKEkhlYWRlckNlcnRpZmljYXRlcxISCgpsYXRlX3ZvdGVzGAggASgMEhEKCWNvbW1pdF9xYxgJIAEoDCJTCgtCZWFjb25JbnB1dBIOCgZkb21haW4YASABKAkSEgoKbmV0d29ya19pZBgCIAEoCRIOCgZoZWlnaHQYAyABKAQSEAoIcHJldmlvdXMYBCABKAwiKwoNU3RhdGVUcmVlSGFzaBILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAkiRgoFQmxvY2sSJwoMYmxvY2tfaGVhZGVyGAEgASgLMhEuY29yZS5CbG9ja0hlYWRlchIUCgx0cmFuc2FjdGlvbnMYAiADKAxiBnByb3RvMw", [file_google_protobuf_timestamp]);
 
 /**
  * Fields 1 to 10 are the published ones. Hashes are lower-case hex there, and stay so.
@@ -46,6 +46,8 @@ export type BlockHeader = Message<"core.BlockHeader"> & {
   proposerAddress: Uint8Array;
 
   /**
+   * Canonical bytes of the parent's commit QC, or of HeaderCertificates if the header has late votes.
+   *
    * @generated from field: bytes quorum_certificate = 6;
    */
   quorumCertificate: Uint8Array;
@@ -110,6 +112,34 @@ export const BlockHeaderSchema: GenMessage<BlockHeader> = /*@__PURE__*/
   messageDesc(file_block, 0);
 
 /**
+ * From protocol version 4. Its field numbers are not a QC's, so the first byte tells the two apart.
+ *
+ * @generated from message core.HeaderCertificates
+ */
+export type HeaderCertificates = Message<"core.HeaderCertificates"> & {
+  /**
+   * COMMIT votes for the grandparent, in the format of a QC. They need not be a quorum.
+   *
+   * @generated from field: bytes late_votes = 8;
+   */
+  lateVotes: Uint8Array;
+
+  /**
+   * The parent's commit QC.
+   *
+   * @generated from field: bytes commit_qc = 9;
+   */
+  commitQc: Uint8Array;
+};
+
+/**
+ * Describes the message core.HeaderCertificates.
+ * Use `create(HeaderCertificatesSchema)` to create a new message.
+ */
+export const HeaderCertificatesSchema: GenMessage<HeaderCertificates> = /*@__PURE__*/
+  messageDesc(file_block, 1);
+
+/**
  * The input of the beacon proof. Never sent.
  *
  * @generated from message core.BeaconInput
@@ -141,7 +171,7 @@ export type BeaconInput = Message<"core.BeaconInput"> & {
  * Use `create(BeaconInputSchema)` to create a new message.
  */
 export const BeaconInputSchema: GenMessage<BeaconInput> = /*@__PURE__*/
-  messageDesc(file_block, 1);
+  messageDesc(file_block, 2);
 
 /**
  * @generated from message core.StateTreeHash
@@ -163,7 +193,7 @@ export type StateTreeHash = Message<"core.StateTreeHash"> & {
  * Use `create(StateTreeHashSchema)` to create a new message.
  */
 export const StateTreeHashSchema: GenMessage<StateTreeHash> = /*@__PURE__*/
-  messageDesc(file_block, 2);
+  messageDesc(file_block, 3);
 
 /**
  * @generated from message core.Block
@@ -185,5 +215,5 @@ export type Block = Message<"core.Block"> & {
  * Use `create(BlockSchema)` to create a new message.
  */
 export const BlockSchema: GenMessage<Block> = /*@__PURE__*/
-  messageDesc(file_block, 3);
+  messageDesc(file_block, 4);
 

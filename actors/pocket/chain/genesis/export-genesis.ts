@@ -9,6 +9,7 @@ import {
   protocolVersion,
 } from '../governance/protocol-state.ts';
 import { LATEST_VERSION } from '../governance/versions.ts';
+import { allowListInForce, VALIDATOR_ALLOW_LIST, voteWeightInForce } from '../governance/voting-rules.ts';
 import { type Account, amountsByAddress } from '../state/account.ts';
 import {
   ACTOR_APP,
@@ -86,6 +87,7 @@ export function exportGenesis(
     ...{ ...previous, networkId, genesisTime_ms: state.timestamp_ms, hasRelays: true },
     // These transactions name no network, so all that the old chain committed could be replayed on the new one.
     allowV1Transactions: false,
+    voteWeight: voteWeightInForce(state.params, previous.voteWeight),
     accounts: toAccounts(accounts),
     pools: toAccounts(pools),
     validators: ofType(ACTOR_VALIDATOR),
@@ -118,6 +120,8 @@ function exportParams(params: Params, owner: string | undefined): Params {
   const enabled = listFeatures(params).filter(({ isEnabled }) => isEnabled);
   return new Map([
     ...values.map(([name, value]): [string, string] => [name, isOwnerParam(name) ? (owner ?? value) : value]),
+    // A pending list could exclude the validators that the new chain starts with.
+    [VALIDATOR_ALLOW_LIST, allowListInForce(params)],
     [PROTOCOL_VERSION, String(Math.max(LATEST_VERSION, protocolVersion(params)))],
     ...enabled.map((feature) => featureEntry({ ...feature, switchHeight: null })),
   ]);

@@ -159,8 +159,8 @@ export const genesisSchema = z.strictObject({
   empty_block_interval_ms: whole(1, 3_600_000).default(1_000),
   /** 1,000 blocks are 8 to 16 minutes: long enough to sign offline, short enough to keep the replay window small. */
   tx_window_blocks: whole(1, 100_000).default(1_000),
-  /** How voting power is assigned. */
-  vote_weight: z.enum(['validator', 'stake'], 'expected "validator" (one each) or "stake"').default('validator'),
+  /** How voting power is assigned. The default is `validator`, which the hashes of older networks cover. */
+  vote_weight: z.enum(['validator', 'stake'], 'expected "validator" (one each) or "stake"').optional(),
   /** How the leader of a round is found. */
   leader_election: z
     .enum(

@@ -9,6 +9,7 @@ import { formatAmount } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { isProtocolState, listFeatures, protocolVersion } from '../governance/protocol-state.ts';
+import { VOTE_WEIGHT } from '../governance/voting-rules.ts';
 import type { Account } from '../state/account.ts';
 import type { Actor } from '../state/actor.ts';
 import { actorOptionsJson } from '../state/actor-options.ts';
@@ -105,7 +106,8 @@ export function genesisJson(genesis: FullGenesis): string {
       'report_cards',
       genesis.reportCards.map(({ servicer, cards }) => ({ servicer: toHex(servicer), cards })),
     ),
-    params: Object.fromEntries([...genesis.params].filter(([name]) => !isProtocolState(name))),
+    // The vote weight has its own key in every protocol version.
+    params: Object.fromEntries([...genesis.params].filter(([name]) => !isProtocolState(name) && name !== VOTE_WEIGHT)),
   };
   return `${JSON.stringify(file, null, 2)}\n`;
 }

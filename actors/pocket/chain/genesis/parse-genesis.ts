@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { VoteWeight } from '../consensus/validators.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { compareBytes, equalBytes, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
@@ -6,6 +7,13 @@ import { findOversizedTerms } from '../governance/conditions.ts';
 import { findIbcObstacle } from '../governance/ibc-feature.ts';
 import { featureEntry, hasFeature, type Params, PROTOCOL_VERSION } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
+import {
+  allowListInForce,
+  initialVotingEntries,
+  isPermitted,
+  VALIDATOR_ALLOW_LIST,
+  VOTE_WEIGHT,
+} from '../governance/voting-rules.ts';
 import { relayRules } from '../relays/relay-rules.ts';
 import type { Account } from '../state/account.ts';
 import { type Actor, isActive } from '../state/actor.ts';
@@ -51,7 +59,7 @@ function toGenesis(file: GenesisFile): FullGenesis {
     emptyBlockInterval_ms: file.empty_block_interval_ms,
     txWindowBlocks: file.tx_window_blocks,
     allowV1Transactions: file.allow_v1_transactions,
-    voteWeight: file.vote_weight,
+    voteWeight: voteWeightOf(file),
     leaderElection: file.leader_election,
     hasRelays,
     accounts: sortedAccounts(file.accounts),
@@ -113,6 +121,10 @@ function checkWhole(genesis: FullGenesis): void {
   }
   const active = validators.filter(isActive);
   if (active.length === 0) throw invalid('validators', 'all paused', 'expected at least one with paused_height -1');
+  const unlisted = active.find(({ address }) => !isPermitted(allowListInForce(genesis.params), address));
+  if (unlisted !== undefined) {
+    throw invalid('validators', toHex(unlisted.address), `add it to params.${VALIDATOR_ALLOW_LIST}, or pause it`);
+  }
   if (genesis.voteWeight === 'stake' && active.every(({ stakedAmount }) => stakedAmount === 0n)) {
     throw invalid(
       'validators',
@@ -194,8 +206,16 @@ function v1Params({ params, features }: GenesisFile, defaults: Params): Params {
   return new Map([...defaults].map(([name, value]) => [name, params[name] ?? value]));
 }
 
+/** From protocol version 4, the file can also give the weight as a parameter. */
+function voteWeightOf({ vote_weight: weight, params }: GenesisFile): VoteWeight {
+  const param = params[VOTE_WEIGHT] as VoteWeight | undefined;
+  if (weight === undefined || param === undefined || weight === param) return weight ?? param ?? 'validator';
+  throw invalid(`params.${VOTE_WEIGHT}`, param, `remove it: the file sets vote_weight to "${weight}"`);
+}
+
 /** An owner that the file omits is `acl_owner`. */
-function v2Params({ params, features, protocol_version: version }: GenesisFile): Params {
+function v2Params(file: GenesisFile): Params {
+  const { params, features, protocol_version: version } = file;
   const owner = params[ACL_OWNER] ?? DEFAULT_OWNER;
   const defaults = new Map([
     ...V2_PARAMS,
@@ -208,6 +228,9 @@ function v2Params({ params, features, protocol_version: version }: GenesisFile):
   return new Map([
     ...[...defaults].map(([name, value]) => [name, params[name] ?? (isOwnerParam(name) ? owner : value)] as const),
     [PROTOCOL_VERSION, String(version)],
+    ...(hasRule(version, 'governedVoting')
+      ? initialVotingEntries(voteWeightOf(file), params[VALIDATOR_ALLOW_LIST])
+      : []),
     ...features.map((name) => featureEntry({ name, isEnabled: true, switchHeight: null })),
   ]);
 }

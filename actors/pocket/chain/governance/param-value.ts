@@ -18,6 +18,7 @@ export function checkParamValue(name: string, value: string): string | null {
     const isValid = INTEGER.test(value) && BigInt(value) >= type.min && BigInt(value) <= type.max;
     return isValid ? null : `expected a whole number from ${type.min} to ${type.max}`;
   }
+  if (type.kind === 'choice') return type.values.includes(value) ? null : `expected ${type.values.join(' or ')}`;
   const list = splitAddresses(value);
   const isValid = list.length <= type.max && list.every((one, i) => ADDRESS.test(one) && one > (list[i - 1] ?? ''));
   return isValid ? null : `expected at most ${type.max} different addresses, ascending and separated by commas`;
@@ -53,6 +54,6 @@ export function listsAddress(params: Params, name: string, address: Uint8Array):
   return splitAddresses(params.get(name) ?? '').includes(toHex(address));
 }
 
-function splitAddresses(value: string): string[] {
+export function splitAddresses(value: string): string[] {
   return value === '' ? [] : value.split(',');
 }

@@ -15,6 +15,7 @@ export interface ParamSpec {
 
 type ParamType =
   | { readonly kind: 'integer'; readonly min: bigint; readonly max: bigint }
+  | { readonly kind: 'choice'; readonly values: readonly string[] }
   /** Hex addresses in ascending order, separated by commas. It may be empty. */
   | { readonly kind: 'addresses'; readonly max: number };
 
@@ -111,6 +112,12 @@ export const PARAM_SPECS: ReadonlyMap<string, ParamSpec> = new Map(
       ['target_num_relays', '100000', integer(1n, LARGEST)],
       ['fisherman_allow_list', '', { kind: 'addresses', max: 64 }],
       ['reports_per_block', '200', integer(1n, 10_000n)],
+    ]),
+    ...group(4, 'session', [
+      // A network starts with the weight in its genesis file, not with this default.
+      ['vote_weight', 'validator', { kind: 'choice', values: ['stake', 'validator'] }],
+      // As many as fit into MAX_PARAM_CHARACTERS.
+      ['validator_allow_list', '', { kind: 'addresses', max: 99 }],
     ]),
     ...group('ibc', 'block', [
       ...feeRows(['ibc', 'transfer']),

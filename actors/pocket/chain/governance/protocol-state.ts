@@ -17,6 +17,8 @@ const UPGRADE_HEIGHT = 'upgrade_height';
 export const UPGRADE_V2 = 'upgrade_v2';
 /** Recorded at that switch if the genesis file predates relays, because nothing else shows the height afterwards. */
 export const RELAYS_FROM = 'relays_from_height';
+/** Followed by the name of a voting parameter: the value that has taken effect (voting-rules.ts). */
+export const IN_FORCE_PREFIX = 'in_force.';
 /** Followed by a feature's name. The value is `on` or `off`, or `on@<height>` or `off@<height>` while a switch is pending. */
 const FEATURE_PREFIX = 'feature.';
 
@@ -47,7 +49,8 @@ export interface Unsupported {
 export function isProtocolState(name: string): boolean {
   return (
     [PROTOCOL_VERSION, UPGRADE_VERSION, UPGRADE_HEIGHT, UPGRADE_V2, RELAYS_FROM].includes(name) ||
-    name.startsWith(FEATURE_PREFIX)
+    name.startsWith(FEATURE_PREFIX) ||
+    name.startsWith(IN_FORCE_PREFIX)
   );
 }
 

@@ -26,6 +26,12 @@ export const RULES_SINCE = {
   compactReplayWindow: 3,
   /** The state has the parameters of version 4. */
   publicParams: 4,
+  /** Governance can change the vote weight and the list of permitted validators. */
+  governedVoting: 4,
+  /** Leaders take turns by voting power, and absent validators are skipped. It applies from the version's second block. */
+  weightedLeaders: 4,
+  /** A header may carry COMMIT votes for its grandparent, which count as presence. */
+  lateVotes: 4,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

@@ -1,5 +1,6 @@
 import { PARAM_SPECS } from '../governance/parameters.ts';
 import { type Params, PROTOCOL_VERSION } from '../governance/protocol-state.ts';
+import { VOTING_PARAMS } from '../governance/voting-rules.ts';
 import type { SessionParam } from '../state/session-start.ts';
 import { type RelayRules, readRelayRules } from './relay-rules.ts';
 
@@ -7,7 +8,9 @@ const parsed = new WeakMap<readonly SessionParam[], RelayRules>();
 
 /** The parameters that a session keeps from its start, by ascending name. They include the protocol version. */
 export function sessionParams(params: Params): SessionParam[] {
-  const isKept = (name: string): boolean => name === PROTOCOL_VERSION || PARAM_SPECS.get(name)?.applies === 'session';
+  // The voting parameters do not concern claims, and have their own entries in the state.
+  const isKept = (name: string): boolean =>
+    name === PROTOCOL_VERSION || (PARAM_SPECS.get(name)?.applies === 'session' && !VOTING_PARAMS.includes(name));
   return [...params.keys()]
     .filter(isKept)
     .sort()

@@ -45,6 +45,7 @@ export type CoreRequest =
       timestamp_ms: bigint;
       proposer: Uint8Array;
       quorumCertificate: Uint8Array;
+      lateVotes?: Uint8Array;
       /** The parent's beacon, if the block needs a beacon proof from the signer. */
       previousBeacon?: Uint8Array;
     }

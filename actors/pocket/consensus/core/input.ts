@@ -1,6 +1,6 @@
 import type { Announcement } from '../../chain/blocks/announcement.ts';
 import type { SyncedBlock, SyncedHeader, SyncMetadata } from '../../chain/blocks/sync.ts';
-import type { Tip } from '../../persistence/protocol.ts';
+import type { NextHeight, Tip } from '../../persistence/protocol.ts';
 import type { ReceivedMessage } from './messages/forwarding-state.ts';
 
 /**
@@ -39,7 +39,7 @@ export type Input =
   | { kind: 'executed'; id: number }
   /** How many blocks of a run were executed. */
   | { kind: 'executedRun'; id: number; count: number }
-  | ({ kind: 'committed'; id: number } & Pick<Tip, 'validators' | 'hasIbc'>)
+  | ({ kind: 'committed'; id: number } & NextHeight)
   /** A block from the database or from another validator, or null if it was not found. */
   | { kind: 'block'; id: number; block: Uint8Array | null }
   | { kind: 'blocks'; id: number; blocks: SyncedBlock[] }

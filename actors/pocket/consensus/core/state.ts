@@ -68,8 +68,8 @@ interface NewRound extends RoundEntry {
   readonly prepareQc: VerifiedQc | null;
 }
 
-/** A COMMIT vote that the leader of the next height may add to the commit QC. */
-interface CommitVote extends PartialSignature {
+/** A COMMIT vote that a later leader may put into its header. */
+export interface CommitVote extends PartialSignature {
   readonly height: bigint;
   readonly round: number;
   readonly blockHash: Uint8Array;
@@ -191,8 +191,10 @@ export interface State {
   readonly verified: Map<string, VerifiedQc>;
   /** The last timeout certificate that was verified. */
   due: { readonly height: bigint; readonly round: number; readonly bytes: Uint8Array } | null;
-  /** The newest COMMIT vote of each validator, for the current height or the tip. */
+  /** The newest COMMIT vote of each validator, for the current height, the tip or its parent. */
   readonly commitVotes: Map<string, CommitVote>;
+  /** The commit QC of the previous tip. Late votes must match it. */
+  previousCommitQc: Uint8Array | null;
   /** What each validator has signed recently, for detecting double-signing. */
   readonly statements: Map<string, Statement[]>;
   /** Validators that double-signed, with the last height at which they did. */

@@ -1,8 +1,8 @@
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { type ConsensusMessage, encodeConsensusMessage, STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
-import { leaderOf } from '../../chain/consensus/validators.ts';
 import { MIN_REFERENCED_BYTES, type P2pProtocol } from '../../p2p/protocol.ts';
 import type { State, View } from '../core/state.ts';
+import { expectedLeader } from '../core/voting/schedule.ts';
 import type { ConsensusMetrics } from '../metrics.ts';
 
 /** Hands messages to p2p, together with what it needs for broadcast trees and for certificates by reference. */
@@ -46,10 +46,11 @@ export class Outbox {
    * Tells p2p who leads this view and the next height, unless it knows. This accompanies the first message of the view
    * that is sent or received, because a frame of its own would wake that thread once more for every block.
    */
-  announceView({ view, height, validators, settings }: State): void {
+  announceView(state: State): void {
+    const { view, height, settings } = state;
     const { leader, round } = view;
     if (this.#announced?.view === view && this.#announced.leader === leader) return;
-    const next = settings.election === 'round_robin' ? [leaderOf(validators, height + 1n, 0).address] : [];
+    const next = settings.election === 'round_robin' ? [expectedLeader(state, height + 1n, 0).address] : [];
     if (this.#p2p.tell('view', { height, round, leaders: [leader.address, ...next] }))
       this.#announced = { view, leader };
   }

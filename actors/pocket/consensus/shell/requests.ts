@@ -6,7 +6,7 @@ import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../c
 import { CHANGES_OFFSET } from '../../chain/blocks/validator-changes.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
-import type { PersistenceProtocol, Tip } from '../../persistence/protocol.ts';
+import type { NextHeight, PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
 import type { UtilityProtocol } from '../../utility/protocol.ts';
 import type { CoreRequest, PeerRequest, RestoreRequest } from '../core/effect.ts';
@@ -117,14 +117,14 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
 /** Has the ledger build a block, with the signer's beacon proof if it needs one. */
 async function propose(
   { signer, utility }: Peers,
-  { kind, previousBeacon: previous, ...terms }: Extract<CoreRequest, { kind: 'propose' }>,
+  { kind, previousBeacon: previous, lateVotes, ...terms }: Extract<CoreRequest, { kind: 'propose' }>,
   trace: string,
 ): Promise<Uint8Array> {
   const beacon = previous && {
     ...(await signer.ask('beacon', { height: terms.height, previous }, { trace })),
     previous,
   };
-  const { block } = await utility.ask(kind, { ...terms, beacon }, { trace });
+  const { block } = await utility.ask(kind, { ...terms, beacon, lateVotes }, { trace });
   return block;
 }
 
@@ -142,14 +142,14 @@ async function restore({ persistence }: Peers, id: number, ask: RestoreRequest):
 }
 
 /** @returns the validator set of the next height */
-async function commit(
-  peers: Peers,
-  ask: Extract<CoreRequest, { kind: 'commit' }>,
-  trace: string,
-): Promise<Pick<Tip, 'validators' | 'hasIbc'>> {
+async function commit(peers: Peers, ask: Extract<CoreRequest, { kind: 'commit' }>, trace: string): Promise<NextHeight> {
   const { blockHash, commitQc } = ask;
-  const { validators, hasIbc } = await peers.persistence.ask('commit', { blockHash, commitQc }, { trace });
-  return { validators, hasIbc };
+  const { validators, hasIbc, missedBlocks } = await peers.persistence.ask(
+    'commit',
+    { blockHash, commitQc },
+    { trace },
+  );
+  return { validators, hasIbc, missedBlocks };
 }
 
 /** The timeout for fetching the block of a round from one validator. After that, the next validator is asked. */

@@ -1,6 +1,7 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { blockHash, type Header } from '../../chain/blocks/block.ts';
 import { splitBody } from '../../chain/blocks/body.ts';
+import { verifyLateVotes } from '../../chain/blocks/late-votes.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { paramsAfter } from '../../chain/governance/activation.ts';
@@ -168,6 +169,7 @@ export class ChainState {
     const height = parent.header.height + 1n;
     this.#staging.requireRoom(height, this.#tip.header.height);
     requireBeacon(block.header, parent.header, parent.validators.active);
+    verifyLateVotes(block.header, parent.header, parent.voters);
     const params = paramsAfter(parent.params, changes.values);
     const replay = this.#replayChanges(block, params);
     requireReceipts(block, replay);
@@ -183,7 +185,7 @@ export class ChainState {
       const relays = buildRelayLayer(changes);
       const { rules } = this.#relays;
       const values = [...(rules === null ? [] : valueRows(changes.values, rules)), ...replay.rows];
-      const validators = parent.validators.after(changes);
+      const validators = parent.validators.after(changes, params);
       const header = completeHeader(block.header, {
         height,
         networkId: this.#tip.header.networkId,

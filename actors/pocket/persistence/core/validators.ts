@@ -7,11 +7,14 @@ import {
 } from '../../chain/consensus/validators.ts';
 import { compareBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
+import type { Params } from '../../chain/governance/protocol-state.ts';
+import { voteWeightInForce } from '../../chain/governance/voting-rules.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
 import type { ChangeSet } from '../protocol.ts';
 
 /** The network's rules for selecting the active validator set. */
 export interface ValidatorRules {
+  /** The genesis file's. From protocol version 4, the state has the weight. */
   readonly weight: VoteWeight;
   /** The maximum size of the set. */
   readonly limit: number;
@@ -38,9 +41,12 @@ export class Validators {
   }
 
   /** @throws VALIDATORS_INVALID if no active validator remains */
-  static of(rules: ValidatorRules, actors: readonly Actor[]): Validators {
+  static of(rules: ValidatorRules, actors: readonly Actor[], params: Params = new Map()): Validators {
     const validators = actors.filter(({ type }) => type === ACTOR_VALIDATOR);
-    return new Validators(rules, new Map(validators.map((actor) => [toHex(actor.address), actor])));
+    return new Validators(
+      { ...rules, weight: voteWeightInForce(params, rules.weight) },
+      new Map(validators.map((actor) => [toHex(actor.address), actor])),
+    );
   }
 
   /** By ascending address, whatever their status. */
@@ -48,14 +54,20 @@ export class Validators {
     return [...this.#actors.values()].sort((a, b) => compareBytes(a.address, b.address));
   }
 
-  /** @throws VALIDATORS_INVALID if no active validator remains */
-  after({ actors, removedActors }: Pick<ChangeSet, 'actors' | 'removedActors'>): Validators {
+  /** The consecutive blocks that each member of `active` has missed, in its order. */
+  get missedBlocks(): number[] {
+    return this.active.list.map(({ address }) => Number(this.#actors.get(toHex(address))!.missedBlocks));
+  }
+
+  /** @param params those after the block @throws VALIDATORS_INVALID if no active validator remains */
+  after({ actors, removedActors }: Pick<ChangeSet, 'actors' | 'removedActors'>, params: Params): Validators {
+    const weight = voteWeightInForce(params, this.#rules.weight);
     const changed = actors.filter(({ type }) => type === ACTOR_VALIDATOR);
     const removed = removedActors.filter(({ type }) => type === ACTOR_VALIDATOR);
-    if (changed.length === 0 && removed.length === 0) return this;
+    if (changed.length === 0 && removed.length === 0 && weight === this.#rules.weight) return this;
     const next = new Map(this.#actors);
     for (const actor of changed) next.set(toHex(actor.address), actor);
     for (const { address } of removed) next.delete(toHex(address));
-    return new Validators(this.#rules, next);
+    return new Validators({ ...this.#rules, weight }, next);
   }
 }

@@ -3,6 +3,7 @@ import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeValidatorSet, type ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { storedRelaysStart } from '../../chain/governance/activation.ts';
+import { VOTE_WEIGHT_IN_FORCE } from '../../chain/governance/voting-rules.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
 import { parseActorOptionsJson } from '../../chain/state/actor-options.ts';
 import { packBalances } from '../../chain/state/balance-list.ts';
@@ -83,11 +84,11 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
   const { tries, index } = await rebuild(tx, header, windowBlocks, { actors, values, params });
   try {
     requireEqual(header, tries);
-    const validators = Validators.of(rules, actors);
     const voters = await readVoters(tx(), header, rules);
     const relays = new RelayState();
     relays.apply(buildRelayLayer({ actors, removedActors: [], values }));
     const byName = new Map(params.map(({ name, value }) => [name, value]));
+    const validators = Validators.of(rules, actors, byName);
     const tip = { header, hash: block.hash, commitQc: block.commit_qc, tries, validators, voters, params: byName };
     return { tip, index, relays, relaysBegan: storedRelaysStart(params) };
   } catch (error) {
@@ -145,7 +146,10 @@ export async function readVoters(sql: Sql, { height }: Header, rules: ValidatorR
 
 /** The validators in the state at a height. */
 export async function readValidators(sql: Sql, height: bigint, rules: ValidatorRules): Promise<Validators> {
-  return Validators.of(rules, await actorsAt(sql, height, ACTOR_VALIDATOR));
+  const weight = await sql<{ name: string; value: string }[]>`
+    select name, value from param where name = ${VOTE_WEIGHT_IN_FORCE} and height <= ${height} order by height desc limit 1`;
+  const params = new Map(weight.map(({ name, value }) => [name, value]));
+  return Validators.of(rules, await actorsAt(sql, height, ACTOR_VALIDATOR), params);
 }
 
 function requireEqual(header: TipState['header'], tries: StateTries): void {

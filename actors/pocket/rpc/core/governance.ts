@@ -21,9 +21,10 @@ const parameter = z.strictObject({
   value: z.string(),
   height: height('Height of its last change.'),
   owner: z.string().nullable().describe('The address that can change it; null if nobody can.'),
-  type: z.enum(['integer', 'address', 'addresses']),
+  type: z.enum(['integer', 'address', 'addresses', 'choice']),
   min: z.string().nullable().describe('The smallest integer that governance can set.'),
   max: z.string().nullable().describe('The largest integer, or the most addresses.'),
+  values: z.array(z.string()).optional().describe('The values of a choice.'),
   applies: z.enum(['block', 'session']).describe('Whether a change applies from the next block or the next session.'),
 });
 
@@ -110,7 +111,8 @@ function renderParameter({ name, value, height }: Param, params: Params) {
     ...common,
     type: type.kind,
     min: type.kind === 'integer' ? String(type.min) : null,
-    max: String(type.max),
+    max: type.kind === 'choice' ? null : String(type.max),
+    ...(type.kind === 'choice' && { values: [...type.values] }),
     applies,
   };
 }

@@ -61,6 +61,9 @@ export function renderBlock(header: Header, transactions: Uint8Array[], commitQc
         parent_hash: toHex(header.parentHash),
         body_root: toHex(header.bodyRoot),
         block_hash: toHex(blockHash(header)),
+        ...(header.lateVotes && {
+          late_voters: decodeQc(header.lateVotes).signatures.map(({ address }) => toHex(address)),
+        }),
         ...(header.beacon && {
           beacon: toHex(beaconOf(header)),
           beacon_proof: toHex(header.beacon.proof),

@@ -73,6 +73,10 @@ export const healthResponse = z
       .describe(
         'Why the node is degraded or not ready: `part: CODE`, `part: CODE: what to do`, or `actor: STATE CODE` with the code of its last crash.',
       ),
+    warnings: z
+      .array(z.string())
+      .optional()
+      .describe('Risks in the configuration of the network. They do not make the node degraded.'),
     height: integer('Latest committed height; -1 while the database is unavailable.'),
     block_time: z.string().describe('Time of that block, RFC 3339; empty while the database is unavailable.'),
     peers: z.int().describe('Connected peers; -1 while the p2p actor is restarting.'),
@@ -217,6 +221,10 @@ export const blockResponse = z
         beacon: hex('Random value that seeds sessions and proof draws. From header version 2.').optional(),
         beacon_proof: hex("The proposer's VRF proof of the beacon. From header version 2.").optional(),
         prev_beacon: hex("The parent's beacon, or its hash if it has none. From header version 2.").optional(),
+        late_voters: z
+          .array(hex('20 bytes.'))
+          .optional()
+          .describe('Validators whose COMMIT votes for the grandparent the header carries. From protocol version 4.'),
       }),
       transactions: z.array(z.string()).describe('Canonical bytes of the transactions, hex.'),
     }),
@@ -239,7 +247,7 @@ const blockLine = z.strictObject({
   signers: z
     .array(hex('20 bytes.'))
     .describe(
-      'Validators that signed the block, according to the certificate in the next header. For the latest block: the first quorum that this node received.',
+      'Validators that signed the block, according to the certificate in the next header. A late vote in that header counts too. For the latest block: the first quorum that this node received.',
     ),
   missed: z
     .array(hex('20 bytes.'))

@@ -2,6 +2,7 @@ import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { openNetworkWarning } from '../../chain/governance/voting-rules.ts';
 import type { ConsensusProtocol, ConsensusState } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
@@ -22,6 +23,8 @@ const STATE_CACHE_MS = 50;
 export const HEALTH_TIMEOUT_MS = 1_000;
 /** Utility can be busy with a large block, and readiness does not depend on its response. */
 const DELIVERY_TIMEOUT_MS = 250;
+/** Warnings rarely change, and need the whole validator set. */
+const WARNINGS_CACHE_MS = 5_000;
 
 export interface StateParts {
   readonly clock: Clock;
@@ -44,10 +47,25 @@ export function createNodeState(parts: StateParts): NodeState {
   const { clock, consensus } = parts;
   const validator = latestValidator(parts);
   const delivery = latestDelivery(parts);
+  const warnings = cached(clock, WARNINGS_CACHE_MS, () => askWarnings(parts));
   return {
-    health: cached(clock, HEALTH_CACHE_MS, () => askHealth(parts, validator, delivery())),
+    health: cached(clock, HEALTH_CACHE_MS, async () => {
+      const [health, found] = await Promise.all([askHealth(parts, validator, delivery()), warnings().catch(() => [])]);
+      return found.length === 0 ? health : { ...health, warnings: found };
+    }),
     consensus: cached(clock, STATE_CACHE_MS, () => consensus.ask('state', {})),
   };
+}
+
+async function askWarnings({ persistence }: StateParts): Promise<string[]> {
+  const options = { timeoutMs: HEALTH_TIMEOUT_MS };
+  const [{ validators }, { params }] = await Promise.all([
+    persistence.ask('tip', {}, options),
+    persistence.ask('params', { at: null }, options),
+  ]);
+  const hasOneVoteEach = validators.every(({ power }) => power === 1n);
+  const warning = hasOneVoteEach ? openNetworkWarning(new Map(params), validators.length) : null;
+  return warning === null ? [] : [warning];
 }
 
 type ValidatorLookup = (address: string) => Promise<OwnValidator | null>;

@@ -16,6 +16,8 @@ export interface BlockState {
   readonly accounts: Funds;
   readonly pools: Balances;
   readonly validators: ActorOverlay;
+  /** The hex addresses of the validators that the header proves present. Null at height 1. */
+  readonly signers: ReadonlySet<string> | null;
   /** Null before relays begin. */
   readonly relays: RelayOverlay | null;
   /** Null in a block without IBC transactions. */

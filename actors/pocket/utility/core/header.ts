@@ -7,10 +7,10 @@ import {
   type Header,
   type LocatedBlock,
 } from '../../chain/blocks/block.ts';
-import { decodeQc } from '../../chain/consensus/consensus.ts';
+import { presentValidators } from '../../chain/blocks/late-votes.ts';
 import { activeValidators } from '../../chain/consensus/validators.ts';
 import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { equalBytes } from '../../chain/encoding/hex.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import { type LedgerRules, MAX_BLOCK_TRANSACTIONS } from './rules.ts';
 import type { StateView } from './state-view.ts';
@@ -29,6 +29,8 @@ export interface ProposalTerms {
   readonly timestamp_ms: bigint;
   readonly proposer: Uint8Array;
   readonly quorumCertificate: Uint8Array;
+  /** Allowed from protocol version 4 on. Persistence verifies them when the block is staged. */
+  readonly lateVotes?: Uint8Array | undefined;
   /** Present from protocol version 2 on. Persistence verifies it when the block is staged. */
   readonly beacon?: BeaconProof | undefined;
 }
@@ -37,6 +39,8 @@ export interface ProposalTerms {
 export const STATE_HASHES_BYTES = 4_096;
 /** Bytes that a transaction takes in a block beyond its own: a tag and a length of at most 3. */
 export const TRANSACTION_OVERHEAD_BYTES = 4;
+
+const NO_LATE_VOTES = 'late votes need protocol version 4';
 
 /** A header without the hashes of the state and of the validators, which persistence fills in. */
 export function draftHeader(
@@ -52,6 +56,7 @@ export function draftHeader(
     prevStateHash,
     proposerAddress: terms.proposer,
     quorumCertificate: terms.quorumCertificate,
+    ...(terms.lateVotes && { lateVotes: terms.lateVotes }),
     timestamp_ms: terms.timestamp_ms,
     stateTreeHashes: [],
     valSetHash: new Uint8Array(),
@@ -73,12 +78,13 @@ export function checkProposal(terms: ProposalTerms, parent: Parent, rules: Ledge
   if (terms.timestamp_ms <= parent.timestamp_ms) refuse(`the time is not after the parent's ${parent.timestamp_ms}`);
   if (!isActive(terms.proposer, parent, rules)) refuse('the proposer is not an active validator');
   if (hasRule(rules.version, 'beacon') !== (terms.beacon !== undefined)) refuse(beaconRule(rules));
+  if (terms.lateVotes && !hasRule(rules.version, 'lateVotes')) refuse(NO_LATE_VOTES);
 }
 
 /** The signers of the certificate in a proposal request. @throws CodedError PROPOSAL_INVALID */
 export function signersFor(terms: ProposalTerms): ReadonlySet<string> | null {
   try {
-    return signersOf(terms.quorumCertificate);
+    return signersOf(terms);
   } catch (cause) {
     throw proposalInvalid(terms, "the parent's certificate cannot be decoded", { cause });
   }
@@ -109,6 +115,7 @@ export function checkSuccession(header: Header, parent: Parent, rules: LedgerRul
   check(header.timestamp_ms > parent.timestamp_ms, "its time is not after the parent's");
   check(isActive(header.proposerAddress, parent, rules), 'its proposer is not an active validator');
   check(hasRule(rules.version, 'beacon') === (header.beacon !== undefined), beaconRule(rules));
+  check(header.lateVotes === undefined || hasRule(rules.version, 'lateVotes'), NO_LATE_VOTES);
 }
 
 function beaconRule({ version }: LedgerRules): string {
@@ -122,10 +129,13 @@ function isActive(address: Uint8Array, { validators }: Parent, { validatorLimit 
   return active.some((validator) => equalBytes(validator.address, address));
 }
 
-/** Hex addresses in a parent's certificate; null where there is none. @throws QC_* */
-export function signersOf(quorumCertificate: Uint8Array): ReadonlySet<string> | null {
+/** Hex addresses in the parent's certificate and the late votes; null at height 1, which has neither. @throws QC_* */
+export function signersOf({
+  quorumCertificate,
+  lateVotes,
+}: Pick<ProposalTerms, 'quorumCertificate' | 'lateVotes'>): ReadonlySet<string> | null {
   if (quorumCertificate.length === 0) return null;
-  return new Set(decodeQc(quorumCertificate).signatures.map(({ address }) => toHex(address)));
+  return presentValidators({ quorumCertificate, ...(lateVotes && { lateVotes }) });
 }
 
 function requireBlock(header: Header, ok: boolean, reason: string): void {

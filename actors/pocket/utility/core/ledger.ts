@@ -25,6 +25,7 @@ import type { BlockState } from './block-state.ts';
 import { CheckpointRecord } from './checkpoints/record.ts';
 import { applyGovernanceMessage } from './governance/messages.ts';
 import { paramChanges } from './governance/param-changes.ts';
+import { applyVotingChange } from './governance/voting.ts';
 import { applyIbcMessage } from './ibc/messages.ts';
 import { IbcOverlay } from './ibc/overlay.ts';
 import { checkStatelessRules, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
@@ -48,7 +49,7 @@ export interface BlockTerms {
   readonly height: bigint;
   readonly timestamp_ms: bigint;
   readonly proposer: Uint8Array;
-  /** Hex addresses in the parent's certificate. Null at height 1, because genesis has no certificate. */
+  /** Hex addresses in the parent's certificate and the late votes. Null at height 1, because genesis has no certificate. */
   readonly parentSigners: ReadonlySet<string> | null;
 }
 
@@ -79,6 +80,7 @@ export class BlockLedger {
       accounts,
       pools: new Balances(view.pools),
       validators: new ActorOverlay(view.validators),
+      signers: parentSigners,
       relays: relays && new RelayOverlay(view.relays!, relays, height),
       ibc: view.ibc ? new IbcOverlay(view.ibc) : null,
       checkpoints: view.checkpoints ? new CheckpointRecord(view.checkpoints, rules) : null,
@@ -189,6 +191,7 @@ export class BlockLedger {
     }
     payOutStakes(this.#state);
     unstakeLongPaused(this.#state);
+    applyVotingChange(this.#state);
     const decided = validators.changes();
     const relayed = relays?.changes() ?? { actors: [], removedActors: [], values: [] };
     const actors = [...decided.actors, ...relayed.actors];

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
+import { MAX_VALIDATORS, type VoteWeight } from '../../chain/consensus/validators.ts';
 import { minAmount } from '../../chain/encoding/amounts.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
@@ -8,6 +8,7 @@ import { isIbcEnabled } from '../../chain/governance/ibc-feature.ts';
 import { integerParam } from '../../chain/governance/param-value.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
+import { initialVotingEntries, VOTE_WEIGHT } from '../../chain/governance/voting-rules.ts';
 import { type RelayRules, readRelayRules, relayRulesOf } from '../../chain/relays/relay-rules.ts';
 import {
   ACTOR_APP,
@@ -101,6 +102,8 @@ export interface LedgerRules {
   readonly proposerPercentage: bigint;
   /** The maximum size of the validator set. */
   readonly validatorLimit: number;
+  /** The network keeps it when the weight becomes a parameter. */
+  readonly genesisVoteWeight: VoteWeight;
   /** By actor type. */
   readonly staking: ReadonlyMap<number, StakingRules>;
   /** A validator is slashed when it has missed this many consecutive blocks. */
@@ -131,6 +134,7 @@ export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom:
     txWindowBlocks: BigInt(genesis.txWindowBlocks),
     allowV1Transactions: genesis.allowV1Transactions,
     validatorLimit: maxValidators(genesis),
+    genesisVoteWeight: genesis.voteWeight,
     poolAddresses: new Set(POOLS.map(({ address }) => toHex(address))),
     schedule,
     activated: new Map(),
@@ -145,7 +149,9 @@ export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom:
  * @param parent the parameters in the state before the block
  */
 export function rulesAt(rules: LedgerRules, parent: Params, height: bigint): LedgerRules {
-  const activated = activatedAt(parent, height, rules.schedule);
+  const scheduled = activatedAt(parent, height, rules.schedule);
+  const voting = scheduled.has(VOTE_WEIGHT) ? initialVotingEntries(rules.genesisVoteWeight) : [];
+  const activated = withChanges(scheduled, new Map(voting));
   const params = withChanges(parent, activated);
   if (!hasRule(protocolVersion(params), 'governance')) return { ...rules, activated };
   const governed = governedRules(params, readRelayRules(params, rules.relays!.from));

@@ -9,9 +9,9 @@ import { beginUnstaking } from './staking.ts';
 
 /**
  * Runs at the start of a block. A still-active validator of the parent's set that is not in the parent's certificate has
- * missed one more block. Only the header's certificate counts, so all nodes agree.
+ * missed one more block. A late vote excuses it. Only the header counts, so all nodes agree.
  * @param voters hex addresses of the parent's validator set
- * @param signers hex addresses in its certificate
+ * @param signers hex addresses in its certificate and in the header's late votes
  */
 export function countMissedBlocks(state: BlockState, voters: readonly string[], signers: ReadonlySet<string>): void {
   for (const address of voters) {

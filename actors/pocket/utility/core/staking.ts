@@ -23,6 +23,7 @@ import type {
 import type { ActorKey } from '../../persistence/protocol.ts';
 import type { ActorOverlay } from './actor-overlay.ts';
 import { actorsOfType, allActorOverlays, type BlockState } from './block-state.ts';
+import { requirePermitted } from './governance/voting.ts';
 import { stakingRules } from './rules.ts';
 
 /**
@@ -30,7 +31,7 @@ import { stakingRules } from './rules.ts';
  * result, and the fee is kept.
  */
 
-/** @throws INSUFFICIENT_FUNDS, STAKE_BELOW_MINIMUM, ACTOR_EXISTS, ACTORS_FULL, FISHERMAN_NOT_LISTED */
+/** @throws INSUFFICIENT_FUNDS, STAKE_BELOW_MINIMUM, ACTOR_EXISTS, ACTORS_FULL, FISHERMAN_NOT_LISTED, VALIDATOR_NOT_LISTED */
 export function stake(state: BlockState, message: MessageStake): void {
   const rules = stakingRules(state.rules, message.actorType);
   const book = actorsOfType(state, message.actorType);
@@ -46,6 +47,7 @@ export function stake(state: BlockState, message: MessageStake): void {
       'is not in fisherman_allow_list. Ask the owner of that parameter to add it',
     );
   }
+  requirePermitted(state, actor);
   if (message.amount < rules.minimumStake) {
     throw refuse('STAKE_BELOW_MINIMUM', actor, `must stake at least ${rules.minimumStake} uPOKT`);
   }
@@ -107,11 +109,12 @@ export function pause(state: BlockState, message: MessagePause): void {
   actorsOfType(state, actor.type).put({ ...actor, pausedHeight: state.height });
 }
 
-/** @throws ACTOR_NOT_PAUSED, UNPAUSE_TOO_EARLY, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
+/** @throws ACTOR_NOT_PAUSED, UNPAUSE_TOO_EARLY, VALIDATOR_NOT_LISTED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function unpause(state: BlockState, message: MessageUnpause): void {
   const actor = mine(state, message);
   requireNotUnstaking(actor);
   if (actor.pausedHeight === NO_HEIGHT) throw refuse('ACTOR_NOT_PAUSED', actor, 'is not paused');
+  requirePermitted(state, actor);
   const first = actor.pausedHeight + stakingRules(state.rules, actor.type).minimumPauseBlocks;
   if (state.height < first) {
     throw refuse('UNPAUSE_TOO_EARLY', actor, `cannot be unpaused before height ${first}`);

@@ -1,7 +1,7 @@
 import { beaconOf } from '../../../chain/blocks/beacon.ts';
 import { STEP_DECIDE } from '../../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import type { Tip } from '../../../persistence/protocol.ts';
+import type { NextHeight, Tip } from '../../../persistence/protocol.ts';
 import type { DecidedBlock } from '../effect.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { ask, cancelRequests, cancelTimer, canRequest, emit, getKnownBlock, report, type State } from '../state.ts';
@@ -52,7 +52,7 @@ export function commitDecided(s: State) {
  * @param after later blocks that were committed together with the block of this height
  * @param next the terms of the next height
  */
-export function onCommitted(s: State, after: readonly DecidedBlock[], next: Pick<Tip, 'validators' | 'hasIbc'>) {
+export function onCommitted(s: State, after: readonly DecidedBlock[], next: NextHeight) {
   const { decided } = s;
   const found = decided && getKnownBlock(s, decided.qc.blockHash);
   if (!decided || !found) return;
@@ -69,7 +69,8 @@ export function onCommitted(s: State, after: readonly DecidedBlock[], next: Pick
   const voters = [...s.validators.list];
   const beacon = header.beacon && { beacon: beaconOf(header) };
   const tip = { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, ...beacon };
-  enterHeight(s, { ...tip, validators: next.validators, ...(next.hasIbc && { hasIbc: true }) });
+  const { validators, hasIbc, missedBlocks } = next;
+  enterHeight(s, { ...tip, validators, ...(hasIbc && { hasIbc }), ...(missedBlocks && { missedBlocks }) });
 }
 
 export function onCommitFailed(s: State, code: string) {

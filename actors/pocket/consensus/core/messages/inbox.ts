@@ -13,7 +13,7 @@ import { suspectAhead } from '../sync/peers.ts';
 import { isRoundJustified, verifyJustifyQc } from '../voting/certificates.ts';
 import { applyProof, canLeadLater } from '../voting/election.ts';
 import { detectDoubleSign } from '../voting/evidence.ts';
-import { isCommitVote, recordCommitVote } from '../voting/late-votes.ts';
+import { isCommitVote, isUsefulCommitVote, recordCommitVote } from '../voting/late-votes.ts';
 import { receiveNewRound, receiveVote } from '../voting/leader.ts';
 import { enterView, recordRound } from '../voting/pacemaker.ts';
 import { receiveDecide, receiveProposal } from '../voting/replica.ts';
@@ -65,7 +65,7 @@ function receiveOwn(s: State, { type, height, round, step, signature }: Consensu
 
 /** True for a message that would be dropped anyway, so that its signature need not be verified. */
 export function isStale(s: State, message: ConsensusMessage): boolean {
-  if (message.height === s.tip.height && isCommitVote(message)) return false;
+  if (message.height < s.height && isUsefulCommitVote(s, message)) return false;
   if (message.height < s.height) return message.height !== s.lastDecide?.height;
   return (
     message.height === s.height && message.round < s.view.round && !isDecide(message) && !isWantedNewRound(s, message)

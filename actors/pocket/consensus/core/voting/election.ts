@@ -1,4 +1,5 @@
 import type { ConsensusMessage } from '../../../chain/consensus/consensus.ts';
+import { FIRST_OPEN_ROUND } from '../../../chain/consensus/leader-schedule.ts';
 import {
   betterCandidate,
   type Candidate,
@@ -6,12 +7,10 @@ import {
   candidateWeight,
   EXPECTED_CANDIDATES,
   electionInput,
-  weightedRoundRobin,
 } from '../../../chain/consensus/sortition.ts';
-import { leaderOf, type Validator, type ValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import type { LeaderElection } from '../../../chain/genesis/genesis.ts';
 import { ask, canRequest, drop, report, type State } from '../state.ts';
+import { absentValidators, expectedLeader } from './schedule.ts';
 
 /**
  * Leader election (section 2.3 of the Pocket consensus specification). The genesis file selects the method.
@@ -25,20 +24,12 @@ import { ask, canRequest, drop, report, type State } from '../state.ts';
 /** How long a sortition leader waits for better candidates after a quorum has entered the view. */
 const CANDIDATES_WAIT_MS = 50;
 
-/** The leader of a view before any sortition candidate is known. */
-export function firstLeader(way: LeaderElection, set: ValidatorSet, height: bigint, round: number): Validator {
-  if (way === 'round_robin') return leaderOf(set, height, round);
-  const entries = set.list.map((validator) => ({ ...validator, stake: validator.power }));
-  const { address } = weightedRoundRobin(entries, height, round);
-  return set.byAddress(toHex(address))!;
-}
-
 /**
  * True if the sender leads the later view that its proposal is for. With sortition, this cannot be known in advance.
  */
 export function canLeadLater(s: State, { height, round, address }: ConsensusMessage): boolean {
   if (s.settings.election === 'sortition') return false;
-  return equalBytes(leaderOf(s.validators, height, round).address, address);
+  return equalBytes(expectedLeader(s, height, round).address, address);
 }
 
 /** True if this validator has its VRF proof for the view, or needs none. Otherwise requests the proof. */
@@ -63,7 +54,8 @@ export function applyProof(s: State, { address, proof }: ConsensusMessage) {
   if (s.settings.election === 'round_robin' || !proof || !validator || view.drawn.has(sender)) return;
   const output = s.rules.draw(validator, inputOf(s, view.round), proof);
   if (!output) return drop(s, 'proof_invalid');
-  const weight = candidateWeight(output, validator.power, validators.totalPower, EXPECTED_CANDIDATES);
+  const power = barredValidators(s).has(sender) ? 0n : validator.power;
+  const weight = candidateWeight(output, power, validators.totalPower, EXPECTED_CANDIDATES);
   view.drawn.set(sender, weight > 0 ? { address, value: candidateValue(output, weight) } : null);
   elect(s);
 }
@@ -76,8 +68,15 @@ export function bindLeader(s: State) {
 /** How many more milliseconds the leader waits for better candidates. */
 export function candidatesWaitMs(s: State): number {
   const { view, settings, validators, nowMs } = s;
-  if (settings.election === 'round_robin' || view.newRounds.length >= validators.list.length) return 0;
+  if (settings.election === 'round_robin') return 0;
+  const heard = new Set([...barredValidators(s), ...view.newRounds.map(({ address }) => toHex(address))]);
+  if (heard.size >= validators.list.length) return 0;
   return Math.max(0, (view.lead.quorumMs ?? nowMs) + CANDIDATES_WAIT_MS - nowMs);
+}
+
+/** The validators that cannot be candidates in this view. */
+function barredValidators(s: State): ReadonlySet<string> {
+  return s.view.round < FIRST_OPEN_ROUND ? absentValidators(s) : new Set();
 }
 
 function elect(s: State) {

@@ -1,56 +1,112 @@
-import { type ConsensusMessage, decodeQc, MESSAGE_VOTE, STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
-import { leaderOf } from '../../../chain/consensus/validators.ts';
+import {
+  type ConsensusMessage,
+  encodeQc,
+  MESSAGE_VOTE,
+  type QuorumCertificate,
+  STEP_COMMIT,
+} from '../../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { emit, type State } from '../state.ts';
+import { type CommitVote, emit, positionOf, type State, type View } from '../state.ts';
 import { buildCertificate } from './certificates.ts';
+import { expectedLeader } from './schedule.ts';
 
 /**
- * Late COMMIT votes. A validator that misses too many blocks is paused, and its presence is proven by the parent's
- * commit QC in each header. A leader stops waiting once it has a quorum, so the slowest honest validators would always
- * appear absent. COMMIT votes therefore also go to the leader of the next height, which adds them to the QC.
+ * Late COMMIT votes. A validator's presence is proven by its votes in headers. A leader stops waiting once it has a
+ * quorum, so the slowest honest validators would always appear absent. COMMIT votes therefore also go to the leaders of
+ * the next two heights. The first adds them to the parent's QC. The second carries them as late votes, and now and then
+ * waits for the validators that are a block late.
  */
+
+/** Before protocol version 4 only a QC proves presence, and the built-in limit is five missed blocks. */
+const WAIT_PERIOD_BLOCKS = 3n;
+/** With late votes, a validator needs to be in a QC only so that its signer can check its record against the chain. */
+const LATE_VOTES_WAIT_PERIOD_BLOCKS = 8n;
+/** A round trip between continents. A slow validator can delay one block of each period by this much. */
+const MAX_WAIT_MS = 300;
 
 export function isCommitVote({ type, step }: { type: number; step: number }): boolean {
   return type === MESSAGE_VOTE && step === STEP_COMMIT;
 }
 
-/** Keeps the newest COMMIT vote of each validator for the current height and the tip. */
+/** True for a COMMIT vote that this height's header or the next could use. */
+export function isUsefulCommitVote(s: State, message: ConsensusMessage): boolean {
+  return isCommitVote(message) && message.height >= s.tip.height - 1n && message.height <= s.height;
+}
+
+/** Keeps the newest COMMIT vote of each validator. */
 export function recordCommitVote(s: State, message: ConsensusMessage) {
   const { height, round, blockHash, address, signature } = message;
-  if (!isCommitVote(message) || !blockHash || height < s.tip.height || height > s.height) return;
+  if (!isUsefulCommitVote(s, message) || !blockHash) return;
   const earlier = s.commitVotes.get(toHex(address));
   if (earlier && (earlier.height > height || (earlier.height === height && earlier.round >= round))) return;
   s.commitVotes.set(toHex(address), { height, round, blockHash, address, signature });
 }
 
-/** Drops the votes of heights below the tip, which no future header can include. */
+/** Drops the votes that no future header can include. */
 export function pruneCommitVotes(s: State) {
-  for (const [sender, vote] of s.commitVotes) if (vote.height < s.tip.height) s.commitVotes.delete(sender);
+  for (const [sender, vote] of s.commitVotes) if (vote.height < s.tip.height - 1n) s.commitVotes.delete(sender);
 }
 
-/** Sends this validator's COMMIT vote to every validator that may propose the next block. */
+/** Sends this validator's COMMIT vote to every validator that may propose one of the next two blocks. */
 export function sendCommitVote(s: State, message: ConsensusMessage) {
   recordCommitVote(s, message);
-  if (s.settings.election === 'sortition') return emit(s, { kind: 'broadcast', message });
-  const { address } = leaderOf(s.validators, s.height + 1n, 0);
-  const isKnown = equalBytes(address, s.view.leader.address) || equalBytes(address, s.settings.self);
-  if (!isKnown) emit(s, { kind: 'send', to: [address], message });
+  if (s.settings.election === 'sortition') emit(s, { kind: 'broadcast', message });
+  else sendToLeaders(s, message, [s.view.leader.address]);
 }
 
-/** The commit QC of the tip, extended with all known late votes. Null at genesis. */
-export function buildFullCommitQc(s: State): Uint8Array | null {
-  const { commitQc, height, blockHash } = s.tip;
-  if (!commitQc) return null;
-  const qc = decodeQc(commitQc);
-  const late = [...s.commitVotes.values()].filter(
-    (vote) =>
-      vote.height === height &&
-      vote.round === qc.round &&
-      equalBytes(vote.blockHash, blockHash) &&
-      s.voters.byAddress(toHex(vote.address)) !== undefined &&
-      !qc.signatures.some(({ address }) => equalBytes(address, vote.address)),
-  );
-  if (late.length === 0) return commitQc;
-  const signatures = [...qc.signatures, ...late.map(({ address, signature }) => ({ address, signature }))];
-  return buildCertificate(s, { ...qc, signatures }).bytes;
+/**
+ * A new validator set has other leaders than those that got the vote for the tip, so it is sent again.
+ * @param said this validator's messages in the view that it has left
+ */
+export function redirectCommitVote(s: State, said: View['said']) {
+  const message = said.get(positionOf({ type: MESSAGE_VOTE, step: STEP_COMMIT }));
+  if (message?.height !== s.tip.height || s.validators === s.voters || s.settings.election === 'sortition') return;
+  sendToLeaders(s, message, []);
+}
+
+function sendToLeaders(s: State, message: ConsensusMessage, informed: readonly Uint8Array[]) {
+  const skipped = [s.settings.self, ...informed];
+  for (const height of [message.height + 1n, message.height + 2n]) {
+    const { address } = expectedLeader(s, height, 0);
+    if (!skipped.some((one) => equalBytes(one, address))) emit(s, { kind: 'send', to: [address], message });
+    skipped.push(address);
+  }
+}
+
+/** The votes for a new header: the tip's commit QC with all known votes, and the late votes of the other validators. */
+export function buildHeaderCertificates(s: State): { quorumCertificate: Uint8Array; lateVotes?: Uint8Array } {
+  const { commitQc, missedBlocks } = s.tip;
+  if (!commitQc) return { quorumCertificate: new Uint8Array() };
+  const qc = s.rules.decodeQc(commitQc);
+  const added = votesFor(s, qc, qc);
+  const signatures = [...qc.signatures, ...added];
+  const quorumCertificate = added.length === 0 ? commitQc : buildCertificate(s, { ...qc, signatures }).bytes;
+  const late = missedBlocks && findLateVotes(s, qc);
+  return late ? { quorumCertificate, lateVotes: encodeQc(late) } : { quorumCertificate };
+}
+
+/** How much longer than it is due the leader holds back a new block, for validators whose votes are a block late. */
+export function lateVotesWaitMs(s: State): number {
+  const { commitQc, missedBlocks } = s.tip;
+  const period = missedBlocks ? LATE_VOTES_WAIT_PERIOD_BLOCKS : WAIT_PERIOD_BLOCKS;
+  if (!commitQc || s.view.round > 0 || s.height % period !== 0n) return 0;
+  if (![...s.commitVotes.values()].some(({ height }) => height < s.tip.height)) return 0;
+  return findLateVotes(s, s.rules.decodeQc(commitQc)) ? Math.min(MAX_WAIT_MS, Math.floor(s.settings.timeoutMs / 4)) : 0;
+}
+
+/** The votes for the tip's parent from validators that have not voted for the tip; null if there are none. */
+function findLateVotes(s: State, tipQc: QuorumCertificate): QuorumCertificate | null {
+  const previous = s.previousCommitQc && s.rules.decodeQc(s.previousCommitQc);
+  if (previous?.height !== s.tip.height - 1n) return null;
+  const signatures = votesFor(s, previous, tipQc);
+  return signatures.length === 0 ? null : { ...previous, signatures };
+}
+
+/** The known votes for the view and block of `decided`, from the tip's validators that are not in the tip's QC. */
+function votesFor(s: State, decided: QuorumCertificate, tipQc: QuorumCertificate): CommitVote[] {
+  const certified = new Set(tipQc.signatures.map(({ address }) => toHex(address)));
+  const isMissing = (sender: string): boolean => !certified.has(sender) && s.voters.byAddress(sender) !== undefined;
+  const matches = ({ height, round, blockHash }: CommitVote): boolean =>
+    height === decided.height && round === decided.round && equalBytes(blockHash, decided.blockHash);
+  return [...s.commitVotes].filter(([sender, vote]) => isMissing(sender) && matches(vote)).map(([, vote]) => vote);
 }

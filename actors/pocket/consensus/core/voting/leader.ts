@@ -15,7 +15,7 @@ import type { VerifiedQc } from '../rules.ts';
 import { ask, canRequest, drop, positionOf, report, type State, setTimer, wallClockMs } from '../state.ts';
 import { buildCertificate, isEarlierPrepareQc, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
 import { candidatesWaitMs } from './election.ts';
-import { buildFullCommitQc, isCommitVote } from './late-votes.ts';
+import { buildHeaderCertificates, isCommitVote, lateVotesWaitMs } from './late-votes.ts';
 import { proposalDueMs } from './pacemaker.ts';
 import { draftMessage, type UnsignedMessage } from './replica.ts';
 
@@ -34,7 +34,7 @@ export function receiveNewRound(s: State, message: ConsensusMessage) {
 export function receiveVote(s: State, message: ConsensusMessage) {
   const { view } = s;
   const { step, blockHash, address, signature } = message;
-  // COMMIT votes also go to the leader of the next height. Those have already been recorded.
+  // COMMIT votes also go to the leaders of the next heights. Those have already been recorded.
   if (!view.leads) return isCommitVote(message) ? undefined : drop(s, 'not_for_us');
   const proposal = view.proposals.get(step);
   if (!proposal || !blockHash || !equalBytes(proposal.blockHash, blockHash)) return drop(s, 'vote_other_block');
@@ -83,6 +83,8 @@ function proposeWhenDue(s: State) {
   if (!canRequest(s, 'propose')) return;
   const dueMs = proposalDueMs(s);
   if (s.nowMs < dueMs) return waitUntil(s, dueMs);
+  const latestMs = Math.max(dueMs, s.view.enteredMs) + lateVotesWaitMs(s);
+  if (s.nowMs < latestMs) return waitUntil(s, latestMs);
   const nextMs = tip.timestamp_ms + 1n;
   const hasBeacon = settings.beaconFrom !== null && s.height >= settings.beaconFrom;
   const presentMs = BigInt(Math.floor(wallClockMs(s)));
@@ -92,7 +94,7 @@ function proposeWhenDue(s: State) {
     height: s.height,
     timestamp_ms: presentMs > nextMs ? presentMs : nextMs,
     proposer: settings.self,
-    quorumCertificate: buildFullCommitQc(s) ?? new Uint8Array(),
+    ...buildHeaderCertificates(s),
     ...(hasBeacon ? { previousBeacon: tip.beacon ?? tip.blockHash } : {}),
   });
 }

@@ -13,10 +13,10 @@ import {
   setTimer,
   type View,
 } from '../state.ts';
-import { firstLeader } from './election.ts';
 import { pruneStatements } from './evidence.ts';
-import { pruneCommitVotes } from './late-votes.ts';
+import { pruneCommitVotes, redirectCommitVote } from './late-votes.ts';
 import { isLeaderOnlyView } from './new-round.ts';
+import { firstLeader } from './schedule.ts';
 
 /** Each round is 50% longer than the one before. */
 const TIMEOUT_GROWTH = 1.5;
@@ -27,11 +27,11 @@ const MAX_EXPONENT = 40;
 
 /** Creates the initial state of a view. */
 export function newView(
-  place: Pick<State, 'settings' | 'validators' | 'selfHex' | 'height' | 'nowMs'>,
+  place: Pick<State, 'settings' | 'validators' | 'tip' | 'selfHex' | 'height' | 'nowMs'>,
   round: number,
 ): View {
-  const { settings, validators, selfHex, height, nowMs } = place;
-  const leader = firstLeader(settings.election, validators, height, round);
+  const { selfHex, height, nowMs } = place;
+  const leader = firstLeader(place, height, round);
   return {
     round,
     leader,
@@ -77,6 +77,8 @@ export function enterView(s: State, round: number, cause: ViewCause) {
 export function enterHeight(s: State, tip: Tip) {
   s.lastDecide = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE })) ?? null;
   s.owesDecide = s.lastDecide === null && s.view.lead.certificates.has(STEP_COMMIT);
+  const { said } = s.view;
+  s.previousCommitQc = s.tip.commitQc;
   s.tip = tip;
   s.height = tip.height + 1n;
   s.voters = nextValidatorSet(s.validators, tip.voters);
@@ -94,6 +96,7 @@ export function enterHeight(s: State, tip: Tip) {
   countRounds(s);
   enterView(s, 0, 'height');
   s.view.started = !s.manual && s.catchup === null;
+  redirectCommitVote(s, said);
 }
 
 /** Rebuilds `rounds` from the buffered messages of the new height, and drops messages from former validators. */

@@ -115,7 +115,7 @@ test('only the owner of a parameter changes it, and only acl_owner changes owner
 
 test('the built-in default owner authorises nothing', () => {
   const { params } = new GovernedChain({ acl_owner: DEFAULT_OWNER });
-  const view = { params, height: 1n, sessions: [], daoBalance: 10n };
+  const view = { params, height: 1n, sessions: [], daoBalance: 10n, electorate: () => assert.fail() };
   const by = { ...owner, address: fromHex(DEFAULT_OWNER) };
   const messages = [
     set('message_send_fee', 1n, by),

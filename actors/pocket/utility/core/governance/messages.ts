@@ -13,6 +13,7 @@ import {
   readFeature,
   upgradeEntries,
 } from '../../../chain/governance/protocol-state.ts';
+import { VOTING_PARAMS } from '../../../chain/governance/voting-rules.ts';
 import { ACL_OWNER, DEFAULT_OWNER, ownerOf } from '../../../chain/state/params.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import type {
@@ -22,15 +23,19 @@ import type {
   MessageUpgrade,
 } from '../../../chain/transactions/governance-messages.ts';
 import type { BlockState } from '../block-state.ts';
+import { type Electorate, electorateOf, keepsQuorum } from './voting.ts';
 
 /** The most features that the state can name. Entries are never removed, and every node keeps them in memory. */
 const MAX_FEATURES = 256;
 const DAO = toHex(POOL_DAO);
+const NO_QUORUM = 'the validators that are signing blocks would not hold more than two thirds of the votes';
 
 /** The state that a governance message is checked against. */
 export interface GovernanceView extends ChainMoment {
   readonly params: Params;
   readonly daoBalance: bigint;
+  /** Called only for a change of a voting parameter. */
+  electorate(): Electorate;
 }
 
 type Entries = [name: string, value: string][];
@@ -43,7 +48,13 @@ type Entries = [name: string, value: string][];
 export function applyGovernanceMessage(state: BlockState, message: GovernanceMessage): void {
   const { rules, height, changedParams, pools, accounts } = state;
   const params = withChanges(rules.params, changedParams);
-  const view = { height, params, sessions: state.relays!.sessions, daoBalance: pools.get(DAO) };
+  const view = {
+    height,
+    params,
+    sessions: state.relays!.sessions,
+    daoBalance: pools.get(DAO),
+    electorate: () => electorateOf(state),
+  };
   for (const [name, value] of checkGovernanceMessage(message, view)) changedParams.set(name, value);
   if (message.type !== 'utility.MessageDaoTreasury') return;
   pools.add(DAO, -message.amount);
@@ -84,7 +95,9 @@ function checkChange({ name, value, signer }: MessageChangeParameter, view: Gove
   requireOwner(params, ownerOf(name), signer);
   const fix = checkParamValue(name, value);
   if (fix !== null) throw new CodedError('PARAM_VALUE_INVALID', `The value of ${name} is invalid: ${fix}.`, { name });
-  const conflict = findConflict(name, new Map(params).set(name, value), view);
+  const changed = new Map(params).set(name, value);
+  const losesQuorum = VOTING_PARAMS.includes(name) && !keepsQuorum(changed, view.electorate());
+  const conflict = losesQuorum ? NO_QUORUM : findConflict(name, changed, view);
   if (conflict !== null)
     throw new CodedError('PARAM_CONFLICT', `Cannot set ${name} to ${value}: ${conflict}.`, { name });
   return [[name, value]];

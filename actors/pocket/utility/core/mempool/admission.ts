@@ -149,7 +149,12 @@ export class Admission {
    * follows a pending transaction of its sender may depend on it, and peers at other heights may have other owners.
    * @throws CodedError EVIDENCE_*, and the errors of claims, proofs and governance messages
    */
-  #checkMessage(index: number, prepared: PreparedTransaction, tip: TipView, { params }: LedgerRules): void {
+  #checkMessage(
+    index: number,
+    prepared: PreparedTransaction,
+    tip: TipView,
+    { params, validatorLimit }: LedgerRules,
+  ): void {
     const { message } = prepared.transaction;
     const height = tip.height + 1n;
     if (
@@ -157,7 +162,14 @@ export class Admission {
       this.#source === 'submit' &&
       this.#mempool.pendingOf(this.batch, index) === 0n
     ) {
-      checkGovernanceMessage(message, { height, params, sessions: tip.relays!.sessions, daoBalance: tip.daoBalance });
+      const electorate = () => ({ validators: [...tip.validators.values()], limit: validatorLimit, signers: null });
+      checkGovernanceMessage(message, {
+        height,
+        params,
+        sessions: tip.relays!.sessions,
+        daoBalance: tip.daoBalance,
+        electorate,
+      });
     }
     // A journaled claim was in its window when it was accepted, and its last valid height expires it.
     if (prepared.claim !== null && this.#source !== 'journal') validateSubmission(tip.relays!, prepared, height);

@@ -1,0 +1,59 @@
+import type { VoteWeight } from '../consensus/validators.ts';
+import { toHex } from '../encoding/hex.ts';
+import { splitAddresses } from './param-value.ts';
+import { IN_FORCE_PREFIX, type Params } from './protocol-state.ts';
+
+/**
+ * Who may validate, and what a vote weighs. From protocol version 4, governance sets both as parameters. They take effect
+ * together, at the first session start at which that is safe, so the state also holds the values that are in force.
+ */
+
+export const VOTE_WEIGHT = 'vote_weight';
+export const VALIDATOR_ALLOW_LIST = 'validator_allow_list';
+export const VOTING_PARAMS: readonly string[] = [VOTE_WEIGHT, VALIDATOR_ALLOW_LIST];
+export const VOTE_WEIGHT_IN_FORCE = IN_FORCE_PREFIX + VOTE_WEIGHT;
+
+/** @param genesisWeight applies before protocol version 4 */
+export function voteWeightInForce(params: Params, genesisWeight: VoteWeight): VoteWeight {
+  return (params.get(VOTE_WEIGHT_IN_FORCE) as VoteWeight | undefined) ?? genesisWeight;
+}
+
+/** The list of permitted validators that is in force. Empty if anyone may stake. */
+export function allowListInForce(params: Params): string {
+  return params.get(IN_FORCE_PREFIX + VALIDATOR_ALLOW_LIST) ?? '';
+}
+
+export function isPermitted(allowList: string, address: Uint8Array): boolean {
+  return allowList === '' || splitAddresses(allowList).includes(toHex(address));
+}
+
+/** The entries that put the voting parameters into force. Empty if they already are. */
+export function pendingVotingEntries(params: Params): [string, string][] {
+  const entries = VOTING_PARAMS.map((name): [string, string] => [IN_FORCE_PREFIX + name, params.get(name)!]);
+  return entries.filter(([name, value]) => params.get(name) !== value);
+}
+
+/** The voting entries with which a network enters protocol version 4. */
+export function initialVotingEntries(weight: VoteWeight, allowList = ''): [string, string][] {
+  const values = new Map([
+    [VOTE_WEIGHT, weight as string],
+    [VALIDATOR_ALLOW_LIST, allowList],
+  ]);
+  return [...values, ...pendingVotingEntries(values)];
+}
+
+/**
+ * A warning for a network with one vote per validator, or null if it has an allow list.
+ * @param validators the size of the validator set
+ */
+export function openNetworkWarning(params: Params, validators: number): string | null {
+  if (allowListInForce(params) !== '') return null;
+  // k newcomers hold a third of the votes once 2k >= validators.
+  const newcomers = Math.ceil(validators / 2);
+  const cost = BigInt(newcomers) * BigInt(params.get('validator_minimum_stake') ?? 0);
+  const stakes = newcomers === 1 ? '1 minimum stake' : `${newcomers} minimum stakes`;
+  const fix = params.has(VOTE_WEIGHT)
+    ? `Set ${VOTE_WEIGHT} to stake, or set ${VALIDATOR_ALLOW_LIST}`
+    : `Set ${VOTE_WEIGHT} to stake in a new genesis file, or by governance from protocol version 4`;
+  return `each validator has one vote and anyone can stake. A third of the votes, enough to halt the chain, costs ${cost} uPOKT (${stakes}). ${fix}.`;
+}
