@@ -1,0 +1,179 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { decodeQc, encodeQc, MESSAGE_VOTE, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
+import { ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/leader-schedule.ts';
+import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { seededRandom } from '../../runtime/random.ts';
+import type { Committed } from './node/disk.ts';
+import { type Keys, modelKeys, rulesWith } from './node/keys.ts';
+import type { SimulatedNode } from './node/node.ts';
+import type { WorldSettings } from './world/settings.ts';
+import { World } from './world/world.ts';
+
+const ELECTIONS = ['round_robin', 'sortition'] as const;
+/** In POKT. */
+const [MINIMUM_STAKE, LARGE_STAKE] = [15_000n, 1_000_000n];
+
+function network(keys: Keys, settings: Partial<WorldSettings> = {}, protocolVersion = 4): World {
+  const world = new World(keys, seededRandom(3n), settings, protocolVersion);
+  for (const { address } of keys.validators.list) {
+    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
+  }
+  return world;
+}
+
+/** Starts the nodes under load. @returns the chain of the first */
+function start(nodes: readonly SimulatedNode[]): Committed[] {
+  for (const node of nodes) {
+    node.start();
+    node.input({ kind: 'mempool', transactions: 1 });
+  }
+  return nodes[0]!.disk.committed;
+}
+
+function reach(world: World, chain: readonly Committed[], height: number): void {
+  assert.ok(
+    world.run(600_000, () => chain.length >= height),
+    `stopped at ${chain.length}`,
+  );
+}
+
+function missedBy({ options }: SimulatedNode, blocks: readonly Committed[]): number[] {
+  return blocks.map(({ state }) => state.missed.get(toHex(options.address)) ?? 0);
+}
+
+function turnsOf({ options }: SimulatedNode, blocks: readonly Committed[]): number {
+  return blocks.filter(({ block }) => equalBytes(block.header.proposerAddress, options.address)).length;
+}
+
+function failedRounds(blocks: readonly Committed[]): number {
+  return blocks.reduce((sum, { commitQc }) => sum + decodeQc(commitQc).round, 0);
+}
+
+/** The time that 100 blocks take when only the four large validators run. */
+function elapsedMs(absent: number, settings: Partial<WorldSettings>): number {
+  const keys = modelKeys(4 + absent, { powerOf: (index) => (index < 4 ? LARGE_STAKE : MINIMUM_STAKE) });
+  const world = network(keys, settings);
+  const startMs = world.nowMs;
+  reach(world, start(world.nodes.filter((_, at) => keys.all[at]!.power === LARGE_STAKE)), 100);
+  return world.nowMs - startMs;
+}
+
+/** Seven validators, of which the last is 300 ms from all others. Building or executing a block takes 150 ms. */
+function distantNetwork(
+  settings: Partial<WorldSettings>,
+  protocolVersion: number,
+): { world: World; far: SimulatedNode } {
+  const world = network(modelKeys(7), settings, protocolVersion);
+  const far = world.nodes.at(-1)!;
+  world.network.carry = (from, to, _, deliver) => world.after(from === far || to === far ? 150 : 10, deliver);
+  for (const node of world.nodes) {
+    const input = node.input.bind(node);
+    node.input = (one) =>
+      one.kind === 'proposed' || one.kind === 'executed' ? world.after(150, () => input(one)) : input(one);
+  }
+  return { world, far };
+}
+
+for (const election of ELECTIONS) {
+  test(`${election}: 20 absent minimum stakes beside four large ones lengthen the block interval by less than a tenth`, (t) => {
+    const [alone, beside] = [elapsedMs(0, { election }), elapsedMs(20, { election })];
+    t.diagnostic(`100 blocks take ${alone} ms without them and ${beside} ms with them`);
+    assert.ok(beside < 1.1 * alone);
+  });
+
+  test(`${election}: a validator 300 ms from all others is present for every block that it votes for`, () => {
+    const { world, far } = distantNetwork({ election }, 4);
+    const chain = start(world.nodes);
+    reach(world, chain, 40);
+    // Block 2 cannot carry a late vote, because nobody votes for genesis.
+    // Under sortition it does not vote when it has the best proof and the others have not waited for that.
+    assert.ok(Math.max(...missedBy(far, chain.slice(2))) <= (election === 'sortition' ? 1 : 0));
+    assert.ok(chain.some(({ block }) => block.header.lateVotes));
+  });
+}
+
+test('before version 4, a distant validator stays below the built-in limit of five missed blocks', () => {
+  const { world, far } = distantNetwork({}, 3);
+  const chain = start(world.nodes);
+  reach(world, chain, 40);
+  assert.ok(Math.max(...missedBy(far, chain.slice(3))) <= 2);
+  assert.ok(chain.every(({ block }) => block.header.lateVotes === undefined));
+});
+
+test('an offline validator stops costing rounds, also after the others restart, and leads again once it signs', () => {
+  const world = network(modelKeys(4, { powerOf: (index) => BigInt(10 + index) }));
+  const [offline, ...others] = world.nodes as [SimulatedNode, ...SimulatedNode[]];
+  const chain = start(others);
+  reach(world, chain, ABSENT_AFTER_BLOCKS + 2);
+  assert.ok(failedRounds(chain) > 0);
+  others[1]!.crash();
+  others[1]!.start();
+  reach(world, chain, 35);
+  assert.equal(failedRounds(chain.slice(ABSENT_AFTER_BLOCKS + 4)), 0);
+  offline.start();
+  reach(world, chain, 60);
+  assert.ok(turnsOf(offline, chain.slice(35)) > 0);
+});
+
+test('COMMIT votes go to the next leader, even in the block that changes who is absent', () => {
+  // One of the four has the turn that follows its tenth missed block.
+  for (const index of [0, 1, 2, 3]) {
+    const world = network(modelKeys(4));
+    const running = world.nodes.toSpliced(index, 1);
+    const recipients = new Set<string>();
+    world.intercept = (_, effect) => {
+      if (effect.kind === 'send' && effect.message.type === MESSAGE_VOTE && effect.message.step === STEP_COMMIT) {
+        for (const to of effect.to) recipients.add(`${effect.message.height} ${toHex(to)}`);
+      }
+      return true;
+    };
+    const chain = start(running);
+    reach(world, chain, ABSENT_AFTER_BLOCKS + 4);
+    for (const { block } of chain.slice(ABSENT_AFTER_BLOCKS + 1)) {
+      assert.ok(recipients.has(`${block.header.height - 1n} ${toHex(block.header.proposerAddress)}`));
+    }
+  }
+});
+
+test('if the validators that may lead do not propose, an absent one gets a turn', () => {
+  const world = network(modelKeys(4, { powerOf: (index) => BigInt(10 + index) }));
+  const [absent, ...others] = world.nodes as [SimulatedNode, ...SimulatedNode[]];
+  world.network.filter = (from, _to, { type }) => from !== absent || type !== MESSAGE_VOTE;
+  world.intercept = (node, effect) => {
+    if (effect.kind !== 'ask' || effect.ask.kind !== 'propose') return true;
+    // Its own proposals would contain its vote.
+    return (node === absent) === effect.ask.height > 15n;
+  };
+  const chain = start([...others, absent]);
+  reach(world, chain, 16);
+  assert.ok(missedBy(absent, chain)[14]! >= ABSENT_AFTER_BLOCKS);
+  assert.equal(turnsOf(absent, chain.slice(15)), 1);
+});
+
+test("proposers with a third of the power that leave out a validator's votes do not cost it a turn", () => {
+  const world = network(modelKeys(10));
+  const [censors, victim] = [world.nodes.slice(0, 3), world.nodes[3]!];
+  world.network.filter = (from, to, { type }) => from !== victim || !censors.some((one) => one === to) || type !== MESSAGE_VOTE;
+  const chain = start(world.nodes);
+  reach(world, chain, 30);
+  assert.ok(Math.max(...missedBy(victim, chain)) > 0);
+  assert.equal(turnsOf(victim, chain.slice(0, 30)), 3);
+});
+
+test('a block with a forged late vote is rejected', () => {
+  const world = network(modelKeys(4));
+  const [offline, forger, ...others] = world.nodes as [SimulatedNode, SimulatedNode, ...SimulatedNode[]];
+  const chain = start([...others, forger]);
+  world.intercept = (node, effect) => {
+    if (node !== forger || effect.kind !== 'ask' || effect.ask.kind !== 'propose' || effect.ask.height < 3n)
+      return true;
+    const grandparent = decodeQc(node.disk.committed.at(-2)!.commitQc);
+    const signatures = [{ address: offline.options.address, signature: new Uint8Array(64) }];
+    effect.ask.lateVotes = encodeQc({ ...grandparent, signatures });
+    return true;
+  };
+  reach(world, chain, 8);
+  assert.equal(turnsOf(forger, chain.slice(2)), 0);
+  assert.ok(others[0]!.facts.some((one) => one.fact === 'rejected' && one.reason === 'block_invalid'));
+});
