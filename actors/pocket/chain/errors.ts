@@ -25,6 +25,7 @@ export const CHAIN_ERRORS = {
   TX_GEO_ZONE_INVALID: 'The geo zone is not up to 16 lower-case letters, digits or hyphens, or is set on a validator.',
   TX_SHARES_INVALID:
     'The revenue shares are not up to 8 different addresses with at most 10,000 basis points in total.',
+  TX_GROUP_INVALID: 'The policy, address or proposal ID in a group message is invalid. The message names the rule.',
   SERVICE_TERMS: 'The ID, name or prices of the service are invalid. The message names the rule.',
   REPORT_INVALID: "The counts, latencies or root of the fisherman's report contradict each other.",
   TX_EVIDENCE_INVALID:

@@ -41,6 +41,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         validators: (body) => getValidators(store, body),
         params: (body) => getParams(store, body),
         relays: (body) => getRelayState(store, body),
+        groups: (body) => store.chain.state.relays(body.at).view.groups(body),
         ibc: (body) => ({ entries: store.chain.state.ibc(body.at, body) }),
         sessions: () => listSessions(store),
         session: (body) => getSession(store, body),

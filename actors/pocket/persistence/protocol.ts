@@ -6,6 +6,8 @@ import type { IbcChange, IbcEntry, IbcKey } from '../chain/ibc/entries.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import type { AmountList, BalanceList } from '../chain/state/balance-list.ts';
 import type { Claim, ClaimId } from '../chain/state/claim.ts';
+import type { Group } from '../chain/state/group.ts';
+import type { Proposal } from '../chain/state/proposal.ts';
 import type { RecordTree } from '../chain/state/records.ts';
 import type { Report, ReportId } from '../chain/state/report.ts';
 import type { ReportCards } from '../chain/state/report-cards.ts';
@@ -97,6 +99,18 @@ export interface RelayStateReply {
   served: string[];
   /** The report cards of the servicers in `actors`. */
   cards: ReportCards[];
+}
+
+/** Groups by address, and proposals by their key in the trie. */
+export interface GroupRequest {
+  groups: Uint8Array[];
+  proposals: Uint8Array[];
+}
+
+/** The requested groups and proposals that exist, each once. */
+export interface GroupView {
+  groups: Group[];
+  proposals: Proposal[];
 }
 
 /** The values of the tries `ibc` and `token` that a block needs. */
@@ -314,6 +328,13 @@ export const persistenceProtocol = defineProtocol('persistence', {
       10_000,
       ['at', 'keys', 'series'],
       ['entries'],
+    ),
+    /** Groups and proposals at the tip (`at` is null) or a staged block. @throws PARENT_UNKNOWN, RELAYS_NOT_BEGUN */
+    groups: question<GroupRequest & { at: Uint8Array | null }, GroupView>(
+      'consensus',
+      10_000,
+      ['at', 'groups', 'proposals'],
+      ['groups', 'proposals'],
     ),
     /** The unsettled sessions at the tip and the session of the next block, oldest first. @throws RELAYS_NOT_BEGUN */
     sessions: question<object, { height: bigint; sessions: SessionStart[] }>('sync', 5_000, [], ['height', 'sessions']),

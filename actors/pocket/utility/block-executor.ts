@@ -40,6 +40,7 @@ import type { GossipIntake } from './gossip-intake.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import { readCheckpoints } from './read-checkpoints.ts';
+import { readGroups } from './read-groups.ts';
 import type { Verifier } from './verifier.ts';
 
 /** Ends the search for includable transactions after 17 reads, even if new ones keep arriving. */
@@ -259,12 +260,13 @@ export class BlockExecutor {
     for (const payee of ibcReader?.accounts() ?? []) accounts.touch(payee);
     const pools = touchedPools(withRelays, ibcReader !== null);
     const keys = { accounts: accounts.unread(), pools, replayKeys: batch.replayKeys };
-    const [read, validators, relays, ibc, checkpoints] = await Promise.all([
+    const [read, validators, relays, ibc, checkpoints, groups] = await Promise.all([
       persistence.ask('read', { at, ...keys }, { trace }),
       persistence.ask('validators', { at }, { trace }),
       withRelays ? this.#readRelays(at, relayRequest(batch.decodeOthers(), rules, height), rules, trace) : null,
       ibcReader === null ? undefined : this.#readIbc(at, ibcReader, trace),
       rules.ibc === null ? undefined : readCheckpoints(persistence, at, batch.decodeOthers()),
+      readGroups(persistence, at, batch.decodeOthers(), rules),
     ]);
     accounts.load(read.amounts);
     // The recipients of end-of-block payouts are known only now. Most blocks have none.
@@ -272,7 +274,14 @@ export class BlockExecutor {
     for (const payee of relays === null ? [] : relayPayees(relays, height)) accounts.touch(payee);
     const paidOut = { at, accounts: accounts.unread(), pools: [], replayKeys: new Uint8Array() };
     if (paidOut.accounts.length > 0) accounts.load((await persistence.ask('read', paidOut, { trace })).amounts);
-    const view = { ...stateView(read.pools, validators, relays), ibc, checkpoints, accounts, replayed: read.replayed };
+    const view = {
+      ...stateView(read.pools, validators, relays),
+      ibc,
+      checkpoints,
+      groups,
+      accounts,
+      replayed: read.replayed,
+    };
     return { parent: { ...read, validators: view.validators }, view };
   }
 

@@ -5,6 +5,7 @@ import { isGovernanceMessage } from '../chain/transactions/governance-messages.t
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import { CheckpointRecord } from './core/checkpoints/record.ts';
+import { groupOverlay } from './core/groups/group-view.ts';
 import type { TipView } from './core/mempool/admission.ts';
 import { voucherSpending } from './core/mempool/pending-vouchers.ts';
 import { getFalseVote, getOffence, type PreparedTransaction } from './core/prepared-transaction.ts';
@@ -13,6 +14,7 @@ import { relayRequest, relayView } from './core/relays/relay-view.ts';
 import type { LedgerRules } from './core/rules.ts';
 import { validatorsByAddress } from './core/state-view.ts';
 import { readCheckpoints } from './read-checkpoints.ts';
+import { readGroups } from './read-groups.ts';
 
 /**
  * Reads the committed state that a batch is checked against. Persistence answers from memory.
@@ -31,12 +33,13 @@ export async function readTip(
   const claims = prepared.filter(({ claim }) => claim !== null);
   const governs = prepared.some(({ transaction }) => isGovernanceMessage(transaction.message));
   const keys = { accounts: batch.payers(), pools: governs ? [POOL_DAO] : [], replayKeys: batch.replayKeys };
-  const [read, { actors }, relays, vouchers, checkpoints] = await Promise.all([
+  const [read, { actors }, relays, vouchers, checkpoints, groups] = await Promise.all([
     persistence.ask('read', { at: null, ...keys }),
     needsValidators || governs ? persistence.ask('validators', { at: null }) : { actors: [] },
     claims.length > 0 || governs ? readRelays(persistence, claims, rules, nextHeight) : null,
     readVouchers(persistence, prepared),
     prepared.some((one) => getFalseVote(one) !== null) ? readCheckpoints(persistence, null, prepared) : undefined,
+    readGroups(persistence, null, prepared, rules),
   ]);
   return {
     height: read.height,
@@ -46,6 +49,7 @@ export async function readTip(
     relays,
     daoBalance: read.pools[0]?.amount ?? 0n,
     vouchers,
+    groups: groupOverlay(groups),
     checkpoints: checkpoints && new CheckpointRecord(checkpoints, rules),
   };
 }

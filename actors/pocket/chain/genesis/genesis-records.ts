@@ -3,6 +3,14 @@ import { compareBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
 import { findPricesProblem } from '../relays/price.ts';
 import { MAX_COMPUTE_UNITS } from '../relays/relay.ts';
 import { findSharesProblem, GEO_ZONE_FIX, isGeoZone } from '../state/actor-options.ts';
+import {
+  DEFAULT_VOTING_BLOCKS,
+  findPolicyProblem,
+  type Group,
+  isGroupAddress,
+  MAX_GROUP_MEMBERS,
+  newGroup,
+} from '../state/group.ts';
 import { isPoolAddress } from '../state/pools.ts';
 import { parsePricesJson } from '../state/record-json.ts';
 import { MAX_REPORT_SAMPLES } from '../state/report.ts';
@@ -96,3 +104,27 @@ export const reportCards = z
   .array(z.strictObject({ servicer: address, cards }))
   .refine((list) => isUnique(list.map(({ servicer }) => toHex(servicer))), 'list each servicer only once')
   .transform((list): ReportCards[] => list.sort((a, b) => compareBytes(a.servicer, b.servicer)));
+
+const blocks = whole(0, Number.MAX_SAFE_INTEGER).transform(BigInt);
+
+const group = z
+  .strictObject({
+    address: address.refine(
+      (bytes) => isGroupAddress(bytes),
+      'expected the address of a group: it begins with 47726f75703a',
+    ),
+    members: z.array(address).transform((list) => list.sort(compareBytes)),
+    threshold: whole(1, MAX_GROUP_MEMBERS),
+    delay_blocks: blocks,
+    voting_blocks: blocks.default(DEFAULT_VOTING_BLOCKS),
+  })
+  .transform(({ address, members, threshold, delay_blocks: delayBlocks, voting_blocks: votingBlocks }) =>
+    newGroup(address, { members, threshold, delayBlocks, votingBlocks }),
+  )
+  .superRefine(obeying(({ policy }: Group) => findPolicyProblem(policy)));
+
+/** From protocol version 4. */
+export const groups = z
+  .array(group)
+  .refine((list) => isUnique(list.map((one) => toHex(one.address))), 'list each group only once')
+  .transform((list) => list.sort((a, b) => compareBytes(a.address, b.address)));

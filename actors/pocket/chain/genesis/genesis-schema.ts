@@ -22,7 +22,7 @@ import { IBC_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS, V4_PARAMS } from '..
 import { ALL_POOLS } from '../state/pools.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
 import { ADDRESS, AMOUNT, address, amount, whole } from './genesis-fields.ts';
-import { delegations, geoZone, reportCards, revenueShares, services } from './genesis-records.ts';
+import { delegations, geoZone, groups, reportCards, revenueShares, services } from './genesis-records.ts';
 
 /** Each message says how to fix the entry. It is printed after the entry's path and value. */
 
@@ -187,6 +187,7 @@ export const genesisSchema = z.strictObject({
   gateways: z.array(actor(ACTOR_GATEWAY)).default([]),
   services: services.default([]),
   report_cards: reportCards.default([]),
+  groups: groups.default([]),
   params: params.default({}),
 });
 

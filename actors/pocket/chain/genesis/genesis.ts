@@ -13,6 +13,8 @@ import { VOTE_WEIGHT } from '../governance/voting-rules.ts';
 import type { Account } from '../state/account.ts';
 import type { Actor } from '../state/actor.ts';
 import { actorOptionsJson } from '../state/actor-options.ts';
+import type { Group } from '../state/group.ts';
+import { policyJson } from '../state/group-json.ts';
 import { pricesJson } from '../state/record-json.ts';
 import type { ReportCards } from '../state/report-cards.ts';
 import type { Service } from '../state/service.ts';
@@ -55,6 +57,8 @@ export interface Genesis {
   services: Service[];
   /** By ascending address. */
   reportCards: ReportCards[];
+  /** By ascending address, and without proposals. Empty before protocol version 4. */
+  groups: Group[];
   /** Every parameter, sorted by name, followed by the protocol version and features if the version is above 1. */
   params: ReadonlyMap<string, string>;
 }
@@ -105,6 +109,10 @@ export function genesisJson(genesis: FullGenesis): string {
     ...unlessEmpty(
       'report_cards',
       genesis.reportCards.map(({ servicer, cards }) => ({ servicer: toHex(servicer), cards })),
+    ),
+    ...unlessEmpty(
+      'groups',
+      genesis.groups.map(({ address, policy }) => ({ address: toHex(address), ...policyJson(policy) })),
     ),
     // The vote weight has its own key in every protocol version.
     params: Object.fromEntries([...genesis.params].filter(([name]) => !isProtocolState(name) && name !== VOTE_WEIGHT)),

@@ -1,11 +1,17 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { VoteWeight } from '../consensus/validators.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
-import { compareBytes, equalBytes, toHex } from '../encoding/hex.ts';
+import { compareBytes, equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { findOversizedTerms } from '../governance/conditions.ts';
 import { findIbcObstacle } from '../governance/ibc-feature.ts';
-import { featureEntry, hasFeature, type Params, PROTOCOL_VERSION } from '../governance/protocol-state.ts';
+import {
+  featureEntry,
+  hasFeature,
+  type Params,
+  PROTOCOL_VERSION,
+  protocolVersion,
+} from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
 import {
   allowListInForce,
@@ -18,6 +24,7 @@ import { relayRules } from '../relays/relay-rules.ts';
 import type { Account } from '../state/account.ts';
 import { type Actor, isActive } from '../state/actor.ts';
 import { actorOptionsJson } from '../state/actor-options.ts';
+import { isGroupAddress } from '../state/group.ts';
 import {
   ACL_OWNER,
   DEFAULT_OWNER,
@@ -28,7 +35,7 @@ import {
   V2_PARAMS,
   V4_PARAMS,
 } from '../state/params.ts';
-import { ALL_POOLS, POOLS, RELAY_POOLS } from '../state/pools.ts';
+import { ALL_POOLS, isAnyPoolAddress, POOLS, RELAY_POOLS } from '../state/pools.ts';
 import { type FullGenesis, type Genesis, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from './genesis.ts';
 import { type GenesisFile, genesisSchema } from './genesis-schema.ts';
 
@@ -71,6 +78,7 @@ function toGenesis(file: GenesisFile): FullGenesis {
     gateways: file.gateways,
     services: file.services,
     reportCards: file.report_cards,
+    groups: file.groups,
     params: file.protocol_version === 1 ? v1Params(file, hasRelays ? RELAY_PARAMS : DEFAULT_PARAMS) : v2Params(file),
   };
   checkWhole(genesis);
@@ -135,7 +143,23 @@ function checkWhole(genesis: FullGenesis): void {
   if (genesis.hasRelays) checkRelayParams(genesis.params);
   const obstacle = hasFeature(genesis.params, 'ibc') ? findIbcObstacle(genesis) : null;
   if (obstacle !== null) throw invalid('features', 'ibc', obstacle);
+  checkOwners(genesis);
   checkSupply(genesis);
+}
+
+/** Groups exist from protocol version 4, and so does the rule that an owner is never a pool or a missing group. */
+function checkOwners({ params, groups }: Genesis): void {
+  if (!hasRule(protocolVersion(params), 'groups')) {
+    if (groups.length > 0) throw invalid('groups', `${groups.length} entries`, NOT_V4);
+    return;
+  }
+  const defined = new Set(groups.map(({ address }) => toHex(address)));
+  for (const [name, owner] of [...params].filter(([name]) => isOwnerParam(name))) {
+    if (isAnyPoolAddress(owner)) throw invalid(`params.${name}`, owner, 'expected a key or a group, not a pool');
+    if (isGroupAddress(fromHex(owner)) && !defined.has(owner)) {
+      throw invalid(`params.${name}`, owner, 'add this group to "groups", or name another owner');
+    }
+  }
 }
 
 function checkRelayParams(params: Params): void {

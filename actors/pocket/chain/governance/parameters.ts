@@ -119,6 +119,13 @@ export const PARAM_SPECS: ReadonlyMap<string, ParamSpec> = new Map(
       // As many as fit into MAX_PARAM_CHARACTERS.
       ['validator_allow_list', '', { kind: 'addresses', max: 99 }],
     ]),
+    ...group(4, 'block', [
+      ...feeRows(['group_create'], FEE, '100000'),
+      ...feeRows(
+        ['propose', 'approve', 'revoke', 'execute', 'update'].map((verb) => `group_${verb}`),
+        ESSENTIAL_FEE,
+      ),
+    ]),
     ...group('ibc', 'block', [
       ...feeRows(['ibc', 'transfer']),
       ['ibc_fee_per_byte', '1', integer(0n, 10_000n)],

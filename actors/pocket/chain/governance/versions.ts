@@ -32,6 +32,10 @@ export const RULES_SINCE = {
   weightedLeaders: 4,
   /** A header may carry COMMIT votes for its grandparent, which count as presence. */
   lateVotes: 4,
+  /** Group accounts. No key can sign for an address with their prefix. */
+  groups: 4,
+  /** The IBC escrow cannot become an owner, like every other pool. */
+  noPoolOwners: 4,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

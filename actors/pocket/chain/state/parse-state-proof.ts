@@ -46,7 +46,13 @@ function checkForm(json: unknown): StateProofJson {
 }
 
 /** The tries whose keys are not addresses. */
-const KEY_DIGITS: Partial<Record<ProvableTree, number>> = { session: 16, claim: 64, report: 64, service: 64 };
+const KEY_DIGITS: Partial<Record<ProvableTree, number>> = {
+  session: 16,
+  claim: 64,
+  report: 64,
+  service: 64,
+  proposal: 56,
+};
 
 function keyBytes(tree: ProvableTree, key: string): Uint8Array {
   if (tree === 'params') return new TextEncoder().encode(key);

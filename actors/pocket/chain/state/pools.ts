@@ -58,3 +58,8 @@ export const ALL_POOLS: readonly Pool[] = [...RELAY_POOLS, { name: 'GatewayStake
 export function isPoolAddress(hex: string): boolean {
   return ALL_POOLS.some(({ address }) => toHex(address) === hex);
 }
+
+/** Like `isPoolAddress`, and true for the IBC escrow too. */
+export function isAnyPoolAddress(hex: string): boolean {
+  return isPoolAddress(hex) || hex === toHex(POOL_IBC_ESCROW);
+}

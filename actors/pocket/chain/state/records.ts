@@ -1,4 +1,6 @@
 import { type Claim, claimKey, decodeClaim, encodeClaim } from './claim.ts';
+import { decodeGroup, encodeGroup, type Group } from './group.ts';
+import { decodeProposal, encodeProposal, type Proposal, proposalKey } from './proposal.ts';
 import { decodeReport, encodeReport, type Report, reportKey } from './report.ts';
 import { decodeReportCards, encodeReportCards, type ReportCards } from './report-cards.ts';
 import { decodeService, encodeService, type Service, serviceKey } from './service.ts';
@@ -12,6 +14,8 @@ import { decodeService, encodeService, type Service, serviceKey } from './servic
 export interface RecordTypes {
   card: ReportCards;
   claim: Claim;
+  group: Group;
+  proposal: Proposal;
   report: Report;
   service: Service;
 }
@@ -32,6 +36,8 @@ const settleHeightOf = ({ settleHeight }: Claim | Report): bigint => settleHeigh
 export const RECORD_KINDS: { readonly [T in RecordTree]: RecordKind<RecordTypes[T]> } = {
   card: { encode: encodeReportCards, decode: decodeReportCards, key: ({ servicer }) => servicer },
   claim: { encode: encodeClaim, decode: decodeClaim, key: claimKey, goneHeight: settleHeightOf },
+  group: { encode: encodeGroup, decode: decodeGroup, key: ({ address }) => address },
+  proposal: { encode: encodeProposal, decode: decodeProposal, key: proposalKey },
   report: { encode: encodeReport, decode: decodeReport, key: reportKey, goneHeight: settleHeightOf },
   service: { encode: encodeService, decode: decodeService, key: ({ id }) => serviceKey(id) },
 };

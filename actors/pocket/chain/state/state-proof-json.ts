@@ -3,6 +3,7 @@ import { toHex } from '../encoding/hex.ts';
 import type { Actor, Term } from './actor.ts';
 import { type ActorOptionsJson, actorOptionsJson } from './actor-options.ts';
 import type { Claim } from './claim.ts';
+import { type GroupJson, groupJson, type ProposalJson, proposalJson } from './group-json.ts';
 import {
   type ReportCardsJson,
   type ReportJson,
@@ -86,6 +87,8 @@ export interface StateProofJson {
     | ServiceJson
     | ReportJson
     | ReportCardsJson
+    | GroupJson
+    | ProposalJson
     | null;
   proof: string;
   header: string;
@@ -129,6 +132,8 @@ export function stateValueJson(value: StateValue): NonNullable<StateProofJson['d
   if ('service' in value) return serviceJson(value.service);
   if ('report' in value) return reportJson(value.report);
   if ('cards' in value) return reportCardsJson(value.cards);
+  if ('group' in value) return groupJson(value.group);
+  if ('proposal' in value) return proposalJson(value.proposal);
   const { name, value: text, height: changed } = value.param;
   return { parameter_name: name, parameter_value: text, height: Number(changed) };
 }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { MAX_VALIDATORS } from '../consensus/validators.ts';
+import { groupSchema, proposalSchema } from './group-schema.ts';
 import { actorOptionsSchema, reportCardsSchema, reportSchema, serviceSchema } from './record-schema.ts';
 import { ACTOR_KINDS, PROVABLE_TREES } from './state-values.ts';
 
@@ -108,6 +109,8 @@ export const stateProofJsonSchema = z
         serviceSchema,
         reportSchema,
         reportCardsSchema,
+        groupSchema,
+        proposalSchema,
       ])
       .nullable()
       .describe('The decoded value.'),

@@ -7,15 +7,17 @@ import { blockHash, encodeHeader, type Header } from '../blocks/block.ts';
 import { trustHeader } from '../blocks/light-client.ts';
 import { encodeQc, STEP_COMMIT, STEP_PRECOMMIT } from '../consensus/consensus.ts';
 import { validatorSet, validatorSetHash } from '../consensus/validators.ts';
-import { toHex } from '../encoding/hex.ts';
+import { compareBytes, toHex } from '../encoding/hex.ts';
 import { genesisJson } from '../genesis/genesis.ts';
 import { parseGenesis } from '../genesis/parse-genesis.ts';
 import { TEST_NETWORK, testGenesis, testHeader, testQc, testValidators } from '../testing/fixtures.ts';
 import { encodeAccount } from './account.ts';
 import { encodeActor } from './actor.ts';
 import { claimKey, encodeClaim } from './claim.ts';
+import { encodeGroup, groupAddress, newGroup } from './group.ts';
 import { encodeParam } from './params.ts';
 import { parseStateProof } from './parse-state-proof.ts';
+import { encodeProposal, proposalKey } from './proposal.ts';
 import { encodeReport, reportKey } from './report.ts';
 import { addToCards, encodeReportCards } from './report-cards.ts';
 import { defaultService, encodeService, serviceKey } from './service.ts';
@@ -47,6 +49,17 @@ const report = {
   ...{ ...claim, fisherman: address(3), root: new Uint8Array(32).fill(4) },
   ...{ samples: 9, answered: 8, correct: 7, latencyP50Ms: 5, latencyP90Ms: 6 },
 };
+const policy = {
+  members: [address(1), address(2)].sort(compareBytes),
+  threshold: 2,
+  delayBlocks: 5n,
+  votingBlocks: 10n,
+};
+const group = newGroup(groupAddress(address(1), policy, 0), policy);
+const proposal = {
+  ...{ group: group.address, id: 1n, proposer: address(1), lastHeight: 20n, executableHeight: 0n },
+  ...{ messageType: 'utility.MessageSend', message: Uint8Array.of(1), approvals: [address(1)] },
+};
 
 const values: Record<ProvableTree, [Uint8Array, Uint8Array][]> = {
   account: Array.from({ length: 60 }, (_, n) => {
@@ -57,6 +70,8 @@ const values: Record<ProvableTree, [Uint8Array, Uint8Array][]> = {
   claim: [[claimKey(claim), encodeClaim(claim)]],
   fish: [],
   gateway: [],
+  group: [[group.address, encodeGroup(group)]],
+  proposal: [[proposalKey(proposal), encodeProposal(proposal)]],
   card: [[address(1), encodeReportCards(addToCards({ servicer: address(1), cards: [] }, '0001', report))]],
   report: [[reportKey(report), encodeReport(report)]],
   service: [[serviceKey('0001'), encodeService(defaultService('0001'))]],
@@ -122,7 +137,14 @@ describe('a state proof', () => {
         assert.equal(proven.header.header.height, 7n);
       }
       const hash = new Uint8Array(32);
-      const keys = { params: name('no_such_param'), session: sessionKey(7n), claim: hash, report: hash, service: hash };
+      const keys = {
+        params: name('no_such_param'),
+        session: sessionKey(7n),
+        claim: hash,
+        report: hash,
+        service: hash,
+        proposal: hash.subarray(4),
+      };
       const missing = tree in keys ? keys[tree as keyof typeof keys] : address(200);
       assert.equal(check(text(proofOf(tree, missing))).value, null, tree);
     }

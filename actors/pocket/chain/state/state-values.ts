@@ -11,7 +11,9 @@ import {
   decodeActor,
 } from './actor.ts';
 import { type Claim, decodeClaim } from './claim.ts';
+import { decodeGroup, type Group } from './group.ts';
 import { decodeParam } from './params.ts';
+import { decodeProposal, type Proposal } from './proposal.ts';
 import type { RecordTree } from './records.ts';
 import { decodeReport, type Report } from './report.ts';
 import { decodeReportCards, type ReportCards } from './report-cards.ts';
@@ -26,7 +28,9 @@ export const PROVABLE_TREES = [
   'claim',
   'fish',
   'gateway',
+  'group',
   'params',
+  'proposal',
   'report',
   'service',
   'servicer',
@@ -52,6 +56,8 @@ export type StateValue =
   | { readonly tree: 'claim'; readonly claim: Claim }
   | { readonly tree: 'service'; readonly service: Service }
   | { readonly tree: 'report'; readonly report: Report }
+  | { readonly tree: 'group'; readonly group: Group }
+  | { readonly tree: 'proposal'; readonly proposal: Proposal }
   | { readonly tree: 'card'; readonly cards: ReportCards };
 
 type ActorTree = Exclude<ProvableTree, 'account' | 'params' | 'session' | RecordTree>;
@@ -61,6 +67,8 @@ export const OPTIONAL_TREES: ReadonlySet<string> = new Set([
   'card',
   'claim',
   'gateway',
+  'group',
+  'proposal',
   'replay',
   'report',
   'service',
@@ -101,5 +109,7 @@ export function decodeStateValue(tree: ProvableTree, bytes: Uint8Array): StateVa
   if (tree === 'service') return { tree, service: decodeService(bytes) };
   if (tree === 'report') return { tree, report: decodeReport(bytes) };
   if (tree === 'card') return { tree, cards: decodeReportCards(bytes) };
+  if (tree === 'group') return { tree, group: decodeGroup(bytes) };
+  if (tree === 'proposal') return { tree, proposal: decodeProposal(bytes) };
   return { tree, actor: decodeActor(bytes) };
 }

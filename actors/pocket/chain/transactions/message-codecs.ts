@@ -1,24 +1,13 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Message } from './messages.ts';
 import { EVIDENCE_ROWS } from './rows/evidence.ts';
-import { GOVERNANCE_ROWS } from './rows/governance.ts';
-import { IBC_ROWS } from './rows/ibc.ts';
-import { RELAY_ROWS } from './rows/relays.ts';
+import { GROUP_ROWS, PROPOSABLE_ROWS } from './rows/groups.ts';
+import { CLAIM_ROWS } from './rows/relays.ts';
 import type { ActorRef, MessageRow, Requirement } from './rows/row.ts';
-import { SEND_ROW } from './rows/send.ts';
-import { SERVICE_ROWS } from './rows/services.ts';
-import { STAKING_ROWS } from './rows/staking.ts';
+import { REPORT_ROWS } from './rows/services.ts';
 
 /** The table of message types. A new type needs a row here, and a handler in the ledger. */
-const ROWS = [
-  SEND_ROW,
-  ...STAKING_ROWS,
-  ...RELAY_ROWS,
-  ...SERVICE_ROWS,
-  ...GOVERNANCE_ROWS,
-  ...IBC_ROWS,
-  ...EVIDENCE_ROWS,
-];
+const ROWS = [...PROPOSABLE_ROWS, ...CLAIM_ROWS, ...REPORT_ROWS, ...EVIDENCE_ROWS, ...GROUP_ROWS];
 
 type Row = (typeof ROWS)[number];
 
@@ -62,6 +51,11 @@ export function actorsOf(message: Message): ActorRef[] {
 /** The addresses that a message pays, now or later. */
 export function payeesOf(message: Message): Uint8Array[] {
   return rowOf(message).payees?.(message) ?? [];
+}
+
+/** The second address that a transaction is indexed by: the recipient, the offender or the group. Empty if there is none. */
+export function recipientOf(message: Message): Uint8Array {
+  return rowOf(message).recipient?.(message) ?? new Uint8Array();
 }
 
 export function messageJson(message: Message): MessageJson {

@@ -3,6 +3,7 @@ import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { ClaimId } from '../state/claim.ts';
 import type { Evidence } from './evidence.ts';
 import type { GovernanceMessage } from './governance-messages.ts';
+import type { GroupMessage } from './group-messages.ts';
 import type { IbcTransactionMessage, MessageIbc, MessageTransfer } from './ibc-messages.ts';
 import type { MessageReport, MessageReportProof, ServiceMessage } from './service-messages.ts';
 
@@ -140,6 +141,7 @@ export type Message =
   | ServiceMessage
   | GovernanceMessage
   | IbcTransactionMessage
+  | GroupMessage
   | EvidenceMessage;
 
 export function isEvidence(message: Message): message is EvidenceMessage {
@@ -180,12 +182,6 @@ export function voucherOf(message: Message): { denom: string; amount: bigint } |
   if (message.type !== 'utility.MessageVoucherSend' && message.type !== 'utility.MessageTransfer') return null;
   const { denom, amount } = message;
   return denom === NATIVE_DENOM ? null : { denom, amount };
-}
-
-/** The second address that a transaction is indexed by: the recipient, or the offender. */
-export function recipientOf(message: Message): Uint8Array {
-  if ('to' in message) return message.to;
-  return isEvidence(message) ? offenceOf(message).address : new Uint8Array();
 }
 
 export const SEND_FEE_PARAM = 'message_send_fee';

@@ -1,6 +1,7 @@
 import { viewOf } from '../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { type HashList, hashAt, joinHashes } from '../encoding/hash-list.ts';
+import { fromHex, toHex } from '../encoding/hex.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
 
 /** The result of one transaction, as it is indexed. */
@@ -13,7 +14,7 @@ export interface ReceiptRow {
   validUntilHeight: bigint;
   /** 0, or the code of the failed handler (the fee was kept). */
   code: number;
-  /** If `code` is 0, the IBC IDs that the transaction created, or else empty. The SQL interface separates the two. */
+  /** If `code` is 0, the IDs that an IBC or group transaction created, or else empty. The SQL interface separates the two. */
   error: string;
   signer: Uint8Array;
   /** Empty where the message has no recipient. */
@@ -47,6 +48,17 @@ const TRANSFER = 'utility.MessageSend';
 /** What a successful receipt has in place of an error. */
 export function formatCreated(ids: readonly string[]): string {
   return ids.join(' ');
+}
+
+/** The ID in a receipt that names whom an executed proposal has paid. The member and the group are the other two parties. */
+export function payeeId(address: Uint8Array): string {
+  return `payee-${toHex(address)}`;
+}
+
+/** The address in a receipt's `payeeId`. Null if it has none, or if it is the signer or the recipient. */
+export function thirdPartyOf({ code, error, signer, recipient }: ReceiptDetail): Uint8Array | null {
+  const hex = code === 0 ? / payee-([0-9a-f]{40})/.exec(error)?.[1] : undefined;
+  return hex === undefined || hex === toHex(signer) || hex === toHex(recipient) ? null : fromHex(hex);
 }
 
 export function receiptCount({ hashes }: PackedReceipts): number {

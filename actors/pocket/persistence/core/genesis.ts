@@ -59,9 +59,13 @@ export function genesisActors(genesis: Genesis): Actor[] {
   ];
 }
 
-/** The services and report cards of the file, as trie values. */
-export function genesisRecords({ services, reportCards }: Genesis): GenesisRecord[] {
-  return [...encodeRecords('service', services), ...encodeRecords('card', reportCards)];
+/** The services, report cards and groups of the file, as trie values. */
+export function genesisRecords({ services, reportCards, groups }: Genesis): GenesisRecord[] {
+  return [
+    ...encodeRecords('service', services),
+    ...encodeRecords('card', reportCards),
+    ...encodeRecords('group', groups),
+  ];
 }
 
 function encodeRecords<T extends RecordTree>(tree: T, records: readonly RecordTypes[T][]): GenesisRecord[] {

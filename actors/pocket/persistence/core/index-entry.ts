@@ -1,4 +1,5 @@
-import { recipientOf, signerOf } from '../../chain/transactions/messages.ts';
+import { recipientOf } from '../../chain/transactions/message-codecs.ts';
+import { signerOf } from '../../chain/transactions/messages.ts';
 import { decodeTransaction, replayKey, transactionHash } from '../../chain/transactions/transaction.ts';
 import type { ReceiptRow } from '../protocol.ts';
 

@@ -87,6 +87,8 @@ export class SnapshotReader {
         return { table: 'param', rows: each(readParam, ({ name }) => new TextEncoder().encode(name)) };
       case 'card':
       case 'claim':
+      case 'group':
+      case 'proposal':
       case 'report':
       case 'service':
       case 'session': {

@@ -4,7 +4,15 @@ import { genesisRecords } from '../core/genesis.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { RelayView } from '../core/relays/relay-view.ts';
-import type { ChangeSet, RelayRequest, RelayStateReply, Session, SessionRequest } from '../protocol.ts';
+import type {
+  ChangeSet,
+  GroupRequest,
+  GroupView,
+  RelayRequest,
+  RelayStateReply,
+  Session,
+  SessionRequest,
+} from '../protocol.ts';
 
 /** What this actor knows of relays, without its database: for chains in the memory of a test. */
 export class RelaySource {
@@ -21,6 +29,10 @@ export class RelaySource {
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply {
     const staked = [1, 2, 3, 5].map((type) => ({ type, count: this.#count(type) }));
     return { ...new RelayView(this.#state, []).answer(request, this.#rules), staked, beacon };
+  }
+
+  groups(request: GroupRequest): GroupView {
+    return new RelayView(this.#state, []).groups(request);
   }
 
   /** Test chains have no headers, so the tip's hash stands for its beacon. */

@@ -8,6 +8,7 @@ import {
   serviceSettingsSchema,
 } from '../../chain/state/record-schema.ts';
 import { governanceMessages } from './governance.ts';
+import { groupMessages } from './group-responses.ts';
 import { ibcMessages } from './ibc/messages.ts';
 
 /** An integer of any size: bigint in the code, a JSON integer on the wire. */
@@ -347,9 +348,10 @@ const message = z
     ofFalseCheckpoint,
     ...governanceMessages,
     ...ibcMessages,
+    ...groupMessages,
   ])
   .describe(
-    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer; MessageVoucherSend.',
+    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer; MessageVoucherSend; MessageGroupCreate; MessageGroupUpdate; MessageGroupPropose, MessageGroupApprove, MessageGroupRevoke, MessageGroupExecute.',
   );
 
 const transaction = z.strictObject({
@@ -373,14 +375,16 @@ export const txResponse = z
     index: z.int().describe('Index in the block.'),
     result_code: z.int().describe('0 on success, otherwise the error code. A failed transaction still pays its fee.'),
     signer_addr: hex('Signer.'),
-    recipient_addr: hex('Recipient of a transfer, or the offender named by evidence. Otherwise empty.'),
+    recipient_addr: hex(
+      'Recipient of a transfer, the offender named by evidence, or the group of a group message. Otherwise empty.',
+    ),
     message_type: z.string().describe('Full protobuf name.'),
     error: z.string().describe('Error message. Empty on success. Extension of V1.'),
     created: z
       .array(z.string())
       .optional()
       .describe(
-        'The IDs of the IBC clients, connections and channels that it created, or `channel/sequence` of the packet that it sent. Extension of V1.',
+        'The IDs of the IBC clients, connections and channels that it created, or `channel/sequence` of the packet that it sent. A group message lists its events, such as `proposal-3`, `approval-3` and `execution-3`. Extension of V1.',
       ),
     tx: transaction,
   })

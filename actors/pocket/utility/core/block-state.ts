@@ -2,6 +2,7 @@ import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { ActorOverlay } from './actor-overlay.ts';
 import type { Balances, Funds } from './balances.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
+import type { GroupOverlay } from './groups/group-view.ts';
 import type { IbcOverlay } from './ibc/overlay.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
@@ -20,6 +21,7 @@ export interface BlockState {
   readonly signers: ReadonlySet<string> | null;
   /** Null before relays begin. */
   readonly relays: RelayOverlay | null;
+  readonly groups: GroupOverlay;
   /** Null in a block without IBC transactions. */
   readonly ibc: IbcOverlay | null;
   /** Null while the feature `ibc` is off. */

@@ -6,14 +6,19 @@ import type { Actor } from '../../chain/state/actor.ts';
 import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import type { Report } from '../../chain/state/report.ts';
+import {
+  isMemberMessage,
+  type MemberMessage,
+  type MessageGroupUpdate,
+} from '../../chain/transactions/group-messages.ts';
 import type { IbcTransactionMessage } from '../../chain/transactions/ibc-messages.ts';
+import { recipientOf } from '../../chain/transactions/message-codecs.ts';
 import {
   isEvidence,
   type Message,
   type MessageSend,
   needsIbc,
   offenceOf,
-  recipientOf,
   voucherOf,
 } from '../../chain/transactions/messages.ts';
 import { formatCreated } from '../../chain/transactions/receipts.ts';
@@ -26,6 +31,8 @@ import { CheckpointRecord } from './checkpoints/record.ts';
 import { applyGovernanceMessage } from './governance/messages.ts';
 import { paramChanges } from './governance/param-changes.ts';
 import { applyVotingChange } from './governance/voting.ts';
+import { groupOverlay, requireMember } from './groups/group-view.ts';
+import { applyMemberMessage, createGroup } from './groups/messages.ts';
 import { applyIbcMessage } from './ibc/messages.ts';
 import { IbcOverlay } from './ibc/overlay.ts';
 import { checkStatelessRules, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
@@ -82,6 +89,7 @@ export class BlockLedger {
       validators: new ActorOverlay(view.validators),
       signers: parentSigners,
       relays: relays && new RelayOverlay(view.relays!, relays, height),
+      groups: groupOverlay(view.groups),
       ibc: view.ibc ? new IbcOverlay(view.ibc) : null,
       checkpoints: view.checkpoints ? new CheckpointRecord(view.checkpoints, rules) : null,
     };
@@ -98,7 +106,7 @@ export class BlockLedger {
   /**
    * Checks that a transaction is valid at this point of the block. An error makes a block that contains it invalid.
    * @param isReplay its replay key is in the window, or was used earlier in the block
-   * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, INSUFFICIENT_FUNDS (for the fee), BLOCK_TOO_LARGE
+   * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, GROUP_UNKNOWN, NOT_MEMBER, INSUFFICIENT_FUNDS (for the fee), BLOCK_TOO_LARGE
    */
   admit(prepared: PreparedTransaction, isReplay: boolean): void {
     const { rules, height, accounts, validators, relays } = this.#state;
@@ -117,6 +125,7 @@ export class BlockLedger {
       );
       return;
     }
+    if (isMemberMessage(message)) requireMember(this.#state.groups, message);
     if (rules.ibc !== null && this.#ibcBytes + ibcBytesOf(prepared) > rules.ibc.bytesPerBlock) {
       throw new CodedError(
         'BLOCK_TOO_LARGE',
@@ -164,10 +173,7 @@ export class BlockLedger {
         applySubmission(this.#state, prepared, this.#judged!);
         return { code: RESULT_OK, message: '' };
       }
-      if (needsIbc(message)) return { code: RESULT_OK, message: formatCreated(applyIbcMessage(this.#state, message)) };
-      const handle = HANDLERS[message.type as keyof typeof HANDLERS] as (state: BlockState, message: Message) => void;
-      handle(this.#state, message);
-      return { code: RESULT_OK, message: '' };
+      return { code: RESULT_OK, message: formatCreated(runMessage(this.#state, message)) };
     } catch (error) {
       return toResult(error);
     }
@@ -179,7 +185,7 @@ export class BlockLedger {
    * @throws CodedError TX_SERVICE_URL_INVALID
    */
   end(proposer: Uint8Array): LedgerChanges {
-    const { rules, accounts, pools, validators, relays } = this.#state;
+    const { rules, accounts, pools, validators, relays, groups } = this.#state;
     const fees = pools.get(FEES);
     const reward = (fees * rules.proposerPercentage) / 100n;
     pools.add(FEES, -fees);
@@ -201,17 +207,31 @@ export class BlockLedger {
       pools: pools.changes(),
       actors,
       removedActors: [...decided.removedActors, ...relayed.removedActors],
-      values: [...relayed.values, ...paramChanges(this.#state)],
+      values: [
+        ...relayed.values,
+        ...groups.groups.changes(),
+        ...groups.proposals.changes(),
+        ...paramChanges(this.#state),
+      ],
       ...(ibc.length > 0 && { ibc }),
     };
   }
 }
 
+/** @returns the IDs that the message created */
+function runMessage(state: BlockState, message: Message): string[] {
+  if (needsIbc(message)) return applyIbcMessage(state, message);
+  if (isMemberMessage(message)) return applyMemberMessage(state, message, (proposed) => runMessage(state, proposed));
+  const handle = HANDLERS[message.type as keyof typeof HANDLERS] as (state: BlockState, message: Message) => void;
+  handle(state, message);
+  return [];
+}
+
 /**
- * The message handlers, apart from those of claims and IBC. A handler throws only before it writes, and its error code becomes the transaction's result.
+ * The message handlers, apart from those of claims, IBC and proposals. A handler throws only before it writes, and its error code becomes the transaction's result.
  */
 const HANDLERS: {
-  readonly [T in Exclude<Message, ClaimId | IbcTransactionMessage>['type']]: (
+  readonly [T in Exclude<Message, ClaimId | IbcTransactionMessage | MemberMessage | MessageGroupUpdate>['type']]: (
     state: BlockState,
     message: Extract<Message, { type: T }>,
   ) => void;
@@ -232,6 +252,7 @@ const HANDLERS: {
   'utility.MessageUpgrade': applyGovernanceMessage,
   'utility.MessageFeature': applyGovernanceMessage,
   'utility.MessageDaoTreasury': applyGovernanceMessage,
+  'utility.MessageGroupCreate': createGroup,
 };
 
 /** @throws INSUFFICIENT_FUNDS */

@@ -7,8 +7,10 @@ import { hasRule, type ProtocolRule, RULES_SINCE } from '../../chain/governance/
 import type { CheckpointVote } from '../../chain/ibc/checkpoint-vote.ts';
 import { ACTOR_TYPE_NAMES, stakesItself } from '../../chain/state/actor.ts';
 import { claimKey } from '../../chain/state/claim.ts';
+import { isGroupAddress } from '../../chain/state/group.ts';
 import { reportKey } from '../../chain/state/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
+import { effectiveMessage, executableBy } from '../../chain/transactions/group-messages.ts';
 import { payeesOf, requirementOf } from '../../chain/transactions/message-codecs.ts';
 import {
   isClaimOrProof,
@@ -80,7 +82,9 @@ export function getFalseVote({ transaction: { message } }: PreparedTransaction):
 
 /** What a transaction takes of `ibc_bytes_per_block`. @param prepared null for a plain transfer */
 export function ibcBytesOf(prepared: PreparedTransaction | null): number {
-  return prepared !== null && isMeteredBySize(prepared.transaction.message) ? prepared.bytes.length : 0;
+  return prepared !== null && isMeteredBySize(effectiveMessage(prepared.transaction.message))
+    ? prepared.bytes.length
+    : 0;
 }
 
 function submissionKeyOf(message: Message): string | null {
@@ -107,13 +111,21 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
       payer: prepared.sender,
     });
   }
+  if (hasRule(rules.version, 'groups') && prepared.payer !== null && isGroupAddress(prepared.payer)) {
+    throw new CodedError('TX_SIGNER_INVALID', 'A key cannot sign for the address of a group.', {
+      payer: prepared.sender,
+    });
+  }
   if (hasRule(rules.version, 'strictUrls')) requirePrintableUrl(prepared);
   if (hasRule(rules.version, 'boundClaims')) requireBoundClaim(prepared);
   checkMessageTerms(transaction, rules, height);
+  const proposed = executableBy(transaction.message);
+  if (proposed !== null) checkMessageTerms({ ...transaction, message: proposed }, rules, height);
 }
 
 /** @throws CodedError TX_SERVICE_URL_INVALID */
-export function requirePrintableUrl({ transaction: { message } }: PreparedTransaction): void {
+export function requirePrintableUrl({ transaction }: PreparedTransaction): void {
+  const message = effectiveMessage(transaction.message);
   if (!('serviceUrl' in message && hasControlCharacter(message.serviceUrl))) return;
   throw new CodedError('TX_SERVICE_URL_INVALID', 'The service URL contains a control character. Remove it.');
 }

@@ -96,6 +96,16 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   IBC_PACKET_INVALID: 277,
   IBC_TIMEOUT: 278,
   IBC_ACK_INVALID: 279,
+  TX_GROUP_INVALID: 300,
+  GROUP_UNKNOWN: 301,
+  GROUP_EXISTS: 302,
+  NOT_MEMBER: 303,
+  PROPOSALS_TOO_MANY: 304,
+  PROPOSAL_UNKNOWN: 305,
+  PROPOSAL_MISMATCH: 306,
+  PROPOSAL_NOT_EXECUTABLE: 307,
+  APPROVAL_EXISTS: 308,
+  APPROVAL_MISSING: 309,
 };
 
 /** The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown. */

@@ -12,7 +12,7 @@ import {
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
 } from '../../chain/state/pools.ts';
-import type { AccountRow } from '../../persistence/protocol.ts';
+import type { AccountRow, GroupView } from '../../persistence/protocol.ts';
 import type { CheckpointView } from './checkpoints/record.ts';
 import type { IbcView } from './ibc/overlay.ts';
 import type { RelayView } from './relays/relay-overlay.ts';
@@ -34,6 +34,8 @@ export interface StateView {
   readonly voters: readonly string[];
   /** Null before relays begin. */
   readonly relays: RelayView | null;
+  /** Absent for a block without group messages. */
+  readonly groups?: GroupView | undefined;
   /** Absent for a block without IBC transactions. */
   readonly ibc?: IbcView | undefined;
   /** Absent while the feature `ibc` is off. */

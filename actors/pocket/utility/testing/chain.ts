@@ -16,7 +16,16 @@ import { ACTOR_VALIDATOR, type Actor, isActive } from '../../chain/state/actor.t
 import { evidenceOf } from '../../chain/transactions/evidence.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
-import type { ChangeSet, IbcRequest, ReceiptRow, RelayRequest, RelayStateReply } from '../../persistence/protocol.ts';
+import type {
+  ChangeSet,
+  GroupRequest,
+  GroupView,
+  IbcRequest,
+  ReceiptRow,
+  RelayRequest,
+  RelayStateReply,
+} from '../../persistence/protocol.ts';
+import { groupRequest } from '../core/groups/group-view.ts';
 import type { IbcView } from '../core/ibc/overlay.ts';
 import { IbcReader } from '../core/ibc/reads.ts';
 import { type PreparedTransaction, prepareTransaction } from '../core/prepared-transaction.ts';
@@ -37,6 +46,7 @@ export interface TestBlock {
 /** What a chain asks persistence for, where it has relays. */
 export interface RelayStore {
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply;
+  groups(request: GroupRequest): GroupView;
   apply(changes: ChangeSet): void;
 }
 
@@ -167,8 +177,16 @@ export class TestChain {
   #viewFor(block: LedgerBlock): MapState {
     const relays = this.#relaysFor(block);
     const ibc = this.#ibcFor(block);
+    const request = groupRequest(block.transactions, this.rules);
+    const groups = request === null ? undefined : this.#relays!.groups(request);
     const pools = touchedPools(relays !== null, ibc !== undefined).map(toHex);
-    return { ...this.view, pools: new Map(pools.map((pool) => [pool, this.view.pools.get(pool) ?? 0n])), relays, ibc };
+    return {
+      ...this.view,
+      pools: new Map(pools.map((pool) => [pool, this.view.pools.get(pool) ?? 0n])),
+      relays,
+      ibc,
+      groups,
+    };
   }
 
   #ibcFor({ transactions }: LedgerBlock): IbcView | undefined {

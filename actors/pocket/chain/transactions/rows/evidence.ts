@@ -13,6 +13,7 @@ import { check, row } from './row.ts';
 const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckpointSchema, {
   requires: 'ibc',
   fee: () => null,
+  recipient: ({ vote }) => vote.address,
   json: ({ vote }) => voteJson(vote),
   wire: ({ vote }) => ({ vote }),
   read({ vote }) {
@@ -27,6 +28,7 @@ const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckp
 
 const doubleSign = row('utility.MessageDoubleSign', MessageDoubleSignSchema, {
   fee: () => null,
+  recipient: ({ address }) => address,
   json: evidenceJson,
   wire: ({ first, second, address }) => ({ first, second, address }),
   read: ({ first, second, address }) => ({ first: readStatement(first), second: readStatement(second), address }),

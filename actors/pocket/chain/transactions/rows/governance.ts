@@ -72,6 +72,7 @@ const feature = row('utility.MessageFeature', MessageFeatureSchema, {
 const daoTreasury = row('utility.MessageDaoTreasury', MessageDaoTreasurySchema, {
   requires,
   fee: () => 'message_dao_treasury_fee',
+  recipient: ({ to }) => to,
   payees: ({ action, to }) => (action === 'send' ? [to] : []),
   json: ({ action, to, amount, signer }) => ({ action, to_addr: toHex(to), ...upokt(amount), signer: toHex(signer) }),
   wire: ({ signer, action, to, amount }) => ({ signer, action, toAddress: to, amount: formatAmount(amount) }),

@@ -65,6 +65,7 @@ const transfer = row('utility.MessageTransfer', MessageTransferSchema, {
 const voucherSend = row('utility.MessageVoucherSend', MessageVoucherSendSchema, {
   requires: 'ibc',
   fee: () => SEND_FEE_PARAM,
+  recipient: ({ to }) => to,
   payees: ({ to }) => [to],
   json: ({ from, to, denom, amount }) => ({
     from_addr: toHex(from),

@@ -70,12 +70,11 @@ const proof = row('utility.MessageProof', MessageProofSchema, {
   },
 });
 
-export const RELAY_ROWS = [
+export const DELEGATION_ROWS = [
   row('utility.MessageDelegate', MessageDelegateSchema, { ...onGateway, fee: () => 'message_delegate_fee' }),
   row('utility.MessageUndelegate', MessageUndelegateSchema, { ...onGateway, fee: () => 'message_undelegate_fee' }),
-  claim,
-  proof,
 ];
+export const CLAIM_ROWS = [claim, proof];
 
 function claimActors({ application, servicer }: ClaimId): ActorRef[] {
   return [

@@ -29,6 +29,8 @@ export interface MessageTraits<M, J> {
   actors?(message: M): ActorRef[];
   /** The addresses that it pays, now or later. None may be a pool. */
   payees?(message: M): Uint8Array[];
+  /** The second address that its transaction is indexed by, beside the signer. */
+  recipient?(message: M): Uint8Array;
   /** Its form in the API: V1's field names, or our own for a type that V1 lacks. */
   json(message: M): J;
 }

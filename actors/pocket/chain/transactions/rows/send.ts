@@ -6,6 +6,7 @@ import { checkAddress, checkAmount, readAmount, row, upokt } from './row.ts';
 
 export const SEND_ROW = row('utility.MessageSend', MessageSendSchema, {
   fee: () => SEND_FEE_PARAM,
+  recipient: ({ to }) => to,
   payees: ({ to }) => [to],
   json: ({ from, to, amount }) => ({ from_addr: toHex(from), to_addr: toHex(to), ...upokt(amount) }),
   wire: ({ from, to, amount }) => ({ fromAddress: from, toAddress: to, amount: formatAmount(amount) }),

@@ -90,7 +90,8 @@ const reportProof = row('utility.MessageReportProof', MessageReportProofSchema, 
   check: checkOnReport,
 });
 
-export const SERVICE_ROWS = [service, revenueShare, report, reportProof];
+export const SERVICE_ROWS = [service, revenueShare];
+export const REPORT_ROWS = [report, reportProof];
 
 function reportActors({ fisherman, application, servicer }: MessageReport | MessageReportProof): ActorRef[] {
   return [

@@ -2,7 +2,7 @@ import { copyBytes, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
-import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
+import { PARTIES_BYTES, thirdPartyOf } from '../../../chain/transactions/receipts.ts';
 import { compareRows, copyWords } from './sort-rows.ts';
 import type { StoredReceipts } from './transaction-pages.ts';
 
@@ -50,7 +50,7 @@ export interface IndexedBlock {
 export function entriesOf(blocks: readonly IndexedBlock[]): Entries {
   let most = 0;
   for (const { receipts, balances } of blocks) {
-    most += (3 * receipts.hashes.length) / HASH_BYTES + balances.length / BALANCE_BYTES;
+    most += (3 * receipts.hashes.length) / HASH_BYTES + receipts.details.length + balances.length / BALANCE_BYTES;
   }
   const entries = new Uint8Array(most * ENTRY_BYTES);
   let at = 0;
@@ -74,6 +74,11 @@ function writeEntries({ height, receipts, balances }: IndexedBlock, entries: Ent
     const hasSigner = detail?.signer.length !== 0;
     if (hasSigner) {
       copyWords(partyView, signer, view, at + 1, ADDRESS_BYTES);
+      at = finishEntry(view, at, ADDRESS_KEY, high, low | slot);
+    }
+    const payee = detail === undefined ? null : thirdPartyOf(detail);
+    if (payee !== null) {
+      entries.set(payee, at + 1);
       at = finishEntry(view, at, ADDRESS_KEY, high, low | slot);
     }
     if (detail?.recipient.length === 0) continue;

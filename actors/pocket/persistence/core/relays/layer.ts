@@ -8,7 +8,14 @@ import type { ActorKey, ChangeSet } from '../../protocol.ts';
 export type RecordMaps<Absent = never> = { readonly [T in RecordTree]: Map<string, RecordTypes[T] | Absent> };
 
 export function emptyRecordMaps<Absent = never>(): RecordMaps<Absent> {
-  return { card: new Map(), claim: new Map(), report: new Map(), service: new Map() };
+  return {
+    card: new Map(),
+    claim: new Map(),
+    group: new Map(),
+    proposal: new Map(),
+    report: new Map(),
+    service: new Map(),
+  };
 }
 
 /** A block's changes to the relay state. A null value is a deletion. */

@@ -48,6 +48,8 @@ export class RelayState {
     applySettling(this.records.claim, records.claim, this.settling.claim);
     applySettling(this.records.report, records.report, this.settling.report);
     for (const [key, cards] of records.card) put(this.records.card, key, cards);
+    for (const [key, group] of records.group) put(this.records.group, key, group);
+    for (const [key, proposal] of records.proposal) put(this.records.proposal, key, proposal);
     for (const [key, service] of records.service) {
       if (service !== null && needsRetarget(service)) this.retargeting.add(key);
       else this.retargeting.delete(key);

@@ -7,7 +7,15 @@ import { type ClaimId, claimKey } from '../../../chain/state/claim.ts';
 import { type ReportId, reportKey } from '../../../chain/state/report.ts';
 import { defaultService, type Service, serviceKey, settingsAt } from '../../../chain/state/service.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
-import type { FishermanSessions, RelayRequest, RelayStateReply, Session, SessionRequest } from '../../protocol.ts';
+import type {
+  FishermanSessions,
+  GroupRequest,
+  GroupView,
+  RelayRequest,
+  RelayStateReply,
+  Session,
+  SessionRequest,
+} from '../../protocol.ts';
 import { BranchState } from './branch-state.ts';
 import type { RelayLayer } from './layer.ts';
 import type { RelayState } from './relay-state.ts';
@@ -72,6 +80,13 @@ export class RelayView {
       cards: distinct(
         actors.map(({ type, address }) => (type === ACTOR_SERVICER ? state.record('card', address) : undefined)),
       ),
+    };
+  }
+
+  groups({ groups, proposals }: GroupRequest): GroupView {
+    return {
+      groups: distinct(groups.map((address) => this.#state.record('group', address))),
+      proposals: distinct(proposals.map((key) => this.#state.record('proposal', key))),
     };
   }
 

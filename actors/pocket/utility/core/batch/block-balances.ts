@@ -10,6 +10,7 @@ import {
   type BalanceList,
   setAmount,
 } from '../../../chain/state/balance-list.ts';
+import { effectiveMessage, groupOf, isMemberMessage } from '../../../chain/transactions/group-messages.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import type { Funds } from '../balances.ts';
 import type { TransactionBatch } from './transaction-batch.ts';
@@ -44,7 +45,9 @@ export class BlockBalances implements Funds {
     }
     for (const { payer, transaction } of batch.decodeOthers()) {
       if (payer !== null) this.touch(payer);
-      if ('to' in transaction.message && transaction.message.to.length > 0) this.touch(transaction.message.to);
+      if (isMemberMessage(transaction.message)) this.touch(groupOf(transaction.message));
+      const message = effectiveMessage(transaction.message);
+      if ('to' in message && message.to.length > 0) this.touch(message.to);
     }
   }
 

@@ -4,7 +4,7 @@ import { copyBytes, equalRanges, type Slices, sliceAt } from '../../../../../was
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { type HashList, hashAt } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES, PUBLIC_KEY_BYTES } from '../../../chain/encoding/sizes.ts';
-import { recipientOf } from '../../../chain/transactions/messages.ts';
+import { recipientOf } from '../../../chain/transactions/message-codecs.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import { signedPart } from '../../../chain/transactions/transaction.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';

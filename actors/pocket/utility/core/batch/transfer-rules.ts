@@ -1,6 +1,7 @@
 import { equalRanges } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
+import { isGroupAddress } from '../../../chain/state/group.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import { type LedgerRules, poolsAt, transferFee } from '../rules.ts';
 import type { TransactionBatch } from './transaction-batch.ts';
@@ -23,6 +24,7 @@ export class TransferRules {
   allows(batch: TransactionBatch, index: number): boolean {
     const last = batch.lastHeights[index]!;
     if (!batch.isPlain(index) || last < this.#height || last > this.#lastHeight) return false;
+    if (isGroupAddress(batch.parties, index * PARTIES_BYTES)) return false;
     const recipient = index * PARTIES_BYTES + ADDRESS_BYTES;
     for (let at = 0; at < this.#pools.length; at += ADDRESS_BYTES) {
       if (equalRanges(batch.parties, recipient, this.#pools, at, ADDRESS_BYTES)) return false;

@@ -13,9 +13,10 @@ import {
   readFeature,
   upgradeEntries,
 } from '../../../chain/governance/protocol-state.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
 import { VOTING_PARAMS } from '../../../chain/governance/voting-rules.ts';
-import { ACL_OWNER, DEFAULT_OWNER, ownerOf } from '../../../chain/state/params.ts';
-import { POOL_DAO } from '../../../chain/state/pools.ts';
+import { ACL_OWNER, DEFAULT_OWNER, isOwnerParam, ownerOf } from '../../../chain/state/params.ts';
+import { isAnyPoolAddress, POOL_DAO } from '../../../chain/state/pools.ts';
 import type {
   GovernanceMessage,
   MessageChangeParameter,
@@ -66,8 +67,8 @@ export function applyGovernanceMessage(state: BlockState, message: GovernanceMes
  * @throws NOT_OWNER, PARAM_*, UPGRADE_VERSION_INVALID, FEATURE_INVALID, ACTIVATION_HEIGHT_INVALID, DAO_FUNDS_INSUFFICIENT
  */
 export function checkGovernanceMessage(message: GovernanceMessage, view: GovernanceView): Entries {
+  checkAuthority(message, view.params);
   if (message.type === 'utility.MessageChangeParameter') return checkChange(message, view);
-  requireOwner(view.params, ACL_OWNER, message.signer);
   if (message.type === 'utility.MessageUpgrade') return checkUpgrade(message, view);
   if (message.type === 'utility.MessageFeature') return checkFeature(message, view);
   const { daoBalance: balance } = view;
@@ -85,16 +86,29 @@ function requireOwner(params: Params, owner: string, signer: Uint8Array): void {
     throw new CodedError('NOT_OWNER', `Only ${owner}, ${address}, can sign this.`, { owner });
 }
 
-function checkChange({ name, value, signer }: MessageChangeParameter, view: GovernanceView): Entries {
-  const { params } = view;
+/**
+ * The checks that do not depend on the moment: the signer is the owner, and a parameter's value is in its range.
+ * @throws NOT_OWNER, PARAM_UNKNOWN, PARAM_VALUE_INVALID
+ */
+export function checkAuthority(message: GovernanceMessage, params: Params): void {
+  if (message.type === 'utility.MessageChangeParameter') checkValue(message, params);
+  else requireOwner(params, ACL_OWNER, message.signer);
+}
+
+function checkValue({ name, value, signer }: MessageChangeParameter, params: Params): void {
   if (!params.has(name) || isProtocolState(name)) {
     throw new CodedError('PARAM_UNKNOWN', `There is no parameter ${name}. List them with \`potoroo query params\`.`, {
       name,
     });
   }
   requireOwner(params, ownerOf(name), signer);
-  const fix = checkParamValue(name, value);
+  const isPool = isOwnerParam(name) && hasRule(protocolVersion(params), 'noPoolOwners') && isAnyPoolAddress(value);
+  const fix = isPool ? 'expected a key or a group, not a pool' : checkParamValue(name, value);
   if (fix !== null) throw new CodedError('PARAM_VALUE_INVALID', `The value of ${name} is invalid: ${fix}.`, { name });
+}
+
+function checkChange({ name, value }: MessageChangeParameter, view: GovernanceView): Entries {
+  const { params } = view;
   const changed = new Map(params).set(name, value);
   const losesQuorum = VOTING_PARAMS.includes(name) && !keepsQuorum(changed, view.electorate());
   const conflict = losesQuorum ? NO_QUORUM : findConflict(name, changed, view);

@@ -15,6 +15,7 @@ import { SHORT_SESSIONS } from '../../testing/fixtures.ts';
 import { createClientOf, withChannel } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, FUNDS, IbcChain, ibcGenesis, ibcOf, OWNER, RELAYER } from '../../testing/ibc/ibc-chain.ts';
 import { batchOf } from '../../testing/ledger.ts';
+import { groupOverlay } from '../groups/group-view.ts';
 import { Admission } from '../mempool/admission.ts';
 import { Mempool } from '../mempool/mempool.ts';
 import { IbcOverlay } from './overlay.ts';
@@ -65,7 +66,16 @@ function admit(chain: IbcChain, messages: Message[], balance = FUNDS) {
   const vouchers = new Map([[balanceKey(ALICE.hex, VOUCHER), 100n]]);
   const balances = packAmounts(messages.map(() => balance));
   admission.admit(
-    { height, balances, vouchers, replayed: new Set(), validators: new Map(), relays: null, daoBalance: 0n },
+    {
+      height,
+      balances,
+      vouchers,
+      replayed: new Set(),
+      validators: new Map(),
+      relays: null,
+      daoBalance: 0n,
+      groups: groupOverlay(),
+    },
     rules,
   );
   const errors = new Map(admission.reply.refusals.map(({ index, message }) => [index, message.split(':')[0]]));

@@ -8,6 +8,7 @@ import {
   substituteKey,
 } from '../../../chain/ibc/paths.ts';
 import { decodeChannel, decodeClientState, decodeConnection } from '../../../chain/ibc/values.ts';
+import { effectiveMessage } from '../../../chain/transactions/group-messages.ts';
 import { needsIbc } from '../../../chain/transactions/messages.ts';
 import type { IbcRequest, IbcSeries } from '../../../persistence/protocol.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
@@ -34,7 +35,7 @@ export class IbcReader {
   /** Null if there is nothing to read: the block has no IBC transaction, or is invalid because IBC is off. */
   static of(transactions: readonly PreparedTransaction[], { ibc, params }: LedgerRules): IbcReader | null {
     if (ibc === null) return null;
-    const messages = transactions.map(({ transaction }) => transaction.message).filter(needsIbc);
+    const messages = transactions.map(({ transaction }) => effectiveMessage(transaction.message)).filter(needsIbc);
     if (messages.length === 0) return null;
     return new IbcReader(messages.flatMap((one) => reachOf(one, 'signer' in one && canRecover(params, one.signer))));
   }

@@ -6,12 +6,14 @@ import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { findIbcObstacle } from '../../../chain/governance/ibc-feature.ts';
 import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
+import { effectiveMessage, isMemberMessage } from '../../../chain/transactions/group-messages.ts';
 import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
 import type { Refusal, SubmitReply } from '../../protocol.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
 import type { CheckpointRecord } from '../checkpoints/record.ts';
 import { checkGovernanceMessage } from '../governance/messages.ts';
+import { type GroupOverlay, requireMember } from '../groups/group-view.ts';
 import { costOf } from '../ledger.ts';
 import {
   checkStatelessRules,
@@ -41,6 +43,8 @@ export interface TipView extends Pick<StateView, 'validators'> {
   readonly relays: RelayOverlay | null;
   /** The record at the start of the next block. Absent if the batch has no evidence of a false checkpoint. */
   readonly checkpoints?: CheckpointRecord | undefined;
+  /** The groups that the batch names. */
+  readonly groups: GroupOverlay;
   /** 0 if the batch has no governance message. */
   readonly daoBalance: bigint;
   /** The voucher balances that the batch spends from, by key. Those of zero are absent. */
@@ -171,6 +175,7 @@ export class Admission {
         electorate,
       });
     }
+    if (isMemberMessage(message)) requireMember(tip.groups, message);
     // A journaled claim was in its window when it was accepted, and its last valid height expires it.
     if (prepared.claim !== null && this.#source !== 'journal') validateSubmission(tip.relays!, prepared, height);
     if (this.#source !== 'journal') this.#requireVouchers(prepared, tip);
@@ -209,7 +214,8 @@ function checkPolicy(prepared: PreparedTransaction, rules: LedgerRules, height: 
 }
 
 /** @throws CodedError FEATURE_INVALID */
-function requireUsableFeature({ transaction: { message } }: PreparedTransaction, rules: LedgerRules): void {
+function requireUsableFeature({ transaction }: PreparedTransaction, rules: LedgerRules): void {
+  const message = effectiveMessage(transaction.message);
   const enablesIbc = message.type === 'utility.MessageFeature' && message.name === 'ibc' && message.enabled;
   const obstacle = enablesIbc && message.height !== 0n ? findIbcObstacle(rules) : null;
   if (obstacle !== null)

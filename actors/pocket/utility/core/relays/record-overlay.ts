@@ -43,7 +43,11 @@ export class RecordOverlay<T extends RecordTree> {
   }
 
   remove(record: RecordTypes[T]): void {
-    const key = this.#keyOf(record);
+    this.removeKey(this.#keyOf(record));
+  }
+
+  /** The record need not have been read. */
+  removeKey(key: string): void {
     this.#written.add(key);
     this.#now.delete(key);
   }

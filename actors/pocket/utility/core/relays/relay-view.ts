@@ -2,6 +2,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, termAt } from '../../../chain/state/actor.ts';
 import { claimKey } from '../../../chain/state/claim.ts';
 import { reportIdOf, reportKey } from '../../../chain/state/report.ts';
+import { effectiveMessage } from '../../../chain/transactions/group-messages.ts';
 import { actorsOf } from '../../../chain/transactions/message-codecs.ts';
 import { isClaimOrProof, isReportOrProof } from '../../../chain/transactions/messages.ts';
 import type { RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
@@ -16,7 +17,7 @@ export function relayRequest(
   { staking }: LedgerRules,
   height: bigint,
 ): RelayRequest {
-  const messages = transactions.map(({ transaction }) => transaction.message);
+  const messages = transactions.map(({ transaction }) => effectiveMessage(transaction.message));
   const pausedSince = relayTypes(staking).map((type) => ({
     type,
     height: height - staking.get(type)!.maxPauseBlocks - 1n,

@@ -9,6 +9,7 @@ import {
 } from '../../../chain/state/actor.ts';
 import type { ClaimId } from '../../../chain/state/claim.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
+import { isGroupMessage } from '../../../chain/transactions/group-messages.ts';
 import {
   type EvidenceMessage,
   type Message,
@@ -128,6 +129,7 @@ export class PlainLedger {
   #execute(message: Exclude<Message, ClaimId | EvidenceMessage>, signer: string): boolean {
     const { state } = this;
     if (isGovernanceMessage(message)) return this.#governance.apply(message);
+    if (isGroupMessage(message)) throw new Error('The model has no groups.');
     if (needsIbc(message)) throw new Error('The model has no IBC.');
     if (message.type === 'utility.MessageSend') return state.move(signer, toHex(message.to), message.amount);
     if (message.type === 'utility.MessageStake') return this.#stake(message, signer);

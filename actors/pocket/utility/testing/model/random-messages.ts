@@ -95,7 +95,7 @@ export class RandomMessages {
   next(): Action {
     for (;;) {
       const made = this.#pick(this.#makers)();
-      if (made !== null) return 'message' in made ? made : { message: made, isSound: true };
+      if (made !== null) return 'isSound' in made ? made : { message: made, isSound: true };
     }
   }
 

@@ -1,0 +1,34 @@
+import * as z from 'zod';
+
+/** The schemas of the values in group-json.ts. State proofs and the API share them. */
+
+const hex = (what: string) => z.string().describe(`${what} Hex.`);
+const count = (what: string) => z.int().min(0).describe(what);
+
+export const policySchema = z.strictObject({
+  members: z.array(hex('Member address.')),
+  threshold: count('Approvals that a proposal needs.'),
+  delay_blocks: count('Blocks for which a proposal must hold the threshold before it can be executed.'),
+  voting_blocks: count('A proposal expires this many blocks, plus the delay, after it was made.'),
+});
+
+export const groupSchema = z
+  .strictObject({
+    address: hex('Group address.'),
+    ...policySchema.shape,
+    last_proposal: count('ID of its latest proposal; 0 before the first.'),
+  })
+  .describe('An account that M of N members control.');
+
+export const proposalSchema = z
+  .strictObject({
+    group: hex('Group address.'),
+    id: count('Its number in the group.'),
+    proposer: hex('The member that made it.'),
+    message_type: z.string().describe('Full protobuf name of the proposed message.'),
+    message_bytes: hex('Canonical bytes of the proposed message.'),
+    approvals: z.array(hex('A member that approves it.')),
+    executable_height: count('First height at which it can be executed; null below the threshold.').nullable(),
+    last_height: count('Last height at which it can be approved or executed.'),
+  })
+  .describe("A group's proposal.");

@@ -1,0 +1,114 @@
+import type { GroupPolicy } from '../state/group.ts';
+import { type GovernanceMessage, isGovernanceMessage } from './governance-messages.ts';
+import type { IbcTransactionMessage } from './ibc-messages.ts';
+import type {
+  MessageDelegate,
+  MessageEditStake,
+  MessagePause,
+  MessageSend,
+  MessageStake,
+  MessageUndelegate,
+  MessageUnpause,
+  MessageUnstake,
+} from './messages.ts';
+import type { MessageRevenueShare, MessageService } from './service-messages.ts';
+
+/** The messages of group accounts. They are valid from protocol version 4. */
+
+/** Creates a group. Its address follows from the three fields (`groupAddress`). The signer need not be a member. */
+export interface MessageGroupCreate {
+  type: 'utility.MessageGroupCreate';
+  policy: GroupPolicy;
+  salt: number;
+  /** 20 bytes. */
+  signer: Uint8Array;
+}
+
+/** Replaces a group's policy, and cancels its open proposals. It is valid only as a proposed message. */
+export interface MessageGroupUpdate {
+  type: 'utility.MessageGroupUpdate';
+  policy: GroupPolicy;
+  /** The group. */
+  signer: Uint8Array;
+}
+
+/** What a group can sign. Claims, reports and their proofs are left to the operator, which must meet their windows. */
+export type ProposedMessage =
+  | MessageSend
+  | MessageStake
+  | MessageEditStake
+  | MessageUnstake
+  | MessagePause
+  | MessageUnpause
+  | MessageDelegate
+  | MessageUndelegate
+  | MessageService
+  | MessageRevenueShare
+  | GovernanceMessage
+  | IbcTransactionMessage
+  | MessageGroupUpdate;
+
+/** Proposes a message, and approves it. */
+export interface MessageGroupPropose {
+  type: 'utility.MessageGroupPropose';
+  /** Its signer is the group. */
+  message: ProposedMessage;
+  /** A member. */
+  signer: Uint8Array;
+}
+
+/**
+ * It repeats the proposed message. A member therefore signs the message and not only a number, and a transaction's own bytes
+ * decide its fee, the rules that it needs and the state that it reads.
+ */
+interface MessageOnProposal<T extends string> {
+  type: T;
+  /** The ID of the proposal. */
+  proposal: bigint;
+  message: ProposedMessage;
+  /** A member. */
+  signer: Uint8Array;
+}
+export type MessageGroupApprove = MessageOnProposal<'utility.MessageGroupApprove'>;
+export type MessageGroupRevoke = MessageOnProposal<'utility.MessageGroupRevoke'>;
+export type MessageGroupExecute = MessageOnProposal<'utility.MessageGroupExecute'>;
+
+/** The messages that members send. */
+export type MemberMessage = MessageGroupPropose | MessageGroupApprove | MessageGroupRevoke | MessageGroupExecute;
+export type GroupMessage = MessageGroupCreate | MessageGroupUpdate | MemberMessage;
+
+interface Typed {
+  readonly type: string;
+}
+
+export function isGroupMessage(message: Typed): message is GroupMessage {
+  return message.type.startsWith('utility.MessageGroup');
+}
+
+export function isMemberMessage(message: Typed): message is MemberMessage {
+  return 'message' in message;
+}
+
+/** The group that a member acts for. */
+export function groupOf({ message }: Pick<MemberMessage, 'message'>): Uint8Array {
+  return 'from' in message ? message.from : message.signer;
+}
+
+/** The proposed message, if this one may execute it. A group without a delay executes a proposal with its last approval. */
+export function executableBy(message: Typed): ProposedMessage | null {
+  return isMemberMessage(message) && message.type !== 'utility.MessageGroupRevoke' ? message.message : null;
+}
+
+/** The message whose handler may run in a transaction: the proposed one, or else the transaction's own. */
+export function effectiveMessage<M extends Typed>(message: M): M | ProposedMessage {
+  return executableBy(message) ?? message;
+}
+
+/**
+ * The governance message that this one is, or that it proposes, approves, revokes or executes. Its `signer` is the address that
+ * must be the owner.
+ */
+export function governanceOf(message: Typed): GovernanceMessage | null {
+  const inner = isMemberMessage(message) ? message.message : message;
+  return isGovernanceMessage(inner) ? inner : null;
+}

@@ -1,0 +1,54 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
+import { type Group, groupAddress, isMember } from '../../../chain/state/group.ts';
+import { proposalKey } from '../../../chain/state/proposal.ts';
+import { groupOf, isMemberMessage, type MemberMessage } from '../../../chain/transactions/group-messages.ts';
+import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
+import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { RecordOverlay } from '../relays/record-overlay.ts';
+import type { LedgerRules } from '../rules.ts';
+
+/** The groups and proposals that a block has read, with its changes. */
+export interface GroupOverlay {
+  readonly groups: RecordOverlay<'group'>;
+  readonly proposals: RecordOverlay<'proposal'>;
+}
+
+export function groupOverlay({ groups, proposals }: GroupView = { groups: [], proposals: [] }): GroupOverlay {
+  return { groups: new RecordOverlay('group', groups), proposals: new RecordOverlay('proposal', proposals) };
+}
+
+/** The groups and proposals that these transactions name. Null if there is nothing to read. */
+export function groupRequest(
+  transactions: readonly PreparedTransaction[],
+  { version }: LedgerRules,
+): GroupRequest | null {
+  if (!hasRule(version, 'groups')) return null;
+  const request: GroupRequest = { groups: [], proposals: [] };
+  for (const { message } of transactions.map(({ transaction }) => transaction)) {
+    if (message.type === 'utility.MessageGroupCreate') {
+      request.groups.push(groupAddress(message.signer, message.policy, message.salt));
+    }
+    if (!isMemberMessage(message)) continue;
+    const group = groupOf(message);
+    request.groups.push(group);
+    if ('proposal' in message) request.proposals.push(proposalKey({ group, id: message.proposal }));
+  }
+  return request.groups.length === 0 ? null : request;
+}
+
+/**
+ * A block with a non-member's message is invalid. If the message only failed, anyone could pay to pass for a governing group in
+ * the mempool, and to fill a group's history.
+ * @throws CodedError GROUP_UNKNOWN, NOT_MEMBER
+ */
+export function requireMember({ groups }: GroupOverlay, message: MemberMessage): Group {
+  const address = toHex(groupOf(message));
+  const group = groups.get(address);
+  if (group === undefined) throw new CodedError('GROUP_UNKNOWN', `There is no group ${address}.`, { group: address });
+  if (isMember(group.policy, message.signer)) return group;
+  throw new CodedError('NOT_MEMBER', `${toHex(message.signer)} is not a member of the group ${address}.`, {
+    group: address,
+  });
+}
