@@ -42,14 +42,16 @@ export const supervisionSchema = z.strictObject({
     .min(64)
     .max(65_536)
     .default(1_024)
-    .describe('JavaScript heap limit per actor. An actor that reaches it is restarted. Typical use is tens of MB'),
+    .describe(
+      'JavaScript heap limit per actor. An actor that reaches it is restarted. Typical use is tens of MB. Persistence also gets room for the state',
+    ),
   max_external_mb: z
     .int()
     .min(64)
     .max(65_536)
     .default(1_024)
     .describe(
-      'Limit per actor for buffers and WebAssembly memory, which are outside the heap. An actor that exceeds it is restarted',
+      'Limit per actor for buffers and WebAssembly memory, which are outside the heap. An actor that exceeds it is restarted. Persistence also gets room for the state',
     ),
   max_restarts: z
     .int()

@@ -1,6 +1,7 @@
 import type { NodeConfig } from '../../config/schema.ts';
 import { BUILT } from '../../runtime/built.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
+import { LARGEST_STATE_BYTES } from '../pocket/chain/encoding/sizes.ts';
 
 /** This file's extension: `.js` when compiled, `.ts` when Node runs the sources directly. */
 const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
@@ -30,6 +31,9 @@ const YOUNG_HEAP_MB: Readonly<Record<string, number>> = {
   checkpointer: 3,
 };
 
+/** A thread's heap limit is fixed when it starts, and governance can raise max_state_bytes at any time. A limit costs no memory. */
+const STATE_HEAP_MB = LARGEST_STATE_BYTES / 2 ** 20;
+
 /** @param folder the actor's directory under `actors/` @param dependents the actors whose state derives from this one */
 export function childSpec(
   { stall_timeout_ms, max_heap_mb, max_external_mb }: NodeConfig['supervision'],
@@ -50,7 +54,7 @@ export function childSpec(
     startTimeoutMs: START_TIMEOUT_MS,
     shutdownMs: SHUTDOWN_MS,
     limits: {
-      maxHeapMb: max_heap_mb,
+      maxHeapMb: max_heap_mb + (name === 'persistence' ? STATE_HEAP_MB : 0),
       youngHeapMb: YOUNG_HEAP_MB[name],
       maxExternalMb: max_external_mb,
       stallMs: stall_timeout_ms,

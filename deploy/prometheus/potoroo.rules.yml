@@ -194,6 +194,14 @@ groups:
           summary: "The {{ $labels.volume }} volume of {{ $labels.instance }} has less than 5% free"
           page: docs/operate/troubleshooting.md#the-disk-is-filling-up
 
+      - alert: PotorooStateGrowthCharged
+        expr: 2 * potoroo_persistence_state_bytes > (potoroo_persistence_max_state_bytes > 0)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The state on {{ $labels.instance }} is above half of max_state_bytes, so new accounts have a rising price"
+          page: docs/operate/state-size.md#raise-the-limit
+
       - alert: PotorooSubscribersCutOff
         expr: sum by (instance) (increase(potoroo_rpc_subscribers_ended_total{code="SUBSCRIBER_TOO_SLOW"}[10m])) > 20
         labels: { severity: warning }

@@ -423,3 +423,20 @@ tests:
           - { labels: '{alertname="PotorooIbcClientExpiring", instance="bad"}', value: 1 }
           - { labels: '{alertname="PotorooIbcClientFrozen", instance="bad"}', value: 1 }
           - { labels: '{alertname="PotorooIbcRelayerFailing", instance="bad"}', value: 1 }
+
+  - name: a state above half of its limit, and one without a limit
+    interval: 1m
+    input_series:
+      - series: potoroo_persistence_state_bytes{instance="bad"}
+        values: 501x10
+      - series: potoroo_persistence_max_state_bytes{instance="bad"}
+        values: 1000x10
+      - series: potoroo_persistence_state_bytes{instance="good"}
+        values: 501x10
+      - series: potoroo_persistence_max_state_bytes{instance="good"}
+        values: 0x10
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="PotorooStateGrowthCharged", instance="bad"}', value: 1 }

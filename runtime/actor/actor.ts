@@ -54,6 +54,8 @@ export interface Context<P extends Protocol, C> {
   observe(): Promise<Observation[]>;
   /** Present only if tracing is enabled. */
   readonly tracer?: Tracer | undefined;
+  /** Sets how far this actor may exceed the supervisor's limit for buffers, for data whose size it bounds itself. */
+  reserveMemory?(bytes: number): void;
   /** Crashes this actor so that the supervisor restarts it. Use it when the state cannot safely continue. */
   fail(error: unknown): void;
 }

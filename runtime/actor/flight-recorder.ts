@@ -21,8 +21,9 @@ const HEAD = {
   blamed: 7,
   delayMs: 8,
   waiting: 9,
+  reserved: 10,
 };
-const HEAD_FIELDS = 10;
+const HEAD_FIELDS = 11;
 
 /** Offsets within a slot. */
 const SLOT = { sequence: 0, atMs: 1, from: 2, op: 3, type: 4, fingerprint: 5, state: 6 };
@@ -83,6 +84,11 @@ export class FlightRecorder {
     box[HEAD.delayMs] = Math.max(lateMs, box[HEAD.delayMs]! / 2);
     box[HEAD.waiting] = waiting;
     box[HEAD.beats]!++;
+  }
+
+  /** See `Context.reserveMemory`. */
+  reserve(bytes: number): void {
+    this.#box[HEAD.reserved] = bytes;
   }
 
   /** Call before the handler runs. Returns the message's entry number. */
@@ -151,6 +157,8 @@ export interface RecorderReading {
   readonly heapBytes: number;
   readonly heapLimitBytes: number;
   readonly externalBytes: number;
+  /** What the actor may hold in addition to its configured limit. */
+  readonly reservedBytes: number;
   readonly cpuSeconds: number;
   /** The longest recent event loop delay. It decays over time. */
   readonly delayMs: number;
@@ -166,6 +174,7 @@ export function readThreadStats(memory: SharedArrayBuffer): RecorderReading {
     heapBytes: box[HEAD.heap]!,
     heapLimitBytes: box[HEAD.heapLimit]!,
     externalBytes: box[HEAD.external]!,
+    reservedBytes: box[HEAD.reserved]!,
     cpuSeconds: box[HEAD.cpuSeconds]!,
     delayMs: box[HEAD.delayMs]!,
     waiting: box[HEAD.waiting]!,

@@ -211,6 +211,7 @@ export class ActorHost {
       },
       observe: () => this.#observe(),
       tracer: this.#tracer(),
+      reserveMemory: (bytes) => this.#environment.thread?.box.reserve(bytes),
       fail: (error) => this.#environment.fail(error),
     };
   }

@@ -7,7 +7,7 @@ const LIMITS = { maxHeapMb: 64, maxExternalMb: 100, stallMs: 5_000 };
 /** Looks again and again; returns the code of the first verdict and after how much time it came, or null. */
 function watch(
   beatsAt: (nowMs: number) => number,
-  options: { looks?: readonly number[]; externalMb?: number } = {},
+  options: { looks?: readonly number[]; externalMb?: number; reservedMb?: number } = {},
 ): [string, number] | null {
   const watchdog = new Watchdog('echo', LIMITS);
   const looks = options.looks ?? Array.from({ length: 100 }, (_, index) => index * WATCH_MS);
@@ -20,6 +20,7 @@ function watch(
       heapBytes: 0,
       heapLimitBytes: 0,
       externalBytes,
+      reservedBytes: (options.reservedMb ?? 0) * 2 ** 20,
       ...pressure,
     };
     const verdict = watchdog.look(reading, nowMs);
@@ -78,4 +79,9 @@ test('buffers above the limit are detected at the second check', () => {
     watch((nowMs) => nowMs, { externalMb: 101 }),
     ['ACTOR_OUT_OF_MEMORY', WATCH_MS],
   );
+});
+
+test('memory that an actor has reserved comes on top of its limit', () => {
+  const verdictAt = (externalMb: number) => watch((nowMs) => nowMs, { externalMb, reservedMb: 400 })?.[0];
+  assert.deepEqual([verdictAt(500), verdictAt(501)], [undefined, 'ACTOR_OUT_OF_MEMORY']);
 });

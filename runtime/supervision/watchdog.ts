@@ -26,12 +26,13 @@ export class Watchdog {
   }
 
   /** Returns the reason to terminate the thread, or null. @param nowMs monotonic time */
-  look({ beats, externalBytes }: RecorderReading, nowMs: number): CodedError | null {
+  look({ beats, externalBytes, reservedBytes }: RecorderReading, nowMs: number): CodedError | null {
     const sinceMs = Math.max(0, nowMs - this.#lookedMs);
     this.#lookedMs = nowMs;
     const isSilent = beats === this.#beats;
     this.#beats = beats;
-    const { stallMs, maxExternalMb } = this.#limits;
+    const { stallMs } = this.#limits;
+    const maxExternalMb = this.#limits.maxExternalMb + Math.floor(reservedBytes / 2 ** 20);
     // A late check means that the main thread was delayed, so it counts as one interval at most.
     this.#silentMs = isSilent ? this.#silentMs + Math.min(sinceMs, WATCH_MS) : 0;
     if (this.#silentMs >= stallMs) return stalled(this.#actor, stallMs);
@@ -52,7 +53,7 @@ function outOfMemory(actor: string, externalBytes: number, limitMb: number): Cod
   const usedMb = Math.round(externalBytes / 2 ** 20);
   return new CodedError(
     'ACTOR_OUT_OF_MEMORY',
-    `${actor} holds ${usedMb} MiB in buffers, more than the ${limitMb} MiB of supervision.max_external_mb`,
+    `${actor} holds ${usedMb} MiB in buffers, more than the ${limitMb} MiB that supervision.max_external_mb allows it`,
     { actor, external_bytes: externalBytes, limit_mb: limitMb },
   );
 }

@@ -70,7 +70,7 @@ test('a chain passes the activation height, and proposals, runs and replays on t
   }
 
   const stored = IBC_TREES.flatMap((tree) => [...chain.values[tree]].map(([key, value]) => ({ tree, key, value })));
-  const expected = stored.filter(({ key }) => !key.startsWith('acks/'));
+  const expected = stored.filter(({ key }) => !/^(acks|packet)\//.test(key));
   const { entries } = await proposer.persistence.ask.ibc({ at: null, keys: expected, series: [] });
   assert.deepEqual(
     entries.map(({ value }) => toHex(value)),

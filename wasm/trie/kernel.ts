@@ -14,13 +14,12 @@ import {
 
 /** The memory limit and kernel build of an arena. */
 export interface ArenaLimits {
-  /** Maximum memory of the arena. The default is 2 GiB, about ten million leaves. WebAssembly allows at most 4 GiB. */
+  /** Maximum memory of the arena. The default is all that WebAssembly allows: 4 GiB, about 25 million leaves. */
   readonly maxBytes?: number;
   /** Defaults to the best supported build. */
   readonly build?: Build;
 }
 
-const MAX_BYTES_DEFAULT = 2 ** 31;
 /** 64 KiB less than the 32-bit address space, so that the end of memory has an address. */
 const MAX_BYTES_MOST = 2 ** 32 - 65_536;
 
@@ -141,7 +140,7 @@ export class TrieKernel implements ProofHasher {
   constructor(options: TrieOptions = {}, limits: ArenaLimits = {}) {
     this.spec = resolveSpec(options);
     const { sum, hashesValues, hashesPaths, pathBytes } = this.spec;
-    const maxBytes = Math.min(limits.maxBytes ?? MAX_BYTES_DEFAULT, MAX_BYTES_MOST);
+    const maxBytes = Math.min(limits.maxBytes ?? MAX_BYTES_MOST, MAX_BYTES_MOST);
     this.#exports = instantiateKernel<TrieExports>('trie', limits.build ?? vectorBuild());
     this.#at = Object.fromEntries(CONSTANTS.map((name) => [name, this.#exports[name].value])) as Record<
       Constant,

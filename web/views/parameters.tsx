@@ -29,7 +29,7 @@ export function Parameters({ id }: Route) {
 }
 
 function Protocol({ governance }: { governance: Governance }) {
-  const { protocol_version, upgrade, upgrade_needed, features } = governance;
+  const { protocol_version, upgrade, upgrade_needed, features, state_size: size } = governance;
   const onOff = (isOn: boolean): string => (isOn ? 'on' : 'off');
   return (
     <>
@@ -46,6 +46,7 @@ function Protocol({ governance }: { governance: Governance }) {
             'Pending upgrade',
             upgrade === null ? 'None' : `Version ${upgrade.version} from block ${formatNumber(upgrade.height)}`,
           ],
+          ...(size === undefined ? [] : stateFacts(size)),
           ...features.map(({ name, enabled, switch_height: at }): [string, string] => [
             `Feature ${name}`,
             onOff(enabled) + (at === null ? '' : `, ${onOff(!enabled)} from block ${formatNumber(at)}`),
@@ -54,6 +55,14 @@ function Protocol({ governance }: { governance: Governance }) {
       />
     </>
   );
+}
+
+function stateFacts({ bytes, max_bytes, byte_price }: NonNullable<Governance['state_size']>): [string, string][] {
+  const price = byte_price === '0' ? 'Free' : `${formatNumber(Number(byte_price))} uPOKT per byte`;
+  return [
+    ['State size', `${formatNumber(bytes)} of ${formatNumber(max_bytes)} bytes`],
+    ['State growth', price],
+  ];
 }
 
 function ParameterTable({ parameters, wanted }: { parameters: Governance['parameters']; wanted: string }) {

@@ -17,6 +17,9 @@ export interface PersistenceMetrics {
   readonly evicted: Counter;
   readonly cacheLookups: Counter<'result'>;
   readonly trieLeaves: Gauge<'tree'>;
+  readonly stateBytes: Gauge;
+  readonly maxStateBytes: Gauge;
+  readonly stateBytePrice: Gauge;
   readonly replayKeys: Gauge;
   readonly proofHeights: Gauge;
   readonly proofBytes: Gauge;
@@ -83,6 +86,9 @@ export function persistenceMetrics(registry: Registry): PersistenceMetrics {
       labelNames: ['tree'],
       registers,
     }),
+    stateBytes: gauge('state_bytes', 'Size of the state, as the protocol counts it'),
+    maxStateBytes: gauge('max_state_bytes', 'The parameter max_state_bytes; 0 before protocol version 4'),
+    stateBytePrice: gauge('state_byte_price', 'uPOKT that a message pays for each byte that it adds to the state'),
     replayKeys: gauge('replay_keys', 'Transactions in the replay window. Each takes about 60 bytes of memory'),
     proofHeights: gauge(
       'proof_heights',

@@ -115,7 +115,7 @@ export interface GroupView {
 
 /** The values of the tries `ibc` and `token` that a block needs. */
 export interface IbcRequest {
-  /** Any keys except those of acknowledgements, which execution never reads. */
+  /** Any keys except those of acknowledgements and open packets, which execution never reads. */
   keys: IbcKey[];
   series: IbcSeries[];
 }
@@ -264,6 +264,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
         stateHash: Uint8Array;
         /** One for each requested address; 0 if it has no account. */
         amounts: AmountList;
+        /** For each requested address, 1 if it has an account. */
+        stored: Uint8Array;
         /** Missing pools are omitted. */
         pools: AccountRow[];
         /** The positions, in `replayKeys`, of those in the window. */
@@ -273,7 +275,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'consensus',
       10_000,
       ['at', 'accounts', 'pools', 'replayKeys'],
-      ['height', 'timestamp_ms', 'stateHash', 'amounts', 'pools', 'replayed'],
+      ['height', 'timestamp_ms', 'stateHash', 'amounts', 'stored', 'pools', 'replayed'],
     ),
     /**
      * All validators at the tip (`at` is null) or a staged block, in address order, and the addresses of those that decide that block.
@@ -286,15 +288,15 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['actors', 'voters'],
     ),
     /**
-     * The parameters and protocol state at the tip (`at` is null) or a staged block, and that block's height. `paramsAt` in
+     * The parameters and protocol state at the tip (`at` is null) or a staged block, with that block's height and `state_bytes`. `paramsAt` in
      * chain/governance gives those in force in the block after it.
      * @throws PARENT_UNKNOWN
      */
-    params: question<{ at: Uint8Array | null }, { height: bigint; params: [string, string][] }>(
+    params: question<{ at: Uint8Array | null }, { height: bigint; params: [string, string][]; stateBytes: number }>(
       'consensus',
       10_000,
       ['at'],
-      ['height', 'params'],
+      ['height', 'params', 'stateBytes'],
     ),
     /**
      * The relay state at the tip (`at` is null) or a staged block.
@@ -536,6 +538,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       params: [string, string][] | null;
       /** From protocol version 2 on. */
       beacon?: Uint8Array | undefined;
+      stateBytes: number;
     }>('consensus', [
       'height',
       'blockHash',
@@ -547,6 +550,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'validators',
       'params',
       'beacon',
+      'stateBytes',
     ]),
   },
   records: [

@@ -3,6 +3,7 @@ import type { Behaviour, Context } from '../../../runtime/actor/actor.ts';
 import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/postgres/url.ts';
 import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
+import { stateSpaceOf } from '../chain/state/state-size.ts';
 import type { PersistenceStart } from './config.ts';
 import type { ProofLimits } from './core/recent-states.ts';
 import type { StagedBlock } from './core/staging.ts';
@@ -17,6 +18,7 @@ import { DiskGauges } from './io/pruning/disk-gauges.ts';
 import { Pruner } from './io/pruning/pruner.ts';
 import { Snapshots } from './io/snapshots/snapshots.ts';
 import { LiveChain } from './live-chain.ts';
+import { MemoryReserve } from './memory-reserve.ts';
 import { type PersistenceMetrics, persistenceMetrics } from './metrics.ts';
 import type { PersistenceProtocol } from './protocol.ts';
 
@@ -47,6 +49,7 @@ export interface Store {
   readonly relays: RelayRules | null;
   readonly proofs: ProofLimits;
   readonly metrics: PersistenceMetrics;
+  readonly memory: MemoryReserve;
 }
 
 /** Connects, migrates the schema and loads the chain. */
@@ -116,6 +119,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
       relays,
       proofs,
       metrics,
+      memory: new MemoryReserve((bytes) => context.reserveMemory?.(bytes)),
     };
     updateGauges(store);
     return store;
@@ -134,8 +138,14 @@ export async function closeStore({ monitor, indexer, snapshots, disk, pruner, da
   await database.close();
 }
 
-export function updateGauges({ chain: { state }, metrics }: Store): void {
-  const { header, tries } = state.tip;
+/** Reports the tip to the metrics and to the supervisor. */
+export function updateGauges({ chain: { state }, metrics, memory }: Store): void {
+  const { header, tries, params, stateBytes } = state.tip;
+  const space = stateSpaceOf(params, stateBytes);
+  memory.follow(stateBytes);
+  metrics.stateBytes.set(stateBytes);
+  metrics.maxStateBytes.set(space?.maxBytes ?? 0);
+  metrics.stateBytePrice.set(Number(space?.bytePrice ?? 0));
   metrics.height.set(Number(header.height));
   metrics.staged.set(state.stagedBlocks);
   metrics.replayKeys.set(state.replayKeys);

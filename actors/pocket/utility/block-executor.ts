@@ -175,11 +175,11 @@ export class BlockExecutor {
 
   /** The rules of the block at `height` on this parent. @throws UPGRADE_NEEDED, HALT_HEIGHT_REACHED */
   async #rulesAfter(parent: Uint8Array, height: bigint, trace: string): Promise<LedgerRules> {
-    const { params } = await this.#persistence.ask('params', { at: parent }, { trace });
+    const { params, stateBytes } = await this.#persistence.ask('params', { at: parent }, { trace });
     const before = new Map(params);
     const halt = findHaltReason(before, height, this.#context.config.haltHeight);
     if (halt !== null) throw halt;
-    return rulesAt(this.#rules, before, height);
+    return rulesAt(this.#rules, before, height, stateBytes);
   }
 
   /** Counts the block, and records a span for each transaction if tracing is enabled. */
@@ -268,12 +268,12 @@ export class BlockExecutor {
       rules.ibc === null ? undefined : readCheckpoints(persistence, at, batch.decodeOthers()),
       readGroups(persistence, at, batch.decodeOthers(), rules),
     ]);
-    accounts.load(read.amounts);
+    accounts.load(read);
     // The recipients of end-of-block payouts are known only now. Most blocks have none.
     for (const { output } of dueActors(validators.actors, height)) accounts.touch(output);
     for (const payee of relays === null ? [] : relayPayees(relays, height)) accounts.touch(payee);
     const paidOut = { at, accounts: accounts.unread(), pools: [], replayKeys: new Uint8Array() };
-    if (paidOut.accounts.length > 0) accounts.load((await persistence.ask('read', paidOut, { trace })).amounts);
+    if (paidOut.accounts.length > 0) accounts.load(await persistence.ask('read', paidOut, { trace }));
     const view = {
       ...stateView(read.pools, validators, relays),
       ibc,

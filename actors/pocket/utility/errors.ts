@@ -13,6 +13,8 @@ export const UTILITY_ERRORS = {
   TX_COMMITTED: 'The transaction is already committed.',
   INSUFFICIENT_FUNDS:
     "The balance does not cover the amount and fee in addition to the account's pending transactions.",
+  STATE_FULL:
+    'The message would grow the state beyond max_state_bytes. Its fee was paid. Retry after governance has raised the limit.',
   MEMPOOL_FULL: 'The mempool has reached its transaction or byte limit. Retry later.',
   SENDER_LIMIT:
     'The account has too many pending transactions, or the same claim, proof or offence is already pending. Retry later.',

@@ -80,6 +80,7 @@ export class MempoolSync {
     this.#rules = rulesAt(rules, this.#params, 1n);
     this.#metrics = metrics;
     this.mempool = new Mempool(context.config.utility, rules.networkId);
+    this.mempool.governance.setOwners(this.#rules.params);
     this.gossip = new GossipQueue(rules.networkId);
     this.journal = new MempoolJournal(context, this.mempool);
     const { clock, log } = context;
@@ -125,7 +126,7 @@ export class MempoolSync {
     const staged = this.#staged.get(toHex(event.blockHash));
     if (staged !== undefined) this.#left('superseded', this.mempool.dropFilled(staged.slots));
     this.#countBlock(replayKeys.length === 0 ? 'empty' : staged?.isFull ? 'full' : 'has_room');
-    this.#moveTo(event.height, event.params === null ? this.#params : new Map(event.params));
+    this.#moveTo(event.height, event.params === null ? this.#params : new Map(event.params), event.stateBytes);
     const amounts = viewOf(balances);
     for (let at = 0; at < balances.length; at += BALANCE_BYTES)
       this.mempool.setBalance(balances, at, amounts, at + ADDRESS_BYTES);
@@ -139,8 +140,8 @@ export class MempoolSync {
 
   /** Checks the whole mempool against the tip. Used when events may have been lost. */
   async reconcile(): Promise<void> {
-    const { height, params } = await this.#context.peer(persistenceProtocol).ask('params', { at: null });
-    if (height >= this.#height) this.#moveTo(height, new Map(params));
+    const { height, params, stateBytes } = await this.#context.peer(persistenceProtocol).ask('params', { at: null });
+    if (height >= this.#height) this.#moveTo(height, new Map(params), stateBytes);
     await this.#check(this.mempool.store.replayKeysOf(this.mempool.page(0, this.mempool.size)));
   }
 
@@ -221,12 +222,14 @@ export class MempoolSync {
     this.delivery.onBlock();
   }
 
-  #moveTo(height: bigint, params: Params): void {
-    const isChanged = params !== this.#params;
+  #moveTo(height: bigint, params: Params, stateBytes: number): void {
+    const rules = rulesAt(this.#genesisRules, params, height + 1n, stateBytes);
+    const isChanged = params !== this.#params || rules.allowV1Transactions !== this.#rules.allowV1Transactions;
     this.#height = height;
     this.journal.moveTo(height);
     this.#params = params;
-    this.#rules = rulesAt(this.#genesisRules, params, height + 1n);
+    this.#rules = rules;
+    this.mempool.governance.setOwners(rules.params);
     this.#left('expired', this.mempool.expire(height + 1n));
     if (isChanged) this.#left('outdated', dropOutdated(this.mempool, this.#rules, height + 1n));
   }

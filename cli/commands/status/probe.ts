@@ -35,6 +35,7 @@ export const healthSchema = z.object({
   block_time: z.string(),
   peers: z.number(),
   sync_state: z.string(),
+  state_size: z.object({ bytes: z.number(), max_bytes: z.number(), byte_price: z.string() }).optional(),
   standbys: z.array(standbySchema).optional(),
 });
 export const syncSchema = z.object({

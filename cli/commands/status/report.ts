@@ -1,5 +1,6 @@
 import type { RelayStatus } from '../../../actors/pocket/relay-status/core/schema.ts';
 import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/advice.ts';
+import type { StateSize } from '../../../actors/pocket/rpc/core/state-size.ts';
 import { formatDuration, formatMegabytes } from '../actor/format-status.ts';
 import type { ActorSummary, NodeProbe, StandbySummary } from './probe.ts';
 import { formatRelayRoles } from './relay-lines.ts';
@@ -37,6 +38,8 @@ export interface StatusReport extends RelayStatus {
   readonly sync_target: number | null;
   readonly sync_eta_s: number | null;
   readonly peers: number | null;
+  /** Null before protocol version 4. */
+  readonly state_size: StateSize | null;
   /** The hosts of `database.read_url`. */
   readonly standbys: readonly StandbySummary[];
   readonly pid: number | null;
@@ -76,6 +79,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     sync_target: state === 'syncing' ? (sync?.target ?? null) : null,
     sync_eta_s: state === 'syncing' ? (sync?.eta_s ?? null) : null,
     peers: known(health?.peers),
+    state_size: health?.state_size ?? null,
     standbys: health?.standbys ?? [],
     pid: view.pid,
     host: view.host,
@@ -142,11 +146,17 @@ export function formatStatusReport(verdict: StatusReport): string[] {
     const cause = verdict.pruned ? 'earlier ones are pruned' : 'the node started from a snapshot';
     lines.push(`history  blocks from ${verdict.blocks_from} on; ${cause}`);
   }
+  if (verdict.state_size) lines.push(stateSizeLine(verdict.state_size));
   lines.push(...verdict.standbys.map(standbyLine), ...formatRelayRoles(verdict));
   for (const warning of verdict.warnings ?? []) lines.push(`warning  ${warning}`);
   if (problems.length === 0) lines.push('problem  none');
   for (const { reason, todo, page } of problems) lines.push(`problem  ${reason}`, `to do    ${todo} (${page})`);
   return lines;
+}
+
+function stateSizeLine({ bytes, max_bytes, byte_price }: StateSize): string {
+  const share = `${Math.floor((100 * bytes) / max_bytes)} % of max_state_bytes`;
+  return `size     ${formatMegabytes(bytes)} of state, ${share}; growth ${byte_price === '0' ? 'is free' : `costs ${byte_price} uPOKT per byte`}`;
 }
 
 function standbyLine({ address, state, lag_blocks, lag_seconds, error }: StandbySummary): string {

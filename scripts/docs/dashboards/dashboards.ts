@@ -208,6 +208,17 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           'Committed transactions that have not expired. Each takes about 60 bytes of memory.',
           [gauge('potoroo_persistence_replay_keys'), '{{instance}}'],
         ),
+        panel(
+          'State size',
+          'bytes',
+          'Growth has a price above half of the limit.',
+          [gauge('potoroo_persistence_state_bytes'), '{{instance}}'],
+          [gauge('potoroo_persistence_max_state_bytes'), '{{instance}} limit'],
+        ),
+        panel('Price of state growth', 'none', 'uPOKT for each byte that a message adds.', [
+          gauge('potoroo_persistence_state_byte_price'),
+          '{{instance}}',
+        ]),
         panel('State trie leaves', 'none', 'Determines how much memory the chain state uses.', [
           gauge('potoroo_persistence_trie_leaves'),
           '{{instance}} {{tree}}',

@@ -130,6 +130,7 @@ export const governance: z.ZodType<types.Governance> = object({
   protocol_version: z.int(),
   upgrade: object({ version: z.int(), height: integer }).nullable(),
   features: z.array(object({ name: text, enabled: z.boolean(), switch_height: integer.nullable() })),
+  state_size: object({ bytes: z.int(), max_bytes: z.int(), byte_price: amount }).optional(),
   parameters: z.array(object({ name: text, value: text, height: integer, owner: hex.nullable() })),
 });
 

@@ -149,6 +149,8 @@ export interface Governance {
     /** The height at which it switches to the other state. */
     readonly switchHeight: bigint | null;
   }[];
+  /** The size of the state, its limit, and the uPOKT for each byte that a message adds. From protocol version 4 on. */
+  readonly stateSize?: { readonly bytes: number; readonly maxBytes: number; readonly bytePrice: bigint } | undefined;
   readonly parameters: readonly {
     readonly name: string;
     readonly value: string;

@@ -26,3 +26,6 @@ export const MAX_VALIDATOR_SET_BYTES = 262_144;
 
 /** A QC, at most 32 tree hashes, and a kilobyte for the other fields. */
 export const MAX_HEADER_BYTES = MAX_QC_BYTES + 8_192;
+
+/** The highest max_state_bytes. The tries of such a state fit the 4 GiB of a WebAssembly memory. */
+export const LARGEST_STATE_BYTES = 2 ** 32;

@@ -1,5 +1,5 @@
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
-import { MAX_BLOCK_BYTES, MAX_IBC_TRANSACTION_BYTES } from '../encoding/sizes.ts';
+import { LARGEST_STATE_BYTES, MAX_BLOCK_BYTES, MAX_IBC_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 
 /** A governance parameter. Its owner is the parameter `<name>_owner` (see `ownerOf`). */
 export interface ParamSpec {
@@ -125,6 +125,9 @@ export const PARAM_SPECS: ReadonlyMap<string, ParamSpec> = new Map(
         ['propose', 'approve', 'revoke', 'execute', 'update'].map((verb) => `group_${verb}`),
         ESSENTIAL_FEE,
       ),
+      ['max_state_bytes', '1073741824', integer(4_096n, BigInt(LARGEST_STATE_BYTES))],
+      ['state_byte_price', '40', integer(0n, 1_000_000n)],
+      ['message_byte_fee', '40', integer(0n, 1_000n)],
     ]),
     ...group('ibc', 'block', [
       ...feeRows(['ibc', 'transfer']),

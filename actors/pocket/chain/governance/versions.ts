@@ -36,6 +36,8 @@ export const RULES_SINCE = {
   groups: 4,
   /** The IBC escrow cannot become an owner, like every other pool. */
   noPoolOwners: 4,
+  /** Growth of the state has a price and a limit. Large transactions and packets pay for their bytes. */
+  boundedState: 4,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

@@ -56,6 +56,7 @@ function chainIn(memory: TrieKernel | undefined, heights: number, memoryBytes = 
     validators,
     voters: validators.active,
     params: new Map(),
+    stateBytes: 0,
   };
   return new ChainState(tip, new StateIndex(), { heights, memoryBytes });
 }

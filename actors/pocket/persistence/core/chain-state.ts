@@ -9,13 +9,15 @@ import { type Params, protocolVersion } from '../../chain/governance/protocol-st
 import { hasRule } from '../../chain/governance/versions.ts';
 import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
-import { type Actor, decodeActor, encodeActor } from '../../chain/state/actor.ts';
+import { ACTOR_VALIDATOR, type Actor, decodeActor, encodeActor } from '../../chain/state/actor.ts';
+import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
 import type { IbcRequest } from '../protocol.ts';
 import { BalanceEntries } from './balance-entries.ts';
 import { accountEntries, actorEntries, ibcEntries, valueEntries } from './entries.ts';
 import { completeHeader, requireBeacon } from './header.ts';
 import { type CommittedState, type ProofLimits, RecentStates } from './recent-states.ts';
+import { BranchState } from './relays/branch-state.ts';
 import { buildRelayLayer } from './relays/layer.ts';
 import { RelayState } from './relays/relay-state.ts';
 import { RelayView } from './relays/relay-view.ts';
@@ -24,6 +26,7 @@ import { compactChanges, type ReplayChanges, transactionChanges } from './replay
 import { isInWindow } from './replay-window.ts';
 import { type ExecutedBlock, type StagedBlock, StagingTree } from './staging.ts';
 import { type LookupRequest, type LookupResult, StateIndex } from './state-index.ts';
+import { growthOf, type ParentEntries } from './state-size.ts';
 import type { StateTries, TreeChanges } from './tries.ts';
 import type { Validators } from './validators.ts';
 
@@ -32,6 +35,7 @@ export interface TipState extends CommittedState {
   readonly hash: Uint8Array;
   readonly validators: Validators;
   readonly params: Params;
+  readonly stateBytes: number;
 }
 
 /** A state that can be read or built on. */
@@ -42,6 +46,7 @@ export interface StateView {
   readonly validators: Validators;
   readonly voters: ValidatorSet;
   readonly params: Params;
+  readonly stateBytes: number;
 }
 
 /** The relay configuration of a chain. */
@@ -197,11 +202,35 @@ export class ChainState {
       });
       const voters = parent.validators.active;
       const executed = { header, hash: blockHash(header), body, receipts, balances, changes };
-      return { ...executed, tries, validators, voters, params, relays, values, replayGroups: replay.groups };
+      const accountBytes = ENTRY_BYTES * (tries.size('account') - parent.tries.size('account'));
+      const stateBytes =
+        parent.stateBytes + accountBytes + growthOf(changes, relays, replay.groups, this.#entriesOf(parent));
+      return {
+        ...executed,
+        tries,
+        validators,
+        voters,
+        params,
+        stateBytes,
+        relays,
+        values,
+        replayGroups: replay.groups,
+      };
     } catch (error) {
       tries.release();
       throw error;
     }
+  }
+
+  #entriesOf({ hash, tries, validators }: StateView): ParentEntries {
+    const layers = this.#staging.branch(hash).map(({ relays }) => relays);
+    const branch = new BranchState(this.#relays.state, layers);
+    const { ibc } = this.#branchIndex(hash) ?? this.#index;
+    return {
+      actor: (key) => (key.type === ACTOR_VALIDATOR ? validators.get(key.address) : branch.actor(key)),
+      record: (tree, key) => branch.record(tree, key),
+      ibcBytes: (key) => ibc.bytesOf(key, tries),
+    };
   }
 
   /**
@@ -221,9 +250,9 @@ export class ChainState {
    * Advances the tip to a block that is now durable. Drops the other branches and keeps the previous state for proofs.
    */
   commit(block: StagedBlock, commitQc: Uint8Array): void {
-    const { header, hash, tries, validators, voters, params } = block;
+    const { header, hash, tries, validators, voters, params, stateBytes } = block;
     const before = this.#tip;
-    this.#tip = { header, hash, tries, commitQc, validators, voters, params };
+    this.#tip = { header, hash, tries, commitQc, validators, voters, params, stateBytes };
     this.#index.apply(block);
     this.#branch = null;
     this.#relays.state.apply(block.relays);

@@ -34,6 +34,12 @@ export class ReplayWindow {
   /** By entry number. Infinity for an unbound key. */
   #lastHeights = new Float64Array();
   readonly #byLastHeight = new Map<bigint, { entries: Int32Array; leaf: Uint8Array | null }[]>();
+  #unbound = 0;
+
+  /** The number of keys that never expire. */
+  get unbound(): number {
+    return this.#unbound;
+  }
 
   get size(): number {
     return this.#keys.size;
@@ -46,7 +52,10 @@ export class ReplayWindow {
     this.#lastHeights = fitted(this.#lastHeights, this.#keys.capacity);
     const last = lastHeight === 0n ? Number.POSITIVE_INFINITY : Number(lastHeight);
     for (let index = 0; index < entries.length; index++) this.#lastHeights[entries[index]!] = last;
-    if (lastHeight === 0n) return;
+    if (lastHeight === 0n) {
+      this.#unbound += entries.length;
+      return;
+    }
     const groups = this.#byLastHeight.get(lastHeight);
     if (groups === undefined) this.#byLastHeight.set(lastHeight, [{ entries, leaf }]);
     else groups.push({ entries, leaf });

@@ -31,6 +31,7 @@ function block(number: number, parent: number): StagedBlock {
       bodyRoot: none,
     },
     hash: hash(number),
+    stateBytes: 0,
     body: none,
     balances: none,
     replayGroups: [],

@@ -38,6 +38,8 @@ export interface StagedBlock extends ExecutedBlock {
   readonly voters: ValidatorSet;
   /** The parameters in the state after this block. */
   readonly params: Params;
+  /** The size of the state after this block. */
+  readonly stateBytes: number;
   /** Its decoded changes to the relay state. */
   readonly relays: RelayLayer;
   /** Its rows of the table `state_value`. */

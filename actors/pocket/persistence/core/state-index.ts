@@ -19,6 +19,8 @@ export interface LookupRequest {
 export interface LookupResult {
   /** 0 for an address without an account. */
   readonly amounts: AmountList;
+  /** For each address, 1 if it has an account. */
+  readonly stored: Uint8Array;
   readonly pools: AccountRow[];
   /** Positions in `replayKeys`. */
   readonly replayed: number[];
@@ -54,20 +56,25 @@ export class StateIndex {
    */
   lookUp(request: LookupRequest, height: bigint, branch: StateIndex | null): LookupResult {
     return {
-      amounts: readAmounts(request.accounts, this.accounts, branch?.accounts),
+      ...readAccounts(request.accounts, this.accounts, branch?.accounts),
       pools: request.pools.flatMap((address) => readPool(address, this.pools, branch?.pools) ?? []),
       replayed: findReplayed(request.replayKeys, Number(height), this.window, branch?.window),
     };
   }
 }
 
-function readAmounts(addresses: Uint8Array, committed: BalanceTable, staged: BalanceTable | undefined): AmountList {
+function readAccounts(
+  addresses: Uint8Array,
+  committed: BalanceTable,
+  staged: BalanceTable | undefined,
+): Pick<LookupResult, 'amounts' | 'stored'> {
   const count = addresses.length / ADDRESS_BYTES;
   const amounts = new Uint8Array(count * AMOUNT_BYTES);
+  const stored = new Uint8Array(count);
   for (let index = 0; index < count; index++) {
-    if (!staged?.read(addresses, index, amounts)) committed.read(addresses, index, amounts);
+    if (staged?.read(addresses, index, amounts) || committed.read(addresses, index, amounts)) stored[index] = 1;
   }
-  return amounts;
+  return { amounts, stored };
 }
 
 function readPool(address: Uint8Array, committed: BalanceTable, staged: BalanceTable | undefined): AccountRow | null {

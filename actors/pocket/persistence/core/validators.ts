@@ -49,6 +49,10 @@ export class Validators {
     );
   }
 
+  get(address: Uint8Array): Actor | undefined {
+    return this.#actors.get(toHex(address));
+  }
+
   /** By ascending address, whatever their status. */
   get actors(): Actor[] {
     return [...this.#actors.values()].sort((a, b) => compareBytes(a.address, b.address));

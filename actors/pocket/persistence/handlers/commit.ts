@@ -112,6 +112,7 @@ function applyCommitted(
     validators: block.validators === previous.validators ? null : [...block.validators.active.list],
     params: block.params === previous.params ? null : [...block.params],
     beacon: header.beacon && beaconOf(header),
+    stateBytes: block.stateBytes,
   };
   context.emit('committed', event, trace);
 }

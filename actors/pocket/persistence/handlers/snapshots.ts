@@ -1,4 +1,5 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
+import type { ChainState } from '../core/chain-state.ts';
 import { buildChainState } from '../io/open-chain.ts';
 import { readExtent } from '../io/read-chain.ts';
 import type { Tip } from '../protocol.ts';
@@ -18,15 +19,19 @@ export async function listSnapshots(
 export async function finishRestore(store: Store, { deadlineMs, trace }: Envelope): Promise<Tip> {
   const { chain, context, indexer, snapshots } = store;
   store.sharedTip.hide();
-  await chain.replace(async () =>
+  const restore = async (): Promise<ChainState> =>
     buildChainState(await indexer.exclusive(() => snapshots.restore(deadlineMs)), {
       ...store,
       schedule: context.config,
-    }),
+    });
+  await store.memory.whileRestoring(
+    () => chain.replace(restore),
+    () => chain.state.tip.stateBytes,
   );
+  const { params, stateBytes } = chain.state.tip;
   const { voters, commitQc, ...block } = chain.tip;
   const transactions = { hashes: new Uint8Array(), replayKeys: new Uint8Array(), balances: new Uint8Array() };
-  context.emit('committed', { ...block, ...transactions, params: [...chain.state.tip.params] }, trace);
+  context.emit('committed', { ...block, ...transactions, params: [...params], stateBytes }, trace);
   emitDecided(store);
   indexer.start();
   updateGauges(store);

@@ -17,8 +17,8 @@ export function getValidators({ chain }: Store, { at }: Request<'validators'>): 
 }
 
 export function getParams({ chain }: Store, { at }: Request<'params'>): Reply<'params'> {
-  const { header, params } = chain.state.view(at);
-  return { height: header.height, params: [...params] };
+  const { header, params, stateBytes } = chain.state.view(at);
+  return { height: header.height, params: [...params], stateBytes };
 }
 
 export function getRelayState({ chain }: Store, { at, ...request }: Request<'relays'>): Reply<'relays'> {

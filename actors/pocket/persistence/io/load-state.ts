@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeValidatorSet, type ValidatorSet } from '../../chain/consensus/validators.ts';
@@ -8,6 +9,7 @@ import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
 import { parseActorOptionsJson } from '../../chain/state/actor-options.ts';
 import { packBalances } from '../../chain/state/balance-list.ts';
 import { isRecordTree, RECORD_KINDS, RECORD_TREES, type RecordTree } from '../../chain/state/records.ts';
+import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { BalanceEntries } from '../core/balance-entries.ts';
 import type { TipState } from '../core/chain-state.ts';
 import { actorEntries, ibcEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
@@ -16,6 +18,7 @@ import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { groupOfRow, packWindowEntries, transactionChanges } from '../core/replay-changes.ts';
 import { StateIndex } from '../core/state-index.ts';
+import { sizeOfActors, sizeOfIbc, sizeOfRecords } from '../core/state-size.ts';
 import { StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators } from '../core/validators.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
@@ -81,7 +84,7 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
     values = values.concat(await readValuesAt(tx(), tree, header.height));
   }
   const params = await latestParams(tx);
-  const { tries, index } = await rebuild(tx, header, windowBlocks, { actors, values, params });
+  const { tries, index, bytes } = await rebuild(tx, header, windowBlocks, { actors, values, params });
   try {
     requireEqual(header, tries);
     const voters = await readVoters(tx(), header, rules);
@@ -89,7 +92,17 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
     relays.apply(buildRelayLayer({ actors, removedActors: [], values }));
     const byName = new Map(params.map(({ name, value }) => [name, value]));
     const validators = Validators.of(rules, actors, byName);
-    const tip = { header, hash: block.hash, commitQc: block.commit_qc, tries, validators, voters, params: byName };
+    const stateBytes = bytes + sizeOfActors(actors) + sizeOfRecords(relays.records);
+    const tip = {
+      header,
+      hash: block.hash,
+      commitQc: block.commit_qc,
+      tries,
+      validators,
+      voters,
+      params: byName,
+      stateBytes,
+    };
     return { tip, index, relays, relaysBegan: storedRelaysStart(params) };
   } catch (error) {
     tries.release();
@@ -97,21 +110,28 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
   }
 }
 
+/** @returns `bytes`: the size of the accounts, the IBC state and the replay keys */
 async function rebuild(
   tx: Transaction,
   { height }: Header,
   windowBlocks: number,
   { actors, values, params }: { actors: Actor[]; values: ValueChange[]; params: ParamRow[] },
-): Promise<{ tries: StateTries; index: StateIndex }> {
+): Promise<{ tries: StateTries; index: StateIndex; bytes: number }> {
   const index = new StateIndex();
+  await tx()`set local idle_in_transaction_session_timeout = 0`;
   let tries = StateTries.empty();
   try {
     for await (const list of readBalanceLists(tx(), height)) index.accounts.apply(list);
-    index.pools.apply(packBalances(await tx()<AccountRow[]>`select address, amount from pool_latest`));
-    // One update hashes each node once. Many small ones would hash the upper levels again and again.
+    for (const list of index.accounts.slicesByPath()) {
+      tries = tries.advance({ account: new BalanceEntries(list) });
+      // A restore runs while the supervisor expects heartbeats.
+      await setImmediate();
+    }
+    let bytes = ENTRY_BYTES * tries.size('account');
+    const pools = packBalances(await tx()<AccountRow[]>`select address, amount from pool_latest`);
+    index.pools.apply(pools);
     tries = tries.advance({
-      account: new BalanceEntries(index.accounts.toList()),
-      pool: new BalanceEntries(index.pools.toList()),
+      pool: new BalanceEntries(pools),
       ...actorEntries({ actors, removedActors: [] }),
       ...valueEntries(values),
       params: paramEntries(params),
@@ -119,6 +139,7 @@ async function rebuild(
     for await (const entries of readLatestIbcEntries(tx())) {
       tries = tries.advance(ibcEntries(entries));
       index.ibc.apply(entries);
+      bytes += sizeOfIbc(entries);
     }
     for await (const rows of readReplayGroups(tx(), height)) {
       tries = tries.advance({ replay: rows });
@@ -130,7 +151,7 @@ async function rebuild(
       tries = tries.advance(changes.tries);
       for (const group of changes.groups) index.window.add(group);
     }
-    return { tries, index };
+    return { tries, index, bytes: bytes + ENTRY_BYTES * index.window.unbound };
   } catch (error) {
     tries.release();
     throw error;

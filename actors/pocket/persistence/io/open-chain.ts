@@ -17,7 +17,7 @@ import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts'
 import { type LoadedState, loadState, readGenesisHash } from './load-state.ts';
 import type { Sql } from './pool.ts';
 import { decodeProposal, deleteProposals, type ProposalRow, readProposalPages, readProposals } from './proposals.ts';
-import { writeGenesis } from './write-block.ts';
+import { recordStateSize, writeGenesis } from './write-block.ts';
 
 interface ChainOptions {
   readonly relays: RelayRules | null;
@@ -42,7 +42,9 @@ export async function openChain(
       await tx()`set transaction isolation level repeatable read`;
       await tx()`set local statement_timeout = 0`;
       await requireGenesis(tx, options.genesisSource, log);
-      return loadState(tx, genesis.txWindowBlocks, validatorRules(genesis));
+      const state = await loadState(tx, genesis.txWindowBlocks, validatorRules(genesis));
+      await recordStateSize(tx, state.tip);
+      return state;
     },
     LONG_ATTEMPT_MS,
   );

@@ -9,7 +9,9 @@ import { sharesJson } from '../../chain/state/actor-options.ts';
 import { packBalances } from '../../chain/state/balance-list.ts';
 import { decodeParam } from '../../chain/state/params.ts';
 import { stateValueJson } from '../../chain/state/state-proof-json.ts';
+import { stateSpaceOf } from '../../chain/state/state-size.ts';
 import { decodeStateValue } from '../../chain/state/state-values.ts';
+import type { TipState } from '../core/chain-state.ts';
 import type { ParamRow } from '../core/entries.ts';
 import type { GenesisBlock, GenesisRecord } from '../core/genesis.ts';
 import { LatestBalances, withHeight } from '../core/history/balance-pages.ts';
@@ -39,6 +41,7 @@ const BLOCKS: CopyTarget = {
     transactions: 'int4',
     size_bytes: 'int4',
     beacon: 'bytea',
+    state_bytes: 'int8',
   },
 };
 const POOLS: CopyTarget = { table: 'pool', columns: { address: 'bytea', height: 'int8', amount: 'numeric' } };
@@ -82,6 +85,8 @@ interface BlockEntry {
   readonly commitQc: Uint8Array | null;
   /** The number of its transactions and their total length. Null if only the header is stored. */
   readonly body: { readonly count: number; readonly bytes: number } | null;
+  /** Absent before protocol version 4, and until the state of genesis or of a snapshot is loaded. */
+  readonly size?: bigint | null;
 }
 
 /** The rows of decided blocks in all tables that are not paged. */
@@ -92,7 +97,9 @@ export function tablesOf(decided: readonly { block: StagedBlock; commitQc: Uint8
   return [
     {
       target: BLOCKS,
-      rows: decided.map(({ block, commitQc }) => blockRow({ ...block, commitQc, body: measure(block.body) })),
+      rows: decided.map(({ block, commitQc }) =>
+        blockRow({ ...block, commitQc, body: measure(block.body), size: storedSize(block) }),
+      ),
     },
     {
       target: VALIDATOR_CHANGES,
@@ -179,13 +186,37 @@ function measure(body: Body): BlockEntry['body'] {
   return { count: starts.length, bytes: ends.reduce((sum, end, index) => sum + end - starts[index]!, 0) };
 }
 
-function blockRow({ header, hash, commitQc, body }: BlockEntry): ColumnValue[] {
+function storedSize({ params, stateBytes }: Pick<StagedBlock, 'params' | 'stateBytes'>): bigint | null {
+  return stateSpaceOf(params, stateBytes) && BigInt(stateBytes);
+}
+
+/** Completes the row of genesis or of a restored snapshot, whose size is known once its state is loaded. */
+export async function recordStateSize(tx: Transaction, tip: TipState): Promise<void> {
+  const size = storedSize(tip);
+  if (size === null) return;
+  await tx()`update block set state_bytes = ${size} where height = ${tip.header.height} and state_bytes is null`;
+}
+
+function blockRow({ header, hash, commitQc, body, size: stateBytes = null }: BlockEntry): ColumnValue[] {
   const { height, stateHash, parentHash, proposerAddress, timestamp_ms } = header;
   const bytes = encodeHeader(header);
   const count = body?.count ?? null;
   const size = body && bytes.length + body.bytes;
   const beacon = header.beacon === undefined ? null : beaconOf(header);
-  return [height, hash, bytes, stateHash, parentHash, proposerAddress, timestamp_ms, commitQc, count, size, beacon];
+  return [
+    height,
+    hash,
+    bytes,
+    stateHash,
+    parentHash,
+    proposerAddress,
+    timestamp_ms,
+    commitQc,
+    count,
+    size,
+    beacon,
+    stateBytes,
+  ];
 }
 
 function balanceRows(height: bigint, rows: readonly AccountRow[]): ColumnValue[][] {

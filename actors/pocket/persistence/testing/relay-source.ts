@@ -4,6 +4,7 @@ import { genesisRecords } from '../core/genesis.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { RelayView } from '../core/relays/relay-view.ts';
+import { sizeOfActors, sizeOfRecords } from '../core/state-size.ts';
 import type {
   ChangeSet,
   GroupRequest,
@@ -24,6 +25,10 @@ export class RelaySource {
     this.#rules = relayRulesOf(parsed, relaysFrom)!;
     const actors = [...parsed.applications, ...parsed.servicers, ...parsed.fishermen, ...parsed.gateways];
     this.#state.apply(buildRelayLayer({ actors, removedActors: [], values: genesisRecords(parsed) }));
+  }
+
+  get stateBytes(): number {
+    return sizeOfActors(this.state.actors.values()) + sizeOfRecords(this.state.records);
   }
 
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply {

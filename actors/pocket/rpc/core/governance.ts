@@ -11,6 +11,7 @@ import {
 import { FEATURES, LATEST_VERSION } from '../../chain/governance/versions.ts';
 import { DEFAULT_OWNER, isOwnerParam, ownerOf } from '../../chain/state/params.ts';
 import type { Param } from '../../chain/state/state-values.ts';
+import { renderStateSize, stateSize } from './state-size.ts';
 
 /** The schemas and rendering of the governance routes. */
 
@@ -49,6 +50,7 @@ export const governanceResponse = z
         description: z.string().nullable().describe('Null if this node does not implement it.'),
       }),
     ),
+    state_size: stateSize,
     parameters: z.array(parameter).describe('By name, including the owner parameters.'),
   })
   .describe('The protocol version, features and parameters at a height. Extension of V1.');
@@ -77,7 +79,7 @@ export const sessionsResponse = z
   .describe('The unsettled sessions and the session of the next block, oldest first. Extension of V1.');
 
 /** @param rows the entries of the parameter trie at a height, by name */
-export function renderGovernance(rows: readonly Param[], at: bigint) {
+export function renderGovernance(rows: readonly Param[], at: bigint, stateBytes?: number) {
   const params: Params = new Map(rows.map(({ name, value }) => [name, value]));
   const named = listFeatures(params);
   const unnamed = Object.keys(FEATURES).filter((name) => !named.some((feature) => feature.name === name));
@@ -94,6 +96,7 @@ export function renderGovernance(rows: readonly Param[], at: bigint) {
       switch_height: feature.switchHeight,
       description: descriptions.get(feature.name) ?? null,
     })),
+    ...renderStateSize(params, stateBytes),
     parameters: rows.filter(({ name }) => !isProtocolState(name)).map((row) => renderParameter(row, params)),
   };
 }

@@ -6,6 +6,7 @@ import { findUnsupported, type Params, protocolVersion } from '../../chain/gover
 import type { SyncStatus } from '../../consensus/protocol.ts';
 import type { DeliveryStatus, PendingCause } from '../../utility/protocol.ts';
 import type { HealthResponse, StandbyStatus } from './responses.ts';
+import { renderStateSize } from './state-size.ts';
 import { type OwnValidator, validatorProblem } from './validator-status.ts';
 
 /** Actors that the node needs to follow the chain and to serve queries. */
@@ -46,6 +47,7 @@ export interface ProbeResults {
   readonly validator: OwnValidator | null;
   /** The parameters at the tip; null if persistence did not respond. */
   readonly params: Params | null;
+  readonly stateBytes?: number | undefined;
   readonly standbys: readonly StandbyStatus[];
   /** Null until utility has responded. */
   readonly delivery: DeliveryStatus | null;
@@ -70,7 +72,14 @@ const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
 };
 
 /** Computes node health from the probes and the supervisor's status. */
-export function computeHealth({ validator, params, standbys, delivery, ...findings }: ProbeResults): HealthResponse {
+export function computeHealth({
+  validator,
+  params,
+  stateBytes,
+  standbys,
+  delivery,
+  ...findings
+}: ProbeResults): HealthResponse {
   const causes = new Map<string, string>();
   // Keep the first reason for each part: it is the most actionable.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));
@@ -120,6 +129,7 @@ export function computeHealth({ validator, params, standbys, delivery, ...findin
     syncing,
     sync_state: consensus.sync.state,
     ...(params && { protocol_version: protocolVersion(params), params_hash: hashParams(params) }),
+    ...renderStateSize(params, stateBytes),
     ...(standbys.length > 0 && { standbys: [...standbys] }),
   };
 }

@@ -10,6 +10,7 @@ import {
 import { governanceMessages } from './governance.ts';
 import { groupMessages } from './group-responses.ts';
 import { ibcMessages } from './ibc/messages.ts';
+import { stateSize } from './state-size.ts';
 
 /** An integer of any size: bigint in the code, a JSON integer on the wire. */
 export const integer = (what: string) =>
@@ -92,6 +93,7 @@ export const healthResponse = z
       .optional()
       .describe('Protocol version of the latest block; absent while persistence is busy.'),
     params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
+    state_size: stateSize,
     standbys: z.array(standbyStatus).optional().describe('The hosts of database.read_url; absent if it is not set.'),
   })
   .describe('Node health.');

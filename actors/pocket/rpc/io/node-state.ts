@@ -109,8 +109,8 @@ async function askHealth(
     // It may be slow during a large block. Only a reported fault counts; the supervisor covers liveness.
     persistence: persistence.ask('health', {}, options).catch(() => ({ fault: '' })),
     params: persistence.ask('params', { at: null }, options).then(
-      ({ params }) => new Map(params),
-      () => null,
+      ({ params, stateBytes }) => ({ params: new Map(params), stateBytes }),
+      () => ({ params: null }),
     ),
     supervisor: finding(supervisor.ask('status', {}, options)),
   };
@@ -123,7 +123,7 @@ async function askHealth(
     consensus: await asked.consensus,
     p2p: network,
     persistence: await asked.persistence,
-    params: await asked.params,
+    ...(await asked.params),
     delivery: await delivery,
     standbys: parts.database.standbys,
     supervisor: await asked.supervisor,

@@ -1,6 +1,8 @@
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type Actor, encodeActor, isActive } from '../../chain/state/actor.ts';
+import { actorBytes } from '../../chain/state/state-size.ts';
 import type { ChangeSet } from '../../persistence/protocol.ts';
+import { type WriteJournal, writeEntry } from './growth/write-journal.ts';
 
 /** A block's changes to the actors of one type, overlaid on the parent's state. Keyed by hex address. */
 export class ActorOverlay {
@@ -10,9 +12,11 @@ export class ActorOverlay {
   #active: number;
   /** The number of staked actors that the block did not read. */
   readonly #others: number;
+  readonly #journal: WriteJournal | undefined;
 
   /** @param staked the total in the parent's state, if the map holds only some of them */
-  constructor(parent: ReadonlyMap<string, Actor>, staked = parent.size) {
+  constructor(parent: ReadonlyMap<string, Actor>, staked = parent.size, journal?: WriteJournal) {
+    this.#journal = journal;
     this.#parent = parent;
     this.#now = new Map(parent);
     this.#active = [...parent.values()].filter(isActive).length;
@@ -71,10 +75,12 @@ export class ActorOverlay {
 
   #set(address: string, actor: Actor | undefined): void {
     const before = this.#now.get(address);
-    this.#active += Number(actor !== undefined && isActive(actor)) - Number(before !== undefined && isActive(before));
-    this.#written.add(address);
-    if (actor === undefined) this.#now.delete(address);
-    else this.#now.set(address, actor);
+    const activated = Number(actor !== undefined && isActive(actor)) - Number(before !== undefined && isActive(before));
+    this.#active += activated;
+    this.#journal?.record(() => {
+      this.#active -= activated;
+    });
+    writeEntry(this.#journal, { values: this.#now, written: this.#written }, [address, actor], actorBytes);
   }
 }
 

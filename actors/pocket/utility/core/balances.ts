@@ -7,10 +7,17 @@ export interface Funds {
   add(address: string, amount: bigint): void;
 }
 
+export interface Accounts extends Funds {
+  /** True if the parent's state has the account, or the block has paid it. */
+  exists(address: string): boolean;
+  setExists(address: string, exists: boolean): void;
+}
+
 /** A block's changes to a few balances, overlaid on the parent's state. */
-export class Balances implements Funds {
+export class Balances implements Accounts {
   readonly #parent: ReadonlyMap<string, bigint>;
   readonly #written = new Map<string, bigint>();
+  readonly #created = new Set<string>();
 
   constructor(parent: ReadonlyMap<string, bigint>) {
     this.#parent = parent;
@@ -22,6 +29,15 @@ export class Balances implements Funds {
 
   add(address: string, amount: bigint): void {
     this.#written.set(address, this.get(address) + amount);
+  }
+
+  exists(address: string): boolean {
+    return this.#parent.has(address) || this.#created.has(address);
+  }
+
+  setExists(address: string, exists: boolean): void {
+    if (exists) this.#created.add(address);
+    else this.#created.delete(address);
   }
 
   /** The balances that differ from the parent's, by ascending address. */

@@ -1,8 +1,9 @@
 import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { ActorOverlay } from './actor-overlay.ts';
-import type { Balances, Funds } from './balances.ts';
+import type { Funds } from './balances.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
 import type { GroupOverlay } from './groups/group-view.ts';
+import type { WriteJournal } from './growth/write-journal.ts';
 import type { IbcOverlay } from './ibc/overlay.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
@@ -12,10 +13,12 @@ export interface BlockState {
   readonly rules: LedgerRules;
   readonly height: bigint;
   readonly timestamp_ms: bigint;
+  /** An overlay that a paying message can write to must report to it. */
+  readonly journal: WriteJournal;
   /** The parameters that this block has changed so far. */
   readonly changedParams: Map<string, string>;
   readonly accounts: Funds;
-  readonly pools: Balances;
+  readonly pools: Funds;
   readonly validators: ActorOverlay;
   /** The hex addresses of the validators that the header proves present. Null at height 1. */
   readonly signers: ReadonlySet<string> | null;

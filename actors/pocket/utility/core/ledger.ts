@@ -6,6 +6,7 @@ import type { Actor } from '../../chain/state/actor.ts';
 import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import type { Report } from '../../chain/state/report.ts';
+import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import {
   isMemberMessage,
   type MemberMessage,
@@ -25,7 +26,7 @@ import { formatCreated } from '../../chain/transactions/receipts.ts';
 import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
 import { ActorOverlay } from './actor-overlay.ts';
-import { Balances, type Funds } from './balances.ts';
+import { type Accounts, Balances } from './balances.ts';
 import type { BlockState } from './block-state.ts';
 import { CheckpointRecord } from './checkpoints/record.ts';
 import { applyGovernanceMessage } from './governance/messages.ts';
@@ -33,6 +34,10 @@ import { paramChanges } from './governance/param-changes.ts';
 import { applyVotingChange } from './governance/voting.ts';
 import { groupOverlay, requireMember } from './groups/group-view.ts';
 import { applyMemberMessage, createGroup } from './groups/messages.ts';
+import { isExemptFromGrowth } from './growth/exemptions.ts';
+import { GrowthBudget } from './growth/growth-budget.ts';
+import { journaledAccounts, journaledPools } from './growth/journaled-funds.ts';
+import { WriteJournal } from './growth/write-journal.ts';
 import { applyIbcMessage } from './ibc/messages.ts';
 import { IbcOverlay } from './ibc/overlay.ts';
 import { checkStatelessRules, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
@@ -45,7 +50,7 @@ import { applySubmission, validateSubmission } from './relays/submissions.ts';
 import { toResult } from './result-codes.ts';
 import { feeOf, type LedgerRules, relaysAt } from './rules.ts';
 import { countMissedBlocks, requireSlashable, slash } from './slashing.ts';
-import { editStake, pause, payOutStakes, stake, unpause, unstake, unstakeLongPaused } from './staking.ts';
+import { editStake, pause, payIntoPool, payOutStakes, stake, unpause, unstake, unstakeLongPaused } from './staking.ts';
 import type { StateView } from './state-view.ts';
 
 const FEES = toHex(POOL_FEE_COLLECTOR);
@@ -68,6 +73,8 @@ export type LedgerChanges = Omit<ChangeSet, 'accounts'>;
  * `BatchLedger` drives it, and applies successful plain transfers itself. A rule for Send that is added here must be added there.
  */
 export class BlockLedger {
+  readonly budget: GrowthBudget;
+  readonly #pools: Balances;
   readonly #state: BlockState;
   /** The validators in the parent's state, by hex address. Evidence was verified against their keys. */
   readonly #verified: StateView['validators'];
@@ -76,21 +83,25 @@ export class BlockLedger {
   /** The size of the IBC transactions applied so far. */
   #ibcBytes = 0;
 
-  constructor(view: StateView, accounts: Funds, rules: LedgerRules, terms: BlockTerms) {
+  constructor(view: StateView, accounts: Accounts, rules: LedgerRules, terms: BlockTerms) {
     const { height, timestamp_ms, parentSigners } = terms;
     const relays = relaysAt(rules, height);
+    const journal = new WriteJournal();
+    this.budget = new GrowthBudget(rules.space);
+    this.#pools = new Balances(view.pools);
     this.#state = {
       rules,
       height,
       timestamp_ms,
       changedParams: new Map(rules.activated),
-      accounts,
-      pools: new Balances(view.pools),
-      validators: new ActorOverlay(view.validators),
+      journal,
+      accounts: journaledAccounts(accounts, journal),
+      pools: journaledPools(this.#pools, journal),
+      validators: new ActorOverlay(view.validators, view.validators.size, journal),
       signers: parentSigners,
-      relays: relays && new RelayOverlay(view.relays!, relays, height),
-      groups: groupOverlay(view.groups),
-      ibc: view.ibc ? new IbcOverlay(view.ibc) : null,
+      relays: relays && new RelayOverlay(view.relays!, relays, height, journal),
+      ibc: view.ibc ? new IbcOverlay(view.ibc, journal) : null,
+      groups: groupOverlay(view.groups, journal),
       checkpoints: view.checkpoints ? new CheckpointRecord(view.checkpoints, rules) : null,
     };
     this.#verified = view.validators;
@@ -106,7 +117,8 @@ export class BlockLedger {
   /**
    * Checks that a transaction is valid at this point of the block. An error makes a block that contains it invalid.
    * @param isReplay its replay key is in the window, or was used earlier in the block
-   * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, GROUP_UNKNOWN, NOT_MEMBER, INSUFFICIENT_FUNDS (for the fee), BLOCK_TOO_LARGE
+   * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, GROUP_UNKNOWN, NOT_MEMBER, INSUFFICIENT_FUNDS (for the fee), BLOCK_TOO_LARGE,
+   * STATE_FULL (for the replay key of an unbound transaction)
    */
   admit(prepared: PreparedTransaction, isReplay: boolean): void {
     const { rules, height, accounts, validators, relays } = this.#state;
@@ -141,6 +153,7 @@ export class BlockLedger {
         needed: fee,
       });
     }
+    if (isUnbound(prepared)) this.budget.quote(ENTRY_BYTES);
     this.#judged = prepared.claim === null ? null : validateSubmission(relays!, prepared, height);
   }
 
@@ -151,6 +164,7 @@ export class BlockLedger {
       const fee = feeOf(this.#state.rules, prepared);
       this.#state.accounts.add(prepared.sender, -fee);
       this.collectFees(fee);
+      if (isUnbound(prepared)) this.budget.take(ENTRY_BYTES);
     }
     this.#ibcBytes += ibcBytesOf(prepared);
     const { code, message: error } = this.#attempt(prepared);
@@ -167,16 +181,32 @@ export class BlockLedger {
   }
 
   #attempt(prepared: PreparedTransaction): { code: number; message: string } {
-    const { message } = prepared.transaction;
+    const isMetered = this.#state.rules.space !== null && !isExemptFromGrowth(prepared, this.#state);
     try {
-      if (prepared.claim !== null) {
-        applySubmission(this.#state, prepared, this.#judged!);
-        return { code: RESULT_OK, message: '' };
-      }
-      return { code: RESULT_OK, message: formatCreated(runMessage(this.#state, message)) };
+      return { code: RESULT_OK, message: isMetered ? this.#executeMetered(prepared) : this.#execute(prepared) };
     } catch (error) {
       return toResult(error);
     }
+  }
+
+  /** Returns the text of the receipt. */
+  #execute(prepared: PreparedTransaction): string {
+    if (prepared.claim === null) return formatCreated(runMessage(this.#state, prepared.transaction.message));
+    applySubmission(this.#state, prepared, this.#judged!);
+    return '';
+  }
+
+  /** Executes a message and charges its sender for the bytes that it adds, or undoes it. @throws STATE_FULL, INSUFFICIENT_FUNDS */
+  #executeMetered(prepared: PreparedTransaction): string {
+    const { journal } = this.#state;
+    return journal.atomically(() => {
+      const text = this.#execute(prepared);
+      const bytes = journal.growth;
+      if (bytes <= 0) return text;
+      payIntoPool(this.#state, FEES, prepared.payer!, this.budget.quote(bytes));
+      this.budget.take(bytes);
+      return text;
+    });
   }
 
   /**
@@ -204,7 +234,7 @@ export class BlockLedger {
     for (const actor of actors) requireStorable(actor);
     const ibc = [...(this.#state.ibc?.changes() ?? []), ...(this.#state.checkpoints?.changes() ?? [])];
     return {
-      pools: pools.changes(),
+      pools: this.#pools.changes(),
       actors,
       removedActors: [...decided.removedActors, ...relayed.removedActors],
       values: [
@@ -254,6 +284,10 @@ const HANDLERS: {
   'utility.MessageDaoTreasury': applyGovernanceMessage,
   'utility.MessageGroupCreate': createGroup,
 };
+
+function isUnbound({ transaction }: PreparedTransaction): boolean {
+  return transaction.validUntilHeight === 0n;
+}
 
 /** @throws INSUFFICIENT_FUNDS */
 function send({ accounts }: BlockState, { from, to, amount }: MessageSend): void {

@@ -106,6 +106,7 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   PROPOSAL_NOT_EXECUTABLE: 307,
   APPROVAL_EXISTS: 308,
   APPROVAL_MISSING: 309,
+  STATE_FULL: 420,
 };
 
 /** The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown. */

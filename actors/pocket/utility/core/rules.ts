@@ -28,6 +28,7 @@ import {
   POOL_VALIDATOR_STAKE,
   POOLS,
 } from '../../chain/state/pools.ts';
+import { type StateSpace, stateSpaceOf, withInitialLimit } from '../../chain/state/state-size.ts';
 import { IBC_BYTE_FEE_PARAM, transactionFee } from '../../chain/transactions/fees.ts';
 import { type Message, SEND_FEE_PARAM } from '../../chain/transactions/messages.ts';
 
@@ -118,6 +119,8 @@ export interface LedgerRules {
   readonly poolAddresses: ReadonlySet<string>;
   /** The rules of a session that begins in this block. Null if relays are never enabled. */
   readonly relays: RelayRules | null;
+  /** The room in the parent's state, and its price. Null before the state is bounded. */
+  readonly space: StateSpace | null;
   /** Null while the feature `ibc` is off. */
   readonly ibc: { readonly bytesPerBlock: number } | null;
 }
@@ -138,6 +141,7 @@ export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom:
     poolAddresses: new Set(POOLS.map(({ address }) => toHex(address))),
     schedule,
     activated: new Map(),
+    space: null,
     ...governedRules(relays?.params ?? genesis.params, relays),
     ibc: ibcRules(genesis.params, genesis),
   };
@@ -147,15 +151,19 @@ export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom:
  * The rules of a block.
  * @param rules the network's rules at genesis
  * @param parent the parameters in the state before the block
+ * @param stateBytes the size of that state
  */
-export function rulesAt(rules: LedgerRules, parent: Params, height: bigint): LedgerRules {
+export function rulesAt(rules: LedgerRules, parent: Params, height: bigint, stateBytes = 0): LedgerRules {
   const scheduled = activatedAt(parent, height, rules.schedule);
   const voting = scheduled.has(VOTE_WEIGHT) ? initialVotingEntries(rules.genesisVoteWeight) : [];
-  const activated = withChanges(scheduled, new Map(voting));
+  const activated = withInitialLimit(withChanges(scheduled, new Map(voting)), stateBytes);
   const params = withChanges(parent, activated);
   if (!hasRule(protocolVersion(params), 'governance')) return { ...rules, activated };
   const governed = governedRules(params, readRelayRules(params, rules.relays!.from));
-  return { ...rules, activated, ...governed, ibc: ibcRules(params, rules) };
+  const space = stateSpaceOf(params, stateBytes);
+  // The replay key of an unbound transaction stays for ever, even if its message fails or is exempt.
+  const allowV1Transactions = rules.allowV1Transactions && !space?.isScarce;
+  return { ...rules, activated, ...governed, space, allowV1Transactions, ibc: ibcRules(params, rules) };
 }
 
 function ibcRules(params: Params, network: Pick<Genesis, 'networkId' | 'maxBlockBytes'>): LedgerRules['ibc'] {

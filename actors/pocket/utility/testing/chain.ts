@@ -13,9 +13,11 @@ import type { Params } from '../../chain/governance/protocol-state.ts';
 import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../../chain/state/actor.ts';
+import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { evidenceOf } from '../../chain/transactions/evidence.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
+import { sizeOfActors } from '../../persistence/core/state-size.ts';
 import type {
   ChangeSet,
   GroupRequest,
@@ -45,6 +47,7 @@ export interface TestBlock {
 
 /** What a chain asks persistence for, where it has relays. */
 export interface RelayStore {
+  readonly stateBytes: number;
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply;
   groups(request: GroupRequest): GroupView;
   apply(changes: ChangeSet): void;
@@ -52,6 +55,7 @@ export interface RelayStore {
 
 /** What a chain asks persistence for, where it has IBC. */
 interface IbcStore {
+  readonly stateBytes: number;
   answer(request: IbcRequest): IbcEntry[];
   apply(changes: ChangeSet): void;
 }
@@ -68,6 +72,7 @@ export class TestChain {
   readonly #relays: RelayStore | null;
   readonly #ibc: IbcStore | undefined;
   #nonce = 0;
+  #storedBytes: number | null = null;
 
   constructor(genesis: string, relays: RelayStore | null = null, schedule?: Schedule, ibc?: IbcStore) {
     const { accounts, pools, validators, ...rest } = parseGenesis(genesis);
@@ -88,7 +93,14 @@ export class TestChain {
 
   /** The rules of the next block. */
   get rules(): LedgerRules {
-    return rulesAt(this.#genesisRules, this.params, this.height + 1n);
+    return rulesAt(this.#genesisRules, this.params, this.height + 1n, this.stateBytes);
+  }
+
+  /** Counted from scratch after each block. Test chains have no unbound transactions. */
+  get stateBytes(): number {
+    const { accounts, validators } = this.view;
+    this.#storedBytes ??= (this.#relays?.stateBytes ?? 0) + (this.#ibc?.stateBytes ?? 0);
+    return ENTRY_BYTES * accounts.size + sizeOfActors(validators.values()) + this.#storedBytes;
   }
 
   get active(): string[] {
@@ -124,6 +136,7 @@ export class TestChain {
     const { changes, receipts } = result;
     this.#relays?.apply(changes);
     this.#ibc?.apply(changes);
+    this.#storedBytes = null;
     this.params = paramsAfter(this.params, changes.values);
     const validators = new Map(this.view.validators);
     const isValidator = ({ type }: { type: number }): boolean => type === ACTOR_VALIDATOR;

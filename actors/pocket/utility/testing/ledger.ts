@@ -99,7 +99,11 @@ function ledgerOf(state: MapState, batch: TransactionBatch, terms: BlockTerms, r
   for (const { output } of dueActors(state.validators.values(), terms.height)) accounts.touch(output);
   for (const payee of state.relays === null ? [] : relayPayees(state.relays, terms.height)) accounts.touch(payee);
   for (const payee of IbcReader.of(batch.decodeOthers(), rules)?.accounts() ?? []) accounts.touch(payee);
-  accounts.load(packAmounts(unreadOf(accounts).map((address) => state.accounts.get(address) ?? 0n)));
+  const addresses = unreadOf(accounts);
+  accounts.load({
+    amounts: packAmounts(addresses.map((address) => state.accounts.get(address) ?? 0n)),
+    stored: Uint8Array.from(addresses, (address) => Number(state.accounts.has(address))),
+  });
   const replayed = hexHashes(batch.replayKeys).flatMap((key, index) => (state.replayed.has(key) ? [index] : []));
   return new BatchLedger(batch, { ...state, accounts, replayed }, rules, terms);
 }

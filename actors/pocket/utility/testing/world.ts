@@ -74,11 +74,13 @@ export class Store {
         const amount = from.get(toHex(address));
         return amount === undefined ? [] : [{ address, amount }];
       });
+    const addresses = toHex(accounts).match(/.{40}/g) ?? [];
     return {
       height: state.height,
       timestamp_ms: state.timestamp_ms,
       stateHash: stateHash(state),
-      amounts: packAmounts((toHex(accounts).match(/.{40}/g) ?? []).map((hex) => state.accounts.get(hex) ?? 0n)),
+      amounts: packAmounts(addresses.map((hex) => state.accounts.get(hex) ?? 0n)),
+      stored: Uint8Array.from(addresses, (hex) => Number(state.accounts.has(hex))),
       pools: rows(pools, state.pools),
       replayed: hexHashes(replayKeys).flatMap((key, place) => (state.replayed.has(key) ? [place] : [])),
     };
@@ -166,7 +168,7 @@ function persistenceOf(store: Store) {
             validators: [],
           };
         },
-        params: () => ({ height: store.tip.height, params: store.params }),
+        params: () => ({ height: store.tip.height, params: store.params, stateBytes: 0 }),
         read: (question) => store.read(question),
         validators: () => ({ actors: store.validators, voters: store.validators.map(({ address }) => address) }),
         stage: (question) => store.stage(question),
@@ -182,6 +184,7 @@ function persistenceOf(store: Store) {
             balances: staged!.balances,
             validators: null,
             params: null,
+            stateBytes: 0,
           });
           return { height, validators: [] };
         },

@@ -1,11 +1,10 @@
 import { type IbcChange, type IbcEntry, type IbcKey, type IbcTree, ibcTrieKey } from '../../../chain/ibc/entries.ts';
 import { RECEIPT } from '../../../chain/ibc/values.ts';
+import { ibcEntryBytes, isIbcValueInMemory } from '../../../chain/state/state-size.ts';
 import type { IbcRequest, IbcSeries } from '../../protocol.ts';
 import type { StateTries } from '../tries.ts';
 
-/** Receipts and acknowledgements stay for ever, so only the trie and the database hold them. */
 const RECEIPTS = 'receipts/';
-const ACKS = 'acks/';
 /** The key of a consensus state: the prefix of its series, and its height. */
 const SERIES_KEY = /^(clients\/[^/]+\/consensusStates\/\d+-)(\d+)$/;
 
@@ -13,8 +12,8 @@ const SERIES_KEY = /^(clients\/[^/]+\/consensusStates\/\d+-)(\d+)$/;
 export class IbcState {
   /** The state below this one, or null for the committed state. */
   readonly #base: IbcState | null;
-  /** Null hides a value of the base. */
-  readonly #values: Record<IbcTree, Map<string, Uint8Array | null>> = { ibc: new Map(), token: new Map() };
+  /** One character for each byte: a string takes a tenth of the overhead of a byte array. Null hides a value of the base. */
+  readonly #values: Record<IbcTree, Map<string, string | null>> = { ibc: new Map(), token: new Map() };
   /** The ascending heights of each series. A branch copies a list of its base when it first changes it. */
   readonly #series = new Map<string, bigint[]>();
 
@@ -25,12 +24,11 @@ export class IbcState {
 
   apply(changes: readonly IbcChange[]): void {
     for (const { tree, key, value } of changes) {
-      if (key.startsWith(RECEIPTS) || key.startsWith(ACKS)) continue;
+      if (!isIbcValueInMemory(key)) continue;
       if (value === null && this.#base === null) this.#values[tree].delete(key);
-      // A view would keep its whole message in memory.
-      else this.#values[tree].set(key, value && new Uint8Array(value));
+      else this.#values[tree].set(detached(key), value && Buffer.from(value).toString('latin1'));
       const member = SERIES_KEY.exec(key);
-      if (member !== null) this.#setMember(member[1]!, BigInt(member[2]!), value !== null);
+      if (member !== null) this.#setMember(detached(member[1]!), BigInt(member[2]!), value !== null);
     }
   }
 
@@ -48,10 +46,16 @@ export class IbcState {
     return [...entries.values()];
   }
 
+  /** What an entry adds to `state_bytes`. @param tries those of the same state */
+  bytesOf({ tree, key }: IbcKey, tries: Pick<StateTries, 'digest'>): number {
+    return ibcEntryBytes(key, isIbcValueInMemory(key) ? this.#get(tree, key) : tries.digest(tree, ibcTrieKey(key)));
+  }
+
   #get(tree: IbcTree, key: string): Uint8Array | null {
-    if (key.startsWith(ACKS)) throw new RangeError(`${key}: acknowledgements are not kept in memory`);
+    if (!isIbcValueInMemory(key)) throw new RangeError(`the value of ${key} is not kept in memory`);
     const own = this.#values[tree].get(key);
-    return own === undefined && this.#base !== null ? this.#base.#get(tree, key) : (own ?? null);
+    if (own === undefined) return this.#base === null ? null : this.#base.#get(tree, key);
+    return own === null ? null : new Uint8Array(Buffer.from(own, 'latin1'));
   }
 
   #heights(prefix: string): readonly bigint[] {
@@ -75,6 +79,11 @@ export class IbcState {
     if (isPresent && heights[at] !== height) heights.splice(at, 0, height);
     if (!isPresent && heights[at] === height) heights.splice(at, 1);
   }
+}
+
+/** A copy. A part of a string keeps the whole in memory, and a decoded key may be a part of its message's text. */
+function detached(text: string): string {
+  return Buffer.from(text).toString();
 }
 
 /** The number of heights below one, by binary search. */

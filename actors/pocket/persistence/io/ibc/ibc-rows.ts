@@ -5,8 +5,8 @@ import type { Sql } from '../pool.ts';
 import { byteaArray } from '../sql/bytea.ts';
 import type { ColumnValue, CopyTarget } from '../sql/copy.ts';
 
-/** Rows per fetch. Most values have under 100 bytes, and a packet at most 60 KB. */
-const SLICE_ROWS = 1_000;
+/** Rows per fetch. Most values have under 100 bytes, but a packet has up to 62 KB. */
+const SLICE_ROWS = { ibc: 2_000, token: 100 };
 
 export const IBC_VALUES: CopyTarget = {
   table: 'ibc_value',
@@ -23,8 +23,10 @@ export function ibcRows(height: bigint, changes: readonly IbcChange[]): ColumnVa
 }
 
 /** The entries of both tries at the tip, in slices. */
-export function readLatestIbcEntries(sql: Sql): AsyncIterable<IbcEntry[]> {
-  return sql<IbcEntry[]>`select tree, key, value from ibc_latest`.cursor(SLICE_ROWS);
+export async function* readLatestIbcEntries(sql: Sql): AsyncGenerator<IbcEntry[]> {
+  for (const [tree, rows] of Object.entries(SLICE_ROWS)) {
+    yield* sql<IbcEntry[]>`select tree, key, value from ibc_latest where tree = ${tree}`.cursor(rows);
+  }
 }
 
 /** The entries of one trie at a height, ordered by key, in slices. */
@@ -33,7 +35,7 @@ export function readIbcEntriesAt(sql: Sql, tree: IbcTree, height: bigint): Async
     select v.tree, v.key, v.value
     from (select key, max(height) as height from ibc_value where tree = ${tree} and height <= ${height} group by key) l
     cross join lateral (select * from ibc_value where tree = ${tree} and key = l.key and height = l.height offset 0) v
-    where v.value is not null order by l.key`.cursor(SLICE_ROWS);
+    where v.value is not null order by l.key`.cursor(SLICE_ROWS[tree]);
 }
 
 /** The entries of trie `ibc` with these key hashes, which must all be in the trie at that height. */

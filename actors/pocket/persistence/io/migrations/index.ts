@@ -19,6 +19,7 @@ import { cursors } from './018-cursors.ts';
 import { checkpoints } from './019-checkpoints.ts';
 import { ibc } from './020-ibc.ts';
 import { validatorChanges } from './021-validator-changes.ts';
+import { stateSize } from './022-state-size.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -44,4 +45,5 @@ export const MIGRATIONS: readonly Migration[] = [
   checkpoints,
   ibc,
   validatorChanges,
+  stateSize,
 ];

@@ -12,9 +12,11 @@ import { BATCH_PAGES } from '../history/read-pages.ts';
 import { hasSoundIbcKeys } from '../ibc/ibc-rows.ts';
 import { isMigrated } from '../migrate.ts';
 import { validatorChanges } from '../migrations/021-validator-changes.ts';
+import { stateSize } from '../migrations/022-state-size.ts';
 import { readExtent } from '../read-chain.ts';
 import { findChangeFaults } from '../validator-changes/check.ts';
 import { decodeBlockPages, findCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
+import { findStateSizeFault } from './check-state-size.ts';
 import { openTokenCheck } from './check-tokens.ts';
 import { HeightRows } from './height-rows.ts';
 import { StateReplay } from './replay-state.ts';
@@ -49,7 +51,7 @@ export interface ChainReport {
 /**
  * Checks the chain in one pass over one database snapshot. At each height, it checks the block against its hash, body,
  * parent and beacon proof, the index against the transactions, the state rebuilt from the rows against the header's state hash,
- * the tokens of IBC against what backs them, and the record of validator set changes.
+ * the tokens of IBC against what backs them, and the record of validator set changes. At the tip, it recounts `state_bytes`.
  * @param onProgress called after each height
  */
 export async function checkChain(
@@ -114,6 +116,11 @@ export async function checkChain(
       }
     }
     if (!(await hasSoundIbcKeys(tx()))) faults.add('index', 'the list of IBC keys does not match their rows', latest);
+    // Damaged rows may not decode.
+    if (faults.list.length === 0 && (await isMigrated(tx(), stateSize))) {
+      const fault = await findStateSizeFault(tx(), latest, state.fixedEntries);
+      if (fault !== null) faults.add('state', fault, latest);
+    }
     if (await state.isLeft()) {
       faults.add('state', 'there are rows above the last block', latest + 1n);
     }

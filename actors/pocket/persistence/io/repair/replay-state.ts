@@ -58,6 +58,11 @@ export class StateReplay {
     return this.#tries;
   }
 
+  /** The accounts, and the keys in the trie `transactions` that never expire. */
+  get fixedEntries(): number {
+    return this.#tries.size('account') + this.#window.unbound;
+  }
+
   /** True if unread rows remain. */
   async isLeft(): Promise<boolean> {
     for (const { rows } of this.#tables) if ((await rows.next()) !== null) return true;

@@ -16,7 +16,7 @@ import { loadState } from '../load-state.ts';
 import { lockSchema } from '../schema-lock.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 import { insertChanges } from '../validator-changes/write.ts';
-import { writeRows, writeSnapshotBase } from '../write-block.ts';
+import { recordStateSize, writeRows, writeSnapshotBase } from '../write-block.ts';
 import type { SnapshotSource } from './snapshot-files.ts';
 
 /** The tables of blocks and state. Genesis (block 0 and its file), the validator set changes and the journal are kept. */
@@ -68,6 +68,7 @@ export async function restoreSnapshot(
       state.tip.tries.release();
       throw error;
     });
+    await recordStateSize(tx, state.tip);
     return state;
   } catch (error) {
     if (!hasCode(error, 'STATE_CORRUPT')) throw error;

@@ -34,7 +34,11 @@ export function registerGovernanceRoutes(
         'governance',
         (sql) => sql<Param[]>`select name, value, height from params_at(${at}) order by name collate "C"`,
       );
-      return renderGovernance(rows, at);
+      const [size] = await database.query(
+        'state_size',
+        (sql) => sql<{ bytes: bigint }[]>`select state_bytes as bytes from v_state_size where height = ${at}`,
+      );
+      return renderGovernance(rows, at, size && Number(size.bytes));
     },
   );
   app.post<{ Body: z.infer<typeof paramHeightRequest> }>(

@@ -3,6 +3,7 @@ import { ABSENT, KeyTable } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import type { BalanceList } from '../../../chain/state/balance-list.ts';
+import { ENTRY_BYTES } from '../../../chain/state/state-size.ts';
 import {
   detailOf,
   HEIGHT_BYTES,
@@ -103,16 +104,21 @@ export class BatchLedger {
     return { receipts, balances: this.#accounts.changes(), changes };
   }
 
-  /** Applies a plain transfer that is valid and fully funded. Otherwise changes nothing and returns false. */
+  /** Applies a plain transfer that is valid and fully funded, unless its recipient's account has a price. Otherwise changes nothing and returns false. */
   #tryTransfer(index: number): boolean {
     if (!this.#transferRules.allows(this.#batch, index)) return false;
     const accounts = this.#accounts;
     const amount = this.#batch.amountOf(index);
     const sender = accounts.senders[index]!;
     const left = accounts.at(sender) - amount - this.#transferRules.fee;
-    if (left < 0n || !this.#useKey(index)) return false;
-    accounts.set(sender, left);
     const recipient = accounts.recipients[index]!;
+    const isNew = !accounts.existsAt(recipient);
+    if (left < 0n || (isNew && !this.#general.budget.isFree(ENTRY_BYTES)) || !this.#useKey(index)) return false;
+    if (isNew) {
+      this.#general.budget.take(ENTRY_BYTES);
+      accounts.setExistsAt(recipient, true);
+    }
+    accounts.set(sender, left);
     accounts.set(recipient, accounts.at(recipient) + amount);
     this.#fastTransfers++;
     return true;

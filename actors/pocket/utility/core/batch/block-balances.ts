@@ -12,7 +12,7 @@ import {
 } from '../../../chain/state/balance-list.ts';
 import { effectiveMessage, groupOf, isMemberMessage } from '../../../chain/transactions/group-messages.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
-import type { Funds } from '../balances.ts';
+import type { Accounts } from '../balances.ts';
 import type { TransactionBatch } from './transaction-batch.ts';
 
 /** Room for the proposer and a few payouts. */
@@ -22,7 +22,7 @@ const SPARE_ACCOUNTS = 16;
  * The accounts that a block touches, with their balances in the parent's state and so far. Plain transfers address them
  * by entry number, and the general ledger by hex address.
  */
-export class BlockBalances implements Funds {
+export class BlockBalances implements Accounts {
   /** The entries of each plain transfer's sender and recipient. */
   readonly senders: Int32Array;
   readonly recipients: Int32Array;
@@ -30,6 +30,8 @@ export class BlockBalances implements Funds {
   #parent: AmountList = new Uint8Array();
   #current: AmountList = new Uint8Array();
   #view = viewOf(this.#current);
+  /** By entry, 1 if the account exists. */
+  #exists: Uint8Array = new Uint8Array();
   #loaded = 0;
 
   /** Names the proposer and the accounts of the transactions. All must be decodable. */
@@ -65,9 +67,10 @@ export class BlockBalances implements Funds {
     return addresses;
   }
 
-  /** Sets the parent's balances of the `unread` addresses. */
-  load(amounts: AmountList): void {
+  /** Sets the parent's balances of the `unread` addresses. @param stored 1 for each that has an account */
+  load({ amounts, stored }: { amounts: AmountList; stored: Uint8Array }): void {
     this.#fit();
+    this.#exists.set(stored, this.#loaded);
     this.#parent.set(amounts, this.#loaded * AMOUNT_BYTES);
     this.#current.set(amounts, this.#loaded * AMOUNT_BYTES);
     this.#loaded += amounts.length / AMOUNT_BYTES;
@@ -79,6 +82,22 @@ export class BlockBalances implements Funds {
 
   set(entry: number, amount: bigint): void {
     setAmount(this.#view, entry * AMOUNT_BYTES, amount);
+  }
+
+  existsAt(entry: number): boolean {
+    return this.#exists[entry] === 1;
+  }
+
+  setExistsAt(entry: number, exists: boolean): void {
+    this.#exists[entry] = Number(exists);
+  }
+
+  exists(address: string): boolean {
+    return this.existsAt(this.#entryOf(address));
+  }
+
+  setExists(address: string, exists: boolean): void {
+    this.setExistsAt(this.#entryOf(address), exists);
   }
 
   get(address: string): bigint {
@@ -115,6 +134,7 @@ export class BlockBalances implements Funds {
     if (this.#current.length === bytes) return;
     this.#parent = fitted(this.#parent, bytes);
     this.#current = fitted(this.#current, bytes);
+    this.#exists = fitted(this.#exists, this.#accounts.capacity);
     this.#view = viewOf(this.#current);
   }
 }

@@ -5,6 +5,7 @@ import { type Group, groupAddress, isMember } from '../../../chain/state/group.t
 import { proposalKey } from '../../../chain/state/proposal.ts';
 import { groupOf, isMemberMessage, type MemberMessage } from '../../../chain/transactions/group-messages.ts';
 import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
+import type { WriteJournal } from '../growth/write-journal.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { RecordOverlay } from '../relays/record-overlay.ts';
 import type { LedgerRules } from '../rules.ts';
@@ -15,8 +16,14 @@ export interface GroupOverlay {
   readonly proposals: RecordOverlay<'proposal'>;
 }
 
-export function groupOverlay({ groups, proposals }: GroupView = { groups: [], proposals: [] }): GroupOverlay {
-  return { groups: new RecordOverlay('group', groups), proposals: new RecordOverlay('proposal', proposals) };
+export function groupOverlay(
+  { groups, proposals }: GroupView = { groups: [], proposals: [] },
+  journal?: WriteJournal,
+): GroupOverlay {
+  return {
+    groups: new RecordOverlay('group', groups, journal),
+    proposals: new RecordOverlay('proposal', proposals, journal),
+  };
 }
 
 /** The groups and proposals that these transactions name. Null if there is nothing to read. */

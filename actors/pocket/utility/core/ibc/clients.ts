@@ -85,7 +85,8 @@ export function updateClient(context: IbcContext, { clientId, clientMessage }: M
     saveClient(context, client, { frozenHeight: FROZEN_HEIGHT });
     return 'frozen';
   }
-  pruneExpired(context, client, heights);
+  if (pruneExpired(context, client, heights) === 0 && context.rules.space?.isScarce)
+    pruneOldest(context, client, heights);
   addConsensusState(context, client, height, next);
   if (height > client.state.latestHeight!.revisionHeight) {
     saveClient(context, client, { latestHeight: create(HeightSchema, heightOf(client.state.chainId, height)) });
@@ -174,17 +175,24 @@ function isOutOfOrder(
   return timeAt(below) >= toNs(timestamp) || (above !== undefined && timeAt(above) <= toNs(timestamp));
 }
 
-/** Times rise with heights, so the expired states are the lowest. */
-function pruneExpired({ store, nowNs }: IbcContext, client: Client, heights: readonly bigint[]): void {
+/** Times rise with heights, so the expired states are the lowest. Returns how many it deleted. */
+function pruneExpired({ store, nowNs }: IbcContext, client: Client, heights: readonly bigint[]): number {
   let pruned = 0;
   for (const height of heights) {
     const key = keyAt(client, height);
     const bytes = store.ibc.get(key);
     if (bytes === null) continue;
-    if (!isExpired(client.state, decodeConsensusState(bytes), nowNs)) return;
+    if (!isExpired(client.state, decodeConsensusState(bytes), nowNs)) break;
     store.ibc.set(key, null);
-    if (++pruned === PRUNED_PER_UPDATE) return;
+    if (++pruned === PRUNED_PER_UPDATE) break;
   }
+  return pruned;
+}
+
+/** Updates pay nothing for growth, so each makes room for itself. The latest state stays: a client has at least two. */
+function pruneOldest({ store }: IbcContext, client: Client, heights: readonly bigint[]): void {
+  const oldest = heights.find((height) => store.ibc.get(keyAt(client, height)) !== null)!;
+  if (oldest < client.state.latestHeight!.revisionHeight) store.ibc.set(keyAt(client, oldest), null);
 }
 
 function keyAt({ id, state }: Client, height: bigint): string {

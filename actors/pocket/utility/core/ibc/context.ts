@@ -5,7 +5,7 @@ import type { BlockState } from '../block-state.ts';
 import type { IbcOverlay } from './overlay.ts';
 
 /** What the handler of an IBC transaction works on. */
-export interface IbcContext extends Pick<BlockState, 'rules' | 'height' | 'accounts' | 'pools'> {
+export interface IbcContext extends Pick<BlockState, 'rules' | 'height' | 'accounts' | 'pools' | 'journal'> {
   readonly store: IbcOverlay;
   /** The time of the block. */
   readonly nowNs: bigint;

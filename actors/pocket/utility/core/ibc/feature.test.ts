@@ -16,6 +16,7 @@ import { createClientOf, withChannel } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, FUNDS, IbcChain, ibcGenesis, ibcOf, OWNER, RELAYER } from '../../testing/ibc/ibc-chain.ts';
 import { batchOf } from '../../testing/ledger.ts';
 import { groupOverlay } from '../groups/group-view.ts';
+import { WriteJournal } from '../growth/write-journal.ts';
 import { Admission } from '../mempool/admission.ts';
 import { Mempool } from '../mempool/mempool.ts';
 import { IbcOverlay } from './overlay.ts';
@@ -180,7 +181,7 @@ test('the mempool counts what pending transfers spend, in uPOKT and in vouchers'
 
 test('a key that was not read is an internal error, never an absent value', () => {
   const clients = new Map([['07-tendermint-0', { heights: [], around: new Set([5n]) }]]);
-  const store = new IbcOverlay({ ibc: new Map([['read', null]]), token: new Map(), clients });
+  const store = new IbcOverlay({ ibc: new Map([['read', null]]), token: new Map(), clients }, new WriteJournal());
   assert.equal(store.ibc.get('read'), null);
   assert.throws(() => store.ibc.get('unread'), { code: 'INTERNAL_ERROR' });
   assert.throws(() => store.heightsAround('07-tendermint-0', 6n), { code: 'INTERNAL_ERROR' });

@@ -29,15 +29,35 @@ const HANDLERS: { readonly [M in IbcMessage as M['$typeName']]: Handler<M> } = {
 };
 
 /**
+ * Open packets must be able to settle in a full state. Closing one frees more than its refund adds, an update replaces a
+ * consensus state once space is scarce, and only governance recovers clients.
+ */
+const EXEMPT_FROM_GROWTH: ReadonlySet<IbcMessage['$typeName']> = new Set([
+  'ibc.core.client.v1.MsgUpdateClient',
+  'ibc.core.client.v1.MsgRecoverClient',
+  'ibc.core.channel.v1.MsgAcknowledgement',
+  'ibc.core.channel.v1.MsgTimeout',
+]);
+
+/**
  * Applies the message of an IBC transaction. If it throws, it has changed nothing.
  * @returns the IDs of the clients, connections, channels and packets that it created
  * @throws IBC_*, INSUFFICIENT_FUNDS, NOT_OWNER
  */
 export function applyIbcMessage(state: BlockState, message: IbcTransactionMessage): string[] {
-  const { rules, height, accounts, pools } = state;
+  const { rules, height, accounts, pools, journal } = state;
   const store = state.ibc!;
-  const context = { rules, height, accounts, pools, store, nowNs: state.timestamp_ms * NS_PER_MS, created: [] };
-  store.atomically(() => {
+  const context = {
+    rules,
+    height,
+    accounts,
+    pools,
+    journal,
+    store,
+    nowNs: state.timestamp_ms * NS_PER_MS,
+    created: [],
+  };
+  journal.atomically(() => {
     if (message.type === 'utility.MessageIbc') applyInner(context, message);
     else if (message.type === 'utility.MessageTransfer') sendPacket(context, message);
     else sendVoucher(context, message);
@@ -48,7 +68,9 @@ export function applyIbcMessage(state: BlockState, message: IbcTransactionMessag
 function applyInner(context: IbcContext, { messages, signer }: MessageIbc): void {
   for (const message of messages) {
     const handle = HANDLERS[message.$typeName] as Handler<IbcMessage>;
+    const apply = (): unknown => handle(context, message, signer);
+    const result = EXEMPT_FROM_GROWTH.has(message.$typeName) ? context.journal.exempt(apply) : apply();
     // The next messages would fail on the frozen client, and so undo the freeze.
-    if (handle(context, message, signer) === 'frozen') return;
+    if (result === 'frozen') return;
   }
 }

@@ -1,7 +1,8 @@
 import { CodedError, INTERNAL_ERROR } from '../../../../../runtime/errors.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { IbcChange, IbcTree } from '../../../chain/ibc/entries.ts';
-import type { Funds } from '../balances.ts';
+import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
+import type { WriteJournal } from '../growth/write-journal.ts';
 
 /** The values that were read, by key. Null means that the key was read and is absent. */
 export type TrieView = ReadonlyMap<string, Uint8Array | null>;
@@ -20,19 +21,17 @@ export interface IbcView extends Readonly<Record<IbcTree, TrieView>> {
   readonly clients: ReadonlyMap<string, HeightsView>;
 }
 
-type Undo = () => void;
-
 /** A block's changes to one trie, overlaid on the parent's state. */
 export class TrieOverlay {
   readonly #tree: IbcTree;
   readonly #parent: Map<string, Uint8Array | null>;
   readonly #written = new Map<string, Uint8Array | null>();
-  readonly #undoLog: Undo[];
+  readonly #journal: WriteJournal;
 
-  constructor(tree: IbcTree, parent: TrieView, undoLog: Undo[]) {
+  constructor(tree: IbcTree, parent: TrieView, journal: WriteJournal) {
     this.#tree = tree;
     this.#parent = new Map(parent);
-    this.#undoLog = undoLog;
+    this.#journal = journal;
   }
 
   get(key: string): Uint8Array | null {
@@ -50,7 +49,10 @@ export class TrieOverlay {
   /** @param value null deletes the key */
   set(key: string, value: Uint8Array | null): void {
     const before = this.#written.get(key);
-    this.#undoLog.push(() => (before === undefined ? this.#written.delete(key) : this.#written.set(key, before)));
+    this.#journal.record(
+      () => (before === undefined ? this.#written.delete(key) : this.#written.set(key, before)),
+      () => ibcEntryBytes(key, value) - ibcEntryBytes(key, before === undefined ? this.#parent.get(key) : before),
+    );
     this.#written.set(key, value);
   }
 
@@ -70,37 +72,20 @@ export class TrieOverlay {
   }
 }
 
-/** The IBC state during a block. Every write, also to uPOKT balances, can be undone until its transaction has succeeded. */
+/** The IBC state during a block. */
 export class IbcOverlay {
   readonly ibc: TrieOverlay;
   readonly token: TrieOverlay;
   readonly #clients: IbcView['clients'];
   /** The ascending heights of the consensus states that were read or written, by client ID. Some may be deleted since. */
   readonly #heights = new Map<string, bigint[]>();
-  readonly #undoLog: Undo[] = [];
+  readonly #journal: WriteJournal;
 
-  constructor(view: IbcView) {
-    this.ibc = new TrieOverlay('ibc', view.ibc, this.#undoLog);
-    this.token = new TrieOverlay('token', view.token, this.#undoLog);
+  constructor(view: IbcView, journal: WriteJournal) {
+    this.#journal = journal;
+    this.ibc = new TrieOverlay('ibc', view.ibc, journal);
+    this.token = new TrieOverlay('token', view.token, journal);
     this.#clients = view.clients;
-  }
-
-  /** Runs a transaction's handler, and undoes its writes if it throws. */
-  atomically<T>(apply: () => T): T {
-    try {
-      return apply();
-    } catch (error) {
-      for (const undo of this.#undoLog.reverse()) undo();
-      throw error;
-    } finally {
-      this.#undoLog.length = 0;
-    }
-  }
-
-  /** Changes the uPOKT of an account or a pool. */
-  addFunds(funds: Funds, address: string, amount: bigint): void {
-    funds.add(address, amount);
-    this.#undoLog.push(() => funds.add(address, -amount));
   }
 
   /** Ascending heights at which a client may have a consensus state: at least the oldest ones, and those next to `height`. */
@@ -116,7 +101,7 @@ export class IbcOverlay {
     const at = heights.findLastIndex((other) => other < height) + 1;
     if (heights[at] === height) return;
     heights.splice(at, 0, height);
-    this.#undoLog.push(() => heights.splice(at, 1));
+    this.#journal.record(() => heights.splice(at, 1));
   }
 
   changes(): IbcChange[] {

@@ -121,7 +121,7 @@ function debit(context: IbcContext, account: string, denom: string, amount: bigi
 }
 
 function addBalance(context: IbcContext, account: string, denom: string, amount: bigint): void {
-  if (denom === NATIVE_DENOM) context.store.addFunds(context.accounts, account, amount);
+  if (denom === NATIVE_DENOM) context.accounts.add(account, amount);
   else addAt(context, balanceKey(account, denom), amount);
 }
 
@@ -131,7 +131,7 @@ function escrowOf(context: IbcContext, { channelId, denom }: Movement): bigint {
 
 function addEscrow(context: IbcContext, { channelId, denom }: Movement, amount: bigint): void {
   addAt(context, escrowKey(channelId, denom), amount);
-  if (denom === NATIVE_DENOM) context.store.addFunds(context.pools, ESCROW_POOL, amount);
+  if (denom === NATIVE_DENOM) context.pools.add(ESCROW_POOL, amount);
 }
 
 function supplyOf({ store }: IbcContext, { denom }: Movement): bigint {

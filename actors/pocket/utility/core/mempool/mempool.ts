@@ -11,6 +11,7 @@ import { type BlockLimits, BlockSpace } from '../block-space.ts';
 import { getFalseVote, ibcBytesOf, type PreparedTransaction } from '../prepared-transaction.ts';
 import { type FilledSlots, hasSlot } from '../slots.ts';
 import { type Entry, EntryStore } from './entry-store.ts';
+import { GovernanceLane } from './governance-lane.ts';
 import { OfferSchedule } from './offer-schedule.ts';
 import { PendingVouchers } from './pending-vouchers.ts';
 import { type Sender, Senders } from './senders.ts';
@@ -43,6 +44,7 @@ export interface Dropped {
 /** Accepted transactions in order of arrival, with the accounting of their senders. It has no clock and does no I/O. */
 export class Mempool {
   readonly offers = new OfferSchedule();
+  readonly governance = new GovernanceLane();
   readonly #limits: MempoolLimits;
   readonly #store: EntryStore;
   readonly #senders = new Senders();
@@ -120,7 +122,7 @@ export class Mempool {
 
   /** The entries to gossip again. Peers would refuse an unfunded one. */
   dueForOffer(): Entry[] {
-    if (!this.hasSlotted && !this.offers.mayBeDue(this.#store.oldest)) return [];
+    if (!this.hasSlotted && this.governance.isEmpty && !this.offers.mayBeDue(this.#store.oldest)) return [];
     const left = new Map<Sender, bigint>();
     return this.#filter((entry) => this.#isFunded(left, entry) && this.offers.isDue(entry));
   }
@@ -152,6 +154,7 @@ export class Mempool {
       this.#slots.checkRoom(other);
       return;
     }
+    if (other !== null && this.governance.hasRoomFor(other)) return;
     const { max_transactions, max_bytes, max_per_sender } = this.#limits;
     if (this.#sharedCount >= max_transactions || this.#sharedBytes + batch.lengthOf(index) > max_bytes) throw FULL;
     if (ibcBytesOf(other) > 0 && this.#ibcBytes >= IBC_SHARE * max_bytes) throw FULL;
@@ -182,7 +185,7 @@ export class Mempool {
     this.#senderOf[entry] = sender;
     this.#lastHeights[entry] = lastHeight;
     this.#isJournaled[entry] = 0;
-    this.offers.onAdded(entry, other);
+    this.offers.onAdded(entry, other, other !== null && this.governance.add(other, entry));
     setAmount(this.#costs, entry * AMOUNT_BYTES, cost);
     return entry;
   }
@@ -275,8 +278,8 @@ export class Mempool {
   }
 
   /**
-   * The candidates for a proposal: evidence, then claims and proofs, then the oldest of the rest. A transaction that its sender
-   * cannot pay at the tip uses none of the limits.
+   * The candidates for a proposal: evidence and the owners' governance, then claims and proofs, then the oldest of the rest. A
+   * transaction that its sender cannot pay at the tip uses none of the limits.
    * @param excluded transactions that the ledger has already rejected for this proposal
    */
   candidates(limits: BlockLimits, excluded?: ReadonlySet<Entry>): Entry[] {
@@ -293,10 +296,15 @@ export class Mempool {
       chosen.push(entry);
       return true;
     };
-    if (!this.#slots.entries().every((entry) => offer(entry, store.other(entry)))) return chosen;
+    // In order of arrival, because one may depend on another.
+    const governing = new Set(
+      this.governance.entries().sort((a, b) => this.offers.arrivalOf(a) - this.offers.arrivalOf(b)),
+    );
+    const first = [...this.#slots.evidence(), ...governing, ...this.#slots.submissions()];
+    if (!first.every((entry) => offer(entry, store.other(entry)))) return chosen;
     for (let entry = store.oldest; entry !== ABSENT; entry = store.after(entry)) {
       const other = store.other(entry);
-      if ((other === null || !hasSlot(other)) && !offer(entry, other)) break;
+      if ((other === null || !(hasSlot(other) || governing.has(entry))) && !offer(entry, other)) break;
     }
     return chosen;
   }
@@ -353,6 +361,7 @@ export class Mempool {
     if (sender !== ABSENT) this.#senders.remove(sender, amountAt(this.#costs, entry * AMOUNT_BYTES), isClaim(other));
     if (other !== null && hasSlot(other)) this.#slots.remove(other);
     if (other !== null) this.#vouchers.count(other, -1n);
+    if (other !== null) this.governance.remove(other, entry);
     this.#ibcBytes -= ibcBytesOf(other);
     if (this.isJournaled(entry)) this.#journaledCount--;
     this.#store.remove(entry);

@@ -12,7 +12,7 @@ const FULL_BLOCK = 1 / 16;
 const INSTANT = 2 ** -16;
 
 /** Proposers fill these in order of arrival, but independently of each other. */
-const QUEUES = { ordinary: 0, ibc: 1, claims: 2, evidence: 3 } as const;
+const QUEUES = { ordinary: 0, ibc: 1, claims: 2, evidence: 3, governance: 4 } as const;
 const QUEUE_COUNT = Object.keys(QUEUES).length;
 
 /** `full` includes blocks that are at least half full. */
@@ -64,9 +64,9 @@ export class OfferSchedule {
   }
 
   /** Admission counts as the first offer. @param other null for a plain transfer */
-  onAdded(entry: Entry, other: PreparedTransaction | null): void {
+  onAdded(entry: Entry, other: PreparedTransaction | null, isGovernance = false): void {
     this.#arrival[entry] = this.#arrivals++;
-    this.#queue[entry] = other === null ? QUEUES.ordinary : queueOf(other);
+    this.#queue[entry] = isGovernance ? QUEUES.governance : queueOf(other);
     this.#offeredAt[entry] = this.#now;
     this.#doublings[entry] = 0;
   }
@@ -104,7 +104,7 @@ export class OfferSchedule {
     this.#doublings[entry] = 0;
   }
 
-  /** False if at most evidence and claims are due. A busy node then need not read its mempool after each block. */
+  /** False if at most evidence, governance and claims are due. A busy node then need not read its mempool after each block. */
   mayBeDue(oldest: Entry): boolean {
     if (oldest === ABSENT) return false;
     const offeredAt = this.#offeredAt[oldest]!;
@@ -114,11 +114,15 @@ export class OfferSchedule {
 
   isDue(entry: Entry): boolean {
     const offeredAt = this.#offeredAt[entry]!;
-    // Evidence and claims go first in a block, so a full block had room for them too.
-    const goesFirst = this.#queue[entry] === QUEUES.evidence || this.#queue[entry] === QUEUES.claims;
+    // Evidence, governance and claims go first in a block, so a full block had room for them too.
+    const goesFirst = this.#goesFirst(entry);
     const block = goesFirst && this.#isLastBlockFull ? FULL_BLOCK : 1;
     const waitBlocks = (FIRST_WAIT_BLOCKS << this.#doublings[entry]!) * block;
     return (offeredAt < this.#connectedAt || this.#now - offeredAt >= waitBlocks) && !this.isQueued(entry);
+  }
+
+  #goesFirst(entry: Entry): boolean {
+    return this.#queue[entry] !== QUEUES.ordinary && this.#queue[entry] !== QUEUES.ibc;
   }
 
   /** True if a recent block has an earlier arrival of the same queue. */
@@ -128,13 +132,14 @@ export class OfferSchedule {
   }
 
   /**
-   * Records an offer of as many of these entries as `fits` allows, and returns them. Those that have waited longest go
-   * first, so a backlog of any size is offered in turn.
+   * Records an offer of as many of these entries as `fits` allows, and returns them. After those that go first in a block
+   * come those that have waited longest, so a backlog of any size is offered in turn.
    */
   offer(due: readonly Entry[], fits: (entry: Entry) => boolean): Entry[] {
     const offered: Entry[] = [];
+    const rankOf = (entry: Entry): number => (this.#goesFirst(entry) ? 0 : 1);
     this.#now += INSTANT;
-    for (const entry of due.toSorted((a, b) => this.#offeredAt[a]! - this.#offeredAt[b]!)) {
+    for (const entry of due.toSorted((a, b) => rankOf(a) - rankOf(b) || this.#offeredAt[a]! - this.#offeredAt[b]!)) {
       if (!fits(entry)) break;
       this.#offeredAt[entry] = this.#now;
       this.#doublings[entry] = Math.min(MAX_DOUBLINGS, this.#doublings[entry]! + 1);
@@ -150,7 +155,8 @@ function noArrivals(): Float64Array {
   return new Float64Array(QUEUE_COUNT).fill(Number.POSITIVE_INFINITY);
 }
 
-function queueOf(other: PreparedTransaction): number {
+function queueOf(other: PreparedTransaction | null): number {
+  if (other === null) return QUEUES.ordinary;
   if (other.claim !== null) return QUEUES.claims;
   if (getOffence(other) !== null) return QUEUES.evidence;
   return ibcBytesOf(other) > 0 ? QUEUES.ibc : QUEUES.ordinary;

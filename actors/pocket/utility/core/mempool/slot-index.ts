@@ -30,9 +30,9 @@ export class SlotIndex {
     return this.#claimBytes;
   }
 
-  /** Evidence first. */
-  entries(): Entry[] {
-    return [...this.evidence(), ...[...this.#claims.values()].map(({ entry }) => entry)];
+  /** The claims, reports and proofs. */
+  submissions(): Entry[] {
+    return [...this.#claims.values()].map(({ entry }) => entry);
   }
 
   evidence(): Entry[] {

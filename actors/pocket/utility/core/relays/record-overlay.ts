@@ -1,6 +1,8 @@
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { RECORD_KINDS, type RecordKind, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
+import { recordBytes } from '../../../chain/state/state-size.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
+import { type WriteJournal, writeEntry } from '../growth/write-journal.ts';
 
 /** A block's changes to the records of one trie, overlaid on those that it read. Keyed by hex key. */
 export class RecordOverlay<T extends RecordTree> {
@@ -9,8 +11,10 @@ export class RecordOverlay<T extends RecordTree> {
   readonly #parent: ReadonlyMap<string, RecordTypes[T]>;
   readonly #now: Map<string, RecordTypes[T]>;
   readonly #written = new Set<string>();
+  readonly #journal: WriteJournal | undefined;
 
-  constructor(tree: T, parent: readonly RecordTypes[T][]) {
+  constructor(tree: T, parent: readonly RecordTypes[T][], journal?: WriteJournal) {
+    this.#journal = journal;
     this.#tree = tree;
     this.#kind = RECORD_KINDS[tree];
     this.#parent = new Map(parent.map((record) => [this.#keyOf(record), record]));
@@ -37,19 +41,17 @@ export class RecordOverlay<T extends RecordTree> {
   }
 
   put(record: RecordTypes[T]): void {
-    const key = this.#keyOf(record);
-    this.#written.add(key);
-    this.#now.set(key, record);
+    const entries = { values: this.#now, written: this.#written };
+    writeEntry(this.#journal, entries, [this.#keyOf(record), record], (one) => recordBytes(this.#tree, one));
   }
 
   remove(record: RecordTypes[T]): void {
     this.removeKey(this.#keyOf(record));
   }
 
-  /** The record need not have been read. */
+  /** The record need not have been read, so the bytes that it frees do not offset the message's growth. */
   removeKey(key: string): void {
-    this.#written.add(key);
-    this.#now.delete(key);
+    writeEntry(this.#journal, { values: this.#now, written: this.#written }, [key, undefined], () => 0);
   }
 
   /**

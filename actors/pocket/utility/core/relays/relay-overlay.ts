@@ -21,6 +21,7 @@ import { encodeSessionStart, type SessionStart, sessionKey } from '../../../chai
 import type { ChangeSet, ValueChange } from '../../../persistence/protocol.ts';
 import { ActorOverlay } from '../actor-overlay.ts';
 import type { Quota } from '../block-space.ts';
+import type { WriteJournal } from '../growth/write-journal.ts';
 import { RecordOverlay } from './record-overlay.ts';
 
 /** The part of the parent's relay state that a block needs. */
@@ -69,16 +70,16 @@ export class RelayOverlay {
   readonly #taken = new Map<bigint, Taken>();
 
   /** Begins the block. It may start a session, and the parent's beacon may become another session's proof seed. */
-  constructor(view: RelayView, rules: RelayRules, height: bigint) {
+  constructor(view: RelayView, rules: RelayRules, height: bigint, journal?: WriteJournal) {
     this.rules = rules;
     this.#view = view;
     this.actors = new Map(
-      [...view.actors].map(([type, actors]) => [type, new ActorOverlay(actors, view.staked.get(type) ?? 0)]),
+      [...view.actors].map(([type, actors]) => [type, new ActorOverlay(actors, view.staked.get(type) ?? 0, journal)]),
     );
     this.#sessions = new Map(view.sessions.map((one) => [one.height, one]));
     this.claims = new RecordOverlay('claim', view.claims);
     this.reports = new RecordOverlay('report', view.reports);
-    this.services = new RecordOverlay('service', view.services);
+    this.services = new RecordOverlay('service', view.services, journal);
     this.cards = new RecordOverlay('card', view.cards);
     const started = sessionStartedAt(height, view.beacon, view.sessions.at(-1), rules);
     this.startsSession = started !== null;

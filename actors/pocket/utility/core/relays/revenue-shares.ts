@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
+import { ENTRY_BYTES } from '../../../chain/state/state-size.ts';
 import type { MessageRevenueShare } from '../../../chain/transactions/service-messages.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { requireAuthorizedActor, requireNotUnstaking } from '../staking.ts';
@@ -17,5 +18,8 @@ export function setRevenueShares(state: BlockState, { servicer: address, shares,
     throw new CodedError('TX_SIGNER_INVALID', `only the output address ${output} can set revenue shares`, { output });
   }
   requireNotUnstaking(servicer);
+  // Settlement creates the accounts of these addresses, and is never refused.
+  const isNamed = (address: Uint8Array) => servicer.revenueShares?.some((old) => equalBytes(old.address, address));
+  state.journal.prepay(ENTRY_BYTES * shares.filter(({ address }) => !isNamed(address)).length);
   servicers.put({ ...servicer, revenueShares: shares.length === 0 ? undefined : shares });
 }

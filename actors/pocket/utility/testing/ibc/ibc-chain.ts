@@ -12,6 +12,7 @@ import { heightOf, type IbcHeight } from '../../../chain/ibc/tendermint/height.t
 import { consensusStateOf } from '../../../chain/ibc/tendermint/verify-header.ts';
 import { provableState } from '../../../chain/ibc/testing/provable-state.ts';
 import { decodeTokenAmount } from '../../../chain/ibc/values.ts';
+import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
 import { testHeader } from '../../../chain/testing/fixtures.ts';
 import { type Message, signerOf } from '../../../chain/transactions/messages.ts';
 import { IbcState } from '../../../persistence/core/ibc/ibc-state.ts';
@@ -64,6 +65,11 @@ export interface Snapshot {
 class IbcSource {
   readonly values: Record<IbcTree, Map<string, Uint8Array>> = { ibc: new Map(), token: new Map() };
   readonly #state = new IbcState();
+
+  get stateBytes(): number {
+    const entries = [...this.values.ibc, ...this.values.token];
+    return entries.reduce((sum, [key, value]) => sum + ibcEntryBytes(key, value), 0);
+  }
 
   answer(request: IbcRequest): IbcEntry[] {
     const digest = (_: string, key: Uint8Array) => this.values.ibc.get(new TextDecoder().decode(key)) ?? null;

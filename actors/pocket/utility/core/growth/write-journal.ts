@@ -1,0 +1,70 @@
+/**
+ * The writes of the message that is being applied. Every overlay reports its writes here, so any message can be measured
+ * and undone, whatever it changes. Writes outside `atomically` are not recorded.
+ */
+export class WriteJournal {
+  readonly #undoLog: (() => void)[] = [];
+  #depth = 0;
+  #growth = 0;
+
+  /** What the writes so far add to `state_bytes`, apart from the exempt ones. */
+  get growth(): number {
+    return this.#growth;
+  }
+
+  /** @param measure returns the size of the entry after the write, less its size before */
+  record(undo: () => void, measure?: () => number): void {
+    if (this.#depth === 0) return;
+    this.#undoLog.push(undo);
+    this.#growth += measure?.() ?? 0;
+  }
+
+  /** Undoes the writes of `apply` if it throws. Calls may be nested. */
+  atomically<T>(apply: () => T): T {
+    const [mark, growth] = [this.#undoLog.length, this.#growth];
+    this.#depth++;
+    try {
+      return apply();
+    } catch (error) {
+      for (const undo of this.#undoLog.splice(mark).reverse()) undo();
+      this.#growth = growth;
+      throw error;
+    } finally {
+      if (--this.#depth === 0) [this.#undoLog.length, this.#growth] = [0, 0];
+    }
+  }
+
+  /** The writes of `apply` do not count as growth. The caller must bound them by other means. */
+  exempt<T>(apply: () => T): T {
+    const growth = this.#growth;
+    const result = apply();
+    this.#growth = growth;
+    return result;
+  }
+
+  /** Counts growth that the message causes later, when it can no longer be refused. */
+  prepay(bytes: number): void {
+    this.record(
+      () => undefined,
+      () => bytes,
+    );
+  }
+}
+
+/** Sets or deletes a value, marks its key as written, and records both in the journal. */
+export function writeEntry<V>(
+  journal: WriteJournal | undefined,
+  { values, written }: { values: Map<string, V>; written: Set<string> },
+  [key, value]: [string, V | undefined],
+  bytesOf: (value: V | undefined) => number,
+): void {
+  const put = (next: V | undefined): unknown => (next === undefined ? values.delete(key) : values.set(key, next));
+  const [before, wasWritten] = [values.get(key), written.has(key)];
+  put(value);
+  written.add(key);
+  const undo = (): void => {
+    put(before);
+    if (!wasWritten) written.delete(key);
+  };
+  journal?.record(undo, () => bytesOf(value) - bytesOf(before));
+}
