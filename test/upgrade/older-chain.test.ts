@@ -96,6 +96,8 @@ test('a chain from an earlier release continues, including past the activation h
     return decodeHeader(row!.header).stateTreeHashes.map(({ name }) => name);
   };
   assert.equal((await tip()).height, HEIGHT);
+  const { headers: changes } = await ledger.persistence.ask.changes({ from: 1n });
+  assert.equal(changes.length, 2, 'a validator joined and left');
   const former = await trees();
   while ((await tip()).height < BEGIN - 1n) await ledger.advance();
   assert.deepEqual(await trees(), former);
@@ -201,7 +203,7 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   await follower.stop();
 
   // A snapshot has the changed fee and the pending upgrade.
-  const restored = await RealLedger.start(server.url, { ...options, schema: 'restored' });
+  const restored = await RealLedger.start(server.url, { ...options, schema: 'restored', retention: 1_000 });
   await restored.restoreFrom(ledger, 62n);
   await restored.follow(transfer);
 

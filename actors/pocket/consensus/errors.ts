@@ -7,7 +7,7 @@ export const CONSENSUS_ERRORS = {
   CONSENSUS_LOCK_INVALID:
     "The signer's record contains a certificate that this network's validators did not sign. The key, the record and the genesis file do not belong to the same network.",
   SYNC_BLOCKS_PRUNED:
-    'Every peer that is ahead has pruned the blocks that this node needs, and none offers a snapshot that it can use. Connect to an archive node or to a node that serves snapshots (p2p.peers), or stop this node and restore a snapshot file with `potoroo snapshot restore`.',
+    'No peer that is ahead has the blocks that this node needs. Either none offers a usable snapshot, or this node uses none because it is an archive that has blocks, or database.start_from is "genesis". It keeps looking for peers. Connect it to an archive node (p2p.peers), or give up its history with `potoroo snapshot restore`.',
   CONSENSUS_JOURNAL_IO:
     'The consensus journal cannot be opened, read or written. Check the owner of its directory, the disk and the free space, or change consensus.journal_file. A starting node exits. A running node continues without a journal until the next height.',
   CONSENSUS_JOURNAL_FOREIGN:

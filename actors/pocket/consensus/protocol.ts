@@ -22,6 +22,8 @@ export interface ConsensusState {
   aloneSeconds: number;
   /** How far a wrong local clock is ahead of the proposers' clocks. Negative if it is behind, and 0 if it is right. */
   clockErrorMs: number;
+  /** Why sync cannot continue, if no peer serves the next block. Empty otherwise. */
+  missingBlock: string;
 }
 
 /** The progress of catching up with the network. */
@@ -72,6 +74,7 @@ export const consensusProtocol = defineProtocol('consensus', {
         'stalledSeconds',
         'aloneSeconds',
         'clockErrorMs',
+        'missingBlock',
       ],
     ),
     /** Starts the next view in manual mode. Fails with NOT_MANUAL in automatic mode. */

@@ -58,6 +58,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         checkpointVerdict: ({ id, verdict }) => network.checkpoints.settle(id, verdict),
         invalidCheckpointVote: ({ peerId }) => network.invalidCheckpointVote(peerId),
         followBlocks: ({ isOn, source }) => network.followBlocks(isOn, source),
+        seekPeers: () => network.seekPeers(),
         accuse: ({ address, reason }) => network.accuse(address, reason),
       },
       ask: {

@@ -112,6 +112,8 @@ export const p2pProtocol = defineProtocol('p2p', {
      * blocks. A new incarnation of this actor is not subscribed.
      */
     followBlocks: message<{ isOn: boolean; source: Uint8Array | null }>('control', ['isOn', 'source']),
+    /** No peer has the blocks that this node needs. For a few seconds, discovery dials more peers. */
+    seekPeers: message<object>('sync', []),
     /** Penalizes the peer with this address for serving provably false data. Repeating it leads to a ban. */
     accuse: message<{ address: Uint8Array; reason: string }>('sync', ['address', 'reason']),
   },

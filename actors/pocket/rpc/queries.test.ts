@@ -170,7 +170,7 @@ test('a missing resource returns 404 with a code, at any height', async () => {
   assert.deepEqual([tx.status, tx.body.code], [404, 'TX_NOT_FOUND']);
 });
 
-test('a node started from a snapshot reports its earliest available block and state', async () => {
+test('a node started from a snapshot answers for earlier heights as a pruned node does', async () => {
   // What restoring a snapshot of height 3 leaves: the header of that block, and nothing from before.
   await writer`insert into beginning (height, voters) values (3, ${Buffer.of(1)})`;
   await writer`update block set transactions = null, size_bytes = null where height = 3`;
@@ -181,18 +181,22 @@ test('a node started from a snapshot reports its earliest available block and st
       const { status, body } = await node.post(`/v1/query/${route}`, { height, ...key });
       return status === 200 ? 200 : `${status} ${body.code} ${/from height (\d+) on/.exec(body.message)?.[1]}`;
     };
-    for (const height of [1, 2]) assert.equal(await asked('balance', height), '404 BLOCK_NOT_FOUND 3');
+    for (const height of [1, 2]) assert.equal(await asked('balance', height), '410 HEIGHT_PRUNED 3');
     for (const height of [0, 3, 4]) assert.equal(await asked('balance', height), 200);
     for (const route of ['block', 'block_txs']) {
-      assert.equal(await asked(route, 1), '404 BLOCK_NOT_FOUND 4');
-      assert.equal(await asked(route, 3), '404 BLOCK_NOT_FOUND 4');
+      assert.equal(await asked(route, 1), '410 HEIGHT_PRUNED 4');
+      assert.equal(await asked(route, 3), '410 HEIGHT_PRUNED 4');
       assert.equal(await asked(route, 4), 200);
     }
-    const { body } = await node.get('/v1/query/tx_hashes?from=3&to=5');
-    assert.deepEqual(
-      body.map(({ height }: { height: number }) => height),
-      [4, 5],
-    );
+    for (const path of ['query/tx_hashes?from=3&to=5', 'subscribe?events=block&from=3']) {
+      assert.equal((await node.get(`/v1/${path}`)).body.code, 'HEIGHT_PRUNED', path);
+    }
+    const { latest, ...retention } = (await node.get('/v1/query/retention')).body;
+    assert.deepEqual(retention, { pruned: true, from_snapshot: true, state_from: 3, blocks_from: 4 });
+    for (const [route, body] of Object.entries({ blocks: {}, account_txs: { address: toHex(ALICE) } })) {
+      assert.equal((await node.post(`/v1/query/${route}`, { ...body, per_page: 1 })).body.pruned_below, 4, route);
+    }
+    assert.match((await node.post('/v1/query/tx', { hash: '00'.repeat(32) })).body.message, /from height 4 on/);
   } finally {
     await writer`delete from beginning`;
     await writer`update block set transactions = ${TXS}, size_bytes = 1000 where height = 3`;

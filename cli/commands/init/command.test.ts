@@ -52,7 +52,7 @@ describe('potoroo init', () => {
     assert.equal(status, 0, stderr);
     const [, program] = /^Next: (\S+) start --home /m.exec(stderr)!;
     assert.ok(existsSync(program!), `${program} can be copied`);
-    assert.equal(answer.genesis_sha256, hash);
+    assert.deepEqual([answer.genesis_sha256, answer.start_from], [hash, 'snapshot']);
     assert.deepEqual(readFileSync(join(home, 'genesis.json')), readFileSync(genesis));
     const { p2p, rpc, telemetry } = loadConfig(home);
     assert.deepEqual(p2p.peers, ['/ip4/203.0.113.7/tcp/42069', '/dns/node.example.org/tcp/1']);
@@ -78,9 +78,18 @@ describe('potoroo init', () => {
     const home = join(directory, 'two');
     const password = join(directory, 'password');
     writeFileSync(password, 'secret\n', { mode: 0o600 });
-    const { status, stderr, answer } = init(home, '--password-file', password, '--announce', 'node.example.org:7');
+    const { status, stderr, answer } = init(
+      home,
+      '--password-file',
+      password,
+      '--announce',
+      'node.example.org:7',
+      '--start-from',
+      'genesis',
+    );
     assert.equal(status, 0, stderr);
-    const { signer, p2p } = loadConfig(home);
+    const { signer, p2p, database } = loadConfig(home);
+    assert.deepEqual([database.start_from, answer.start_from], ['genesis', 'genesis']);
     assert.equal(signer.password_file, password);
     assert.deepEqual(p2p.announce, ['/dns/node.example.org/tcp/7']);
     assert.match(p2p.listen[0]!, /^\/ip4\/0\.0\.0\.0\/tcp\/\d+$/);

@@ -39,7 +39,11 @@ export const healthSchema = z.object({
 export const syncSchema = z.object({
   sync: z.object({ target: z.number(), rate_blocks_per_s: z.number(), eta_s: z.number().nullable() }),
 });
-const retentionSchema = z.object({ pruned: z.boolean(), blocks_from: z.number() });
+const retentionSchema = z.object({
+  pruned: z.boolean(),
+  from_snapshot: z.boolean().optional(),
+  blocks_from: z.number(),
+});
 
 export type Health = z.infer<typeof healthSchema>;
 export type StandbySummary = z.infer<typeof standbySchema>;

@@ -34,6 +34,8 @@ export interface StatusReport extends RelayStatus {
   /** The first stored block; 0 if the node has all. */
   readonly blocks_from: number | null;
   readonly pruned: boolean | null;
+  /** True if the blocks below `blocks_from` were never fetched. */
+  readonly from_snapshot: boolean | null;
   readonly sync_target: number | null;
   readonly sync_eta_s: number | null;
   readonly peers: number | null;
@@ -71,6 +73,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     block_age_s: sinceBlockMs === null ? null : Math.max(0, Math.round(sinceBlockMs / 1_000)),
     blocks_from: view.retention?.blocks_from ?? null,
     pruned: view.retention?.pruned ?? null,
+    from_snapshot: view.retention ? view.retention.from_snapshot === true : null,
     sync_target: state === 'syncing' ? (sync?.target ?? null) : null,
     sync_eta_s: state === 'syncing' ? (sync?.eta_s ?? null) : null,
     peers: known(health?.peers),
@@ -91,7 +94,7 @@ function stateOf({ pid, startedMs, health }: NodeProbe): NodeState {
   if (startedMs === null) return 'starting';
   if (health === null) return 'silent';
   const has = (pattern: RegExp): boolean => health.reasons.some((reason) => pattern.test(reason));
-  if (has(/NO_BLOCK_FOR|NO_PEERS_FOR|NO_QUORUM|^(database|persistence): /)) return 'standing_still';
+  if (has(/NO_BLOCK_FOR|SYNC_BLOCKS_PRUNED|NO_PEERS_FOR|NO_QUORUM|^(database|persistence): /)) return 'standing_still';
   if (has(/^consensus: SYNCING/)) return 'syncing';
   if (has(/^signer: |CONSENSUS_STARTING: /)) return 'signing_nothing';
   return health.sync_state === 'synced' ? 'following' : 'voting';
@@ -136,7 +139,8 @@ export function formatStatusReport(verdict: StatusReport): string[] {
     lines.push(`peers    ${verdict.peers ?? 'unknown'}`, `process  ${processText(verdict)}`);
   }
   if (verdict.blocks_from) {
-    const cause = verdict.pruned ? 'earlier ones are pruned' : 'the node started from a snapshot';
+    const cause =
+      verdict.pruned && !verdict.from_snapshot ? 'earlier ones are pruned' : 'the node started from a snapshot';
     lines.push(`history  blocks from ${verdict.blocks_from} on; ${cause}`);
   }
   lines.push(...verdict.standbys.map(standbyLine), ...formatRelayRoles(verdict));

@@ -47,6 +47,10 @@ test('a healthy validator is shown in four lines', () => {
 test('a pruned node says which blocks it has', () => {
   const retention = { pruned: true, blocks_from: 700 };
   assert.equal(lines({ retention })[3], 'history  blocks from 700 on; earlier ones are pruned');
+  assert.match(
+    lines({ retention: { ...retention, from_snapshot: true } })[3]!,
+    /700 on; the node started from a snapshot/,
+  );
 });
 
 test('a standby is shown with its lag', () => {

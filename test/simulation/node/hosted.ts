@@ -200,6 +200,7 @@ export class HostedValidator {
             gossip: () => undefined,
             relay: () => undefined,
             followBlocks: () => undefined,
+            seekPeers: () => undefined,
             worthless: () => undefined,
             accuse: () => undefined,
             followCheckpoints: () => undefined,

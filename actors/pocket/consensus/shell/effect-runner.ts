@@ -99,6 +99,7 @@ export class EffectRunner {
         return;
       case 'fact':
         events.publish(effect.fact);
+        if (effect.fact.fact === 'pruned') p2p.tell('seekPeers', {});
         return reporter.report(effect.fact);
       case 'fatal':
         context.log.fatal({ code: effect.code, ...effect.data }, effect.message);

@@ -1,5 +1,6 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { State } from '../core/state.ts';
+import { findMissingBlock, type MissingBlock } from '../core/sync/pruned.ts';
 import { getSyncStatus, isSyncing } from '../core/sync/sync.ts';
 import type { ConsensusState } from '../protocol.ts';
 import type { ConsensusContext } from './context.ts';
@@ -8,6 +9,14 @@ import type { Reporter } from './reporter.ts';
 
 /** How often to check that blocks are being committed. */
 const STALL_CHECK_MS = 60_000;
+
+function describeMissingBlock(missing: MissingBlock | null): string {
+  if (missing === null) return '';
+  const cause = missing.keepsHistory
+    ? 'this node keeps its history and uses no snapshot'
+    : 'no snapshot can be used yet';
+  return `the peers have blocks from ${missing.earliest} on but not block ${missing.height}, and ${cause}`;
+}
 
 /** Answers the `state` request, and logs a lost quorum or a stalled chain. */
 export class HealthMonitor {
@@ -62,6 +71,7 @@ export class HealthMonitor {
       // In manual mode, blocks are produced on demand.
       stalledSeconds: manual ? 0 : this.#reporter.stalledSeconds(settings.emptyBlockIntervalMs),
       aloneSeconds: isOnlyValidator ? 0 : this.#reporter.aloneSeconds,
+      missingBlock: describeMissingBlock(findMissingBlock(state)),
       clockErrorMs: this.#reporter.clockMonitor.check(),
     };
   }

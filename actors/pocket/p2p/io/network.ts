@@ -274,6 +274,10 @@ export class Network implements ConsensusSender {
     this.#subscriptions.follow(isOn, source);
   }
 
+  seekPeers(): void {
+    this.#discovery.seek();
+  }
+
   /** Penalizes the peer with this address for serving provably false data. */
   accuse(address: Uint8Array, reason: string): void {
     this.#router.accuse(address, reason);

@@ -49,6 +49,11 @@ const ADVICE: readonly (readonly [RegExp, string, string])[] = [
     'look up the hashes in the log, and sign again what is not committed',
     'transactions-are-not-committed',
   ],
+  [
+    /^consensus: SYNC_BLOCKS_PRUNED/,
+    'connect to an archive node with `potoroo peer add`; the node resumes automatically',
+    'no-peer-has-the-next-block',
+  ],
   [/^consensus: NO_BLOCK_FOR/, 'check whether other nodes have newer blocks', 'no-new-blocks'],
   [/^consensus: SYNCING/, 'wait until the node has caught up', 'the-node-is-behind'],
   [

@@ -133,6 +133,13 @@ test('an isolated node is not ready, even if blocks are infrequent', () => {
   assert.deepEqual(verdict({ consensus: { answer: alone } }), { ready: false, degraded: true, reasons });
 });
 
+test('a node whose next block no peer has is not ready, and says so instead of only stalling', () => {
+  const stuck = { syncing: false, quorum: true, sync: PACEMAKER, signer: '', stalledSeconds: 90, aloneSeconds: 0 };
+  const answer = { ...stuck, missingBlock: 'not block 7' };
+  const reasons = ['consensus: SYNC_BLOCKS_PRUNED: not block 7'];
+  assert.deepEqual(verdict({ consensus: { answer } }), { ready: false, degraded: true, reasons });
+});
+
 test('a database that rejects writes is reported immediately, even if reads still work', () => {
   const fault = '53100: its disk is full';
   const reasons = [`persistence: ${fault}`];

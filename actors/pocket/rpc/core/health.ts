@@ -35,6 +35,7 @@ export interface ProbeResults {
     readonly stalledSeconds: number;
     readonly aloneSeconds: number;
     readonly clockErrorMs?: number;
+    readonly missingBlock?: string;
   }>;
   readonly p2p: ProbeResult<{
     readonly peers: readonly { readonly connected: boolean }[];
@@ -60,6 +61,7 @@ const SILENT = {
   stalledSeconds: 0,
   aloneSeconds: 0,
   clockErrorMs: 0,
+  missingBlock: '',
 } as const;
 
 const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
@@ -83,8 +85,9 @@ export function computeHealth({ validator, params, standbys, delivery, ...findin
     if ('code' in finding) add(part, finding.code);
   }
   if (findings.persistence.fault !== '') add('persistence', findings.persistence.fault);
-  const { syncing, sync, stalledSeconds, aloneSeconds, clockErrorMs = 0 } = consensus;
+  const { syncing, sync, stalledSeconds, aloneSeconds, clockErrorMs = 0, missingBlock } = consensus;
   if (aloneSeconds > 0) add('p2p', `NO_PEERS_FOR ${aloneSeconds} s`);
+  if (missingBlock) add('consensus', `SYNC_BLOCKS_PRUNED: ${missingBlock}`);
   // Syncing is already reported as its own reason.
   if (stalledSeconds > 0 && !(syncing && sync.state === 'sync_mode'))
     add('consensus', `NO_BLOCK_FOR ${stalledSeconds} s`);

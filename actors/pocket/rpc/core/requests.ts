@@ -78,6 +78,9 @@ export const broadcastRequest = z.strictObject({
 });
 export const broadcastBatchRequest = z.strictObject({ raw_hex_bytes: hexList });
 export const heightRequest = z.strictObject({ height });
+export const validatorChangesRequest = z.strictObject({
+  from: height.describe('The first height to search. 0 or omitted: from genesis.'),
+});
 export const blockRequest = z.strictObject({
   height,
   hash: hexField(32, 'Block hash. If given, `height` is ignored. Extension of V1.').optional(),

@@ -89,6 +89,7 @@ export function healthyPeers(): Peers {
         stalledSeconds: 0,
         aloneSeconds: 0,
         clockErrorMs: 0,
+        missingBlock: '',
       }),
     },
     p2p: { peers: async () => ({ self, peers: [{ ...self, peerId: 'you' }] }) },

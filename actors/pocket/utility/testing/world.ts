@@ -324,6 +324,7 @@ export class World {
             remind: () => undefined,
             accuse: () => undefined,
             followBlocks: () => undefined,
+            seekPeers: () => undefined,
             followCheckpoints: () => undefined,
             gossipCheckpointVote: () => undefined,
             checkpointVerdict: () => undefined,

@@ -75,6 +75,20 @@ describe('nodes configured with one peer', () => {
   });
 });
 
+it('a validator dials a full node only while it seeks other peers', async (t) => {
+  const hub = await testNode({ index: 1 });
+  const archive = await testNode({ seed: seedOf(9), peers: [hub.address], discover: false });
+  await until(() => hub.network.peers().peers.some(({ addresses }) => addresses.length > 0), 'the full node');
+  const node = await testNode({ index: 0, peers: [hub.address] });
+  t.after(() => Promise.all([hub, archive, node].map((one) => one.stop())));
+  await until(() => node.network.provenValidators === 1, 'the hub');
+  assert.equal(archive.network.provenValidators, 1);
+  await until(() => {
+    node.network.seekPeers();
+    return archive.network.provenValidators === 2;
+  }, 'the dial');
+});
+
 it('a peer is recorded however late it proves its identity', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
   const file = join(folder, 'peers.json');

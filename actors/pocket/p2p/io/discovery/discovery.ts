@@ -25,6 +25,8 @@ import { PeerFile } from './peer-file.ts';
 const LOOK_MS = 1_000;
 /** Target peer count of a non-validator. A validator or its sentry connects to all other validators instead. */
 const ENOUGH_PEERS = 8;
+/** How long a call of `seek` lasts. Consensus repeats it for as long as it needs other peers. */
+const SEEK_MS = 5_000;
 /** Maximum backoff between peer exchange requests, and between dials of one peer. */
 const LONGEST_ASK_MS = 60_000;
 const LONGEST_DIAL_MS = 300_000;
@@ -74,6 +76,7 @@ export class Discovery {
   /** Requests in progress. */
   #asking = 0;
   #nextAskMs = 0;
+  #seekUntilMs = 0;
   /** Time of the first change that is not in the peer file yet, or null. */
   #unsavedMs: number | null = null;
   #started = false;
@@ -150,6 +153,11 @@ export class Discovery {
   forget(peerId: string): void {
     this.#book.forget(peerId);
     if (this.#started) this.#unsavedMs ??= this.#options.clock.monotonicMs();
+  }
+
+  /** Dials one more peer each second, however many are connected. At the connection limit, other observers make room. */
+  seek(): void {
+    this.#seekUntilMs = this.#options.clock.monotonicMs() + SEEK_MS;
   }
 
   /** Ends all backoff. */
@@ -248,7 +256,9 @@ export class Discovery {
 
   /** How many more peers of any kind this node needs. */
   #lacking(): number {
-    return (this.#isInMesh() ? 1 : ENOUGH_PEERS) - this.#options.sessions.size;
+    const { sessions, clock } = this.#options;
+    const lacking = (this.#isInMesh() ? 1 : ENOUGH_PEERS) - sessions.size;
+    return clock.monotonicMs() < this.#seekUntilMs ? Math.max(1, lacking) : lacking;
   }
 
   #isWanting(): boolean {

@@ -33,7 +33,8 @@ export async function recordValidatorChanges(database: Database, log: Logger): P
   const heights = await findCandidates(database, progress);
   if (heights.length === 0) return;
   const [genesis] = await database.run(NO_DEADLINE, (sql) => sql<{ json: string }[]>`select json from genesis`);
-  const rules = validatorRules(parseGenesis(genesis!.json));
+  if (genesis === undefined) return;
+  const rules = validatorRules(parseGenesis(genesis.json));
   for (let done = 0; done < heights.length; done += BATCH.blocks) {
     const batch = heights.slice(done, done + BATCH.blocks);
     await database.transaction(NO_DEADLINE, (tx) => recordBatch(tx, batch, rules), LONG_ATTEMPT_MS);

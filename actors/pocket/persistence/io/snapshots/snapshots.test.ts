@@ -302,7 +302,8 @@ describe('snapshots', () => {
   });
 
   it('can be restored on a node with blocks, which reports history it cannot know as unavailable', async () => {
-    const behind = await start();
+    const behind = await start(undefined, 0);
+    await behind.actor.ask.restoreBegin({ manifest });
     await grow(behind.actor, 2n);
     const tip = await restore(origin.actor, behind.actor, manifest);
     await grow(behind.actor, 6n);
@@ -316,7 +317,7 @@ describe('snapshots', () => {
     assert.equal((await ask.block({ blockHash: tip.blockHash })).block, null);
     const headers = async (from: bigint) =>
       (await ask.headers({ from, count: 9 })).headers.map(({ header }) => decodeHeader(header).height);
-    assert.deepEqual([await headers(1n), await headers(HEIGHT)], [[], [4n, 5n, 6n]]);
+    assert.deepEqual([await headers(1n), await headers(3n), await headers(HEIGHT)], [[2n], [4n], [4n, 5n, 6n]]);
     const sql = connect(server.url, behind.schema);
     assert.deepEqual(
       [...(await sql`select state_from, blocks_from, latest from v_extent`)],

@@ -20,8 +20,10 @@ import {
   serviceRequest,
   servicerHeightRequest,
   sessionHeightRequest,
+  validatorChangesRequest,
 } from '../../core/requests.ts';
 import { errorResponse } from '../../core/responses.ts';
+import { renderValidatorChange, validatorChangesResponse } from '../../core/validator-changes.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
 
@@ -31,7 +33,7 @@ function about(summary: string, body: z.ZodType) {
   return { schema: { tags: ['proof'], summary: text, body, response: { 200: stateProofJsonSchema, ...FAILURES } } };
 }
 
-/** Routes that prove a value of the state, or its absence, at one of the latest heights. */
+/** Routes that prove a value of the state, or its absence, at one of the latest heights, and the changes of the validator set. */
 export function registerProofRoutes(app: FastifyInstance, persistence: Peer<PersistenceProtocol>, gate: Limiter): void {
   const prove = (request: ProofRequest): Promise<StateProofJson> =>
     gate.run(async () => {
@@ -87,5 +89,21 @@ export function registerProofRoutes(app: FastifyInstance, persistence: Peer<Pers
     '/v1/proof/param',
     about('Get a governance parameter at a height, with its proof.', paramHeightRequest),
     ({ body }) => prove({ height: body.height, tree: 'params', key: new TextEncoder().encode(body.param_name) }),
+  );
+  app.post<{ Body: z.infer<typeof validatorChangesRequest> }>(
+    '/v1/proof/validator_changes',
+    {
+      schema: {
+        tags: ['proof'],
+        summary: 'List the headers that changed the validator set, with their certificates. Extension of V1.',
+        body: validatorChangesRequest,
+        response: { 200: validatorChangesResponse, ...FAILURES },
+      },
+    },
+    ({ body }) =>
+      gate.run(async () => {
+        const { headers, next } = await persistence.ask('changes', { from: body.from });
+        return { changes: headers.map(renderValidatorChange), next };
+      }),
   );
 }

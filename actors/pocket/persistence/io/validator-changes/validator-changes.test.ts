@@ -1,0 +1,307 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { gunzipSync } from 'node:zlib';
+import { systemClock } from '../../../../../runtime/clock.ts';
+import { until } from '../../../../../test/support/command.ts';
+import { decodeHeader } from '../../../chain/blocks/block.ts';
+import { verifyDecided } from '../../../chain/blocks/light-client.ts';
+import { decodeSyncRequest, encodeSyncResponse } from '../../../chain/blocks/sync.ts';
+import { CHANGES_OFFSET } from '../../../chain/blocks/validator-changes.ts';
+import { validatorSet, validatorSetHash } from '../../../chain/consensus/validators.ts';
+import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { genesisValidators } from '../../../chain/genesis/genesis.ts';
+import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
+import { ChangeBackfill } from '../../../consensus/shell/change-backfill.ts';
+import type { Peers } from '../../../consensus/shell/requests.ts';
+import { healthyPeers, startNode } from '../../../rpc/testing/node.ts';
+import { databaseConfigSchema } from '../../config.ts';
+import type { StoredHeader } from '../../protocol.ts';
+import { migrateSchema, withDatabase } from '../../testing/earlier-rows.ts';
+import {
+  advance,
+  connect,
+  qcOf,
+  silent,
+  startActor,
+  type TestActor,
+  type TestServer,
+  testGenesis,
+  testServer,
+} from '../../testing/harness.ts';
+import { prune } from '../pruning/prune.ts';
+import { checkChain } from '../repair/check-chain.ts';
+import { rollBack } from '../repair/rollback.ts';
+import { createSnapshot, restoreFrom } from '../snapshots/snapshot-directory.ts';
+
+const GENESIS = JSON.stringify({ ...JSON.parse(testGenesis()), vote_weight: 'stake' });
+const genesis = parseGenesis(GENESIS);
+const validator = genesis.validators[0]!;
+/** The stake of the only validator from each height on. The set of height 7 is that of genesis again. */
+const STAKES: [bigint, bigint][] = [
+  [3n, 5n],
+  [6n, validator.stakedAmount],
+  [9n, 7n],
+  [12n, 8n],
+  [25n, 9n],
+];
+const CHANGES = STAKES.map(([height]) => height);
+const SNAPSHOT = 12n;
+const TIP = 26n;
+/**
+ * The table rows that release 0.5.0 wrote for the chain of `grow`: as an archive, pruned up to height 10, and restored from the
+ * snapshot of height 12.
+ */
+const RELEASED = 'actors/pocket/persistence/testing/chains-f55cd62b.json.gz';
+const RELEASED_VERSION = 20;
+
+let server: TestServer;
+let origin: TestActor;
+const running = new Set<TestActor>();
+
+before(async () => {
+  server = await testServer();
+  origin = await start('potoroo', { interval: Number(SNAPSHOT) });
+  await grow(origin, SNAPSHOT + 1n);
+  await until('a snapshot', async () => (await origin.ask.snapshots({})).heights.length === 1);
+  await grow(origin, TIP);
+  await until('both snapshots', async () => (await origin.ask.snapshots({})).heights.length === 2);
+});
+after(async () => {
+  for (const actor of running) await actor.stop();
+  await server.stop();
+});
+
+async function start(schema: string, options: Parameters<typeof startActor>[1] = {}): Promise<TestActor> {
+  const actor = await startActor(server.url, { schema, genesis: GENESIS, ...options });
+  running.add(actor);
+  return actor;
+}
+
+function stop(actor: TestActor): Promise<void> {
+  running.delete(actor);
+  return actor.stop();
+}
+
+/** Every second block changes the validator's row, but not the set. */
+async function grow(actor: TestActor, to: bigint): Promise<void> {
+  for (let height = (await actor.ask.tip({})).height + 1n; height <= to; height++) {
+    const stakedAmount = STAKES.findLast(([from]) => from <= height)?.[1] ?? validator.stakedAmount;
+    const isTouched = CHANGES.includes(height) || height % 2n === 0n;
+    await advance(actor, { actors: isTouched ? [{ ...validator, stakedAmount, missedBlocks: height }] : [] });
+  }
+}
+
+async function download(from: TestActor, to: TestActor, height = SNAPSHOT): Promise<void> {
+  const { manifest } = await from.ask.manifest({ height });
+  for (const index of (await to.ask.restoreBegin({ manifest: manifest! })).missing) {
+    await to.ask.restoreChunk({ index, chunk: (await from.ask.chunk({ height, index })).chunk! });
+  }
+}
+
+/** As a peer requests them. */
+async function changesOf(actor: TestActor): Promise<StoredHeader[]> {
+  return (await actor.ask.headers({ from: CHANGES_OFFSET + 1n, count: 64 })).headers;
+}
+
+function heightsOf(headers: readonly StoredHeader[]): bigint[] {
+  return headers.map(({ header }) => decodeHeader(header).height);
+}
+
+async function faultsOf(schema: string): Promise<string[]> {
+  const check = withDatabase(server.url, schema, (one) =>
+    one.transaction(Infinity, (tx) => checkChain(tx, () => undefined)),
+  );
+  return (await check).faults.map(({ from, message }) => `${from}: ${message}`);
+}
+
+async function query(schema: string, statement: string): Promise<string[]> {
+  const sql = connect(server.url, schema);
+  const rows = await sql.unsafe(statement).finally(() => sql.end());
+  return rows.map((row) => Object.values(row).join());
+}
+
+async function loadReleased(schema: string, name = schema): Promise<void> {
+  const chains: Record<string, Record<string, string[]>> = JSON.parse(gunzipSync(readFileSync(RELEASED)).toString());
+  await migrateSchema(server.url, schema, RELEASED_VERSION);
+  const sql = connect(server.url, schema);
+  for (const [table, rows] of Object.entries(chains[name]!)) {
+    await sql`
+      insert into ${sql(table)} overriding system value
+      select (r.value::${sql(table)}).* from json_array_elements_text(${JSON.stringify(rows)}::text::json) r`;
+  }
+  await sql.end();
+}
+
+describe('the record of validator set changes', () => {
+  it('is written at commit, follows a rollback, and is checked', async () => {
+    const actor = await start('checked');
+    await grow(actor, 10n);
+    await stop(actor);
+    await withDatabase(server.url, 'checked', (database) => rollBack(database, { blocks: 2n, genesis }));
+    assert.deepEqual(await query('checked', 'select height from validator_change order by 1'), ['3', '6']);
+    assert.deepEqual(await faultsOf('checked'), []);
+    await query(
+      'checked',
+      'update validator_change set validators = (select validators from validator_change where height = 6)',
+    );
+    await query('checked', 'delete from validator_change where height = 6');
+    assert.deepEqual(await faultsOf('checked'), [
+      '3: the recorded validator set change does not match the block',
+      '6: the validator set change is not recorded',
+    ]);
+  });
+
+  it('lets a light client follow the validators from genesis', async () => {
+    const peers = healthyPeers();
+    const node = await startNode({ ...peers, persistence: origin.packed as typeof peers.persistence }, {}, server.url);
+    const { body } = await node.post('/v1/proof/validator_changes', { from: 1 }).finally(() => node.behaviour.stop());
+    let set = genesisValidators(genesis);
+    for (const { header, commit_qc, next_validators } of body.changes) {
+      const trusted = { networkId: genesis.networkId, validatorsHash: validatorSetHash(set) };
+      const verified = verifyDecided(trusted, decodeHeader(fromHex(header)), fromHex(commit_qc), set);
+      const [{ address, public_key, power }] = next_validators;
+      set = validatorSet([
+        { address: fromHex(address), publicKey: fromHex(public_key), power: BigInt(power), serviceUrl: '' },
+      ]);
+      assert.equal(toHex(validatorSetHash(set)), toHex(verified.header.nextValSetHash));
+    }
+    assert.deepEqual([body.changes.length, body.next, set.list[0]!.power], [CHANGES.length, null, 9n]);
+  });
+
+  it('passes through generations of nodes that join from a snapshot', async () => {
+    let parent = origin;
+    for (const schema of ['second', 'third']) {
+      const child = await start(schema, { interval: 1_000 });
+      const changes = await changesOf(parent);
+      // An abandoned attempt had come further.
+      await child.ask.restoreChanges({ after: 0n, changes });
+      await child.ask.restoreChanges({ after: 0n, changes: changes.slice(0, 1) });
+      await child.ask.restoreChanges({ after: 3n, changes: changes.slice(1, 3) });
+      await download(parent, child);
+      await child.ask.restoreEnd({});
+      assert.deepEqual(
+        [heightsOf(await changesOf(child)), await child.ask.changeGap({})],
+        [CHANGES.slice(0, 4), { gap: null }],
+      );
+      assert.deepEqual(await faultsOf(schema), []);
+      parent = child;
+    }
+    // Release 0.5.0 asks for one kept header at a time, and needs a snapshot at or above the first block.
+    assert.deepEqual(heightsOf((await parent.ask.headers({ from: 4n, count: 2 })).headers), [6n]);
+    await grow(parent, SNAPSHOT + 2n);
+    await until('its own snapshot', async () => (await parent.ask.snapshots({})).heights.includes(SNAPSHOT + 1n));
+  });
+
+  it('travels with an exported snapshot, and is verified when that is restored', async () => {
+    const folder = join(server.home, 'exported');
+    const snapshot = await withDatabase(server.url, 'potoroo', (one) =>
+      createSnapshot(one, folder, { height: 20n, genesis }),
+    );
+    const actor = await start('copied');
+    await grow(actor, 4n);
+    await stop(actor);
+    const restore = () =>
+      withDatabase(server.url, 'copied', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
+    const file = join(folder, 'validator-changes-0');
+    const intact = readFileSync(file);
+    writeFileSync(file, encodeSyncResponse({ kind: 'headers', headers: forge(await changesOf(origin)) }));
+    await assert.rejects(restore(), { code: 'LIGHT_QC_FOREIGN' });
+    writeFileSync(file, intact);
+    await restore();
+    assert.deepEqual(await query('copied', 'select height from validator_change order by 1'), ['3', '6', '9', '12']);
+  });
+
+  it('is built by the migration from what release 0.5.0 stored', async () => {
+    const rows = `select height, md5(header || commit_qc || validators) from validator_change order by 1`;
+    const all = await query('potoroo', rows);
+    for (const [schema, expected] of Object.entries({ archive: all, pruned: all, joined: all.slice(3) })) {
+      await loadReleased(schema);
+      assert.deepEqual(await faultsOf(schema), [], 'db check works beside a released node');
+      await migrateSchema(server.url, schema);
+      assert.deepEqual([await query(schema, rows), await faultsOf(schema)], [expected, []], schema);
+    }
+    assert.deepEqual(await query('pruned', 'select * from v_retention'), ['true,10,11,26,false']);
+    assert.deepEqual(await query('joined', 'select * from v_retention'), ['true,12,13,26,true']);
+    await assert.rejects(query('joined', 'select * from accounts_at(11)'), { code: 'PT410' });
+  });
+
+  it('is not lost by pruning beside a released node', async () => {
+    await loadReleased('unmigrated', 'archive');
+    const settings = databaseConfigSchema.parse({ url: server.url, schema: 'unmigrated' });
+    const target = { settings, genesis, snapshots: join(server.home, 'none'), isEmbedded: false };
+    const options = { mode: 'once', clock: systemClock, log: silent, signal: new AbortController().signal } as const;
+    await assert.rejects(prune(target, { ...options, keep: 16n, isRunning: true, onProgress: () => undefined }), {
+      code: 'DATABASE_SCHEMA_OLDER',
+    });
+  });
+
+  it('is completed from peers after a snapshot that skipped changes', async () => {
+    const actor = await start('gapped');
+    await download(origin, actor);
+    await actor.ask.restoreEnd({});
+    assert.deepEqual(await actor.ask.changeGap({}), { gap: { after: 0n, before: SNAPSHOT } });
+    const all = await changesOf(origin);
+    // A released peer, one with the same gap, a forger, and an honest one.
+    const served = [[], all.slice(3), forge(all), all];
+    const accused: number[] = [];
+    const p2p = {
+      async ask(_: string, { to, request }: { to: Uint8Array; request: Uint8Array }) {
+        const { from } = decodeSyncRequest(request) as { from: bigint };
+        const later = served[to[0]!]!.filter(({ header }) => decodeHeader(header).height >= from - CHANGES_OFFSET);
+        return { response: encodeSyncResponse({ kind: 'headers', headers: later.slice(0, 2) }) };
+      },
+      tell: (_: string, { address }: { address: Uint8Array }) => accused.push(address[0]!),
+    };
+    const persistence = { ask: (name: 'fillChangeGap', body: never) => actor.packed[name](body) };
+    await new Promise<void>((onFilled) => {
+      const peers = () => served.map((_, index) => Uint8Array.of(index));
+      const actors = { p2p, persistence } as unknown as Peers;
+      new ChangeBackfill({ ...actors, clock: systemClock, log: silent, peers, onFilled }).start();
+    });
+    assert.deepEqual([heightsOf(await changesOf(actor)), accused], [CHANGES.slice(0, 4), [2]]);
+  });
+});
+
+/** Gives each change the certificate of another block. */
+function forge(changes: readonly StoredHeader[]): StoredHeader[] {
+  return changes.map((one) => ({ ...one, commitQc: qcOf(new Uint8Array(32), decodeHeader(one.header).height) }));
+}
+
+describe('sync', () => {
+  it('cannot replace the blocks of an archive, even one that began at a snapshot', async () => {
+    const actor = await start('kept');
+    await grow(actor, 1n);
+    await assert.rejects(download(origin, actor), { code: 'SNAPSHOT_FORBIDDEN' });
+    const joined = await start('kept_joined');
+    await download(origin, joined);
+    await joined.ask.restoreEnd({});
+    await grow(joined, SNAPSHOT + 1n);
+    await assert.rejects(download(origin, joined, 2n * SNAPSHOT), { code: 'SNAPSHOT_FORBIDDEN' });
+  });
+
+  it('replaces the blocks that a new archive fetched during its download, also after a restart', async () => {
+    const snapshots = join(server.home, 'joining');
+    let actor = await start('joining', { snapshots });
+    await download(origin, actor);
+    await grow(actor, 4n);
+    await stop(actor);
+    actor = await start('joining', { snapshots, startFrom: 'genesis' });
+    await assert.rejects(download(origin, actor), { code: 'SNAPSHOT_FORBIDDEN' });
+    await stop(actor);
+    actor = await start('joining', { snapshots });
+    await download(origin, actor);
+    assert.equal((await actor.ask.restoreEnd({})).height, SNAPSHOT);
+    assert.deepEqual(heightsOf(await changesOf(actor)), [3n, SNAPSHOT]);
+  });
+
+  it('stops a restore if the archive has passed its first snapshot meanwhile', async () => {
+    const actor = await start('passed');
+    await download(origin, actor);
+    await grow(actor, 1n);
+    await download(origin, actor, 2n * SNAPSHOT);
+    await grow(actor, SNAPSHOT);
+    await assert.rejects(actor.ask.restoreEnd({}), { code: 'SNAPSHOT_FORBIDDEN' });
+  });
+});
