@@ -62,8 +62,8 @@ export type Verdict = 'accept' | 'ignore' | 'reject';
 export const MIN_REFERENCED_BYTES = 1_024;
 
 /**
- * The p2p actor. It never retries: consensus resends the messages of its round, utility gossips journaled transactions again
- * after a restart, and the caller retries a failed request with another peer.
+ * The p2p actor. It never retries: consensus resends the messages of its round, utility gossips pending transactions
+ * again, and the caller retries a failed request with another peer.
  */
 export const p2pProtocol = defineProtocol('p2p', {
   tell: {

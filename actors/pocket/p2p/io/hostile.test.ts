@@ -99,7 +99,7 @@ async function proveAs(index: number, peer: Attacker, victim: TestNode, then: (s
   });
   const { stream } = await openConsensus(peer, victim);
   stream.send(hello({ certificate: await certificateOf(index, peer.peerId.toString()) }));
-  await until(() => victim.network.provenValidators === 1, 'the proof');
+  await until(() => victim.known().includes(toHex(addressOfValidator(index))), 'the proof');
 }
 
 /** Opens a stream, writes these bytes, and waits until the other end has closed it. */
@@ -469,18 +469,23 @@ describe('limits', () => {
     });
   });
 
-  it('disconnect a validator that accepts no gossip, so that both sides reconnect', async () => {
-    const clock = {
-      ...systemClock,
-      after: (delayMs: number, run: () => void) => systemClock.after(delayMs / 20, run),
-    };
-    const victim = await node({ index: 0, clock });
-    const peer = await attacker();
-    await proveAs(1, peer, victim, () => undefined);
-    await until(() => victim.network.connections === 0, 'the end of the connection');
-    assert.equal(await victim.metric('potoroo_p2p_gossip_repairs_total'), 1);
-    assert.equal(await victim.metric(VIOLATIONS), 0);
-  });
+  for (const [role, index] of [
+    ['validator', 1],
+    ['full node', 10],
+  ] as const) {
+    it(`disconnect a ${role} that accepts no gossip, so that both sides reconnect`, async () => {
+      const clock = {
+        ...systemClock,
+        after: (delayMs: number, run: () => void) => systemClock.after(delayMs / 20, run),
+      };
+      const victim = await node({ index: 0, clock });
+      const peer = await attacker();
+      await proveAs(index, peer, victim, () => undefined);
+      await until(() => victim.network.connections === 0, 'the end of the connection');
+      assert.equal(await victim.metric('potoroo_p2p_gossip_repairs_total'), 1);
+      assert.equal(await victim.metric(VIOLATIONS), 0);
+    });
+  }
 
   it('bound the queue to a peer that does not read, and drop the oldest messages', async () => {
     const victim = await node({ index: 0 });

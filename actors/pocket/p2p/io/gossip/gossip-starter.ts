@@ -10,7 +10,7 @@ import type { Gossip } from './gossip.ts';
 
 /** Delay from admission to the start of gossip. Simultaneous dials have arrived by then. */
 const GOSSIP_DELAY_MS = 500;
-/** Interval of the check that a validator is still subscribed. */
+/** Interval of the check that an authenticated peer is still subscribed. */
 const GOSSIP_CHECK_MS = 10_000;
 /**
  * The first check waits this many times as long as identify took, within a limit. Subscribing takes several more round trips,
@@ -70,9 +70,10 @@ export class GossipStarter {
     const check = (): void => {
       if (connection.status !== 'open') return;
       cancel = clock.after(GOSSIP_CHECK_MS, check);
-      if (!session.isValidator || gossip.reaches(peerId)) return;
+      // Every node subscribes, and a full node may be the only way to the validators.
+      if (!(session.isValidator || session.isKnown) || gossip.reaches(peerId)) return;
       metrics.gossipRepairs.inc();
-      log.info({ peerId }, 'gossip with a validator has stopped; reconnecting');
+      log.info({ peerId }, 'gossip with a peer has stopped; reconnecting');
       connection.abort(new Error('gossip stopped'));
     };
     connection.addEventListener('close', () => cancel());
