@@ -61,7 +61,7 @@ export class ChangeBackfill {
         return onFilled();
       }
     } catch (error) {
-      log.debug(toErrorRecord(error), 'cannot read the changes of the validator set');
+      log.warn(toErrorRecord(error), 'cannot check the changes of the validator set: retrying');
     }
     if (run !== this.#run) return;
     this.#cancelRetry = clock.after(pauseMs, () => void this.#pass(run, gap, Math.min(2 * pauseMs, RETRY_MS.last)));

@@ -12,7 +12,7 @@ export function getValidatorSetChanges(
 }
 
 export async function getChangeGap({ database }: Store, { deadlineMs }: Envelope): Promise<Reply<'changeGap'>> {
-  return { gap: await database.run(deadlineMs, findGap) };
+  return { gap: await database.run(deadlineMs, (sql) => findGap(sql)) };
 }
 
 export async function fillChangeGap(
