@@ -126,6 +126,8 @@ export class Subscriptions {
       },
     });
     subscription.cancel = () => framed.abort('unsubscribed');
+    // An end that arrives during the protocol negotiation is not reported to later listeners.
+    if (stream.remoteWriteStatus === 'closed') framed.abort('ended by the peer');
   }
 
   #retry(subscription: Subscription, isUnsupported = false): void {
