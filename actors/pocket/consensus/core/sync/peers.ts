@@ -2,7 +2,7 @@ import type { SyncMetadata } from '../../../chain/blocks/sync.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { otherValidators } from '../commit/blocks.ts';
 import type { FetchOutcome, SyncPeerRequest } from '../effect.ts';
-import { ask, emit, report, type State } from '../state.ts';
+import { ask, emit, findPendingRequest, report, type State } from '../state.ts';
 import { type PendingRequest, type SyncPeer, smoothed } from './state.ts';
 
 /** Concurrent requests per peer. With two, one response arrives while the next is being prepared. */
@@ -190,7 +190,7 @@ export function choosePeer(s: State, isEligible: (peer: SyncPeer) => boolean): S
 
 /**
  * Picks a peer for the blocks from this height. A snapshot in progress keeps its share of the requests, and one request at
- * each peer that offers it. Otherwise a block download that is limited by the link would take every slot as it comes free.
+ * each peer that it may need. Otherwise a block download that is limited by the link would take every slot as it comes free.
  */
 export function choosePeerForBlocks(s: State, from: bigint): SyncPeer | null {
   const { snapshot, flights } = s.sync;
@@ -198,8 +198,10 @@ export function choosePeerForBlocks(s: State, from: bigint): SyncPeer | null {
   const ranges = [...flights.values()].filter(({ ask }) => ask.kind === 'fetchBlocks');
   const reserved = snapshot.stage === 'headers' ? HEADER_REQUESTS : SNAPSHOT_REQUESTS;
   if (ranges.length >= MAX_REQUESTS - reserved) return null;
+  // Any peer may be the one that has the next header.
+  const needsHeader = snapshot.stage === 'headers' && !findPendingRequest(s, 'fetchHeader');
   const isReserved = (peer: SyncPeer) =>
-    peer.snapshots.includes(snapshot.height) &&
+    (needsHeader || peer.snapshots.includes(snapshot.height)) &&
     ranges.filter((range) => range.peer === peer).length >= MAX_REQUESTS_PER_PEER - 1;
   return choosePeer(s, (peer) => serves(peer, from) && !isReserved(peer));
 }
