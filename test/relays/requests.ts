@@ -2,6 +2,7 @@ import { Agent, request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
+import { VIA } from '../../actors/pocket/gateway/core/client-request.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 
 const HEADERS = { 'content-type': 'application/json' };
@@ -89,8 +90,8 @@ export class Requests {
   }
 }
 
-/** As the gateway sends it: what is of the connection stays behind. */
+/** The hash of the request as the gateway relays it: without hop-by-hop headers, and with `via`. */
 function payloadHash(body: Uint8Array): string {
-  const headers = Object.entries(HEADERS).map(([name, value]) => ({ name, value }));
+  const headers = [...Object.entries(HEADERS).map(([name, value]) => ({ name, value })), VIA];
   return toHex(sha256(encodeHttpRequest({ method: 'POST', path: '/', headers, body })));
 }
