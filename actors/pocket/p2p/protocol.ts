@@ -62,8 +62,8 @@ export type Verdict = 'accept' | 'ignore' | 'reject';
 export const MIN_REFERENCED_BYTES = 1_024;
 
 /**
- * The p2p actor. It never retries: consensus resends the messages of its round, utility gossips journaled transactions again
- * after a restart, and the caller retries a failed request with another peer.
+ * The p2p actor. It never retries: consensus resends the messages of its round, utility gossips pending transactions
+ * again, and the caller retries a failed request with another peer.
  */
 export const p2pProtocol = defineProtocol('p2p', {
   tell: {
@@ -112,6 +112,8 @@ export const p2pProtocol = defineProtocol('p2p', {
      * blocks. A new incarnation of this actor is not subscribed.
      */
     followBlocks: message<{ isOn: boolean; source: Uint8Array | null }>('control', ['isOn', 'source']),
+    /** No peer has the blocks that this node needs. For a few seconds, discovery dials more peers. */
+    seekPeers: message<object>('sync', []),
     /** Penalizes the peer with this address for serving provably false data. Repeating it leads to a ban. */
     accuse: message<{ address: Uint8Array; reason: string }>('sync', ['address', 'reason']),
   },
