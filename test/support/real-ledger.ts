@@ -93,6 +93,7 @@ export class RealLedger {
     transactions: Uint8Array[] = [],
     absent: readonly { address: Uint8Array }[] = [],
     timestamp_ms?: bigint,
+    lateVotes?: Uint8Array,
   ): Promise<Uint8Array> {
     await this.submit(transactions);
     const tip = await this.persistence.ask.tip({});
@@ -103,6 +104,7 @@ export class RealLedger {
         timestamp_ms: timestamp_ms ?? tip.timestamp_ms + 500n,
         proposer: tip.validators[0]!.address,
         quorumCertificate: tip.commitQc ?? new Uint8Array(),
+        lateVotes,
         ...this.#beaconAfter(tip),
       },
       envelope(),

@@ -239,6 +239,18 @@ test('consensus waiting for its signer returns 503 with that reason, and health 
   assert.ok(reasons.includes(`consensus: CONSENSUS_STARTING: ${reason}`), reasons.join());
 });
 
+test('health warns about an open network with one vote per validator, and gives no reason for it', async () => {
+  const healthWith = async (power: bigint) => {
+    const peers = healthyPeers();
+    peers.persistence.tip = async () => ({ validators: [{ power }, { power }, { power }] });
+    peers.persistence.params = async () => ({ params: [['validator_minimum_stake', '7']] });
+    return (await (await start(peers)).get('/v1/health')).body;
+  };
+  const [open, weighted] = [await healthWith(1n), await healthWith(7n)];
+  assert.match(open.warnings[0], /costs 14 uPOKT/);
+  assert.deepEqual([weighted.warnings, open.reasons], [undefined, weighted.reasons]);
+});
+
 test('an internal error returns 500 without details', async () => {
   const peers = healthyPeers();
   peers.utility.submit = async () => {

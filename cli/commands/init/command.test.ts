@@ -142,6 +142,34 @@ describe('potoroo genesis', () => {
   const run = (...parameters: string[]) =>
     spawnSync(process.execPath, [BIN, 'genesis', ...parameters], { encoding: 'utf8', input: '' });
 
+  it('weighs votes by stake, and gives one vote per validator only with an allow list or a warning', (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'potoroo-genesis-'));
+    t.after(() => rmSync(directory, { recursive: true, force: true }));
+    const write = (name: string, ...flags: string[]) => {
+      const file = join(directory, name);
+      const { stderr } = run(
+        file,
+        '--chain-id',
+        'a-1',
+        '--account',
+        account,
+        '--validator',
+        `${key(1)}@a.org:1`,
+        ...flags,
+      );
+      const { voteWeight, params } = readGenesis(file).genesis;
+      const listed = params.get('validator_allow_list')?.match(/[0-9a-f]{40}/g)?.length ?? 0;
+      return [voteWeight, listed, /costs 15000000000 uPOKT/.test(stderr)];
+    };
+    assert.deepEqual(write('default'), ['stake', 0, false]);
+    assert.deepEqual(write('listed', '--vote-weight', 'validator', '--validator-allow-list', 'AB'.repeat(20)), [
+      'validator',
+      2,
+      false,
+    ]);
+    assert.deepEqual(write('older', '--vote-weight', 'validator', '--protocol-version', '3'), ['validator', 0, true]);
+  });
+
   it('writes the file that `init` accepts, and does not overwrite an existing one', (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'potoroo-genesis-'));
     t.after(() => rmSync(directory, { recursive: true, force: true }));

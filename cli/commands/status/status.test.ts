@@ -44,6 +44,12 @@ test('a healthy validator is shown in four lines', () => {
   ]);
 });
 
+test('a warning is shown, and is no problem', () => {
+  const warned = { health: { ...HEALTH, warnings: ['each validator has one vote'] } };
+  assert.deepEqual(lines(warned).slice(3), ['warning  each validator has one vote', 'problem  none']);
+  assert.deepEqual(verdict(warned), ['voting', 0, 0]);
+});
+
 test('a pruned node says which blocks it has', () => {
   const retention = { pruned: true, blocks_from: 700 };
   assert.equal(lines({ retention })[3], 'history  blocks from 700 on; earlier ones are pruned');

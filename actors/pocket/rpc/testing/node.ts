@@ -24,7 +24,8 @@ export interface Peers {
   utility: { ready: boolean } & Pick<Asks<UtilityProtocol>, 'submit' | 'pending' | 'load' | 'delivery'>;
   consensus: Pick<Asks<ConsensusProtocol>, 'state'>;
   p2p: Pick<Asks<P2pProtocol>, 'peers'>;
-  persistence: Pick<Asks<PersistenceProtocol>, 'prove' | 'health' | 'sessions'>;
+  persistence: Pick<Asks<PersistenceProtocol>, 'prove' | 'health' | 'sessions'> &
+    Partial<Pick<Asks<PersistenceProtocol>, 'tip' | 'params'>>;
   main: Pick<Asks<MainProtocol>, 'status' | 'actors'>;
 }
 

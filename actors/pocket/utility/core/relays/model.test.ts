@@ -5,7 +5,7 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { seededRandom } from '../../../../../runtime/random.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { isProtocolState } from '../../../chain/governance/protocol-state.ts';
+import { IN_FORCE_PREFIX, isProtocolState } from '../../../chain/governance/protocol-state.ts';
 import { lowestPrice } from '../../../chain/relays/price.ts';
 import { decodeTarget } from '../../../chain/relays/relay-mining.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
@@ -27,7 +27,7 @@ const FIRST_STAKES = [ACTOR_APP, ACTOR_APP, ACTOR_SERVICER, ACTOR_SERVICER, ACTO
 const BLOCKS = 70;
 
 /** Sessions of four blocks, short pauses and small stakes, so that everything happens within a few dozen blocks. */
-function genesisOf(version: 1 | 2): string {
+function genesisOf(version: 1 | 2 | 4): string {
   const types = TYPE_NAMES.slice(1, version === 1 ? 5 : 6);
   const staking = {
     minimum_stake: '1000000',
@@ -55,7 +55,9 @@ function genesisOf(version: 1 | 2): string {
       .join(),
   };
   const rest =
-    version === 1 ? { relays_from_height: 0, params } : { protocol_version: 2, params: { ...params, ...governed } };
+    version === 1
+      ? { relays_from_height: 0, params }
+      : { protocol_version: version, params: { ...params, ...governed } };
   return genesisText(
     KEYS.slice(0, 1),
     KEYS.map((key): [TestKey, bigint] => [key, 60_000_000n]),
@@ -130,7 +132,7 @@ class Pair {
     return {
       height,
       balances: lines([...view.accounts, ...pools].filter(([, amount]) => amount !== 0n)),
-      params: lines([...params].filter(([name]) => !isProtocolState(name))),
+      params: lines([...params].filter(([name]) => isModelled(name))),
       actors: lines(
         [...actors.values(), ...view.validators.values()].map((one) => [
           ...[`${one.type}/${toHex(one.address)}`, one.stakedAmount, one.pausedHeight, one.unstakingHeight, one.chains],
@@ -167,7 +169,7 @@ class Pair {
     return {
       height,
       balances: lines([...balances].filter(([, amount]) => amount !== 0n)),
-      params: lines([...params].filter(([name]) => !isProtocolState(name))),
+      params: lines([...params].filter(([name]) => isModelled(name))),
       actors: lines(
         [...actors].map(([name, one]) => [
           name,
@@ -212,12 +214,16 @@ class Pair {
   }
 }
 
+function isModelled(param: string): boolean {
+  return !isProtocolState(param) || param.startsWith(IN_FORCE_PREFIX);
+}
+
 function lines(rows: readonly (readonly unknown[])[]): string[] {
   return rows.map((row) => row.join(' ')).sort();
 }
 
 /** @returns how often each message type had each outcome */
-function compareWithModel(version: 1 | 2, numRuns: number): Map<string, number> {
+function compareWithModel(version: 1 | 2 | 4, numRuns: number): Map<string, number> {
   const seen = new Map<string, number>();
   const genesis = genesisOf(version);
   const run = (seed: bigint): void => {
@@ -244,12 +250,16 @@ function requireSeen(seen: ReadonlyMap<string, number>, types: readonly string[]
 }
 
 test('the ledger equals a plain model under random orders of all messages and parameter changes, and supply adds up', () => {
-  const seen = compareWithModel(2, 6);
+  const seen = compareWithModel(4, 6);
   const staking = ['Send', 'Stake', 'EditStake', 'Unstake', 'Pause', 'Unpause', 'Delegate', 'Undelegate'];
   const others = ['Service', 'RevenueShare', 'ChangeParameter', 'DaoTreasury', 'Feature', 'Upgrade'];
   requireSeen(seen, [...staking, ...others], ['done', 'failed']);
   requireSeen(seen, ['Claim', 'Proof', 'Report', 'ReportProof', 'DoubleSign'], ['done', 'invalid']);
   requireSeen(seen, ['mined Proof'], ['done']);
+});
+
+test('in protocol version 2 it equals the model too', () => {
+  requireSeen(compareWithModel(2, 2), ['Stake', 'Claim', 'ChangeParameter'], ['done']);
 });
 
 test('in protocol version 1 it equals the model too, and the later messages make a block invalid', () => {

@@ -1,6 +1,7 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { GovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import { numberIn, type PlainState, windowsOf } from './plain-state.ts';
+import type { PlainVoting } from './plain-voting.ts';
 
 /** Governance in the plain model, for the parameters that the random messages change and the feature `burn_fees`. */
 export class PlainGovernance {
@@ -8,8 +9,10 @@ export class PlainGovernance {
   #switchHeight: bigint | null = null;
   #upgradeHeight: bigint | null = null;
   readonly #state: PlainState;
+  readonly #voting: PlainVoting;
 
-  constructor(state: PlainState) {
+  constructor(state: PlainState, voting: PlainVoting) {
+    this.#voting = voting;
     this.#state = state;
   }
 
@@ -33,7 +36,9 @@ export class PlainGovernance {
         return state.move('DAO', message.action === 'send' ? toHex(message.to) : null, message.amount);
       case 'utility.MessageUpgrade':
         if (
-          message.height === 0n ? this.#upgradeHeight === null : message.version <= 2 || !this.#isStart(message.height)
+          message.height === 0n
+            ? this.#upgradeHeight === null
+            : message.version <= numberIn(state.params, 'protocol_version') || !this.#isStart(message.height)
         )
           return false;
         this.#upgradeHeight = message.height || null;
@@ -62,6 +67,7 @@ export class PlainGovernance {
     const pending = [this.#switchHeight, this.#upgradeHeight].filter((at) => at !== null);
     return [
       value('proposer_percentage_of_fees') <= 100n && value('target_num_relays') > 0n,
+      !['vote_weight', 'validator_allow_list'].includes(name) || this.#voting.keepsQuorum(params),
       claimClose < 2n * blocks,
       value('proof_window_close_offset') >= value('claim_window_close_offset'),
       value('proofs_per_block') >= value('claims_per_block'),

@@ -22,6 +22,7 @@ import type { TestKey } from '../fixtures.ts';
 import { PlainGovernance } from './plain-governance.ts';
 import { beginSessions, claim, prove, report, settle } from './plain-relays.ts';
 import { isActive, numberIn, type PlainActor, PlainState, STAKE_POOLS, TYPE_NAMES } from './plain-state.ts';
+import { PlainVoting } from './plain-voting.ts';
 
 /** What becomes of a transaction: it makes its block invalid, it costs its fee and does nothing, or it succeeds. */
 export type Verdict = 'invalid' | 'failed' | 'done';
@@ -31,6 +32,7 @@ const NEW_ACTOR = { paused: null, leaves: null, punished: 0n, gateways: [], shar
 /** The rules of the ledger, written as plainly as possible. The model test compares the real ledger with it. */
 export class PlainLedger {
   readonly state: PlainState;
+  readonly #voting: PlainVoting;
   readonly #governance: PlainGovernance;
   readonly #keys: ReadonlyMap<string, TestKey>;
   /** The claims, reports and proofs of this block, by type and session. */
@@ -39,7 +41,8 @@ export class PlainLedger {
   /** @param genesis with accounts and validators only */
   constructor({ params, accounts, validators }: FullGenesis, keys: readonly TestKey[]) {
     this.state = new PlainState(params);
-    this.#governance = new PlainGovernance(this.state);
+    this.#voting = new PlainVoting(this.state);
+    this.#governance = new PlainGovernance(this.state, this.#voting);
     this.#keys = new Map(keys.map((key) => [toHex(key.publicKey), key]));
     for (const { address, amount } of accounts) this.state.balances.set(toHex(address), amount);
     for (const validator of validators)
@@ -57,6 +60,7 @@ export class PlainLedger {
     state.before = new Map([...state.actors].map(([name, actor]) => [name, { ...actor }]));
     this.#taken.clear();
     this.#governance.begin();
+    this.#voting.begin();
     beginSessions(state, beacon);
   }
 
@@ -106,6 +110,7 @@ export class PlainLedger {
         state.unstake(actor);
       }
     }
+    this.#voting.end();
   }
 
   #submit(message: Extract<Message, ClaimId>, isSound: boolean): boolean {
@@ -160,6 +165,7 @@ export class PlainLedger {
       case 'utility.MessagePause':
         return change(actor.paused === null && !this.#isLastValidator(actor), { paused: state.height });
       case 'utility.MessageUnpause': {
+        if (!this.#voting.permits(type, actor.key.hex)) return false;
         const blocks = state.param(`${TYPE_NAMES[type]}_minimum_pause_blocks`);
         return change(actor.paused !== null && state.height >= actor.paused + blocks, { paused: null });
       }
@@ -184,6 +190,7 @@ export class PlainLedger {
     const key = this.#keys.get(toHex(message.publicKey))!;
     if (state.actor(type, key.address) !== undefined || amount < state.param(`${TYPE_NAMES[type]}_minimum_stake`))
       return false;
+    if (!this.#voting.permits(type, key.hex)) return false;
     if (type === ACTOR_FISHERMAN && !state.inForce.get('fisherman_allow_list')!.includes(key.hex)) return false;
     if (!state.move(signer, STAKE_POOLS[type]!, amount)) return false;
     this.#add(message);

@@ -85,6 +85,7 @@ export class RandomMessages {
       [1, () => this.#evidence()],
       [8, () => this.#changeParameter()],
       [4, () => this.#govern()],
+      [2, () => this.#changeVoting()],
       [20, () => this.#claim()],
       [12, () => this.#report()],
       [25, () => this.#prove()],
@@ -193,6 +194,16 @@ export class RandomMessages {
     return { type: 'utility.MessageChangeParameter', name, value, signer };
   }
 
+  #changeVoting(): Message | null {
+    if (!this.#state.params.has('vote_weight')) return null;
+    const listed = this.#keys.filter(() => this.#random.fraction() < 0.5).map(({ hex }) => hex);
+    const [name, value] = this.#pick([
+      ['vote_weight', this.#pick(['stake', 'validator'])],
+      ['validator_allow_list', this.#pick(['', listed.sort().join()])],
+    ] as const);
+    return { type: 'utility.MessageChangeParameter', name, value, signer: this.#owner(`${name}_owner`) };
+  }
+
   #govern(): Message {
     const signer = this.#mostly(this.#owner('acl_owner'), this.#address());
     const { next } = windowsOf(this.#state.sessions.at(-1)!);
@@ -210,7 +221,7 @@ export class RandomMessages {
       },
       {
         type: 'utility.MessageUpgrade',
-        version: this.#pick([2, 3, 3]),
+        version: this.#pick([2, 5, 5]),
         height: this.#pick([far, far + 1n, 0n]),
         signer,
       },

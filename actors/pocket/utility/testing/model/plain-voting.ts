@@ -1,0 +1,51 @@
+import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
+import { isActive, type PlainActor, type PlainState, windowsOf } from './plain-state.ts';
+
+/** The vote weight and the validator allow list in the plain model. Every member of a validator set signs its block. */
+export class PlainVoting {
+  readonly #state: PlainState;
+  /** The hex addresses of the validators that signed the parent, and of those that decide this block. */
+  #signers: string[] | null = null;
+  #deciders: string[] | null = null;
+
+  constructor(state: PlainState) {
+    this.#state = state;
+  }
+
+  begin(): void {
+    this.#signers = this.#deciders;
+    this.#deciders = this.#active.map(({ key }) => key.hex);
+  }
+
+  permits(type: number, hex: string): boolean {
+    return type !== ACTOR_VALIDATOR || lists(this.#state.inForce.get('in_force.validator_allow_list'), hex);
+  }
+
+  keepsQuorum(params: ReadonlyMap<string, string>): boolean {
+    let [all, signing] = [0n, 0n];
+    for (const { key, stake } of this.#active) {
+      if (!lists(params.get('validator_allow_list'), key.hex)) continue;
+      const power = params.get('vote_weight') === 'stake' ? stake : 1n;
+      all += power;
+      if (this.#signers?.includes(key.hex) ?? true) signing += power;
+    }
+    return 3n * signing > 2n * all;
+  }
+
+  end(): void {
+    const { params, sessions, height } = this.#state;
+    const isLast = height + 1n === windowsOf(sessions.at(-1)!).next;
+    if (!params.has('vote_weight') || !isLast || !this.keepsQuorum(params)) return;
+    for (const name of ['vote_weight', 'validator_allow_list']) params.set(`in_force.${name}`, params.get(name)!);
+    for (const actor of this.#active)
+      if (!lists(params.get('validator_allow_list'), actor.key.hex)) actor.paused = height;
+  }
+
+  get #active(): PlainActor[] {
+    return [...this.#state.actors.values()].filter((one) => one.type === ACTOR_VALIDATOR && isActive(one));
+  }
+}
+
+function lists(allowList: string | undefined, hex: string): boolean {
+  return !allowList || allowList.includes(hex);
+}

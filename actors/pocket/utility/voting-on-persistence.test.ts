@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, it } from 'node:test';
+import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
+import { sign } from '../../../wasm/ed25519/ed25519.ts';
+import { decodeBlock, decodeHeader, encodeBlock } from '../chain/blocks/block.ts';
+import { encodeQc, STEP_COMMIT, voteSignBytes } from '../chain/consensus/consensus.ts';
+import { decodeValidatorSet } from '../chain/consensus/validators.ts';
+import { toHex } from '../chain/encoding/hex.ts';
+import { signTransaction } from '../chain/transactions/transaction.ts';
+import { type TestServer, testServer } from '../persistence/testing/harness.ts';
+import { genesisText, NETWORK, SHORT_SESSIONS, type TestKey, testKey } from './testing/fixtures.ts';
+
+const STAKE = 15_000_000_000n;
+const validators = [1, 2, 3, 4].map(testKey);
+const [owner, far] = [testKey(5), validators[3]!];
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-voting-'));
+const running = new Set<RealLedger>();
+let server: TestServer;
+
+before(async () => {
+  server = await testServer();
+});
+after(async () => {
+  for (const ledger of running) await ledger.stop();
+  await server.stop();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+function genesisOf(version: number): string {
+  const params = { ...SHORT_SESSIONS, acl_owner: owner.hex, validator_maximum_missed_blocks: '100' };
+  return genesisText(validators, [[owner, STAKE]], { protocol_version: version, params });
+}
+
+async function start(schema: string, version = 4): Promise<RealLedger> {
+  const options = { schema, genesis: genesisOf(version), snapshots: join(directory, schema), interval: 9 };
+  const ledger = await RealLedger.start(server.url, options);
+  running.add(ledger);
+  return ledger;
+}
+
+async function stop(ledger: RealLedger): Promise<void> {
+  running.delete(ledger);
+  await ledger.stop();
+}
+
+/** What decides the leaders and the quorum: the powers at the tip and after it, and the missed blocks. */
+async function votingOf({ persistence }: RealLedger) {
+  const tip = await persistence.ask.tip({});
+  const [voters, next] = [tip.voters, tip.validators].map((set) => [...new Set(set.map(({ power }) => power))]);
+  const at = tip.validators.findIndex(({ address }) => toHex(address) === far.hex);
+  return { voters, next, missed: tip.missedBlocks?.[at] };
+}
+
+/** The COMMIT vote of `far` for the parent of this block. */
+function lateVote(child: Uint8Array, { seed }: TestKey = far): Uint8Array {
+  const { height, parentHash: blockHash } = decodeBlock(child).header;
+  const vote = { height: height - 1n, round: 0, step: STEP_COMMIT, blockHash };
+  const signature = sign(seed, voteSignBytes({ ...vote, networkId: NETWORK }));
+  return encodeQc({ ...vote, signatures: [{ address: far.address, signature }] });
+}
+
+it('a change of the vote weight and late votes have the same effect after a restart, a snapshot and a rollback', async () => {
+  let ledger = await start('first');
+  const message = {
+    type: 'utility.MessageChangeParameter',
+    name: 'vote_weight',
+    value: 'stake',
+    signer: owner.address,
+  } as const;
+  const change = signTransaction({ message, nonce: '1', networkId: NETWORK, validUntilHeight: 5n }, owner.seed).bytes;
+  let last = await ledger.advance([change], [far]);
+  for (let height = 2; height <= 9; height++) last = await ledger.advance([], [far]);
+  const switched = { voters: [1n], next: [STAKE], missed: 8 };
+  assert.deepEqual(await votingOf(ledger), switched);
+
+  const tenth = await ledger.advance([], [far], undefined, lateVote(last));
+  const joined = await start('joined');
+  await joined.restoreFrom(ledger, 9n);
+  assert.deepEqual(await votingOf(joined), switched);
+  const { headers } = await ledger.persistence.ask.changes({ from: 1n });
+  const shown = headers.map((one) => [decodeHeader(one.header).height, decodeValidatorSet(one.validators).totalPower]);
+  assert.deepEqual(shown, [[9n, 4n * STAKE]], 'signers and light clients learn the new powers');
+
+  const { header } = decodeBlock(tenth);
+  const forged = encodeBlock({ header: { ...header, lateVotes: lateVote(last, owner) }, transactions: [] });
+  await assert.rejects(joined.execute(forged), { code: 'BLOCK_INVALID', message: /late votes/ });
+  await joined.follow(tenth);
+  const excused = { voters: [STAKE], next: [STAKE], missed: 0 };
+  assert.deepEqual(await votingOf(joined), excused);
+
+  await stop(ledger);
+  ledger = await start('first');
+  assert.deepEqual(await votingOf(ledger), excused);
+  await stop(ledger);
+  await checkAndRollBack(server.url, 'first', genesisOf(4), 2n);
+  assert.deepEqual(await votingOf(await start('first')), { voters: [1n], next: [1n], missed: 7 });
+});
+
+it('before version 4 a block with late votes is invalid, and missed blocks do not affect the leaders', async () => {
+  const [ledger, other] = [await start('older', 3), await start('older_other', 3)];
+  const blocks = [await ledger.advance([], [far]), await ledger.advance([], [far]), await ledger.advance()];
+  for (const block of blocks.slice(0, 2)) await other.follow(block);
+  const header = { ...decodeBlock(blocks[2]!).header, lateVotes: lateVote(blocks[1]!) };
+  await assert.rejects(other.execute(encodeBlock({ header, transactions: [] })), /late votes need protocol version 4/);
+  assert.equal((await votingOf(ledger)).missed, undefined);
+});
