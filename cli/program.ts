@@ -22,6 +22,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   signer: async () => (await import('./commands/signer/command.ts')).signerCommand(),
   keys: async () => (await import('./commands/keys/command.ts')).keysCommand(),
   account: async () => (await import('./commands/account/command.ts')).accountCommand(),
+  group: async () => (await import('./commands/group/command.ts')).groupCommand(),
   tx: async () => (await import('./commands/tx/command.ts')).txCommand(),
   validator: async () => (await import('./commands/staking/command.ts')).validatorCommand(),
   application: async () => (await import('./commands/staking/command.ts')).applicationCommand(),

@@ -11,7 +11,7 @@ export type { Hex } from './client/arguments.ts';
 export { Client, type ClientOptions, type SendOptions, type VerifyOptions } from './client/client.ts';
 export type { RequestOptions, ResponseSchema } from './client/http/connection.ts';
 export type { Transport, TransportRequest, TransportResponse } from './client/http/transport.ts';
-export type { ClaimsOptions, HistoryOptions, QueryOptions } from './client/queries/options.ts';
+export type { ClaimsOptions, GroupsOptions, HistoryOptions, QueryOptions } from './client/queries/options.ts';
 export type { SubscribeOptions } from './client/queries/subscribe.ts';
 export type * from './client/queries/types.ts';
 export type { RelayOptions, RelayRequest, RelayResponse } from './client/relay.ts';

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import type { Message, MessageEditStake, MessageStake } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
@@ -13,11 +14,19 @@ import { toTransactionFile } from '../../sdk/client/transactions/transaction-fil
 import { slashWarning } from '../commands/staking/slash-warning.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { NodeClient } from './node-client.ts';
-import { openKey, resolveNode, type TargetFlags, withKeysDirectory, withNode } from './resolve-node.ts';
+import { groupSender, proposalOutcome, toProposal } from './propose.ts';
+import {
+  openKey,
+  parseAddressArgument,
+  resolveNode,
+  type TargetFlags,
+  withKeysDirectory,
+  withNode,
+} from './resolve-node.ts';
 import { findSender, type Sender, signerOf } from './sender.ts';
 
 /** Signing elsewhere takes minutes. This is the longest lifetime that the default `tx_window_blocks` accepts at once. */
-const OFFLINE_VALID_BLOCKS = 1_000;
+export const OFFLINE_VALID_BLOCKS = 1_000;
 /** The home's node may have just been started. Time allowed for its first response on a busy machine. */
 const START_MS = 60_000;
 /** With --wait, give up on a syncing node that makes no progress for this long. */
@@ -34,6 +43,7 @@ export interface SubmitFlags extends BroadcastFlags {
   validFor: string;
   networkId?: string;
   generateOnly?: boolean;
+  group?: string;
 }
 
 /** Adds the options of a command that broadcasts a transaction. */
@@ -43,8 +53,16 @@ export function withBroadcast(command: Command): Command {
     .option('--json', 'print JSON', false);
 }
 
-/** Adds the options of a command that builds, signs and broadcasts a transaction. */
+/** Adds the options of a command that sends a message, which a group may sign too. */
 export function withSubmit(command: Command): Command {
+  return withSigning(command).option(
+    '--group <address>',
+    'propose the message to this group, which is its signer; the key is a member',
+  );
+}
+
+/** Adds the options of a command that builds, signs and broadcasts a transaction. */
+export function withSigning(command: Command): Command {
   const offline = `print the unsigned transaction for \`potoroo tx sign\`, valid for ${OFFLINE_VALID_BLOCKS} blocks by default; an address can replace the key`;
   return withKeysDirectory(withBroadcast(command))
     .option('--password-file <file>', 'file with the key password on its first line')
@@ -64,7 +82,7 @@ interface Made {
 /**
  * Signs and submits a message, then prints its hash, state and fee. With --generate-only, it prints the unsigned transaction.
  * @param wanted the key, as for openKey
- * @param make builds the message for the key
+ * @param make builds the message for its signer: the key, or the group of --group
  * @throws NODE_SYNCING, TX_REFUSED, TX_EXPIRED, TX_NOT_COMMITTED, and key and node errors
  */
 export async function submitMessage(
@@ -73,13 +91,16 @@ export async function submitMessage(
   make: (key: Sender, client: NodeClient) => Made | Promise<Made>,
 ): Promise<void> {
   if (!/^[1-9]\d{0,5}$/.test(flags.validFor)) throw usageError('--valid-for must be a whole number of blocks');
+  const group = flags.group === undefined ? null : toHex(parseAddressArgument(flags.group));
   const node = resolveNode(flags);
   const key = flags.generateOnly ? null : await openKey(wanted, flags);
   const sender = key ?? (await findSender(wanted, flags));
   await withReadyNode(node, flags, async (client) => {
-    const { message, shown } = await make(sender, client);
+    const made = await make(group === null ? sender : groupSender(group), client);
+    const message = group === null ? made.message : await toProposal(client, group, made.message, sender.address);
+    const shown = group === null ? made.shown : { ...made.shown, group };
     const params = await client.params();
-    const warning = stakesValidator(message) ? slashWarning(message.amount, numericParams(params)) : null;
+    const warning = stakesValidator(made.message) ? slashWarning(made.message.amount, numericParams(params)) : null;
     if (warning !== null) note(warning);
     const options = { validForBlocks: Number(flags.validFor), networkId: flags.networkId };
     const transaction = await prepareTransaction(client, message, options);
@@ -176,15 +197,18 @@ async function broadcast(
 }
 
 function show(
-  sent: { hash: string; fee: bigint; node: string },
+  sent: { hash: string; fee: bigint; node: string; group?: string },
   committed: CommittedTransaction | null,
   json: boolean,
 ): void {
   const result = committed && { height: committed.height, result_code: committed.resultCode, error: committed.error };
-  if (json) printJson({ ...sent, ...result });
+  const outcome = proposalOutcome(committed?.created ?? []);
+  if (json) printJson({ ...sent, ...result, ...outcome });
   else {
     print(`hash    ${sent.hash}`);
     print(committed === null ? 'state   accepted' : `state   committed at height ${committed.height}`);
     print(`fee     ${sent.fee} uPOKT`);
+    if (sent.group !== undefined) print(`group   ${sent.group}`);
+    if (outcome !== null) print(`result  proposal ${outcome.proposal}${outcome.executed ? ' was executed' : ''}`);
   }
 }

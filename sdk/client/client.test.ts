@@ -36,7 +36,10 @@ describe('messages', () => {
   const root = '03'.repeat(32);
   const measured = { samples: 2, answered: 2, correct: 1, latencyP50Ms: 1, latencyP90Ms: 2, root };
   const ids = { subjectClientId: '07-tendermint-0', substituteClientId: '07-tendermint-1' };
-  const built: Record<keyof typeof messages, () => sdk.Message> = {
+  const policy = { members: [other, signer], threshold: 2, delayBlocks: 5n };
+  const group = messages.groupAddress({ signer, ...policy });
+  const proposal = { id: 1n, message: messages.updateGroup({ group, ...policy }) };
+  const built: Record<Exclude<keyof typeof messages, 'groupAddress' | 'updateGroup'>, () => sdk.Message> = {
     send: () => messages.send({ from: signer, to: other, amount: 2n ** 100n, denom: VOUCHER.toLowerCase() }),
     ibcTransfer: () => messages.ibcTransfer({ from: signer, channel: 'channel-0', receiver: 'cosmos1x', amount: 1n }),
     ibc: () => messages.ibc({ signer, messages: [packIbcMessage(create(MsgRecoverClientSchema, ids))] }),
@@ -60,6 +63,11 @@ describe('messages', () => {
     feature: () => messages.feature({ signer, name: 'ibc', enabled: true, height: 100n }),
     daoSend: () => messages.daoSend({ signer, to: other, amount: 1n }),
     daoBurn: () => messages.daoBurn({ signer, amount: 1n }),
+    createGroup: () => messages.createGroup({ signer, ...policy, salt: 7 }),
+    propose: () => messages.propose({ signer, message: messages.stake({ ...stake, signer: group, publicKey: key.publicKey }) }),
+    approve: () => messages.approve({ signer, proposal }),
+    revoke: () => messages.revoke({ signer, proposal }),
+    execute: () => messages.execute({ signer, proposal }),
   };
 
   it('of every type pass through transaction files, and get the signature that OpenSSL makes', async () => {

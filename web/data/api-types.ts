@@ -1,6 +1,8 @@
+import type { GroupJson } from '../../actors/pocket/chain/state/group-json.ts';
 import type { ReportJson, ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
 import type { BroadcastResponse, BroadcastsResponse } from '../../actors/pocket/rpc/core/broadcasts.ts';
 import type { GovernanceResponse } from '../../actors/pocket/rpc/core/governance.ts';
+import type { ProposalResponse } from '../../actors/pocket/rpc/core/group-responses.ts';
 import type { SummaryResponse, TokenBalancesResponse } from '../../actors/pocket/rpc/core/ibc/state.ts';
 import type * as live from '../../actors/pocket/rpc/core/live/events.ts';
 import type { ActorStats } from '../../actors/pocket/rpc/core/node-responses.ts';
@@ -21,6 +23,8 @@ export type BroadcastsAnswer = Parsed<BroadcastsResponse>;
 export type PlannedTree = NonNullable<BroadcastsAnswer['tree']>;
 export type Claim = Parsed<api.ClaimResponse>;
 export type Governance = Parsed<GovernanceResponse>;
+export type Group = Parsed<GroupJson>;
+export type Proposal = Parsed<ProposalResponse>;
 export type IbcSummary = Parsed<SummaryResponse>;
 export type Report = Parsed<ReportJson>;
 export type ReportCard = Parsed<ReportCardResponse>;

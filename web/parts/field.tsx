@@ -16,8 +16,11 @@ export function Field({ name, value, denom }: { name: string; value: unknown; de
   if (Array.isArray(value)) return <ChainText value={value.map(formatItem).join(', ')} />;
   if (typeof value === 'object' && value !== null) {
     const fields = Object.entries(value);
+    const own = 'denom' in value ? String(value.denom) : undefined;
     return (
-      <Facts facts={fields.map(([name, one]) => [fieldName(name), <Field key={name} name={name} value={one} />])} />
+      <Facts
+        facts={fields.map(([name, one]) => [fieldName(name), <Field key={name} name={name} value={one} denom={own} />])}
+      />
     );
   }
   if (typeof value === 'number') return <>{formatNumber(value)}</>;

@@ -59,16 +59,28 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
 }
 
 function Sum({ transaction, of }: { transaction: Transaction; of: string | undefined }) {
-  const { message } = transaction.tx.txMsg;
+  const { message, payee } = movedBy(transaction);
   const tokens = 'voucher' in message ? message.voucher : message;
   if (!('amount' in tokens)) return <span class="soft">{UNKNOWN}</span>;
   const amount = <Amount value={tokens.amount} denom={'denom' in tokens ? tokens.denom : undefined} />;
   if (transaction.result_code !== 0) return <s>{amount}</s>;
-  const isReceived = of !== undefined && transaction.recipient_addr === of && transaction.signer_addr !== of;
+  const isReceived = of !== undefined && payee === of && transaction.signer_addr !== of;
   return (
     <span class={isReceived ? 'received' : undefined}>
       {isReceived && '+'}
       {amount}
     </span>
   );
+}
+
+/** The message that moves funds, and who receives them. A group's message counts once it is executed. */
+function movedBy({ tx, created = [], recipient_addr }: Transaction): {
+  message: Transaction['tx']['txMsg']['message'];
+  payee: string | undefined;
+} {
+  const { message } = tx.txMsg;
+  if (!('message' in message && created.some((id) => id.startsWith('execution-'))))
+    return { message, payee: recipient_addr };
+  const payee = created.find((id) => id.startsWith('payee-'))?.slice('payee-'.length);
+  return { message: message.message as unknown as typeof message, payee };
 }

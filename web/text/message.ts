@@ -23,6 +23,12 @@ const NAMES: Readonly<Record<string, string>> = {
   Transfer: 'IBC transfer',
   VoucherSend: 'Voucher transfer',
   Ibc: 'IBC messages',
+  GroupCreate: 'New group',
+  GroupUpdate: 'Group change',
+  GroupPropose: 'Group proposal',
+  GroupApprove: 'Group approval',
+  GroupRevoke: 'Revoked approval',
+  GroupExecute: 'Proposal execution',
 };
 
 export function messageName(type: string): string {

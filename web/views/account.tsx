@@ -3,6 +3,7 @@ import type { Actor, Balance, Transaction } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { Facts } from '../parts/facts.tsx';
+import { GroupAccount, isGroup } from '../parts/group.tsx';
 import { Vouchers } from '../parts/ibc/vouchers.tsx';
 import { Pager } from '../parts/pager.tsx';
 import { Proof } from '../parts/proof.tsx';
@@ -43,6 +44,7 @@ export function Account({ id: address, page }: Route) {
             </p>
             <Proof address={address} />
             <Vouchers address={address} />
+            {isGroup(address) && <GroupAccount address={address} />}
             {ROLES.map(([route, name]) => (
               <Role key={route} route={route} name={name} address={address} />
             ))}

@@ -8,9 +8,10 @@ import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
-import { ownerParams, parseOwner, protocolVersionOption } from '../init/network-params.ts';
+import { ownerParams, protocolVersionOption } from '../init/network-params.ts';
 import { slashWarning } from '../staking/slash-warning.ts';
 import { exportCommand } from './export-command.ts';
+import { DEFAULT_OWNER_DELAY, parseGenesisOwner } from './owner.ts';
 import { writeGenesisFile } from './write-file.ts';
 
 interface Flags {
@@ -21,6 +22,7 @@ interface Flags {
   voteWeight: VoteWeight;
   validatorAllowList?: string;
   owner?: string;
+  ownerDelay?: string;
   protocolVersion: string;
   feature?: string[];
   json: boolean;
@@ -48,7 +50,14 @@ export function genesisCommand(): Command {
       '--validator-allow-list <addresses>',
       'only these comma-separated addresses and the first validators can validate (default: anyone; with --vote-weight validator: the first validators)',
     )
-    .option('--owner <address>', 'address that governs the network: it owns every parameter (default: nobody governs)')
+    .option(
+      '--owner <address>',
+      'who governs the network and owns every parameter: a new group as THRESHOLD/ADDRESS,ADDRESS,… (recommended), or one address (default: nobody governs)',
+    )
+    .option(
+      '--owner-delay <blocks>',
+      `blocks between the approval and the execution of that group's proposals (default: ${DEFAULT_OWNER_DELAY})`,
+    )
     .addOption(protocolVersionOption().default(String(LATEST_VERSION)))
     .option(
       '--feature <name>',
@@ -64,7 +73,7 @@ The parameters suit a real network: see docs/operate/home.md. You can edit them,
 election in the file before the first node starts.
 
 Example:
-  $ potoroo genesis genesis.json --chain-id example-1 --account ADDRESS=1000000000000 --owner ADDRESS \\
+  $ potoroo genesis genesis.json --chain-id example-1 --account ADDRESS=1000000000000 --owner 2/ADDRESS1,ADDRESS2,ADDRESS3 \\
       --validator KEY1@node1.example.org:42069 --validator KEY2@node2.example.org:42069
 `,
     )
@@ -88,8 +97,9 @@ function collect(one: string, before: string[] = []): string[] {
 }
 
 function write(file: string, flags: Flags): void {
-  const { chainId, validator, account, stake, owner, protocolVersion, feature, json } = flags;
+  const { chainId, validator, account, stake, protocolVersion, feature, json } = flags;
   const version = Number(protocolVersion);
+  const owner = parseGenesisOwner(flags, version);
   const entries = {
     genesis_time: new Date().toISOString(),
     chain_id: chainId,
@@ -99,9 +109,10 @@ function write(file: string, flags: Flags): void {
     vote_weight: flags.voteWeight,
     params: {
       ...networkParams(version),
-      ...ownerParams(owner === undefined ? undefined : parseOwner(owner)),
+      ...ownerParams(owner.address),
       ...allowListParam(flags),
     },
+    groups: owner.groups,
     accounts: account.map((text) => {
       const [, address, amount] = /^([^=]+)=(\d+)$/.exec(text) ?? [];
       if (address === undefined)
@@ -115,7 +126,7 @@ function write(file: string, flags: Flags): void {
   };
   // Parsing validates the entries, and serializing writes out every default.
   const genesis = parseGenesisFile(JSON.stringify(entries), file);
-  writeGenesisFile(file, genesis, json);
+  writeGenesisFile(file, genesis, json, owner.groups.length === 0 ? {} : { owner: owner.address });
   const warning = slashWarning(genesis.validators[0]!.stakedAmount, genesis.params);
   if (warning !== null) note(warning);
 }

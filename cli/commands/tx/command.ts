@@ -1,23 +1,13 @@
 import { Command } from 'commander';
-import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { readText } from '../../../runtime/files/file.ts';
-import { parseJson } from '../../../runtime/files/text.ts';
-import {
-  checkSigner,
-  type SignedTransaction,
-  signerAddress,
-  signTransaction,
-} from '../../../sdk/client/transactions/sign.ts';
-import { isSigned, parseTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
+import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client/transactions/sign.ts';
+import { isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
 import { openKey, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
 import { type BroadcastFlags, printTransactionFile, submitSigned, withBroadcast } from '../../client/submit.ts';
 import { confirm, note } from '../../terminal/terminal.ts';
 import { describeTransaction } from './describe.ts';
-
-/** The largest transaction twice in hex, as UTF-16, with room to spare. */
-const MAX_FILE_BYTES = 16 * 2 ** 20;
+import { readTransaction } from './read-file.ts';
 
 interface SignFlags extends TargetFlags {
   networkId?: string;
@@ -84,12 +74,6 @@ async function sign(file: string, given: string | undefined, flags: SignFlags): 
   if (!flags.yes && !(await confirm('Sign this transaction?')))
     throw new CodedError('INTERRUPTED', 'nothing was signed');
   printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);
-}
-
-/** @throws TX_FILE_INVALID, FILE_UNUSABLE */
-function readTransaction(name: string): UnsignedTransaction | SignedTransaction {
-  const file = { name, code: 'TX_FILE_INVALID', maxBytes: MAX_FILE_BYTES };
-  return parseTransactionFile(parseJson(readText(file), file));
 }
 
 function invalidFile(message: string): CodedError {

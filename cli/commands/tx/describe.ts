@@ -1,9 +1,13 @@
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { escapeCodeUnit } from '../../../runtime/logging/printable.ts';
-import { type Json, toTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
+import { type Json, messageFields, toTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
 
 /** A longer value takes several lines of a terminal. */
 const LONG_VALUE = 200;
+const UNITS = 'Amounts are in uPOKT (1 POKT = 1,000,000 uPOKT) unless a denom is shown.';
+
+type Fields = Readonly<Record<string, Json>>;
 
 /**
  * Every signed field, decoded from the bytes that are signed. The file's author is not trusted, so long values come first, where they
@@ -11,14 +15,30 @@ const LONG_VALUE = 200;
  */
 export function describeTransaction(transaction: UnsignedTransaction): string[] {
   const { network_id, valid_until_height, nonce, signer, message } = toTransactionFile(transaction);
-  const rows = Object.entries<Json>({ network_id, valid_until_height, nonce, signer, ...message })
+  return [
+    ...formatFields({ network_id, valid_until_height, nonce, signer, ...message }),
+    `${UNITS} The signer also pays the network's fee.`,
+  ];
+}
+
+/** Every field of a message, as `describeTransaction` shows it. */
+export function describeMessage(message: Message): string[] {
+  return [...formatFields(messageFields(message)), UNITS];
+}
+
+/** The fields of a proposed message and of a group's policy get rows of their own, such as `message.amount`. */
+function flatten(fields: Fields, prefix = ''): [string, Json][] {
+  return Object.entries(fields).flatMap(([name, value]): [string, Json][] =>
+    name === 'message' || name === 'policy' ? flatten(value as Fields, `${prefix}${name}.`) : [[prefix + name, value]],
+  );
+}
+
+function formatFields(fields: Fields): string[] {
+  const rows = flatten(fields)
     .map(([name, value]) => ({ name, text: valueText(value) }))
     .sort((a, b) => Number(b.text.length > LONG_VALUE) - Number(a.text.length > LONG_VALUE));
   const width = Math.max(...rows.map(({ name }) => name.length));
-  return [
-    ...rows.map(({ name, text }) => `${name.padEnd(width)}  ${text}`),
-    "Amounts are in uPOKT (1 POKT = 1,000,000 uPOKT) unless a denom is shown. The signer also pays the network's fee.",
-  ];
+  return rows.map(({ name, text }) => `${name.padEnd(width)}  ${text}`);
 }
 
 /** Anything but one ASCII word is shown as JSON. Escapes keep padding from imitating a row, and other scripts from imitating an address. */

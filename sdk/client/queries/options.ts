@@ -11,6 +11,11 @@ export interface ClaimsOptions extends QueryOptions {
   readonly application?: Hex | undefined;
 }
 
+export interface GroupsOptions extends QueryOptions {
+  /** Lists only the groups of this member. */
+  readonly member?: Hex | undefined;
+}
+
 export interface HistoryOptions extends RequestOptions {
   /** Ends without an error where the node's history ends, if it was pruned or started from a snapshot. */
   readonly allowPruned?: boolean | undefined;

@@ -3,7 +3,7 @@ import { orNull } from '../../../runtime/errors.ts';
 import { type Hex, toAddress, toBytes, toJsonHeight } from '../arguments.ts';
 import { checkArgument } from '../errors.ts';
 import { Connection, type RequestOptions } from '../http/connection.ts';
-import type { ClaimsOptions, HistoryOptions, QueryOptions } from './options.ts';
+import type { ClaimsOptions, GroupsOptions, HistoryOptions, QueryOptions } from './options.ts';
 import { followCursor, type PagedRoute, readAllPages } from './paging.ts';
 import * as schemas from './schemas.ts';
 import { type SubscribeOptions, subscribe } from './subscribe.ts';
@@ -16,7 +16,9 @@ import type {
   Claim,
   CommittedTransaction,
   Governance,
+  Group,
   Health,
+  Proposal,
   Retention,
   Service,
   Session,
@@ -137,6 +139,29 @@ export class QueryClient extends Connection {
   async session(application: Hex, service: string, options?: QueryOptions): Promise<Session> {
     const body = { app_address: toAddress(application), chain: service, session_height: atHeight(options).height };
     return this.requestJson('/v1/client/get_session', body, schemas.session, options);
+  }
+
+  /** Null if no group has this address. */
+  async group(address: Hex, options?: QueryOptions): Promise<Group | null> {
+    const body = { address: toAddress(address), ...atHeight(options) };
+    return orNull(this.requestJson('/v1/query/group', body, schemas.group, options), 'GROUP_UNKNOWN');
+  }
+
+  async groups(options: GroupsOptions = {}): Promise<Group[]> {
+    const body = { member: options.member === undefined ? undefined : toAddress(options.member) };
+    return this.#list({ path: '/v1/query/groups', body, field: 'groups', item: schemas.group }, options);
+  }
+
+  /** Null if the proposal is not open. */
+  async proposal(group: Hex, id: bigint | number, options?: QueryOptions): Promise<Proposal | null> {
+    const body = { group: toAddress(group), id: toJsonHeight('id', id), ...atHeight(options) };
+    return orNull(this.requestJson('/v1/query/proposal', body, schemas.proposal, options), 'PROPOSAL_UNKNOWN');
+  }
+
+  /** A group's open proposals, by ID. */
+  async proposals(group: Hex, options?: QueryOptions): Promise<Proposal[]> {
+    const route = { path: '/v1/query/proposals', field: 'proposals', item: schemas.proposal };
+    return this.#list({ ...route, body: { group: toAddress(group) } }, options);
   }
 
   /** The unsettled claims. */

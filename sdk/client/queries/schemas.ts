@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type * as types from './types.ts';
 
 /** Validates the node's responses and converts them to the types in types.ts. Unknown fields are ignored. */
@@ -102,6 +104,30 @@ export const actor: z.ZodType<types.Actor> = object({
 const prices = { compute_units: integer, methods: z.array(object({ name: text, units: integer })) };
 
 export const service: z.ZodType<types.Service> = object({ id: text, name: text, owner: hex, ...prices });
+
+export const group: z.ZodType<types.Group> = object({
+  address: hex,
+  members: z.array(hex),
+  threshold: z.int(),
+  delay_blocks: integer,
+  voting_blocks: integer,
+  last_proposal: integer,
+});
+
+/** @throws TX_* if the message cannot be decoded */
+export const proposal: z.ZodType<types.Proposal> = object({
+  group: hex,
+  id: integer,
+  proposer: hex,
+  message_type: text,
+  message_bytes: hex,
+  approvals: z.array(hex),
+  executable_height: integer.nullable(),
+  last_height: integer,
+}).transform(({ messageType, messageBytes, ...rest }) => ({
+  ...rest,
+  message: decodeMessage(messageType, fromHex(messageBytes)),
+}));
 
 export const session: z.ZodType<types.Session> = object({
   session_id: hex,

@@ -1,3 +1,5 @@
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+
 /**
  * The results of queries. They have the fields of the HTTP API in camel case. Amounts and heights are bigint, and addresses, hashes
  * and keys are lower-case hex.
@@ -53,8 +55,36 @@ export interface CommittedTransaction {
     readonly [field: string]: unknown;
   };
   readonly nonce: string;
-  /** The IBC IDs that it created, or `channel-0/7` for the packet that it sent. */
+  /** The IBC IDs that it created, or `channel-0/7` for the packet that it sent. A group message lists events, such as `proposal-3`. */
   readonly created: readonly string[];
+}
+
+/** An account that M of N members control. */
+export interface Group {
+  readonly address: string;
+  readonly members: readonly string[];
+  /** The number of approvals that a proposal needs. */
+  readonly threshold: number;
+  /** How long a proposal must hold the threshold before it can be executed. */
+  readonly delayBlocks: bigint;
+  /** A proposal expires this many blocks, plus the delay, after it was made. */
+  readonly votingBlocks: bigint;
+  /** The ID of its latest proposal; 0 before the first. */
+  readonly lastProposal: bigint;
+}
+
+/** An open proposal of a group. */
+export interface Proposal {
+  readonly group: string;
+  readonly id: bigint;
+  readonly proposer: string;
+  /** Decoded from the bytes that an approval signs. Check it before you approve. */
+  readonly message: Message;
+  readonly approvals: readonly string[];
+  /** The first height at which it can be executed. Null while the approvals are below the threshold. */
+  readonly executableHeight: bigint | null;
+  /** The last height at which it can be approved or executed. */
+  readonly lastHeight: bigint;
 }
 
 export interface TokenBalance {

@@ -1,13 +1,17 @@
+import { compareBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { unpackIbcMessage } from '../../../actors/pocket/chain/ibc/messages.ts';
 import { NATIVE_DENOM, normalizeDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import type { MethodUnits } from '../../../actors/pocket/chain/relays/price.ts';
 import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
+import { DEFAULT_VOTING_BLOCKS, type GroupPolicy } from '../../../actors/pocket/chain/state/group.ts';
+import type { ProposedMessage } from '../../../actors/pocket/chain/transactions/group-messages.ts';
 import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';
 import {
   checkMessage,
   decodeMessage,
   encodeMessage,
+  recipientOf,
 } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
@@ -57,6 +61,22 @@ interface OnSession extends Signed {
 
 interface OnReport extends OnSession {
   readonly fisherman: Hex;
+}
+
+interface Policy {
+  /** 1 to 20 addresses of keys. */
+  readonly members: readonly Hex[];
+  /** The number of approvals that a proposal needs. */
+  readonly threshold: number;
+  /** How long a proposal must hold the threshold before it can be executed. With 0, the last approval executes it. */
+  readonly delayBlocks: bigint;
+  /** A proposal expires this many blocks, plus the delay, after it was made. Default: 1,200,000. */
+  readonly votingBlocks?: bigint | undefined;
+}
+
+interface OnProposal extends Signed {
+  /** As `client.proposal` returns it. The member signs its message too. */
+  readonly proposal: { readonly id: bigint; readonly message: Message };
 }
 
 /** Transfers funds between two accounts. `denom` is `upokt`, the default, or the name of an IBC voucher, which makes it a MessageVoucherSend. */
@@ -258,6 +278,58 @@ export function daoBurn({ amount, signer }: Signed & { amount: bigint }): Messag
     amount: big('amount', amount),
     signer: address(signer),
   });
+}
+
+/** Creates a group account. `salt` distinguishes groups with the same creator and policy. */
+export function createGroup(fields: Signed & Policy & { salt?: number }): Message {
+  return checked({
+    type: 'utility.MessageGroupCreate',
+    policy: policyOf(fields),
+    salt: fields.salt ?? 0,
+    signer: address(fields.signer),
+  });
+}
+
+/** The hex address of the group that `createGroup` makes from these fields. */
+export function groupAddress(fields: Signed & Policy & { salt?: number }): string {
+  return toHex(recipientOf(createGroup(fields)));
+}
+
+/** Replaces a group's policy, and cancels its open proposals. Pass the result to `propose`. */
+export function updateGroup(fields: Policy & { group: Hex }): Message {
+  return checked({ type: 'utility.MessageGroupUpdate', policy: policyOf(fields), signer: address(fields.group) });
+}
+
+/** Proposes a message whose signer is a group, and approves it. `signer` is a member. */
+export function propose({ message, signer }: Signed & { message: Message }): Message {
+  return checked({ type: 'utility.MessageGroupPropose', message: message as ProposedMessage, signer: address(signer) });
+}
+
+export function approve(fields: OnProposal): Message {
+  return checked({ type: 'utility.MessageGroupApprove', ...proposalFields(fields) });
+}
+
+/** Withdraws an approval. A proposal that loses its last one is cancelled. */
+export function revoke(fields: OnProposal): Message {
+  return checked({ type: 'utility.MessageGroupRevoke', ...proposalFields(fields) });
+}
+
+/** Executes a proposal that has held the threshold for the group's delay. */
+export function execute(fields: OnProposal): Message {
+  return checked({ type: 'utility.MessageGroupExecute', ...proposalFields(fields) });
+}
+
+function policyOf({ members, threshold, delayBlocks, votingBlocks = DEFAULT_VOTING_BLOCKS }: Policy): GroupPolicy {
+  return {
+    members: members.map((member) => address(member)).sort(compareBytes),
+    threshold,
+    delayBlocks: big('delayBlocks', delayBlocks),
+    votingBlocks: big('votingBlocks', votingBlocks),
+  };
+}
+
+function proposalFields({ proposal: { id, message }, signer }: OnProposal) {
+  return { proposal: big('id', id), message: message as ProposedMessage, signer: address(signer) };
 }
 
 function stakeFields({ actorType, amount, chains = [], serviceUrl = '', geoZone = '', signer }: Stake) {

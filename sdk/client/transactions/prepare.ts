@@ -29,10 +29,14 @@ export async function prepareTransaction(
   checkArgument(Number.isSafeInteger(validForBlocks) && validForBlocks > 0, 'validForBlocks', 'a whole number above 0');
   return {
     message,
-    nonce: toHex(crypto.getRandomValues(new Uint8Array(NONCE_BYTES))),
+    nonce: randomNonce(),
     networkId: options.networkId ?? (await fetchNetworkId(node, options)),
     validUntilHeight: (await node.height(options)) + BigInt(validForBlocks),
   };
+}
+
+export function randomNonce(): string {
+  return toHex(crypto.getRandomValues(new Uint8Array(NONCE_BYTES)));
 }
 
 /** Reads the network ID, which every signature covers, from the latest block. @throws NETWORK_UNKNOWN */

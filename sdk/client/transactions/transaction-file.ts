@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import {
   decodeSignBytes,
   signedBytes,
@@ -47,7 +48,7 @@ export function toTransactionFile(transaction: UnsignedTransaction | SignedTrans
     valid_until_height: String(decoded.validUntilHeight),
     nonce: decoded.nonce,
     signer: signerAddress(decoded),
-    message: { type: decoded.message.type, ...fieldsJson(decoded.message) },
+    message: messageFields(decoded.message),
     bytes: toHex(bytes),
   };
 }
@@ -81,6 +82,11 @@ function decodeBytes({ signed, bytes }: z.infer<typeof fileSchema>): UnsignedTra
     const { code, message } = toErrorRecord(error);
     throw invalid(`its bytes are not a transaction that this version can read (${code}: ${message})`);
   }
+}
+
+/** Every field of a message, with its type first. */
+export function messageFields(message: Message): Record<string, Json> {
+  return { type: message.type, ...fieldsJson(message) };
 }
 
 /** Lists the fields by reflection, so that no signed field can be left out. */

@@ -54,6 +54,7 @@ test('an export refunds open claims, pays out unstaking actors, and keeps what d
       ],
       params: new Map([...previous.params, ...Object.entries(pending), ['message_send_fee', '5']]),
       claims: [{ ...claim, root: new Uint8Array(), amount: 100n, proved: true, settleHeight: 200n }],
+      groups: [],
       reportCards: [leaver, servicer].map(({ address }) => ({ servicer: address, cards })),
     },
     { networkId: 'again', owner: owner.hex },

@@ -21,6 +21,7 @@ import {
   NO_HEIGHT,
 } from '../state/actor.ts';
 import type { Claim } from '../state/claim.ts';
+import type { Group } from '../state/group.ts';
 import { addedByRelays, IBC_PARAMS, isOwnerParam } from '../state/params.ts';
 import {
   POOL_APP_STAKE,
@@ -46,6 +47,7 @@ export interface ExportedState {
   readonly claims: readonly Claim[];
   readonly services: readonly Service[];
   readonly reportCards: readonly ReportCards[];
+  readonly groups: readonly Group[];
 }
 
 const STAKE_POOLS: ReadonlyMap<number, Uint8Array> = new Map([
@@ -97,6 +99,8 @@ export function exportGenesis(
     gateways: ofType(ACTOR_GATEWAY),
     services: [...state.services],
     reportCards: state.reportCards.filter(({ servicer }) => servicers.has(toHex(servicer))),
+    // The file holds no proposals.
+    groups: [...state.groups],
     params: exportParams(state.params, owner),
   };
   // Parsing validates the result, sorts it, and adds the parameters of later versions.

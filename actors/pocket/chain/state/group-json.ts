@@ -14,6 +14,7 @@ export interface PolicyJson {
 export interface GroupJson extends PolicyJson {
   address: string;
   last_proposal: number;
+  stored_proposals: number[];
 }
 
 export interface ProposalJson {
@@ -36,8 +37,13 @@ export function policyJson({ members, threshold, delayBlocks, votingBlocks }: Gr
   };
 }
 
-export function groupJson({ address, policy, lastProposal }: Group): GroupJson {
-  return { address: toHex(address), ...policyJson(policy), last_proposal: Number(lastProposal) };
+export function groupJson({ address, policy, lastProposal, proposals }: Group): GroupJson {
+  return {
+    address: toHex(address),
+    ...policyJson(policy),
+    last_proposal: Number(lastProposal),
+    stored_proposals: proposals.map(({ id }) => Number(id)),
+  };
 }
 
 export function proposalJson(proposal: Proposal): ProposalJson {

@@ -17,6 +17,9 @@ export const groupSchema = z
     address: hex('Group address.'),
     ...policySchema.shape,
     last_proposal: count('ID of its latest proposal; 0 before the first.'),
+    stored_proposals: z
+      .array(z.int())
+      .describe('IDs of its proposals in the state. Expired ones stay until its next message.'),
   })
   .describe('An account that M of N members control.');
 

@@ -2,6 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader } from '../../chain/blocks/block.ts';
 import type { ExportedState } from '../../chain/genesis/export-genesis.ts';
 import { decodeClaim } from '../../chain/state/claim.ts';
+import { decodeGroup } from '../../chain/state/group.ts';
 import { decodeReportCards } from '../../chain/state/report-cards.ts';
 import { decodeService } from '../../chain/state/service.ts';
 import type { AccountRow } from '../protocol.ts';
@@ -36,7 +37,7 @@ export async function exportState(
     for await (const rows of balancesAt(tx(), table, height)) slices.push(rows);
     return slices.flat();
   };
-  const values = async (tree: 'claim' | 'service' | 'card') =>
+  const values = async (tree: 'claim' | 'service' | 'card' | 'group') =>
     (await readValuesAt(tx(), tree, height)).map(({ value }) => value);
   const state: ExportedState = {
     timestamp_ms: decodeHeader(block!.header).timestamp_ms,
@@ -47,6 +48,7 @@ export async function exportState(
     claims: (await values('claim')).map(decodeClaim),
     services: (await values('service')).map(decodeService),
     reportCards: (await values('card')).map(decodeReportCards),
+    groups: (await values('group')).map(decodeGroup),
   };
   return { height, blockHash: block!.hash, state };
 }

@@ -163,6 +163,15 @@ export const reportHeightRequest = claimHeightRequest.extend({ fisherman: hexFie
 export const servicerHeightRequest = z.strictObject({ servicer: hexField(20, 'Servicer address.'), height });
 export const reportCardsRequest = servicesRequest.extend({ servicer: hexField(20, 'Only this servicer.').optional() });
 export const reportsRequest = reportCardsRequest.extend({ fisherman: hexField(20, 'Only this fisherman.').optional() });
+export const groupsRequest = servicesRequest.extend({
+  member: hexField(20, 'Only the groups of this member.').optional(),
+});
+export const proposalsRequest = servicesRequest.extend({ group: hexField(20, 'Group address.') });
+export const proposalRequest = z.strictObject({
+  group: hexField(20, 'Group address.'),
+  id: z.int().min(1).describe('Proposal ID.'),
+  height,
+});
 export const fishermanSessionsRequest = z.strictObject({
   address: hexField(20, 'Address of the fisherman.'),
   session_height: sessionRequest.shape.session_height,

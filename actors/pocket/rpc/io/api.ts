@@ -26,6 +26,7 @@ import { registerCheckpointRoutes } from './routes/checkpoint-routes.ts';
 import { registerClientRoutes } from './routes/client-routes.ts';
 import { registerDiagnosticRoutes } from './routes/diagnostic-routes.ts';
 import { registerGovernanceRoutes } from './routes/governance-routes.ts';
+import { registerGroupRoutes } from './routes/group-routes.ts';
 import { registerHistoryRoutes } from './routes/history-routes.ts';
 import { registerIbcStateRoutes } from './routes/ibc-state-routes.ts';
 import { registerNodeRoutes } from './routes/node-routes.ts';
@@ -98,6 +99,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   registerRelayRoutes(app, read, persistence);
   registerGovernanceRoutes(app, parts.database, read, persistence);
   registerServiceRoutes(app, read, persistence);
+  registerGroupRoutes(app, read);
   const proofGate = new Limiter(config.max_concurrent_proofs, 'rpc.max_concurrent_proofs');
   registerProofRoutes(app, persistence, proofGate);
   registerCheckpointRoutes(app, parts, proofGate);

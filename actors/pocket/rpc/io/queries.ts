@@ -1,6 +1,7 @@
 import { blockQueries } from './block-queries.ts';
 import { claimQueries } from './claim-queries.ts';
 import type { Database } from './database.ts';
+import { groupQueries } from './group-queries.ts';
 import { heightQueries } from './height-queries.ts';
 import { ibcStateQueries } from './ibc/state-queries.ts';
 import { serviceQueries } from './service-queries.ts';
@@ -21,6 +22,7 @@ export function createQueries(database: Database) {
     ...stateQueries(database, heights),
     ...claimQueries(database),
     ...serviceQueries(database),
+    ...groupQueries(database),
     ibc: ibcStateQueries(database),
   };
 }

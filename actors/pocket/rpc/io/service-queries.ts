@@ -2,17 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import type { ReportJson, ServiceJson } from '../../chain/state/record-json.ts';
 import type { ReportCardResponse } from '../core/service-responses.ts';
 import type { Database, Sql } from './database.ts';
-
-interface PageRange {
-  readonly offset: number;
-  readonly limit: number;
-}
-
-/** One page of a list, and the length of the whole list. */
-export interface Listed<T> {
-  readonly items: T[];
-  readonly total: number;
-}
+import { type Listed, listRows, type PageRange } from './list-rows.ts';
 
 /** Selects reports or cards by hex address. A party that is left out matches all. */
 interface Parties {
@@ -20,27 +10,8 @@ interface Parties {
   readonly fisherman?: string;
 }
 
-type Fragment = ReturnType<typeof serviceColumns>;
-
 /** The SQL for services, reports and report cards. Like queries.ts, it uses only the stable functions of persistence. */
 export function serviceQueries(database: Database) {
-  /** PostgreSQL builds the JSON, which keeps the column types as the API declares them. */
-  async function list<T>(
-    name: string,
-    rows: (sql: Sql) => Fragment,
-    order: (sql: Sql) => Fragment,
-    page: PageRange,
-  ): Promise<Listed<T>> {
-    const [row] = await database.query(
-      name,
-      (sql) => sql<{ items: string; total: number }[]>`
-        with found as materialized (${rows(sql)})
-        select (select count(*)::int from found) as total, (select coalesce(json_agg(p), '[]')::text from (
-          select * from found order by ${order(sql)} limit ${page.limit} offset ${page.offset}) p) as items`,
-    );
-    return { items: JSON.parse(row!.items) as T[], total: row!.total };
-  }
-
   return {
     /** @throws SERVICE_UNKNOWN */
     async service(id: string, height: bigint): Promise<ServiceJson> {
@@ -54,7 +25,8 @@ export function serviceQueries(database: Database) {
     },
 
     services: (height: bigint, page: PageRange): Promise<Listed<ServiceJson>> =>
-      list(
+      listRows(
+        database,
         'services',
         (sql) => sql`select ${serviceColumns(sql)} from services_at(${height})`,
         (sql) => sql`id collate "C"`,
@@ -62,7 +34,8 @@ export function serviceQueries(database: Database) {
       ),
 
     reports: (height: bigint, { servicer, fisherman }: Parties, page: PageRange): Promise<Listed<ReportJson>> =>
-      list(
+      listRows(
+        database,
         'reports',
         (sql) => sql`
           select fisherman, servicer, application, service, session_height, samples, answered, correct, latency_p50_ms,
@@ -75,7 +48,8 @@ export function serviceQueries(database: Database) {
       ),
 
     reportCards: (height: bigint, { servicer }: Parties, page: PageRange): Promise<Listed<ReportCardResponse>> =>
-      list(
+      listRows(
+        database,
         'report_cards',
         (sql) => sql`
           select servicer, service, reports, samples, correct, score_ppm, pay_ppm

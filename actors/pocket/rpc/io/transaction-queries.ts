@@ -103,14 +103,14 @@ export function transactionQueries(database: Database, { prunedBelow }: HeightQu
   };
 }
 
-/** The condition that a transaction can be large, and can create IDs. */
+/** The condition that a transaction can be large. */
 export function isIbcRow(sql: Sql) {
   return sql`message_type in ('utility.MessageIbc', 'utility.MessageTransfer')`;
 }
 
 export function transactionColumns(sql: Sql) {
   return sql`height, index, hash, code, error, signer, recipient, message_type, bytes,
-    case when ${isIbcRow(sql)}
+    case when ${isIbcRow(sql)} or starts_with(message_type, 'utility.MessageGroup')
       then nullif(array_to_string(created_ids(height, index), ' '), '') end as created`;
 }
 

@@ -20,6 +20,7 @@ import { checkpoints } from './019-checkpoints.ts';
 import { ibc } from './020-ibc.ts';
 import { validatorChanges } from './021-validator-changes.ts';
 import { stateSize } from './022-state-size.ts';
+import { groups } from './023-groups.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -46,4 +47,5 @@ export const MIGRATIONS: readonly Migration[] = [
   ibc,
   validatorChanges,
   stateSize,
+  groups,
 ];

@@ -3,6 +3,7 @@ import type * as z from 'zod';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
 import { claimKey } from '../../../chain/state/claim.ts';
+import { proposalKey } from '../../../chain/state/proposal.ts';
 import { reportKey } from '../../../chain/state/report.ts';
 import { serviceKey } from '../../../chain/state/service.ts';
 import { sessionKey } from '../../../chain/state/session-start.ts';
@@ -16,6 +17,7 @@ import {
   addressHeightRequest,
   claimHeightRequest,
   paramHeightRequest,
+  proposalRequest,
   reportHeightRequest,
   serviceRequest,
   servicerHeightRequest,
@@ -79,6 +81,17 @@ export function registerProofRoutes(app: FastifyInstance, persistence: Peer<Pers
     '/v1/proof/report_cards',
     about("Get a servicer's report cards at a height, with their proof.", servicerHeightRequest),
     ({ body }) => prove({ height: body.height, tree: 'card', key: fromHex(body.servicer) }),
+  );
+  app.post<{ Body: z.infer<typeof addressHeightRequest> }>(
+    '/v1/proof/group',
+    about('Get a group account at a height, with its proof.', addressHeightRequest),
+    ({ body }) => prove({ height: body.height, tree: 'group', key: fromHex(body.address) }),
+  );
+  app.post<{ Body: z.infer<typeof proposalRequest> }>(
+    '/v1/proof/proposal',
+    about("Get a group's proposal at a height, with its proof. It may have expired.", proposalRequest),
+    ({ body: { group, id, height } }) =>
+      prove({ height, tree: 'proposal', key: proposalKey({ group: fromHex(group), id: BigInt(id) }) }),
   );
   app.post<{ Body: z.infer<typeof sessionHeightRequest> }>(
     '/v1/proof/session',

@@ -19,8 +19,8 @@ import {
   reportsResponse,
   servicesResponse,
 } from '../../core/service-responses.ts';
+import type { Listed } from '../list-rows.ts';
 import type { Queries } from '../queries.ts';
-import type { Listed } from '../service-queries.ts';
 
 const FAILURES = { 400: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse, 504: errorResponse };
 
@@ -88,11 +88,11 @@ interface PageRequest {
 /** No list is longer than this, and a larger offset would not be a valid SQL integer. */
 const MAX_OFFSET = 2 ** 31 - 1;
 
-function rangeOf({ page, per_page }: PageRequest): { offset: number; limit: number } {
+export function rangeOf({ page, per_page }: PageRequest): { offset: number; limit: number } {
   return { offset: Math.min((page - 1) * per_page, MAX_OFFSET), limit: per_page };
 }
 
 /** @throws PAGE_NOT_FOUND */
-function pageOf(name: string, { page, per_page }: PageRequest, { items, total }: Listed<object>): object {
+export function pageOf(name: string, { page, per_page }: PageRequest, { items, total }: Listed<object>): object {
   return { [name]: items, [`total_${name}`]: total, page, total_pages: paginate(page, per_page, total).total_pages };
 }

@@ -1,0 +1,62 @@
+import { NS_PER_MS } from '../../actors/pocket/chain/ibc/tendermint/time.ts';
+import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import type { Group } from '../../sdk/client/queries/types.ts';
+import { propose } from '../../sdk/client/transactions/messages.ts';
+import { note, usageError } from '../terminal/terminal.ts';
+import type { NodeClient } from './node-client.ts';
+import type { Sender } from './sender.ts';
+
+/** A group in the place of the account that signs a message. */
+export function groupSender(address: string): Sender {
+  return {
+    address,
+    get publicKey(): string {
+      throw usageError(
+        'a group has no key. Name the key of the actor with --operator. An actor that has no such option stakes itself: make the group its --output',
+      );
+    },
+  };
+}
+
+/** @throws GROUP_UNKNOWN */
+export async function readGroup(client: NodeClient, address: string, height = 0): Promise<Group> {
+  const group = await client.group(address, { height });
+  if (group !== null) return group;
+  throw new CodedError('GROUP_UNKNOWN', `there is no group ${address}. List them with \`potoroo group list\``);
+}
+
+/** Wraps a group's message in a member's proposal. @throws GROUP_UNKNOWN, USAGE */
+export async function toProposal(
+  client: NodeClient,
+  address: string,
+  message: Message,
+  member: string,
+): Promise<Message> {
+  const { threshold, delayBlocks } = await readGroup(client, address);
+  const activation = 'height' in message ? message.height : 0n;
+  const earliest = (await client.height()) + 1n + delayBlocks;
+  if (activation !== 0n && activation <= earliest) {
+    throw usageError(
+      `the group cannot execute this before height ${earliest}. Name a later height, and leave time for the approvals`,
+    );
+  }
+  if (threshold > 1 || delayBlocks > 0n) {
+    note(
+      `this proposes the message. It needs ${threshold} approvals, including this one, and then ${delayBlocks} blocks`,
+    );
+    if (activation !== 0n) note(`it must be executed before height ${activation}`);
+    if ('timeoutNs' in message) {
+      note(
+        `it must be executed and relayed before ${new Date(Number(message.timeoutNs / NS_PER_MS)).toISOString()} (--timeout)`,
+      );
+    }
+  }
+  return propose({ message, signer: member });
+}
+
+/** The proposal that a committed transaction was about, from the IDs in its receipt. Null for other transactions. */
+export function proposalOutcome(created: readonly string[]): { proposal: number; executed: boolean } | null {
+  const id = /^(?:proposal|approval|revocation|execution)-(\d+)$/.exec(created[0] ?? '')?.[1];
+  return id === undefined ? null : { proposal: Number(id), executed: created.includes(`execution-${id}`) };
+}

@@ -1,0 +1,44 @@
+import { compareBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
+import { DEFAULT_VOTING_BLOCKS, findPolicyProblem, groupAddress } from '../../../actors/pocket/chain/state/group.ts';
+import { policyJson } from '../../../actors/pocket/chain/state/group-json.ts';
+import { parseAddressArgument } from '../../client/resolve-node.ts';
+import { usageError } from '../../terminal/terminal.ts';
+import { parseWhole } from '../group/arguments.ts';
+import { parseOwner } from '../init/network-params.ts';
+
+/** One to two days at the default block intervals: time for the members to notice a proposal and to revoke it. */
+export const DEFAULT_OWNER_DELAY = '172800';
+
+/** The owner of a new network, and the entries of `groups` in its genesis file. */
+interface GenesisOwner {
+  readonly address: string | undefined;
+  readonly groups: object[];
+}
+
+/** Reads `--owner`: an address, or a group as THRESHOLD/MEMBER,MEMBER,…. @throws USAGE, ADDRESS_INVALID */
+export function parseGenesisOwner(
+  { owner, ownerDelay }: { owner?: string; ownerDelay?: string },
+  version: number,
+): GenesisOwner {
+  const [, threshold, members] = /^([^/]*)\/(.*)$/.exec(owner ?? '') ?? [];
+  if (threshold === undefined || members === undefined) {
+    if (ownerDelay !== undefined)
+      throw usageError('--owner-delay needs a group as --owner, such as 2/ADDRESS1,ADDRESS2,ADDRESS3');
+    return { address: owner === undefined ? undefined : parseOwner(owner), groups: [] };
+  }
+  if (!hasRule(version, 'groups')) throw usageError('a group as --owner needs protocol version 4 or later');
+  const policy = {
+    members: members
+      .split(',')
+      .map((member) => parseAddressArgument(parseOwner(member)))
+      .sort(compareBytes),
+    threshold: Number(parseWhole('the threshold in --owner', threshold)),
+    delayBlocks: parseWhole('--owner-delay', ownerDelay ?? DEFAULT_OWNER_DELAY),
+    votingBlocks: DEFAULT_VOTING_BLOCKS,
+  };
+  const problem = findPolicyProblem(policy);
+  if (problem !== null) throw usageError(`--owner is invalid: ${problem}`);
+  const address = toHex(groupAddress(new Uint8Array(), policy, 0));
+  return { address, groups: [{ address, ...policyJson(policy) }] };
+}

@@ -1,0 +1,156 @@
+import { setTimeout } from 'node:timers/promises';
+import { Command, Option } from 'commander';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { type Message, signerOf as messageSigner } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import type { Proposal } from '../../../sdk/client/queries/types.ts';
+import * as messages from '../../../sdk/client/transactions/messages.ts';
+import { randomNonce } from '../../../sdk/client/transactions/prepare.ts';
+import { signTransaction } from '../../../sdk/client/transactions/sign.ts';
+import type { NodeClient } from '../../client/node-client.ts';
+import { openKey } from '../../client/resolve-node.ts';
+import { signerOf } from '../../client/sender.ts';
+import {
+  OFFLINE_VALID_BLOCKS,
+  printTransactionFile,
+  type SubmitFlags,
+  submitMessage,
+  withSigning,
+} from '../../client/submit.ts';
+import { confirm, note } from '../../terminal/terminal.ts';
+import { describeMessage, describeTransaction } from '../tx/describe.ts';
+import { hexAddress, MEMBER_KEY, parseProposalId, parseWhole } from './arguments.ts';
+import { readProposal, readProposalFile } from './proposal-file.ts';
+
+/** About one block. */
+const POLL_MS = 500;
+
+interface ApproveFlags extends SubmitFlags {
+  offline?: string;
+  yes: boolean;
+}
+
+/** A proposal as the command line names it. */
+interface Named {
+  readonly group: string;
+  readonly id: bigint;
+}
+
+function proposalCommand(name: string, description: string): Command {
+  return withSigning(new Command(name))
+    .description(description)
+    .argument('<key>', MEMBER_KEY)
+    .argument('<group>', 'address of the group', hexAddress)
+    .argument('<id>', 'ID of the proposal', parseProposalId);
+}
+
+export function approveCommand(): Command {
+  const offline = new Option(
+    '--offline <file>',
+    'use no node: read the proposal from the output of `group show GROUP ID --json`, and print the signed transaction',
+  );
+  return proposalCommand('approve', 'Show the message of a proposal, and approve it after confirmation')
+    .addOption(offline.conflicts(['wait', 'generateOnly']).implies({ validFor: String(OFFLINE_VALID_BLOCKS) }))
+    .option('--yes', 'do not ask for confirmation', false)
+    .addHelpText(
+      'after',
+      `
+The approval signs the message that is shown, so it cannot count for another one.
+
+Examples:
+  $ potoroo group approve bob GROUP 1 --wait
+  $ potoroo group show GROUP 1 --json > proposal.json
+  $ potoroo group approve bob GROUP 1 --offline proposal.json > signed.json        on the machine with the key
+  $ potoroo tx broadcast signed.json --wait
+`,
+    )
+    .action((wanted: string, group: string, id: bigint, flags: ApproveFlags) => {
+      if (flags.offline !== undefined) return approveOffline(wanted, { group, id }, flags.offline, flags);
+      return submit(wanted, { group, id }, flags, async (proposal, signer) => {
+        if (proposal.approvals.includes(signer))
+          throw refuse('APPROVAL_EXISTS', proposal, `already has the approval of ${signer}`);
+        note(describeMessage(proposal.message));
+        // `tx sign` asks for the confirmation of an unsigned transaction.
+        if (!flags.generateOnly) await requireConfirmation(flags);
+        return messages.approve({ proposal, signer });
+      });
+    });
+}
+
+export function revokeCommand(): Command {
+  return proposalCommand('revoke', 'Withdraw an approval. A proposal that loses its last one is cancelled')
+    .addHelpText('after', '\nExample:\n  $ potoroo group revoke bob GROUP 1 --wait\n')
+    .action((wanted: string, group: string, id: bigint, flags: SubmitFlags) =>
+      submit(wanted, { group, id }, flags, (proposal, signer) => {
+        if (!proposal.approvals.includes(signer))
+          throw refuse('APPROVAL_MISSING', proposal, `has no approval of ${signer}`);
+        return messages.revoke({ proposal, signer });
+      }),
+    );
+}
+
+export function executeCommand(): Command {
+  return proposalCommand('execute', "Execute a proposal that has held the threshold for the group's delay")
+    .addHelpText(
+      'after',
+      '\nWith --wait, it first waits for the end of the delay.\n\nExample:\n  $ potoroo group execute bob GROUP 1 --wait\n',
+    )
+    .action((wanted: string, group: string, id: bigint, flags: SubmitFlags) =>
+      submit(wanted, { group, id }, flags, async (proposal, signer, client) => {
+        const { executableHeight: first, lastHeight } = proposal;
+        if (first === null) throw refuse('PROPOSAL_NOT_EXECUTABLE', proposal, 'needs more approvals');
+        if (first > lastHeight) throw refuse('PROPOSAL_NOT_EXECUTABLE', proposal, 'expires before its delay ends');
+        const isEarly = async (): Promise<boolean> => (await client.height()) + 1n < first;
+        if (await isEarly()) {
+          const reason = `cannot be executed before height ${first}`;
+          if (!flags.wait) throw refuse('PROPOSAL_NOT_EXECUTABLE', proposal, `${reason}. Pass --wait to wait for it`);
+          note(`proposal ${id} ${reason}. Waiting …`);
+          while (await isEarly()) await setTimeout(POLL_MS);
+        }
+        return messages.execute({ proposal, signer });
+      }),
+    );
+}
+
+function submit(
+  wanted: string,
+  { group, id }: Named,
+  flags: SubmitFlags,
+  make: (proposal: Proposal, signer: string, client: NodeClient) => Message | Promise<Message>,
+): Promise<void> {
+  return submitMessage(wanted, flags, async ({ address }, client) => {
+    const proposal = await readProposal(client, group, id);
+    requireNamed(proposal, { group, id });
+    return { message: await make(proposal, address, client), shown: { group, proposal: id } };
+  });
+}
+
+async function approveOffline(wanted: string, named: Named, file: string, flags: ApproveFlags): Promise<void> {
+  const { proposal, networkId, height } = readProposalFile(file);
+  requireNamed(proposal, named);
+  if (networkId !== (flags.networkId ?? networkId)) {
+    throw new CodedError('TX_FILE_INVALID', `${file} is for the network ${networkId}, not ${flags.networkId}`);
+  }
+  const validUntilHeight = height + parseWhole('--valid-for', flags.validFor);
+  const key = await openKey(wanted, flags);
+  const message = messages.approve({ proposal, signer: key.address });
+  const transaction = { message, nonce: randomNonce(), networkId, validUntilHeight };
+  note(describeTransaction(transaction));
+  await requireConfirmation(flags);
+  printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);
+  note(`Nothing was sent. Run \`potoroo tx broadcast\` before height ${validUntilHeight}.`);
+}
+
+/** Neither a node nor a file is trusted to supply the proposal that was asked for. */
+function requireNamed({ id, message }: Proposal, named: Named): void {
+  if (id === named.id && toHex(messageSigner(message) ?? new Uint8Array()) === named.group) return;
+  throw new CodedError('PROPOSAL_MISMATCH', `this is not proposal ${named.id} of the group ${named.group}`);
+}
+
+async function requireConfirmation({ yes }: ApproveFlags): Promise<void> {
+  if (!yes && !(await confirm('Approve this message?'))) throw new CodedError('INTERRUPTED', 'nothing was signed');
+}
+
+function refuse(code: string, { id }: Proposal, reason: string): CodedError {
+  return new CodedError(code, `proposal ${id} ${reason}`);
+}

@@ -1,0 +1,71 @@
+import * as z from 'zod';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { encodeMessage, messageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { readText } from '../../../runtime/files/file.ts';
+import { parseJson } from '../../../runtime/files/text.ts';
+import * as schemas from '../../../sdk/client/queries/schemas.ts';
+import type { Proposal } from '../../../sdk/client/queries/types.ts';
+import type { NodeClient } from '../../client/node-client.ts';
+
+/** Far above the largest proposal. */
+const MAX_FILE_BYTES = 2 ** 20;
+
+/** What a machine without a network needs to approve a proposal. `group show GROUP ID --json` prints it. */
+interface ProposalFile {
+  readonly proposal: Proposal;
+  readonly networkId: string;
+  /** The latest height when it was written. */
+  readonly height: bigint;
+}
+
+const chainSchema = z.object({ network_id: z.string().min(1), height: z.int().min(0) });
+
+/** @throws PROPOSAL_UNKNOWN */
+export async function readProposal(client: NodeClient, group: string, id: bigint, height = 0): Promise<Proposal> {
+  const proposal = await client.proposal(group, id, { height });
+  if (proposal !== null) return proposal;
+  const text = `the group ${group} has no open proposal ${id}. List the open ones with \`potoroo group show\``;
+  throw new CodedError('PROPOSAL_UNKNOWN', text);
+}
+
+/** A proposal with the fields of the API. */
+export function proposalJson({
+  group,
+  id,
+  proposer,
+  message,
+  approvals,
+  executableHeight,
+  lastHeight,
+}: Proposal): object {
+  return {
+    group,
+    id,
+    proposer,
+    message_type: message.type,
+    message: messageJson(message),
+    message_bytes: toHex(encodeMessage(message)),
+    approvals,
+    executable_height: executableHeight,
+    last_height: lastHeight,
+  };
+}
+
+export function proposalFileJson({ proposal, networkId, height }: ProposalFile): object {
+  return { ...proposalJson(proposal), network_id: networkId, height };
+}
+
+/** It decodes `message_bytes`, and ignores the readable `message`. @throws TX_*, FILE_UNUSABLE */
+export function readProposalFile(name: string): ProposalFile {
+  const file = { name, code: 'TX_FILE_INVALID', maxBytes: MAX_FILE_BYTES };
+  const json = parseJson(readText(file), file);
+  const [proposal, chain] = [schemas.proposal.safeParse(json).data, chainSchema.safeParse(json).data];
+  if (proposal !== undefined && chain !== undefined) {
+    return { proposal, networkId: chain.network_id, height: BigInt(chain.height) };
+  }
+  throw new CodedError(
+    'TX_FILE_INVALID',
+    `${name} is not a proposal. Write it with \`potoroo group show GROUP ID --json\``,
+  );
+}

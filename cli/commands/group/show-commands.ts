@@ -1,0 +1,93 @@
+import { Command } from 'commander';
+import type { Group, Proposal } from '../../../sdk/client/queries/types.ts';
+import { fetchNetworkId } from '../../../sdk/client/transactions/prepare.ts';
+import { readGroup } from '../../client/propose.ts';
+import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { formatColumns } from '../../terminal/columns.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
+import { describeMessage } from '../tx/describe.ts';
+import { hexAddress, parseProposalId } from './arguments.ts';
+import { proposalFileJson, proposalJson, readProposal } from './proposal-file.ts';
+
+export function listCommand(): Command {
+  return withQuery(new Command('list'))
+    .description('List the groups')
+    .option('--member <address>', 'only the groups of this member', hexAddress)
+    .addHelpText('after', '\nExample:\n  $ potoroo group list --member ADDRESS\n')
+    .action(async (flags: QueryFlags & { member?: string }) => {
+      const groups = await queryNode(flags, (client, height) => client.groups({ member: flags.member, height }));
+      const rows = groups.map((one) => [
+        one.address,
+        `${one.threshold} of ${one.members.length}`,
+        String(one.delayBlocks),
+      ]);
+      if (flags.json) printJson(groups.map(groupJson));
+      else print(formatColumns([['address', 'threshold', 'delay'], ...rows], [0, 1]));
+    });
+}
+
+export function showCommand(): Command {
+  return withQuery(new Command('show'))
+    .description('Show a group with its balance and open proposals, or one proposal with its message')
+    .argument('<group>', 'address of the group', hexAddress)
+    .argument('[id]', 'ID of a proposal', parseProposalId)
+    .addHelpText('after', '\nExamples:\n  $ potoroo group show GROUP\n  $ potoroo group show GROUP 1\n')
+    .action((group: string, id: bigint | undefined, flags: QueryFlags) =>
+      id === undefined ? showGroup(group, flags) : showProposal(group, id, flags),
+    );
+}
+
+async function showGroup(address: string, flags: QueryFlags): Promise<void> {
+  const [group, balance, proposals] = await queryNode(flags, (client, height) =>
+    Promise.all([
+      readGroup(client, address, height),
+      client.balance(address, { height }),
+      client.proposals(address, { height }),
+    ]),
+  );
+  if (flags.json)
+    return printJson({ ...groupJson(group), balance: String(balance), proposals: proposals.map(proposalJson) });
+  const rows = [
+    ['address', address],
+    ['balance', `${balance} uPOKT`],
+    ['threshold', `${group.threshold} of ${group.members.length}`],
+    ['delay', `${group.delayBlocks} blocks`],
+    ['voting period', `${group.votingBlocks} blocks`],
+    ...group.members.map((member) => ['member', member]),
+    ...proposals.map((one) => [
+      `proposal ${one.id}`,
+      `${one.message.type}, approvals: ${one.approvals.length}, ${statusOf(one)}`,
+    ]),
+  ];
+  print(formatColumns(rows, [0, 1]));
+}
+
+async function showProposal(group: string, id: bigint, flags: QueryFlags): Promise<void> {
+  const [proposal, networkId, height] = await queryNode(flags, (client, at) =>
+    Promise.all([readProposal(client, group, id, at), fetchNetworkId(client), client.height()]),
+  );
+  if (flags.json) return printJson(proposalFileJson({ proposal, networkId, height }));
+  const rows = [
+    ['proposal', String(id)],
+    ['proposer', proposal.proposer],
+    ...proposal.approvals.map((member) => ['approval', member]),
+    ['status', statusOf(proposal)],
+  ];
+  print([...formatColumns(rows, [0, 1]), '', ...describeMessage(proposal.message)]);
+}
+
+function statusOf({ executableHeight, lastHeight }: Proposal): string {
+  const state = executableHeight === null ? 'below the threshold' : `executable from height ${executableHeight}`;
+  return `${state}, expires after height ${lastHeight}`;
+}
+
+function groupJson({ address, members, threshold, delayBlocks, votingBlocks, lastProposal }: Group): object {
+  return {
+    address,
+    members,
+    threshold,
+    delay_blocks: delayBlocks,
+    voting_blocks: votingBlocks,
+    last_proposal: lastProposal,
+  };
+}

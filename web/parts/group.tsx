@@ -1,0 +1,95 @@
+import { useQuery } from '../data/api.ts';
+import type { Group, Proposal } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
+import { formatNumber } from '../text/format.ts';
+import { messageName } from '../text/message.ts';
+import { Facts } from './facts.tsx';
+import { Field } from './field.tsx';
+import { Empty, QueryResult } from './query-result.tsx';
+import { Address } from './values.tsx';
+
+/** A group has at most 80 open proposals. */
+const ALL = 100;
+
+/** True for the addresses that are reserved for groups: "Group:" in ASCII, and a hash. */
+export function isGroup(address: string): boolean {
+  return address.startsWith('47726f75703a');
+}
+
+/** A group's members, rules and open proposals. */
+export function GroupAccount({ address }: { address: string }) {
+  const answer = useQuery<Group>('v1/query/group', { address }, refreshCount.value);
+  return (
+    <section>
+      <h2>Group</h2>
+      <QueryResult answer={answer} what="group">
+        {({ members, threshold, delay_blocks, voting_blocks }) => (
+          <>
+            <Facts
+              facts={[
+                ['Threshold', `${threshold} of ${members.length}`],
+                ['Delay', `${formatNumber(delay_blocks)} blocks`],
+                ['Voting period', `${formatNumber(voting_blocks)} blocks`],
+                ['Members', <Addresses key="members" addresses={members} />],
+              ]}
+            />
+            <Proposals group={address} />
+          </>
+        )}
+      </QueryResult>
+    </section>
+  );
+}
+
+function Proposals({ group }: { group: string }) {
+  const answer = useQuery<{ proposals: readonly Proposal[] }>(
+    'v1/query/proposals',
+    { group, per_page: ALL },
+    refreshCount.value,
+  );
+  return (
+    <QueryResult answer={answer} what="proposals">
+      {({ proposals }) =>
+        proposals.length === 0 ? (
+          <Empty>No open proposals.</Empty>
+        ) : (
+          proposals.map((one) => <OpenProposal key={one.id} proposal={one} />)
+        )
+      }
+    </QueryResult>
+  );
+}
+
+function OpenProposal({ proposal }: { proposal: Proposal }) {
+  const { id, message_type, message, approvals, executable_height, last_height } = proposal;
+  return (
+    <>
+      <h3>
+        Proposal {id}: {messageName(message_type)}
+      </h3>
+      <Facts
+        facts={[
+          ['Message', <Field key="message" name="message" value={message} />],
+          ['Approvals', <Addresses key="approvals" addresses={approvals} />],
+          [
+            'Executable from block',
+            executable_height === null ? 'needs more approvals' : formatNumber(executable_height),
+          ],
+          ['Expires after block', formatNumber(last_height)],
+        ]}
+      />
+    </>
+  );
+}
+
+function Addresses({ addresses }: { addresses: readonly string[] }) {
+  return (
+    <>
+      {addresses.map((address) => (
+        <div key={address}>
+          <Address value={address} isWhole />
+        </div>
+      ))}
+    </>
+  );
+}
