@@ -64,7 +64,8 @@ describe('messages', () => {
     daoSend: () => messages.daoSend({ signer, to: other, amount: 1n }),
     daoBurn: () => messages.daoBurn({ signer, amount: 1n }),
     createGroup: () => messages.createGroup({ signer, ...policy, salt: 7 }),
-    propose: () => messages.propose({ signer, message: messages.stake({ ...stake, signer: group, publicKey: key.publicKey }) }),
+    propose: () =>
+      messages.propose({ signer, message: messages.stake({ ...stake, signer: group, publicKey: key.publicKey }) }),
     approve: () => messages.approve({ signer, proposal }),
     revoke: () => messages.revoke({ signer, proposal }),
     execute: () => messages.execute({ signer, proposal }),

@@ -34,6 +34,7 @@ export const SCENARIOS: readonly Scenario[] = [
         'persistence/io/repair/rollback.test.ts',
         'persistence/io/server/embedded.test.ts',
         'persistence/io/snapshots/snapshots.test.ts',
+        'rpc/groups.test.ts',
         'rpc/proofs.test.ts',
         'rpc/query-plans.test.ts',
         'rpc/services.test.ts',

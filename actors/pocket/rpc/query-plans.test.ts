@@ -72,6 +72,14 @@ before(async () => {
       'service', '0001', 'session_height', n, 'samples', 1, 'answered', 1, 'correct', 1, 'latency_p50_ms', 1,
       'latency_p90_ms', 1, 'root', '', 'proved', false), case when n <= 2000 then ${BLOCKS} + 1 else 50 end
       from generate_series(1, 6000) n;
+    -- 100 groups with 50 versions each. Two of each group's 50 proposals are open.
+    insert into state_value select 'group', ${address('n')}, version, '', json_build_object('address', encode(${address('n')}, 'hex'),
+      'members', '[]'::json, 'threshold', 1, 'delay_blocks', 0, 'voting_blocks', 10, 'last_proposal', version,
+      'stored_proposals', json_build_array(version - 1, version)), ${2n ** 63n - 1n}
+      from generate_series(1, 100) n, generate_series(1, 50) version;
+    insert into state_value select 'proposal', ${address('n')} || int8send(id::bigint), id, '', json_build_object('group', '', 'id', id,
+      'proposer', '', 'message_type', 'utility.MessageUpgrade', 'message_bytes', '', 'approvals', '[]'::json,
+      'last_height', ${BLOCKS} + 1), ${2n ** 63n - 1n} from generate_series(1, 100) n, generate_series(1, 50) id;
     -- 100 accounts with 2 vouchers in 100 versions each.
     insert into ibc_value select 'token', 'balance/' || encode(${address('n')}, 'hex') || '/ibc/' || denom, version, '1'
       from generate_series(1, 100) n, generate_series(1, 2) denom, generate_series(1, 100) version;
@@ -134,6 +142,10 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['gateways', {}, LOOKUP],
   ['service', { id: '0007' }, LOOKUP],
   ['services', {}, 2 * counting(120)],
+  ['group', { address: addressOf(7) }, LOOKUP],
+  ['groups', {}, 2 * counting(120)],
+  ['proposal', { group: addressOf(7), id: 50 }, LOOKUP],
+  ['proposals', { group: addressOf(7) }, LOOKUP],
   ['report_cards', { servicer: addressOf(7) }, LOOKUP],
   ['report_cards', {}, 2 * counting(120)],
   ['reports', { servicer: addressOf(7) }, 2 * counting(10)],

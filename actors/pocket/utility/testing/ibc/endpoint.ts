@@ -164,7 +164,11 @@ export class Endpoint {
   /** Commits a transfer and returns its packet. */
   send(changed: Partial<MessageTransfer> = {}): Packet {
     assert.deepEqual(this.chain.do(this.transferOf(changed)), ['ok']);
-    const sequence = BigInt(this.chain.created[0]!.split('/')[1]!);
+    return this.packet(BigInt(this.chain.created[0]!.split('/')[1]!));
+  }
+
+  /** An open packet that this end has sent. */
+  packet(sequence: bigint): Packet {
     return decodePacket(this.chain.values.token.get(packetKey(this.channelId, sequence))!);
   }
 

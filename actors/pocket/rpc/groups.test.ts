@@ -1,0 +1,148 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
+import { toHex } from '../chain/encoding/hex.ts';
+import { parseStateProof } from '../chain/state/parse-state-proof.ts';
+import { type Message, signerOf } from '../chain/transactions/messages.ts';
+import { signTransaction } from '../chain/transactions/transaction.ts';
+import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
+import { genesisText, NETWORK, SHORT_SESSIONS, type TestKey, testKey } from '../utility/testing/fixtures.ts';
+import { approve, execute, policyOf, propose, revoke, TestGroup } from '../utility/testing/groups.ts';
+import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
+
+const KEYS = [1, 2, 3, 4].map(testKey);
+const [VALIDATOR, ALICE, BOB, CAROL] = KEYS as [TestKey, TestKey, TestKey, TestKey];
+const PAYEE = testKey(9);
+const COUNCIL = new TestGroup(ALICE, policyOf([ALICE, BOB, CAROL], 2, 2n));
+const WALLET = new TestGroup(ALICE, policyOf([ALICE, BOB], 2));
+const GENESIS = genesisText(
+  [VALIDATOR],
+  KEYS.map((key) => [key, 10n ** 9n]),
+  { protocol_version: 4, groups: [COUNCIL.entry], params: { ...SHORT_SESSIONS, acl_owner: COUNCIL.hex } },
+);
+
+const PAYMENT = WALLET.send(PAYEE.address, 700n);
+const CHANGE = COUNCIL.change('message_send_fee', '7');
+const UPDATE = COUNCIL.update(policyOf([ALICE, BOB], 2));
+/** The messages of each height. Proposal 1 of the wallet never reaches the state, and its proposal 3 expires after height 13. */
+const BLOCKS: Readonly<Record<number, Message[]>> = {
+  1: [WALLET.creation, { type: 'utility.MessageSend', from: BOB.address, to: WALLET.address, amount: 1_000n }],
+  2: [propose(ALICE, PAYMENT), revoke(ALICE, 1n, PAYMENT), propose(ALICE, PAYMENT)],
+  3: [propose(BOB, PAYMENT), propose(CAROL, CHANGE)],
+  4: [propose(ALICE, UPDATE)],
+  5: [approve(BOB, 2n, UPDATE)],
+  7: [approve(BOB, 2n, PAYMENT)],
+  8: [execute(ALICE, 2n, UPDATE), approve(ALICE, 3n, PAYMENT)],
+  15: [propose(ALICE, PAYMENT)],
+};
+
+let server: TestServer;
+let directory: string;
+let ledger: RealLedger;
+let joined: RealLedger | undefined;
+let node: TestNode;
+
+function start(schema: string): Promise<RealLedger> {
+  return RealLedger.start(server.url, { schema, genesis: GENESIS, snapshots: join(directory, schema), interval: 6 });
+}
+
+before(async () => {
+  server = await testServer();
+  directory = mkdtempSync(join(tmpdir(), 'potoroo-groups-'));
+  ledger = await start('potoroo');
+  const peers = healthyPeers();
+  const prove = (body: never) => ledger.persistence.ask.prove(body);
+  node = await startNode({ ...peers, persistence: { ...peers.persistence, prove } } as typeof peers, {}, server.url);
+});
+after(async () => {
+  await node.behaviour.stop();
+  await joined?.stop();
+  await ledger.stop();
+  await server.stop();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+async function post(path: string, body: object) {
+  const answer = await node.post(`/v1/${path}`, body);
+  assert.equal(answer.status, 200, `${path}: ${answer.text}`);
+  return answer.body;
+}
+
+function signed(message: Message, index: number, height: number): Uint8Array {
+  const { seed } = KEYS.find(({ hex }) => hex === toHex(signerOf(message)!))!;
+  return signTransaction({ message, nonce: String(index), networkId: NETWORK, validUntilHeight: BigInt(height) }, seed)
+    .bytes;
+}
+
+test('groups and proposals reach the API and SQL, and survive a restart, a snapshot and a rollback', async () => {
+  const blocks: Uint8Array[] = [];
+  for (let height = 1; height <= 15; height++) {
+    blocks.push(await ledger.advance((BLOCKS[height] ?? []).map((message, index) => signed(message, index, height))));
+    if (height !== 7) continue;
+    joined = await start('joined');
+    await joined.restoreFrom(ledger, 6n);
+    await ledger.stop();
+    ledger = await start('potoroo');
+  }
+
+  const open = async (group: TestGroup, height: number) =>
+    (await post('query/proposals', { group: group.hex, height })).proposals.map(({ id }: { id: number }) => id);
+  assert.deepEqual(await Promise.all([1, 6, 12, 13, 15].map((height) => open(WALLET, height))), [
+    [],
+    [2, 3],
+    [3],
+    [],
+    [4],
+  ]);
+  assert.deepEqual([await open(COUNCIL, 7), await open(COUNCIL, 8)], [[1, 2], []]);
+  const { approvals, executable_height, last_height, message } = await post('query/proposal', {
+    group: COUNCIL.hex,
+    id: 2,
+    height: 5,
+  });
+  assert.deepEqual([approvals.length, executable_height, last_height, message.members.length], [2, 7, 16, 2]);
+  const ofCarol = async (height: number) => (await post('query/groups', { member: CAROL.hex, height })).total_groups;
+  assert.deepEqual([await ofCarol(7), await ofCarol(8), (await post('query/groups', {})).total_groups], [1, 0, 2]);
+  for (const [path, body, code] of [
+    ['group', { address: ALICE.hex }, 'GROUP_UNKNOWN'],
+    ['proposal', { group: WALLET.hex, id: 2 }, 'PROPOSAL_UNKNOWN'],
+    ['proposal', { group: WALLET.hex, id: 0 }, 'INVALID_REQUEST'],
+  ] as const) {
+    assert.equal((await node.post(`/v1/query/${path}`, body)).body.code, code);
+  }
+  assert.deepEqual(
+    (await post('proof/group', { address: WALLET.hex })).decoded,
+    await post('query/group', { address: WALLET.hex }),
+  );
+  const isProven = async (id: number) =>
+    parseStateProof(await post('proof/proposal', { group: WALLET.hex, id })).value !== null;
+  assert.deepEqual([await isProven(3), await isProven(4)], [false, true]);
+
+  const [paid, ...others] = (await post('query/account_txs', { address: PAYEE.hex })).txs;
+  assert.deepEqual(
+    [others, paid.signer_addr, paid.recipient_addr, paid.created, paid.tx.txMsg.message.message.amount],
+    [[], BOB.hex, WALLET.hex, ['approval-2', 'execution-2', `payee-${PAYEE.hex}`], '700'],
+  );
+  const sql = connect(server.url, 'potoroo');
+  const [views] = await sql`
+    select (select string_agg(event || proposal, ' ') from proposal_events(${WALLET.hex})) as events,
+      (select sum(cardinality(members))::int from v_groups) as members, (select string_agg(message_type, ' ') from v_proposals) as open`;
+  await sql.end();
+  const events = 'proposal1 revocation1 cancellation1 proposal2 proposal3 approval2 execution2 proposal4 expiry3';
+  assert.deepEqual({ ...views }, { events, members: 4, open: 'utility.MessageSend' });
+
+  const hashOf = async (one: RealLedger) => toHex((await one.persistence.ask.tip({})).blockHash);
+  const expected = await hashOf(ledger);
+  // The node that joined reads groups and proposals from staged blocks.
+  let staged = '';
+  for (const block of blocks.slice(6)) staged = toHex((await joined!.execute(block)).blockHash);
+  assert.equal(staged, expected);
+  await ledger.stop();
+  await checkAndRollBack(server.url, 'potoroo', GENESIS, 11n);
+  ledger = await start('potoroo');
+  for (const block of blocks.slice(-11)) await ledger.follow(block);
+  assert.equal(await hashOf(ledger), expected);
+});

@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { after, test } from 'node:test';
+import { loadKey } from '../../actors/pocket/keys/keystore.ts';
+import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
+import { orNull } from '../../runtime/errors.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { Client, type Message, messages, signerFromKey } from '../../sdk/client.ts';
+import { BIN, until } from '../support/command.ts';
+import { editConfig } from '../support/edit-config.ts';
+import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
+import { RunningCommand } from '../support/running-command.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-groups-'));
+const layout = homeLayout(join(directory, 'home'));
+let node: RunningCommand | undefined;
+
+after(async () => {
+  await node?.end('SIGTERM');
+  rmSync(directory, { recursive: true, force: true });
+});
+
+function paste(commands: string): Promise<string> {
+  return pasteIntoShell(directory, `export PATH="${dirname(BIN)}:$PATH" POTOROO_HOME="$PWD/home"\n${commands}`);
+}
+
+async function startNode(): Promise<Client> {
+  const [rpc, p2p, metrics] = await chooseAdditionalPorts([], 3);
+  editConfig(layout, (config) => ({
+    ...config,
+    p2p: { ...config.p2p, listen: [`/ip4/127.0.0.1/tcp/${p2p}`] },
+    rpc: { port: rpc },
+    telemetry: { port: metrics },
+  }));
+  node = new RunningCommand('start', '--home', layout.home);
+  const client = new Client(`http://127.0.0.1:${rpc}`);
+  await until('the first block', async () => (await orNull(client.health(), 'NODE_UNREACHABLE'))?.ready);
+  return client;
+}
+
+async function keyOf(name: string) {
+  return signerFromKey((await loadKey(join(layout.keys, `${name}.json`))).seed);
+}
+
+test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member alone can do nothing', async () => {
+  const [setUp, propose, approve, replace, pay] = shellBlocks('docs/operate/groups.md') as [
+    string,
+    string,
+    string,
+    string,
+    string,
+  ];
+  await paste(setUp);
+  const client = await startNode();
+  const [alice, bob, carol, dave] = await Promise.all([keyOf('alice'), keyOf('bob'), keyOf('carol'), keyOf('dave')]);
+  const group: string = JSON.parse(readFileSync(layout.genesis, 'utf8')).groups[0].address;
+  const owners = [...(await client.params())].filter(([name]) => name.endsWith('_owner'));
+  assert.deepEqual(new Set(owners.map(([, owner]) => owner)), new Set([group]));
+  const refuses = (key: typeof alice, message: Message, reason: RegExp) =>
+    assert.rejects(client.send(key, message), { code: 'TX_REFUSED', message: reason });
+
+  assert.match(
+    await paste(propose),
+    /^proposal 1 +utility\.MessageChangeParameter, approvals: 1, below the threshold/m,
+  );
+  const first = { proposal: (await client.proposal(group, 1))!, signer: alice.address };
+  await refuses(alice, messages.approve(first), /APPROVAL_EXISTS/);
+  await refuses(alice, messages.execute(first), /has 1 of the 2 approvals/);
+  await refuses(
+    alice,
+    messages.changeParameter({ name: 'acl_owner', value: alice.address, signer: alice.address }),
+    /NOT_OWNER/,
+  );
+  await refuses(alice, messages.daoSend({ to: alice.address, amount: 1n, signer: alice.address }), /NOT_OWNER/);
+  await refuses(dave, messages.approve({ ...first, signer: dave.address }), /NOT_MEMBER/);
+  assert.equal((await client.params()).get('message_send_fee'), '10000');
+
+  const output = await paste(approve);
+  const [approved, executed] = [...output.matchAll(/committed at height (\d+)/g)].map(([, height]) => Number(height));
+  assert.ok(executed! >= approved! + 10, output);
+  assert.match(output, /proposal 1 was executed\n.*^value +20000$/ms);
+
+  assert.match(await paste(replace), new RegExp(`^${group} +2 of 3 +10$`, 'm'));
+  assert.deepEqual((await client.group(group))!.members, [alice, bob, dave].map(({ address }) => address).sort());
+  await refuses(carol, messages.propose({ message: first.proposal.message, signer: carol.address }), /NOT_MEMBER/);
+
+  const before = await client.balance(carol.address);
+  assert.match(await paste(pay), /proposal 1 was executed/);
+  assert.equal(await client.balance(carol.address), before + 3_000n);
+});
