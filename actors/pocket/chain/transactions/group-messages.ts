@@ -81,10 +81,6 @@ interface Typed {
   readonly type: string;
 }
 
-export function isGroupMessage(message: Typed): message is GroupMessage {
-  return message.type.startsWith('utility.MessageGroup');
-}
-
 export function isMemberMessage(message: Typed): message is MemberMessage {
   return 'message' in message;
 }

@@ -9,6 +9,7 @@ import { IN_FORCE_PREFIX, isProtocolState } from '../../../chain/governance/prot
 import { lowestPrice } from '../../../chain/relays/price.ts';
 import { decodeTarget } from '../../../chain/relays/relay-mining.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
+import { policyJson } from '../../../chain/state/group-json.ts';
 import { ALL_POOLS } from '../../../chain/state/pools.ts';
 import { cardScore } from '../../../chain/state/report-cards.ts';
 import { type Message, signerOf } from '../../../chain/transactions/messages.ts';
@@ -16,15 +17,20 @@ import { evidenceTransaction } from '../../../chain/transactions/transaction.ts'
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { TestChain } from '../../testing/chain.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { policyOf, TestGroup } from '../../testing/groups.ts';
 import { PlainLedger, type Verdict } from '../../testing/model/plain-ledger.ts';
 import { scoreOf } from '../../testing/model/plain-relays.ts';
 import { STAKE_POOLS, TYPE_NAMES } from '../../testing/model/plain-state.ts';
+import { GROUP_OWNED_PARAM, RandomGroups } from '../../testing/model/random-groups.ts';
 import { type Action, RandomMessages, SERVICES } from '../../testing/model/random-messages.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 
 const KEYS = [1, 2, 3, 4, 5, 6].map(testKey);
 const FIRST_STAKES = [ACTOR_APP, ACTOR_APP, ACTOR_SERVICER, ACTOR_SERVICER, ACTOR_SERVICER, ACTOR_FISHERMAN];
 const BLOCKS = 70;
+/** In protocol version 4, every block ends with this many group messages. */
+const GROUP_MESSAGES = 3;
+const COUNCIL = new TestGroup(KEYS[0]!, policyOf(KEYS.slice(0, 3), 2, 2n));
 
 /** Sessions of four blocks, short pauses and small stakes, so that everything happens within a few dozen blocks. */
 function genesisOf(version: 1 | 2 | 4): string {
@@ -54,10 +60,12 @@ function genesisOf(version: 1 | 2 | 4): string {
       .sort()
       .join(),
   };
+  const groups = version === 4 ? [COUNCIL.entry] : [];
+  const groupOwned = version === 4 ? { [`${GROUP_OWNED_PARAM}_owner`]: COUNCIL.hex } : {};
   const rest =
     version === 1
       ? { relays_from_height: 0, params }
-      : { protocol_version: version, params: { ...params, ...governed } };
+      : { protocol_version: version, groups, params: { ...params, ...governed, ...groupOwned } };
   return genesisText(
     KEYS.slice(0, 1),
     KEYS.map((key): [TestKey, bigint] => [key, 60_000_000n]),
@@ -154,6 +162,23 @@ class Pair {
           paid,
         ]),
       ),
+      groups: lines(
+        [...records.group].map(([hex, { policy, lastProposal, proposals }]) => [
+          hex,
+          JSON.stringify(policyJson(policy)),
+          lastProposal,
+          proposals.length,
+        ]),
+      ),
+      proposals: lines(
+        [...records.proposal.values()].map((one) => [
+          toHex(one.group),
+          one.id,
+          one.lastHeight,
+          one.approvals.map(toHex),
+          one.executableHeight,
+        ]),
+      ),
       claims: lines([...records.claim].map(([key, one]) => [key, one.amount, one.proved, one.settleHeight])),
       reports: lines([...records.report].map(([key, one]) => [key, one.proved, one.settleHeight])),
       cards: lines(
@@ -166,6 +191,7 @@ class Pair {
 
   #plainState() {
     const { height, balances, params, actors, services, claims, reports, results } = this.plain.state;
+    const groups = [...this.plain.groups.all];
     return {
       height,
       balances: lines([...balances].filter(([, amount]) => amount !== 0n)),
@@ -192,6 +218,25 @@ class Pair {
           one.average,
           one.paid,
         ]),
+      ),
+      groups: lines(
+        groups.map(([hex, { policy, made, proposals }]) => [
+          hex,
+          JSON.stringify(policyJson(policy)),
+          made,
+          proposals.length,
+        ]),
+      ),
+      proposals: lines(
+        groups.flatMap(([hex, { policy, proposals }]) =>
+          proposals.map(({ id, lastHeight, approvals, heldSince }) => [
+            hex,
+            id,
+            lastHeight,
+            approvals,
+            heldSince === null ? 0n : heldSince + policy.delayBlocks,
+          ]),
+        ),
       ),
       claims: lines([...claims].map(([key, one]) => [key, one.amount, one.proved, one.settles])),
       reports: lines([...reports].map(([key, one]) => [key, one.proved, one.settles])),
@@ -233,7 +278,13 @@ function compareWithModel(version: 1 | 2 | 4, numRuns: number): Map<string, numb
       message: messages.stake(KEYS[i]!, FIRST_STAKES[i]!, 9_000_000n, SERVICES),
       isSound: true,
     }));
-    for (let block = 1; block < BLOCKS; block++) pair.next(block % 10, () => messages.next());
+    const groups = new RandomGroups(seededRandom(seed + 1n), pair.plain.groups, KEYS, messages);
+    for (let block = 1; block < BLOCKS; block++) {
+      const others = block % 10;
+      pair.next(others + (version === 4 ? GROUP_MESSAGES : 0), (i) =>
+        i < others ? messages.next() : { message: groups.next(), isSound: true },
+      );
+    }
   };
   fc.assert(fc.property(fc.noBias(fc.bigInt(0n, 2n ** 63n)), run), {
     numRuns,
@@ -256,6 +307,8 @@ test('the ledger equals a plain model under random orders of all messages and pa
   requireSeen(seen, [...staking, ...others], ['done', 'failed']);
   requireSeen(seen, ['Claim', 'Proof', 'Report', 'ReportProof', 'DoubleSign'], ['done', 'invalid']);
   requireSeen(seen, ['mined Proof'], ['done']);
+  requireSeen(seen, ['GroupCreate'], ['done', 'failed']);
+  requireSeen(seen, ['GroupPropose', 'GroupApprove', 'GroupRevoke', 'GroupExecute'], ['done', 'failed', 'invalid']);
 });
 
 test('in protocol version 2 it equals the model too', () => {

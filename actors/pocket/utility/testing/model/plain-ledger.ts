@@ -9,7 +9,7 @@ import {
 } from '../../../chain/state/actor.ts';
 import type { ClaimId } from '../../../chain/state/claim.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
-import { isGroupMessage } from '../../../chain/transactions/group-messages.ts';
+import { effectiveMessage, executableBy, isMemberMessage } from '../../../chain/transactions/group-messages.ts';
 import {
   type EvidenceMessage,
   type Message,
@@ -20,6 +20,7 @@ import {
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';
 import type { TestKey } from '../fixtures.ts';
 import { PlainGovernance } from './plain-governance.ts';
+import { PlainGroups } from './plain-groups.ts';
 import { beginSessions, claim, prove, report, settle } from './plain-relays.ts';
 import { isActive, numberIn, type PlainActor, PlainState, STAKE_POOLS, TYPE_NAMES } from './plain-state.ts';
 import { PlainVoting } from './plain-voting.ts';
@@ -32,17 +33,20 @@ const NEW_ACTOR = { paused: null, leaves: null, punished: 0n, gateways: [], shar
 /** The rules of the ledger, written as plainly as possible. The model test compares the real ledger with it. */
 export class PlainLedger {
   readonly state: PlainState;
+  readonly groups: PlainGroups;
   readonly #voting: PlainVoting;
   readonly #governance: PlainGovernance;
   readonly #keys: ReadonlyMap<string, TestKey>;
   /** The claims, reports and proofs of this block, by type and session. */
   readonly #taken = new Map<string, bigint>();
 
-  /** @param genesis with accounts and validators only */
-  constructor({ params, accounts, validators }: FullGenesis, keys: readonly TestKey[]) {
+  /** @param genesis with accounts, validators and groups only */
+  constructor({ params, accounts, validators, groups }: FullGenesis, keys: readonly TestKey[]) {
     this.state = new PlainState(params);
     this.#voting = new PlainVoting(this.state);
     this.#governance = new PlainGovernance(this.state, this.#voting);
+    this.groups = new PlainGroups(this.state);
+    for (const { address, policy } of groups) this.groups.add(address, policy);
     this.#keys = new Map(keys.map((key) => [toHex(key.publicKey), key]));
     for (const { address, amount } of accounts) this.state.balances.set(toHex(address), amount);
     for (const validator of validators)
@@ -71,11 +75,15 @@ export class PlainLedger {
     // The model has no feature `ibc`.
     if (message.type === 'utility.MessageFalseCheckpoint') return 'invalid';
     if (!state.isVersion2 && needsVersion2(message)) return 'invalid';
-    if ('chains' in message && message.chains.length > 0) {
-      if (message.chains.length > state.param(`${TYPE_NAMES[message.actorType]}_max_chains`)) return 'invalid';
+    if (isMemberMessage(message) && !this.groups.isMember(message)) return 'invalid';
+    const effective = effectiveMessage(message);
+    if ('chains' in effective && effective.chains.length > 0) {
+      if (effective.chains.length > state.param(`${TYPE_NAMES[effective.actorType]}_max_chains`)) return 'invalid';
     }
     const signer = toHex('from' in message ? message.from : message.signer);
-    const fee = state.param(feeName(message));
+    const proposed = executableBy(message);
+    // No proposed message of the model has more than 256 bytes.
+    const fee = state.param(feeName(message)) + (proposed === null ? 0n : state.param(feeName(proposed)));
     if (state.balance(signer) < fee) return 'invalid';
     if ('sessionHeight' in message && !this.#submit(message, isSound)) return 'invalid';
     state.move(signer, 'FeeCollector', fee);
@@ -134,7 +142,9 @@ export class PlainLedger {
   #execute(message: Exclude<Message, ClaimId | EvidenceMessage>, signer: string): boolean {
     const { state } = this;
     if (isGovernanceMessage(message)) return this.#governance.apply(message);
-    if (isGroupMessage(message)) throw new Error('The model has no groups.');
+    if (isMemberMessage(message)) return this.groups.apply(message, (one, group) => this.#execute(one, group));
+    if (message.type === 'utility.MessageGroupCreate') return this.groups.create(message);
+    if (message.type === 'utility.MessageGroupUpdate') throw new Error('Only a proposal can change a group.');
     if (needsIbc(message)) throw new Error('The model has no IBC.');
     if (message.type === 'utility.MessageSend') return state.move(signer, toHex(message.to), message.amount);
     if (message.type === 'utility.MessageStake') return this.#stake(message, signer);

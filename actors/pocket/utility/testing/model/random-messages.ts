@@ -310,7 +310,10 @@ export class RandomMessages {
   }
 
   #signerFor({ key, output }: PlainActor): Uint8Array {
-    return this.#mostly(this.#pick([key, this.#keys.find(({ hex }) => hex === output)!]).address, this.#address());
+    return this.#mostly(
+      this.#pick([key, this.#keys.find(({ hex }) => hex === output) ?? key]).address,
+      this.#address(),
+    );
   }
 
   #owner(name: string): Uint8Array {
