@@ -24,6 +24,8 @@ import { readProposal, readProposalFile } from './proposal-file.ts';
 
 /** About one block. */
 const POLL_MS = 500;
+/** `execute --wait` gives up on a node that commits nothing for this long. */
+const STANDSTILL_MS = 120_000;
 
 interface ApproveFlags extends SubmitFlags {
   offline?: string;
@@ -100,12 +102,11 @@ export function executeCommand(): Command {
         const { executableHeight: first, lastHeight } = proposal;
         if (first === null) throw refuse('PROPOSAL_NOT_EXECUTABLE', proposal, 'needs more approvals');
         if (first > lastHeight) throw refuse('PROPOSAL_NOT_EXECUTABLE', proposal, 'expires before its delay ends');
-        const isEarly = async (): Promise<boolean> => (await client.height()) + 1n < first;
-        if (await isEarly()) {
+        if ((await client.height()) + 1n < first) {
           const reason = `cannot be executed before height ${first}`;
           if (!flags.wait) throw refuse('PROPOSAL_NOT_EXECUTABLE', proposal, `${reason}. Pass --wait to wait for it`);
           note(`proposal ${id} ${reason}. Waiting …`);
-          while (await isEarly()) await setTimeout(POLL_MS);
+          await waitForHeight(client, first - 1n);
         }
         return messages.execute({ proposal, signer });
       }),
@@ -123,6 +124,18 @@ function submit(
     requireNamed(proposal, { group, id });
     return { message: await make(proposal, address, client), shown: { group, proposal: id } };
   });
+}
+
+/** @throws CHAIN_STALLED */
+async function waitForHeight(client: NodeClient, wanted: bigint): Promise<void> {
+  let last = { height: -1n, sinceMs: 0 };
+  for (let height = await client.height(); height < wanted; height = await client.height()) {
+    if (height > last.height) last = { height, sinceMs: performance.now() };
+    if (performance.now() - last.sinceMs > STANDSTILL_MS) {
+      throw new CodedError('CHAIN_STALLED', `the node has been at height ${height} for two minutes. Nothing was sent`);
+    }
+    await setTimeout(POLL_MS);
+  }
 }
 
 async function approveOffline(wanted: string, named: Named, file: string, flags: ApproveFlags): Promise<void> {

@@ -4,6 +4,7 @@ import { genesisText, stakedEntry, type TestKey, testKey } from '../../utility/t
 import { equalBytes } from '../encoding/hex.ts';
 import { listFeatures, pendingUpgrade } from '../governance/protocol-state.ts';
 import type { Account } from '../state/account.ts';
+import { groupAddress, newGroup } from '../state/group.ts';
 import { POOL_APP_STAKE, POOL_SERVICER_STAKE } from '../state/pools.ts';
 import { defaultService } from '../state/service.ts';
 import { exportGenesis } from './export-genesis.ts';
@@ -19,6 +20,9 @@ const [active, paused, app, leaver, servicer, owner] = [1, 2, 3, 4, 5, 6].map(te
 ];
 const amountOf = (list: readonly Account[], address: Uint8Array) =>
   list.find((one) => equalBytes(one.address, address))?.amount;
+
+const POLICY = { members: [new Uint8Array(20).fill(1)], threshold: 1, delayBlocks: 2n, votingBlocks: 10n };
+const GROUP = newGroup(groupAddress(new Uint8Array(), POLICY, 0), POLICY);
 
 test('an export refunds open claims, pays out unstaking actors, and keeps what does not depend on a height', () => {
   const revenue_shares = [{ address: owner.hex, basis_points: 100 }];
@@ -54,7 +58,7 @@ test('an export refunds open claims, pays out unstaking actors, and keeps what d
       ],
       params: new Map([...previous.params, ...Object.entries(pending), ['message_send_fee', '5']]),
       claims: [{ ...claim, root: new Uint8Array(), amount: 100n, proved: true, settleHeight: 200n }],
-      groups: [],
+      groups: [{ ...GROUP, lastProposal: 1n, proposals: [{ id: 1n, proposer: POLICY.members[0]!, lastHeight: 9n }] }],
       reportCards: [leaver, servicer].map(({ address }) => ({ servicer: address, cards })),
     },
     { networkId: 'again', owner: owner.hex },
@@ -71,6 +75,7 @@ test('an export refunds open claims, pays out unstaking actors, and keeps what d
     [POOL_APP_STAKE, POOL_SERVICER_STAKE].map((pool) => amountOf(exported.pools, pool)),
     [1_000n, 700n],
   );
+  assert.deepEqual(exported.groups, [GROUP]);
   assert.deepEqual([exported.services, exported.reportCards], [[service], [{ servicer: servicer.address, cards }]]);
   const { params } = exported;
   assert.deepEqual(
