@@ -9,8 +9,8 @@ import { failure } from './scenario.ts';
  * seeds at which they are caught move with every change of the core.
  */
 const FIRST: Record<BrokenRulesName, number> = {
-  'inverted-unlock': 29,
-  'unverified-highqc': 5,
+  'inverted-unlock': 104,
+  'unverified-highqc': 31,
   'duplicate-signers': 13,
   'vote-before-persist': 157,
 };
