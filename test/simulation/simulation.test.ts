@@ -97,7 +97,7 @@ test('validators whose core forgets its locks are stopped by their signers alone
   };
   const scenario: Omit<Scenario, 'seed'> = { nodes: [4, 10], faults: careless.shownBy };
   // From where it is caught soon, as in broken-rules.test.ts.
-  const found = caught(25, 200, scenario, careless);
+  const found = caught(104, 200, scenario, careless);
   assert.ok(found);
   const [seed] = found;
   simulate({ ...scenario, seed }, { ...careless, signer: safeSigner });

@@ -149,6 +149,9 @@ export class HostedValidator {
             return { height, validators };
           },
           block: ({ blockHash }) => ({ block: disk.find(blockHash) }),
+          historyPolicy: () =>
+            ({ retention: 'archive', startFrom: 'genesis', stateFrom: 0n, joiningUntil: 0n }) as const,
+          changeGap: () => ({ gap: null }),
           changes: () => ({ headers: [], next: null }),
           headers: () => ({ headers: [] }),
         },
