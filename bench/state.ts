@@ -1,4 +1,4 @@
-/** Measures how the cost of a block and of opening the chain grows with the number of accounts. */
+/** Measures how the cost of a block and of opening the chain grows with the number of accounts, and a full state. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
@@ -7,6 +7,9 @@ import { testServer } from '../actors/pocket/persistence/testing/harness.ts';
 import { keptText } from '../runtime/testing/kept-text.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
 import type { NodeOrder, NodeReport } from './state/node.ts';
+import { measureFullState } from './state/full.ts';
+import { fullMarkdown } from './state/full-result.ts';
+import { PARAM_SPECS } from '../actors/pocket/chain/governance/parameters.ts';
 import { Workload } from './state/workload.ts';
 
 const TRANSFERS = 5_000;
@@ -18,6 +21,10 @@ const { values: flags } = parseArgs({
     accounts: { type: 'string', default: '10000,1000000' },
     /** The number of measured blocks. */
     blocks: { type: 'string', default: '12' },
+    /** The size of the full state. */
+    bytes: { type: 'string', default: PARAM_SPECS.get('max_state_bytes')!.defaultValue },
+    /** `blocks` or `full`. */
+    only: { type: 'string' },
     out: { type: 'string', default: RESULTS },
   },
 });
@@ -97,8 +104,16 @@ ${[
 `;
 }
 
-const rows: Row[] = [];
-for (const accounts of flags.accounts.split(',')) rows.push(await measure(Number(accounts)));
-const command = `npm run bench -- state --accounts ${flags.accounts} --blocks ${flags.blocks}`;
-const result = { date: today(), machine: machine(), command, rows };
-writeResult(flags.out, 'state', result, markdown(result));
+if (flags.only !== 'full') {
+  const rows: Row[] = [];
+  for (const accounts of flags.accounts.split(',')) rows.push(await measure(Number(accounts)));
+  const command = `npm run bench -- state --only blocks --accounts ${flags.accounts} --blocks ${flags.blocks}`;
+  const result = { date: today(), machine: machine(), command, rows };
+  writeResult(flags.out, 'state', result, markdown(result));
+}
+if (flags.only !== 'blocks') {
+  const command = `npm run bench -- state --only full --bytes ${flags.bytes}`;
+  const about = { date: today(), machine: machine(), command, state_bytes: Number(flags.bytes) };
+  const result = { ...about, steps: await measureFullState(about.state_bytes) };
+  writeResult(flags.out, 'state-full', result, fullMarkdown(result));
+}

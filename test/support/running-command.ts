@@ -22,6 +22,10 @@ export class RunningCommand {
     }
   }
 
+  get pid(): number {
+    return this.#process.pid!;
+  }
+
   says(pattern: RegExp): Promise<RegExpExecArray> {
     return until(`${pattern}`, () => {
       if (this.#process.exitCode !== null) throw new Error(`it ended: ${this.output}`);
