@@ -184,10 +184,13 @@ export async function checkAndRollBack(url: string, schema: string, genesis: str
     log: silent,
     onRetry: () => undefined,
   });
-  const { faults } = await database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined));
-  assert.deepEqual(faults, []);
-  await rollBack(database, { blocks, genesis: parseGenesis(genesis) });
-  await database.close();
+  try {
+    const { faults } = await database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined));
+    assert.deepEqual(faults, []);
+    await rollBack(database, { blocks, genesis: parseGenesis(genesis) });
+  } finally {
+    await database.close();
+  }
 }
 
 function envelope(): Envelope {

@@ -1,0 +1,269 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { compareBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { denomOf, encodeAck, pathPrefix } from '../../../chain/ibc/packet.ts';
+import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
+import { groupAddress } from '../../../chain/state/group.ts';
+import { ENTRY_BYTES, stateSpaceOf } from '../../../chain/state/state-size.ts';
+import type { ProposedMessage } from '../../../chain/transactions/group-messages.ts';
+import type { Message } from '../../../chain/transactions/messages.ts';
+import { signTransaction } from '../../../chain/transactions/transaction.ts';
+import { actorMessageOf, stakeOf, type TestChain } from '../../testing/chain.ts';
+import { SHORT_SESSIONS, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { createClientOf, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
+import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
+import { claimOf } from '../../testing/relays.ts';
+import { ServiceChain } from '../../testing/service-chain.ts';
+import { APP, GOVERNOR, SERVICERS, STAKE, serviceOf } from '../../testing/service-network.ts';
+import { prepareTransaction } from '../prepared-transaction.ts';
+import { feeOf } from '../rules.ts';
+
+const FEE = 10_000n;
+const STATE_FULL = 420;
+const [SERVICER] = SERVICERS;
+
+let addresses = 0;
+function newAddress(): Uint8Array {
+  const address = new Uint8Array(20).fill(7);
+  new DataView(address.buffer).setUint32(16, ++addresses);
+  return address;
+}
+
+function sendOf(from: { address: Uint8Array }, to = newAddress(), amount = 1n) {
+  return { type: 'utility.MessageSend', from: from.address, to, amount } as const;
+}
+
+function change(name: string, value: number | string, { address: signer }: { address: Uint8Array }) {
+  return { type: 'utility.MessageChangeParameter', name, value: String(value), signer } as const;
+}
+
+function policyOf(...keys: TestKey[]) {
+  const members = keys.map(({ address }) => address).sort(compareBytes);
+  return { members, threshold: keys.length, delayBlocks: 0n, votingBlocks: 100n };
+}
+
+function serviceChain(params: Record<string, string> = {}, rest: object = {}): ServiceChain {
+  return new ServiceChain({ state_byte_price: '1', ...params }, { protocol_version: 4, ...rest });
+}
+
+/** Sets the limit so that this many bytes are free. The block before it creates the proposer's account. */
+function leaveFree(chain: ServiceChain | IbcChain, bytes: number, owner: TestKey): void {
+  chain.do(sendOf(owner, owner.address));
+  chain.do(change('max_state_bytes', chain.stateBytes + bytes, owner));
+  assert.equal(chain.rules.space!.freeBytes, bytes);
+}
+
+/** Asserts that a block with this message changes what one with a failing transfer of the same fee would. */
+function assertRefused(chain: ServiceChain | IbcChain, message: Message): void {
+  const transaction = chain.signed(message);
+  const { receipts, changes } = chain.execute({ transactions: [transaction] }).result;
+  const idle = chain.execute({}).result.changes;
+  assert.equal(receipts[0]!.code, STATE_FULL, `${message.type}: ${receipts[0]!.error}`);
+  assert.deepEqual({ ...changes, accounts: [], pools: [] }, { ...idle, accounts: [], pools: [] });
+  const paid = changes.accounts.filter(({ address }) => !chain.view.validators.has(toHex(address)));
+  const left = chain.view.accounts.get(transaction.sender)! - feeOf(chain.rules, transaction);
+  assert.deepEqual(paid.map(({ address, amount }) => [toHex(address), amount]), [[transaction.sender, left]]);
+}
+
+/** Sends blocks of these messages until one is refused. The state stays within its limit, and no funds are lost. */
+function fill(chain: ServiceChain | IbcChain, next: () => Message, perBlock = 3): void {
+  const [supply, { maxBytes }, before] = [chain.supply, chain.rules.space!, chain.stateBytes];
+  for (let blocks = 0; ; blocks++) {
+    assert.ok(blocks < 40, 'the state does not fill up');
+    const codes = chain.do(...Array.from({ length: perBlock }, next)).map(String);
+    assert.ok(chain.stateBytes <= maxBytes, `${chain.stateBytes} bytes`);
+    const failure = codes.find((code) => code !== '0' && code !== 'ok');
+    if (failure === undefined) continue;
+    assert.match(failure, /^(420|STATE_FULL)$/);
+    break;
+  }
+  assert.ok(chain.stateBytes > before);
+  assert.equal(chain.supply, supply);
+  assertRefused(chain, next());
+}
+
+function paidFor(chain: TestChain, key: TestKey, act: () => unknown): bigint {
+  const before = chain.balance(key);
+  act();
+  return before - chain.balance(key);
+}
+
+test('growth is free up to half of the limit, then doubles with each 1/32, and filling the rest costs 88 million POKT', () => {
+  const params = new Map(Object.entries({ protocol_version: '4', max_state_bytes: String(2 ** 30), state_byte_price: '40' }));
+  const priceAt = (bytes: number): bigint => stateSpaceOf(params, bytes)!.bytePrice;
+  const [half, step] = [2 ** 29, 2 ** 25];
+  const sizes = [0, half, half + 1, half + step - 1, half + step, 2 ** 30 - 1, 2 ** 31];
+  assert.deepEqual(sizes.map(priceAt), [0n, 0n, 40n, 40n, 80n, 40n << 15n, 40n << 15n]);
+  const total = Array.from({ length: 16 }, (_, n) => priceAt(half + n * step + 1) * BigInt(step)).reduce((a, b) => a + b);
+  assert.equal(Math.round(Number(total) / 1e12), 88);
+  assert.equal(stateSpaceOf(new Map(params).set('protocol_version', '3'), half), null);
+});
+
+test('a sender pays the price of the parent block for a new account, and nothing for an empty one that exists', () => {
+  const chain = serviceChain({ state_byte_price: '40' });
+  const emptied = testKey(9);
+  chain.do(sendOf(APP, emptied.address, FEE + 1n));
+  assert.equal(paidFor(chain, emptied, () => chain.do(sendOf(emptied))), FEE + 1n);
+  leaveFree(chain, 4 * ENTRY_BYTES, GOVERNOR);
+  const price = chain.rules.space!.bytePrice * BigInt(ENTRY_BYTES);
+  assert.ok(price > 0n);
+  const twice = newAddress();
+  const sends = [sendOf(APP), sendOf(APP, twice), sendOf(APP, twice), sendOf(APP, emptied.address)];
+  assert.equal(paidFor(chain, APP, () => assert.deepEqual(chain.do(...sends), [0, 0, 0, 0])), 4n * (FEE + 1n) + 2n * price);
+  chain.do(sendOf(APP, emptied.address, 2n * FEE));
+  assert.equal(paidFor(chain, emptied, () => assert.deepEqual(chain.do(sendOf(emptied)), [41])), FEE);
+});
+
+test('one block cannot pass the limit, even while growth is free', () => {
+  const chain = serviceChain();
+  const room = 100 * ENTRY_BYTES;
+  leaveFree(chain, room, GOVERNOR);
+  assert.equal(chain.rules.space!.bytePrice, 0n);
+  const codes = chain.do(...Array.from({ length: 102 }, () => sendOf(APP)));
+  assert.deepEqual([codes.indexOf(STATE_FULL), chain.rules.space!.freeBytes], [100, 0]);
+});
+
+test('stakes, services, delegations, revenue shares, groups and proposals each fill the state, and no further', () => {
+  let count = 0;
+  const group = groupAddress(APP.address, policyOf(APP, SERVICER), 0);
+  const ways: Record<string, () => Message> = {
+    accounts: () => sendOf(APP),
+    stakes: () => stakeOf(testKey(100 + ++count), STAKE, { output: APP, signer: APP }),
+    services: () => serviceOf(`s${100 + ++count}`, APP),
+    delegations: () => ({ type: 'utility.MessageDelegate', application: APP.address, gateway: newAddress(), signer: APP.address }),
+    groups: () => ({ type: 'utility.MessageGroupCreate', policy: policyOf(APP), salt: ++count, signer: APP.address }),
+    proposals: () => ({ type: 'utility.MessageGroupPropose', message: sendOf({ address: group }), signer: APP.address }),
+  };
+  for (const [name, next] of Object.entries(ways)) {
+    const chain = serviceChain({ app_max_gateways: '100' });
+    chain.do({ type: 'utility.MessageGroupCreate', policy: policyOf(APP, SERVICER), salt: 0, signer: APP.address });
+    // An application's first change in a session adds a term, which is not charged.
+    if (name === 'delegations') chain.do(next());
+    leaveFree(chain, 5_000, GOVERNOR);
+    fill(chain, next);
+  }
+});
+
+test('new revenue shares pay for the accounts that settlement will create, so rotating them is no way around the limit', () => {
+  const chain = serviceChain();
+  const sharesTo = (address: Uint8Array, basisPoints: number): Message => ({
+    type: 'utility.MessageRevenueShare',
+    ...{ servicer: SERVICER.address, shares: [{ address, basisPoints }], signer: SERVICER.address },
+  });
+  const first = newAddress();
+  chain.do(sharesTo(first, 100));
+  leaveFree(chain, 0, GOVERNOR);
+  assertRefused(chain, sharesTo(newAddress(), 100));
+  assert.deepEqual(chain.do(sharesTo(first, 200)), [0]);
+});
+
+test('in a full state, claims settle, stakes are paid out, and the owner governs and raises the limit', () => {
+  const output = { address: newAddress(), hex: '' } as TestKey;
+  const chain = serviceChain({ validator_unstaking_blocks: '8' });
+  const leaver = testKey(10);
+  chain.do(sendOf(APP, leaver.address, 2n * STAKE));
+  chain.do(stakeOf(leaver, STAKE, { output }));
+  const served = chain.served(SERVICER, [1_000n]);
+  leaveFree(chain, 0, GOVERNOR);
+  const treasury = { type: 'utility.MessageDaoTreasury', action: 'send', to: newAddress(), amount: 1n, signer: GOVERNOR.address } as const;
+  const pause = { ...actorMessageOf('Pause', SERVICERS[1]), actorType: ACTOR_SERVICER };
+  const existing = sendOf(APP, SERVICER.address);
+  assert.deepEqual(chain.do(actorMessageOf('Unstake', leaver), pause, treasury, existing, sendOf(APP)), [0, 0, 0, 0, STATE_FULL]);
+  assert.deepEqual(chain.to(10n).do(claimOf(served, SERVICER)), [0]);
+  assert.deepEqual(chain.to(16n).do(served.prove(chain.proofSeed(0n), SERVICER)), [0]);
+  assert.ok(paidFor(chain, SERVICER, () => chain.to(21n)) < 0n);
+  assert.equal(chain.view.accounts.get(toHex(output.address)), STAKE);
+  chain.do(change('max_state_bytes', 1_000_000, GOVERNOR));
+  assert.equal(paidFor(chain, APP, () => chain.do(sendOf(APP))), FEE + 1n);
+});
+
+test('a group that owns the limit raises it in a full state, but its other proposals and other groups are refused', () => {
+  const chain = serviceChain();
+  const policy = policyOf(APP, SERVICER);
+  const [owner, other] = [0, 1].map((salt) => ({ address: groupAddress(APP.address, policy, salt) }));
+  chain.do(...[0, 1].map((salt): Message => ({ type: 'utility.MessageGroupCreate', policy, salt, signer: APP.address })));
+  leaveFree(chain, 0, GOVERNOR);
+  chain.do(change('max_state_bytes_owner', toHex(owner!.address), GOVERNOR));
+  const propose = (message: ProposedMessage): Message => ({ type: 'utility.MessageGroupPropose', message, signer: APP.address });
+  assertRefused(chain, propose(sendOf(owner!)));
+  assertRefused(chain, propose({ type: 'utility.MessageGroupUpdate', policy, signer: other!.address }));
+  const message = change('max_state_bytes', 1_000_000, owner!);
+  assert.deepEqual(chain.do(propose(message)), [0]);
+  assert.deepEqual(chain.do({ type: 'utility.MessageGroupApprove', proposal: 1n, message, signer: SERVICER.address }), [0]);
+  assert.equal(chain.rules.space!.maxBytes, 1_000_000);
+});
+
+test('a transaction that never expires is invalid above half of the limit, because its replay key would stay', () => {
+  const chain = serviceChain({}, { allow_v1_transactions: true });
+  const unbound = { message: change('state_byte_price', 0, APP), nonce: 'x', networkId: '', validUntilHeight: 0n };
+  const transactions = [prepareTransaction(signTransaction(unbound, APP.seed).bytes)];
+  assert.equal(chain.execute({ transactions }).result.receipts.length, 1);
+  leaveFree(chain, 5_000, GOVERNOR);
+  assert.throws(() => chain.execute({ transactions }), { code: 'TX_UNBOUND' });
+});
+
+test('the switch to version 4 sets the limit to at least four times the state', () => {
+  const chain = new ServiceChain();
+  chain.do({ type: 'utility.MessageUpgrade', version: 4, height: 10n, signer: GOVERNOR.address });
+  assert.equal(chain.to(8n).rules.space, null);
+  assert.equal(chain.to(9n).rules.space!.maxBytes, 2 ** 30);
+  Object.defineProperty(chain, 'stateBytes', { value: 2 ** 29 });
+  assert.equal(chain.to(10n).params.get('max_state_bytes'), String(2 ** 31));
+});
+
+function linked() {
+  const params = { ...SHORT_SESSIONS, acl_owner: OWNER.hex, state_byte_price: '1' };
+  return withChannel(withConnection(withClients(new IbcChain(ibcGenesis('a-1', { protocol_version: 4, params })))));
+}
+
+test('clients, connections, channels, packets, receipts and vouchers each fill the state, and no further', () => {
+  const [a, b] = linked();
+  const incoming = Array.from({ length: 12 }, () => b.send());
+  a.must(a.update(), a.receive(incoming.pop()!));
+  const denom = denomOf(`${pathPrefix(a)}upokt`);
+  const ways: (() => Message)[] = [
+    () => ibcOf([createClientOf(a.seen)]),
+    () => ibcOf([a.connectionInit()]),
+    () => ibcOf([a.channelInit()]),
+    () => a.transferOf(),
+    () => ibcOf([a.receive(incoming.pop()!)]),
+    () => ({ ...sendOf(BOB), type: 'utility.MessageVoucherSend', denom }),
+  ];
+  for (const next of ways) {
+    leaveFree(a.chain, 2_000, OWNER);
+    fill(a.chain, next, 2);
+  }
+});
+
+test('in a full state, client updates replace consensus states, and open packets are acknowledged, refunded and timed out', () => {
+  const [a, b] = linked();
+  const denom = denomOf(`${pathPrefix(a)}upokt`);
+  const incoming = b.send({ receiver: ALICE.hex });
+  a.must(a.update(), a.receive(incoming));
+  const [sent, refused, late] = [a.send(), a.send({ receiver: 'nobody' }), a.send({ denom })];
+  b.must(b.update(), b.receive(sent), b.receive(refused));
+  leaveFree(a.chain, 0, OWNER);
+  const full = a.chain.stateBytes;
+  for (let updates = 0; updates < 10; updates++) a.must(a.update(), a.update());
+  // The keys of higher heights have more digits.
+  assert.ok(a.chain.stateBytes - full < 10);
+  a.chain.clock.nowMs += 2_000_000n;
+  a.must(a.update(), a.acknowledge(sent, encodeAck(null)), a.acknowledge(refused, encodeAck('IBC_RECEIVER_INVALID')));
+  a.must(a.timeOut(late));
+  assert.equal(a.chain.vouchers(ALICE, denom), 100n);
+  assert.ok(a.chain.stateBytes < full - 4 * ENTRY_BYTES);
+});
+
+test('from version 4 on, a transaction pays for its size, and a transfer for its packet as it is encoded', () => {
+  const [a, b] = linked();
+  const feeOn = ({ chain }: typeof a, message: Message) => {
+    const transaction = chain.signed(message);
+    return { fee: feeOf(chain.rules, transaction), bytes: BigInt(transaction.bytes.length) };
+  };
+  const fields = { receiver: '\x01'.repeat(2_048), memo: '\x01'.repeat(8_192) };
+  const [now, before] = [feeOn(a, a.transferOf(fields)), feeOn(b, b.transferOf(fields))];
+  assert.equal(before.fee, FEE + before.bytes);
+  assert.equal(now.fee, FEE + now.bytes + BigInt(a.send(fields).data.length) + 40n * (now.bytes - 1_024n));
+  const padded = feeOn(a, ibcOf([{ ...a.channelTry(), proofInit: new Uint8Array(20_000) }]));
+  assert.equal(padded.fee, 10n * FEE + padded.bytes);
+});
