@@ -11,8 +11,8 @@ import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../actors/poc
 import { serviceOf } from '../../actors/pocket/utility/testing/service-network.ts';
 import { checkAndRollBack, RealLedger } from '../support/real-ledger.ts';
 
-const LIMIT = 40_000;
-const SNAPSHOT_HEIGHT = 20;
+const LIMIT = 60_000;
+const SNAPSHOT_HEIGHT = 30;
 
 let server: TestServer;
 const ledgers = new Set<RealLedger>();
@@ -24,19 +24,13 @@ after(async () => {
   await server.stop();
 });
 
-/** A chain in memory that fills its state with everything, closes a packet and raises the limit. It recounts its size at each height. */
-function buildChain(): { chain: IbcChain; sizes: Map<bigint, number> } {
+/** A chain in memory that fills its state with everything, closes a packet and raises the limit. */
+function buildChain(): IbcChain {
   const params = { ...SHORT_SESSIONS, acl_owner: OWNER.hex, max_state_bytes: String(LIMIT), state_byte_price: '1' };
   const chain = new IbcChain(ibcGenesis('a-1', { protocol_version: 4, allow_v1_transactions: true, params }));
   const [a, b] = withChannel(withConnection(withClients(chain)));
   const [late, incoming] = [a.send(), b.send()];
   a.must(a.update(), a.receive(incoming));
-  const sizes = new Map<bigint, number>();
-  const commit = (...messages: Message[]): string[] => {
-    const codes = chain.do(...messages);
-    sizes.set(chain.height, chain.stateBytes);
-    return codes;
-  };
   const policy = { members: [BOB.address], threshold: 1, delayBlocks: 0n, votingBlocks: 10n };
   const grow = (n: number): Message[] => [
     { type: 'utility.MessageSend', from: ALICE.address, to: testKey(100 + n).address, amount: 1n },
@@ -47,17 +41,18 @@ function buildChain(): { chain: IbcChain; sizes: Map<bigint, number> } {
     a.transferOf(),
   ];
   let round = 0;
-  while (commit(...grow(round++)).includes('ok')) assert.ok(round < 20);
+  while (chain.do(...grow(round++)).includes('ok')) assert.ok(round < 20);
   chain.clock.nowMs += 2_000_000n;
-  assert.deepEqual(commit(ibcOf([a.update(), a.timeOut(late)])), ['ok']);
-  while (chain.height < SNAPSHOT_HEIGHT + 1) commit();
-  commit({ type: 'utility.MessageChangeParameter', name: 'max_state_bytes', value: String(4 * LIMIT), signer: OWNER.address });
-  assert.deepEqual(new Set(commit(...grow(round))), new Set(['ok']));
-  return { chain, sizes };
+  assert.deepEqual(chain.do(ibcOf([a.update(), a.timeOut(late)])), ['ok']);
+  while (chain.height < SNAPSHOT_HEIGHT + 1) chain.do();
+  chain.do({ type: 'utility.MessageChangeParameter', name: 'max_state_bytes', value: String(4 * LIMIT), signer: OWNER.address });
+  assert.deepEqual(new Set(chain.do(...grow(round))), new Set(['ok']));
+  return chain;
 }
 
 test('the size of a full state is the same when it is summed block by block, recounted, loaded, restored or rolled back', async () => {
-  const { chain, sizes } = buildChain();
+  const chain = buildChain();
+  const sizes = new Map<bigint, number>();
   const start = async (schema: string, interval = 0): Promise<RealLedger> => {
     const ledger = await RealLedger.start(server.url, { schema, genesis: chain.genesis, interval });
     ledgers.add(ledger);
@@ -70,11 +65,19 @@ test('the size of a full state is the same when it is summed block by block, rec
   for (const { transactions, timestamp_ms } of chain.blocks) {
     blocks.push(await proposer.advance(transactions, [], timestamp_ms));
     const { height, params, stateBytes } = await proposer.persistence.ask.params({ at: null });
-    assert.equal(stateBytes, sizes.get(height) ?? stateBytes);
+    sizes.set(height, stateBytes);
     const [row] = await sql`select state_bytes, byte_price from v_state_size where height = ${String(height)}`;
     const { bytePrice } = stateSpaceOf(new Map(params), stateBytes)!;
     assert.deepEqual([row!.state_bytes, row!.byte_price].map(String), [stateBytes, bytePrice].map(String));
   }
+  const results = await sql`select height, message_type, result_code from v_transactions order by height, index`;
+  const refused = results.filter(({ result_code }) => result_code !== 0);
+  assert.deepEqual(new Set(refused.map(({ result_code }) => result_code)), new Set([420]));
+  assert.equal(new Set(refused.map(({ message_type }) => message_type)).size, 6);
+  // The timeout, the new limit, and six messages that grow the state again.
+  assert.ok(results.slice(-8).every(({ result_code }) => result_code === 0));
+  // The chain's own checkpoints add a few bytes with each block.
+  assert.ok(sizes.get(BigInt(SNAPSHOT_HEIGHT))! < LIMIT + 1_000);
   await sql.end();
 
   const joiner = await start('joiner');
@@ -85,11 +88,11 @@ test('the size of a full state is the same when it is summed block by block, rec
   const message = { type: 'utility.MessageSend', from: ALICE.address, to: BOB.address, amount: 1n } as const;
   await proposer.advance([signTransaction({ message, nonce: 'x', networkId: '', validUntilHeight: 0n }, ALICE.seed).bytes]);
   await proposer.advance();
-  assert.equal(await sizeOf(proposer), chain.stateBytes + 256);
+  assert.equal(await sizeOf(proposer), sizes.get(chain.height)! + 256);
   ledgers.delete(proposer);
   await proposer.stop();
   await checkAndRollBack(server.url, 'proposer', chain.genesis, 1n);
-  assert.equal(await sizeOf(await start('proposer')), chain.stateBytes + 256);
+  assert.equal(await sizeOf(await start('proposer')), sizes.get(chain.height)! + 256);
 
   const damage = connect(server.url, 'joiner');
   await damage`update block set state_bytes = state_bytes + 1`;

@@ -1,3 +1,4 @@
+import { encodeService, type Service } from './service.ts';
 import { LARGEST_STATE_BYTES } from '../encoding/sizes.ts';
 import { type Params, protocolVersion } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
@@ -21,6 +22,8 @@ const SERVICE_ID_BYTES = 64;
 /** A decoded record takes this much, plus a multiple of its encoding. */
 const RECORD_BYTES = 1_024;
 const RECORD_EXPANSION = 8;
+/** The default windows keep this many sessions open. */
+const RESERVED_TERMS = 4;
 
 const MAX_STATE_BYTES = 'max_state_bytes';
 const STATE_BYTE_PRICE = 'state_byte_price';
@@ -44,8 +47,16 @@ export function ibcEntryBytes(key: string, value: Uint8Array | null | undefined)
 /** Amounts and heights do not count, so pausing, unstaking and adding to a stake are never growth. */
 export function actorBytes(actor: Actor | undefined): number {
   if (actor === undefined) return 0;
-  const lists = [actor, ...actor.terms].reduce((sum, term) => sum + listBytes(term), 0);
-  return ACTOR_BYTES + 2 * actor.serviceUrl.length + lists;
+  return ACTOR_BYTES + 2 * actor.serviceUrl.length + withTermRoom([actor, ...actor.terms].map(listBytes));
+}
+
+/**
+ * An actor or service keeps a copy of its values for each open session in which it changed. Copies are made at the end of a
+ * block and cannot be refused, so the room for them counts from the start.
+ * @param sizes of the current values and of each term
+ */
+function withTermRoom(sizes: readonly number[]): number {
+  return Math.max((1 + RESERVED_TERMS) * Math.max(...sizes), sizes.reduce((sum, size) => sum + size));
 }
 
 function listBytes({ chains, gateways, revenueShares = [] }: Omit<Term, 'until' | 'stake'>): number {
@@ -56,7 +67,12 @@ function listBytes({ chains, gateways, revenueShares = [] }: Omit<Term, 'until' 
 export function recordBytes<T extends RecordTree>(tree: T, record: RecordTypes[T] | null | undefined): number {
   const kind = RECORD_KINDS[tree];
   if (!record || kind.goneHeight !== undefined) return 0;
-  return RECORD_BYTES + RECORD_EXPANSION * kind.encode(record).length;
+  const encoded = tree === 'service' ? serviceBytes(record as Service) : kind.encode(record).length;
+  return RECORD_BYTES + RECORD_EXPANSION * encoded;
+}
+
+function serviceBytes(service: Service): number {
+  return withTermRoom([service.now, ...service.terms].map((now) => encodeService({ ...service, now, terms: [] }).length));
 }
 
 /** What it costs to grow a state. */

@@ -134,12 +134,10 @@ test('stakes, services, delegations, revenue shares, groups and proposals each f
     groups: () => ({ type: 'utility.MessageGroupCreate', policy: policyOf(APP), salt: ++count, signer: APP.address }),
     proposals: () => ({ type: 'utility.MessageGroupPropose', message: sendOf({ address: group }), signer: APP.address }),
   };
-  for (const [name, next] of Object.entries(ways)) {
+  for (const next of Object.values(ways)) {
     const chain = serviceChain({ app_max_gateways: '100' });
     chain.do({ type: 'utility.MessageGroupCreate', policy: policyOf(APP, SERVICER), salt: 0, signer: APP.address });
-    // An application's first change in a session adds a term, which is not charged.
-    if (name === 'delegations') chain.do(next());
-    leaveFree(chain, 5_000, GOVERNOR);
+    leaveFree(chain, 7_000, GOVERNOR);
     fill(chain, next);
   }
 });
@@ -155,6 +153,21 @@ test('new revenue shares pay for the accounts that settlement will create, so ro
   leaveFree(chain, 0, GOVERNOR);
   assertRefused(chain, sharesTo(newAddress(), 100));
   assert.deepEqual(chain.do(sharesTo(first, 200)), [0]);
+});
+
+test('the terms that a service or an actor keeps for open sessions do not grow the state', () => {
+  const chain = serviceChain();
+  const methods = Array.from({ length: 20 }, (_, n) => ({ name: `method_${10 + n}`, units: 5n }));
+  const priced = (computeUnits: bigint): Message => serviceOf('mine', APP, { computeUnits, methods });
+  chain.do(priced(1n));
+  leaveFree(chain, 0, GOVERNOR);
+  const full = chain.stateBytes;
+  for (let session = 1n; session < 6n; session++) {
+    const toggle = { ...actorMessageOf(session % 2n ? 'Pause' : 'Unpause', SERVICER), actorType: ACTOR_SERVICER };
+    assert.deepEqual(chain.to(10n * session).do(priced(1n + session), toggle), [0, 0]);
+  }
+  assert.ok(chain.service('mine')!.terms.length > 1);
+  assert.equal(chain.stateBytes, full);
 });
 
 test('in a full state, claims settle, stakes are paid out, and the owner governs and raises the limit', () => {
