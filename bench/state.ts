@@ -1,15 +1,17 @@
 /** Measures how the cost of a block and of opening the chain grows with the number of accounts, and a full state. */
+
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
 import { joinByteList } from '../actors/pocket/chain/encoding/byte-list.ts';
+import { PARAM_SPECS } from '../actors/pocket/chain/governance/parameters.ts';
 import { testServer } from '../actors/pocket/persistence/testing/harness.ts';
 import { keptText } from '../runtime/testing/kept-text.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
-import type { NodeOrder, NodeReport } from './state/node.ts';
 import { measureFullState } from './state/full.ts';
 import { fullMarkdown } from './state/full-result.ts';
-import { PARAM_SPECS } from '../actors/pocket/chain/governance/parameters.ts';
+import { measureMessages, messageTable } from './state/messages.ts';
+import type { NodeOrder, NodeReport } from './state/node.ts';
 import { Workload } from './state/workload.ts';
 
 const TRANSFERS = 5_000;
@@ -23,7 +25,7 @@ const { values: flags } = parseArgs({
     blocks: { type: 'string', default: '12' },
     /** The size of the full state. */
     bytes: { type: 'string', default: PARAM_SPECS.get('max_state_bytes')!.defaultValue },
-    /** `blocks` or `full`. */
+    /** `messages`, `blocks` or `full`. */
     only: { type: 'string' },
     out: { type: 'string', default: RESULTS },
   },
@@ -104,14 +106,26 @@ ${[
 `;
 }
 
-if (flags.only !== 'full') {
+const isWanted = (part: string): boolean => (flags.only ?? part) === part;
+if (isWanted('messages')) {
+  const command = 'npm run bench -- state --only messages';
+  const result = { date: today(), machine: machine(), command, rows: measureMessages() };
+  const about = `\`${command}\` on ${describeMachine(result.machine)}. See [the method](../README.md#state).`;
+  writeResult(
+    flags.out,
+    'state-messages',
+    result,
+    `# Message costs, ${result.date}\n\n${about}\n\n${messageTable(result.rows)}`,
+  );
+}
+if (isWanted('blocks')) {
   const rows: Row[] = [];
   for (const accounts of flags.accounts.split(',')) rows.push(await measure(Number(accounts)));
   const command = `npm run bench -- state --only blocks --accounts ${flags.accounts} --blocks ${flags.blocks}`;
   const result = { date: today(), machine: machine(), command, rows };
   writeResult(flags.out, 'state', result, markdown(result));
 }
-if (flags.only !== 'blocks') {
+if (isWanted('full')) {
   const command = `npm run bench -- state --only full --bytes ${flags.bytes}`;
   const about = { date: today(), machine: machine(), command, state_bytes: Number(flags.bytes) };
   const result = { ...about, steps: await measureFullState(about.state_bytes) };

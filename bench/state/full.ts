@@ -114,7 +114,11 @@ export async function measureFullState(maxBytes: number): Promise<FullStep[]> {
     const height = 'potoroo_persistence_height';
     nodes.push(new BenchNode(first, ports[0]));
     const start = await nodes[0]!.measure('start', height, FILL_BLOCKS);
-    const snapshot = await nodes[0]!.measure('write a snapshot', 'potoroo_persistence_snapshot_height', SNAPSHOT_HEIGHT);
+    const snapshot = await nodes[0]!.measure(
+      'write a snapshot',
+      'potoroo_persistence_snapshot_height',
+      SNAPSHOT_HEIGHT,
+    );
     nodes.push(new BenchNode(second, ports[1]));
     return [start, snapshot, await nodes[1]!.measure('join from the snapshot', height, SNAPSHOT_HEIGHT + 1)];
   } finally {

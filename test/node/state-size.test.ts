@@ -6,7 +6,12 @@ import { signTransaction } from '../../actors/pocket/chain/transactions/transact
 import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { stakeOf } from '../../actors/pocket/utility/testing/chain.ts';
 import { SHORT_SESSIONS, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { createClientOf, withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
+import {
+  createClientOf,
+  withChannel,
+  withClients,
+  withConnection,
+} from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
 import { serviceOf } from '../../actors/pocket/utility/testing/service-network.ts';
 import { checkAndRollBack, RealLedger } from '../support/real-ledger.ts';
@@ -34,7 +39,11 @@ function buildChain(): IbcChain {
   const policy = { members: [BOB.address], threshold: 1, delayBlocks: 0n, votingBlocks: 10n };
   const grow = (n: number): Message[] => [
     { type: 'utility.MessageSend', from: ALICE.address, to: testKey(100 + n).address, amount: 1n },
-    { ...stakeOf(testKey(150 + n), 15_000_000_000n, { output: BOB, signer: BOB }), actorType: 2, chains: ['0001'] } as Message,
+    {
+      ...stakeOf(testKey(150 + n), 15_000_000_000n, { output: BOB, signer: BOB }),
+      actorType: 2,
+      chains: ['0001'],
+    } as Message,
     serviceOf(`s${100 + n}`, BOB),
     { type: 'utility.MessageGroupCreate', policy, salt: n, signer: BOB.address },
     ibcOf([createClientOf(a.seen)]),
@@ -45,7 +54,12 @@ function buildChain(): IbcChain {
   chain.clock.nowMs += 2_000_000n;
   assert.deepEqual(chain.do(ibcOf([a.update(), a.timeOut(late)])), ['ok']);
   while (chain.height < SNAPSHOT_HEIGHT + 1) chain.do();
-  chain.do({ type: 'utility.MessageChangeParameter', name: 'max_state_bytes', value: String(4 * LIMIT), signer: OWNER.address });
+  chain.do({
+    type: 'utility.MessageChangeParameter',
+    name: 'max_state_bytes',
+    value: String(4 * LIMIT),
+    signer: OWNER.address,
+  });
   assert.deepEqual(new Set(chain.do(...grow(round))), new Set(['ok']));
   return chain;
 }
@@ -70,12 +84,12 @@ test('the size of a full state is the same when it is summed block by block, rec
     const { bytePrice } = stateSpaceOf(new Map(params), stateBytes)!;
     assert.deepEqual([row!.state_bytes, row!.byte_price].map(String), [stateBytes, bytePrice].map(String));
   }
-  const results = await sql`select height, message_type, result_code from v_transactions order by height, index`;
-  const refused = results.filter(({ result_code }) => result_code !== 0);
-  assert.deepEqual(new Set(refused.map(({ result_code }) => result_code)), new Set([420]));
+  const results = await sql`select height, message_type, code from v_transactions order by height, index`;
+  const refused = results.filter(({ code }) => code !== 0);
+  assert.deepEqual(new Set(refused.map(({ code }) => code)), new Set([420]));
   assert.equal(new Set(refused.map(({ message_type }) => message_type)).size, 6);
   // The timeout, the new limit, and six messages that grow the state again.
-  assert.ok(results.slice(-8).every(({ result_code }) => result_code === 0));
+  assert.ok(results.slice(-8).every(({ code }) => code === 0));
   // The chain's own checkpoints add a few bytes with each block.
   assert.ok(sizes.get(BigInt(SNAPSHOT_HEIGHT))! < LIMIT + 1_000);
   await sql.end();
@@ -86,7 +100,9 @@ test('the size of a full state is the same when it is summed block by block, rec
   assert.equal(await joiner.executeRun(blocks.slice(SNAPSHOT_HEIGHT)), blocks.length - SNAPSHOT_HEIGHT);
 
   const message = { type: 'utility.MessageSend', from: ALICE.address, to: BOB.address, amount: 1n } as const;
-  await proposer.advance([signTransaction({ message, nonce: 'x', networkId: '', validUntilHeight: 0n }, ALICE.seed).bytes]);
+  await proposer.advance([
+    signTransaction({ message, nonce: 'x', networkId: '', validUntilHeight: 0n }, ALICE.seed).bytes,
+  ]);
   await proposer.advance();
   assert.equal(await sizeOf(proposer), sizes.get(chain.height)! + 256);
   ledgers.delete(proposer);

@@ -1,9 +1,9 @@
-import { encodeService, type Service } from './service.ts';
 import { LARGEST_STATE_BYTES } from '../encoding/sizes.ts';
 import { type Params, protocolVersion } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
 import type { Actor, Term } from './actor.ts';
 import { RECORD_KINDS, type RecordTree, type RecordTypes } from './records.ts';
+import { encodeService, type Service } from './service.ts';
 
 /**
  * `state_bytes`: the memory that a node needs for the entries that stay until someone removes them. From protocol version 4
@@ -56,7 +56,10 @@ export function actorBytes(actor: Actor | undefined): number {
  * @param sizes of the current values and of each term
  */
 function withTermRoom(sizes: readonly number[]): number {
-  return Math.max((1 + RESERVED_TERMS) * Math.max(...sizes), sizes.reduce((sum, size) => sum + size));
+  return Math.max(
+    (1 + RESERVED_TERMS) * Math.max(...sizes),
+    sizes.reduce((sum, size) => sum + size),
+  );
 }
 
 function listBytes({ chains, gateways, revenueShares = [] }: Omit<Term, 'until' | 'stake'>): number {
@@ -72,7 +75,9 @@ export function recordBytes<T extends RecordTree>(tree: T, record: RecordTypes[T
 }
 
 function serviceBytes(service: Service): number {
-  return withTermRoom([service.now, ...service.terms].map((now) => encodeService({ ...service, now, terms: [] }).length));
+  return withTermRoom(
+    [service.now, ...service.terms].map((now) => encodeService({ ...service, now, terms: [] }).length),
+  );
 }
 
 /** What it costs to grow a state. */

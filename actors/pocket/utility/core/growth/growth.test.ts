@@ -62,7 +62,10 @@ function assertRefused(chain: ServiceChain | IbcChain, message: Message): void {
   assert.deepEqual({ ...changes, accounts: [], pools: [] }, { ...idle, accounts: [], pools: [] });
   const paid = changes.accounts.filter(({ address }) => !chain.view.validators.has(toHex(address)));
   const left = chain.view.accounts.get(transaction.sender)! - feeOf(chain.rules, transaction);
-  assert.deepEqual(paid.map(({ address, amount }) => [toHex(address), amount]), [[transaction.sender, left]]);
+  assert.deepEqual(
+    paid.map(({ address, amount }) => [toHex(address), amount]),
+    [[transaction.sender, left]],
+  );
 }
 
 /** Sends blocks of these messages until one is refused. The state stays within its limit, and no funds are lost. */
@@ -89,12 +92,16 @@ function paidFor(chain: TestChain, key: TestKey, act: () => unknown): bigint {
 }
 
 test('growth is free up to half of the limit, then doubles with each 1/32, and filling the rest costs 88 million POKT', () => {
-  const params = new Map(Object.entries({ protocol_version: '4', max_state_bytes: String(2 ** 30), state_byte_price: '40' }));
+  const params = new Map(
+    Object.entries({ protocol_version: '4', max_state_bytes: String(2 ** 30), state_byte_price: '40' }),
+  );
   const priceAt = (bytes: number): bigint => stateSpaceOf(params, bytes)!.bytePrice;
   const [half, step] = [2 ** 29, 2 ** 25];
   const sizes = [0, half, half + 1, half + step - 1, half + step, 2 ** 30 - 1, 2 ** 31];
   assert.deepEqual(sizes.map(priceAt), [0n, 0n, 40n, 40n, 80n, 40n << 15n, 40n << 15n]);
-  const total = Array.from({ length: 16 }, (_, n) => priceAt(half + n * step + 1) * BigInt(step)).reduce((a, b) => a + b);
+  const total = Array.from({ length: 16 }, (_, n) => priceAt(half + n * step + 1) * BigInt(step)).reduce(
+    (a, b) => a + b,
+  );
   assert.equal(Math.round(Number(total) / 1e12), 88);
   assert.equal(stateSpaceOf(new Map(params).set('protocol_version', '3'), half), null);
 });
@@ -103,15 +110,24 @@ test('a sender pays the price of the parent block for a new account, and nothing
   const chain = serviceChain({ state_byte_price: '40' });
   const emptied = testKey(9);
   chain.do(sendOf(APP, emptied.address, FEE + 1n));
-  assert.equal(paidFor(chain, emptied, () => chain.do(sendOf(emptied))), FEE + 1n);
+  assert.equal(
+    paidFor(chain, emptied, () => chain.do(sendOf(emptied))),
+    FEE + 1n,
+  );
   leaveFree(chain, 4 * ENTRY_BYTES, GOVERNOR);
   const price = chain.rules.space!.bytePrice * BigInt(ENTRY_BYTES);
   assert.ok(price > 0n);
   const twice = newAddress();
   const sends = [sendOf(APP), sendOf(APP, twice), sendOf(APP, twice), sendOf(APP, emptied.address)];
-  assert.equal(paidFor(chain, APP, () => assert.deepEqual(chain.do(...sends), [0, 0, 0, 0])), 4n * (FEE + 1n) + 2n * price);
+  assert.equal(
+    paidFor(chain, APP, () => assert.deepEqual(chain.do(...sends), [0, 0, 0, 0])),
+    4n * (FEE + 1n) + 2n * price,
+  );
   chain.do(sendOf(APP, emptied.address, 2n * FEE));
-  assert.equal(paidFor(chain, emptied, () => assert.deepEqual(chain.do(sendOf(emptied)), [41])), FEE);
+  assert.equal(
+    paidFor(chain, emptied, () => assert.deepEqual(chain.do(sendOf(emptied)), [41])),
+    FEE,
+  );
 });
 
 test('one block cannot pass the limit, even while growth is free', () => {
@@ -130,9 +146,18 @@ test('stakes, services, delegations, revenue shares, groups and proposals each f
     accounts: () => sendOf(APP),
     stakes: () => stakeOf(testKey(100 + ++count), STAKE, { output: APP, signer: APP }),
     services: () => serviceOf(`s${100 + ++count}`, APP),
-    delegations: () => ({ type: 'utility.MessageDelegate', application: APP.address, gateway: newAddress(), signer: APP.address }),
+    delegations: () => ({
+      type: 'utility.MessageDelegate',
+      application: APP.address,
+      gateway: newAddress(),
+      signer: APP.address,
+    }),
     groups: () => ({ type: 'utility.MessageGroupCreate', policy: policyOf(APP), salt: ++count, signer: APP.address }),
-    proposals: () => ({ type: 'utility.MessageGroupPropose', message: sendOf({ address: group }), signer: APP.address }),
+    proposals: () => ({
+      type: 'utility.MessageGroupPropose',
+      message: sendOf({ address: group }),
+      signer: APP.address,
+    }),
   };
   for (const next of Object.values(ways)) {
     const chain = serviceChain({ app_max_gateways: '100' });
@@ -178,31 +203,55 @@ test('in a full state, claims settle, stakes are paid out, and the owner governs
   chain.do(stakeOf(leaver, STAKE, { output }));
   const served = chain.served(SERVICER, [1_000n]);
   leaveFree(chain, 0, GOVERNOR);
-  const treasury = { type: 'utility.MessageDaoTreasury', action: 'send', to: newAddress(), amount: 1n, signer: GOVERNOR.address } as const;
+  const treasury = {
+    type: 'utility.MessageDaoTreasury',
+    action: 'send',
+    to: newAddress(),
+    amount: 1n,
+    signer: GOVERNOR.address,
+  } as const;
   const pause = { ...actorMessageOf('Pause', SERVICERS[1]), actorType: ACTOR_SERVICER };
   const existing = sendOf(APP, SERVICER.address);
-  assert.deepEqual(chain.do(actorMessageOf('Unstake', leaver), pause, treasury, existing, sendOf(APP)), [0, 0, 0, 0, STATE_FULL]);
+  assert.deepEqual(chain.do(actorMessageOf('Unstake', leaver), pause, treasury, existing, sendOf(APP)), [
+    0,
+    0,
+    0,
+    0,
+    STATE_FULL,
+  ]);
   assert.deepEqual(chain.to(10n).do(claimOf(served, SERVICER)), [0]);
   assert.deepEqual(chain.to(16n).do(served.prove(chain.proofSeed(0n), SERVICER)), [0]);
   assert.ok(paidFor(chain, SERVICER, () => chain.to(21n)) < 0n);
   assert.equal(chain.view.accounts.get(toHex(output.address)), STAKE);
   chain.do(change('max_state_bytes', 1_000_000, GOVERNOR));
-  assert.equal(paidFor(chain, APP, () => chain.do(sendOf(APP))), FEE + 1n);
+  assert.equal(
+    paidFor(chain, APP, () => chain.do(sendOf(APP))),
+    FEE + 1n,
+  );
 });
 
 test('a group that owns the limit raises it in a full state, but its other proposals and other groups are refused', () => {
   const chain = serviceChain();
   const policy = policyOf(APP, SERVICER);
   const [owner, other] = [0, 1].map((salt) => ({ address: groupAddress(APP.address, policy, salt) }));
-  chain.do(...[0, 1].map((salt): Message => ({ type: 'utility.MessageGroupCreate', policy, salt, signer: APP.address })));
+  chain.do(
+    ...[0, 1].map((salt): Message => ({ type: 'utility.MessageGroupCreate', policy, salt, signer: APP.address })),
+  );
   leaveFree(chain, 0, GOVERNOR);
   chain.do(change('max_state_bytes_owner', toHex(owner!.address), GOVERNOR));
-  const propose = (message: ProposedMessage): Message => ({ type: 'utility.MessageGroupPropose', message, signer: APP.address });
+  const propose = (message: ProposedMessage): Message => ({
+    type: 'utility.MessageGroupPropose',
+    message,
+    signer: APP.address,
+  });
   assertRefused(chain, propose(sendOf(owner!)));
   assertRefused(chain, propose({ type: 'utility.MessageGroupUpdate', policy, signer: other!.address }));
   const message = change('max_state_bytes', 1_000_000, owner!);
   assert.deepEqual(chain.do(propose(message)), [0]);
-  assert.deepEqual(chain.do({ type: 'utility.MessageGroupApprove', proposal: 1n, message, signer: SERVICER.address }), [0]);
+  assert.deepEqual(
+    chain.do({ type: 'utility.MessageGroupApprove', proposal: 1n, message, signer: SERVICER.address }),
+    [0],
+  );
   assert.equal(chain.rules.space!.maxBytes, 1_000_000);
 });
 

@@ -9,7 +9,11 @@ import { TestMempool } from '../../testing/mempool.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 
 const [OWNER, MEMBER, FLOODER] = [1, 2, 3].map(testKey) as [TestKey, TestKey, TestKey];
-const GROUP = groupAddress(MEMBER.address, { members: [MEMBER.address], threshold: 1, delayBlocks: 0n, votingBlocks: 9n }, 0);
+const GROUP = groupAddress(
+  MEMBER.address,
+  { members: [MEMBER.address], threshold: 1, delayBlocks: 0n, votingBlocks: 9n },
+  0,
+);
 const BLOCK = { bytes: 1e6, overheadBytes: 0, transactions: 11, claims: 0, proofs: 0, reports: 0, ibcBytes: 0 };
 
 let nonce = 0;
@@ -25,7 +29,9 @@ function changeBy(signer: Uint8Array) {
 /** A mempool that is full of the governance messages of someone who owns nothing. */
 function flooded(): { mempool: TestMempool; submit(one: PreparedTransaction): string } {
   const mempool = new TestMempool({ max_transactions: 20, max_bytes: 1e6, max_per_sender: 20 });
-  mempool.real.governance.setOwners(new Map(Object.entries({ acl_owner: toHex(GROUP), message_send_fee_owner: OWNER.hex })));
+  mempool.real.governance.setOwners(
+    new Map(Object.entries({ acl_owner: toHex(GROUP), message_send_fee_owner: OWNER.hex })),
+  );
   const submit = (one: PreparedTransaction): string => {
     mempool.checkRoom(one);
     mempool.add(one, 1n, 1_000n, false);
@@ -47,8 +53,14 @@ test('the governance of owners enters a full mempool and goes first, but only 8 
   assert.throws(() => submit(signed(changeBy(OWNER.address), OWNER)), full);
   urgent.push(submit(signed({ ...propose, message: changeBy(GROUP) }, MEMBER)));
   const proposed = mempool.candidates(BLOCK);
-  assert.deepEqual(proposed.slice(0, 9).map(({ hashHex }) => hashHex), urgent);
-  assert.deepEqual(proposed.slice(9).map(({ sender }) => sender), [FLOODER.hex, FLOODER.hex]);
+  assert.deepEqual(
+    proposed.slice(0, 9).map(({ hashHex }) => hashHex),
+    urgent,
+  );
+  assert.deepEqual(
+    proposed.slice(9).map(({ sender }) => sender),
+    [FLOODER.hex, FLOODER.hex],
+  );
   mempool.real.removeCommitted(proposed[0]!.replayKey, 0);
   submit(signed(changeBy(OWNER.address), OWNER));
 });
