@@ -1,4 +1,5 @@
 /** What one message costs a node, in the pure ledger, beside its fee. */
+import { applyBlock } from '../../actors/pocket/utility/testing/ledger.ts';
 
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signedBytes } from '../../actors/pocket/chain/transactions/transaction.ts';
@@ -19,7 +20,9 @@ import { ServiceChain } from '../../actors/pocket/utility/testing/service-chain.
 import { APP, SERVICERS, STAKE, serviceOf } from '../../actors/pocket/utility/testing/service-network.ts';
 import { verifyAll } from '../../wasm/ed25519/ed25519.ts';
 
-const REPEATS = 100;
+/** The CPU time of one sample. */
+const SAMPLE_US = 30_000;
+const SAMPLES = 8;
 const HEADER_VALIDATORS = 100;
 
 export interface MessageCost {
@@ -31,23 +34,29 @@ export interface MessageCost {
 }
 
 function cpuUs(work: () => unknown): number {
-  for (let run = 0; run < REPEATS; run++) work();
-  const before = process.cpuUsage();
-  for (let run = 0; run < REPEATS; run++) work();
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / REPEATS;
+  const sample = (): number => {
+    const before = process.cpuUsage();
+    for (let runs = 1; ; runs++) {
+      work();
+      const { user, system } = process.cpuUsage(before);
+      if (user + system >= SAMPLE_US) return (user + system) / runs;
+    }
+  };
+  // The process's time includes the compiler's threads, so the fastest sample is the closest.
+  return Math.min(...Array.from({ length: SAMPLES }, sample));
 }
 
 /** Commits the message. Its CPU time is that of decoding, verifying and executing a block with it, less that of an empty block. */
 function measure(name: string, chain: ServiceChain | IbcChain, message: Message): MessageCost {
   const signed = chain.signed(message);
   const { publicKey, signature } = signed.transaction;
+  const [{ rules }, { view, block }] = [chain, chain.execute({ transactions: [signed] })];
   const full = cpuUs(() => {
     verifyAll([{ publicKey, signature, message: signedBytes(signed.transaction) }]);
-    chain.execute({ transactions: [prepareTransaction(signed.bytes)] });
+    applyBlock(view, { ...block, transactions: [prepareTransaction(signed.bytes)] }, rules);
   });
-  const cpu_us = Math.round(full - cpuUs(() => chain.execute({})));
-  const [fee, before] = [Number(feeOf(chain.rules, signed)), chain.stateBytes];
+  const cpu_us = Math.round(full - cpuUs(() => applyBlock(view, { ...block, transactions: [] }, rules)));
+  const [fee, before] = [Number(feeOf(rules, signed)), chain.stateBytes];
   chain.next({ transactions: [signed] });
   return { message: name, fee, bytes: signed.bytes.length, state_bytes: chain.stateBytes - before, cpu_us };
 }
@@ -55,7 +64,7 @@ function measure(name: string, chain: ServiceChain | IbcChain, message: Message)
 function* relayCosts(): Generator<MessageCost> {
   const chain = new ServiceChain({}, { protocol_version: 4 });
   const [servicer, signer] = [SERVICERS[0], APP.address];
-  const served = chain.served(servicer, Array<bigint>(1_000).fill(1n));
+  const served = chain.served(servicer, Array<bigint>(100).fill(1n));
   const send = { type: 'utility.MessageSend', from: signer, to: testKey(1).address, amount: 1n } as const;
   // Warms up the code that all messages share.
   measure('', chain, send);

@@ -183,7 +183,8 @@ export class TestChain {
       parentSigners: this.height === 0n ? null : new Set(signers),
       transactions,
     };
-    return { block, result: applyBlock(this.#viewFor(block), block, this.rules) };
+    const view = this.#viewFor(block);
+    return { block, view, result: applyBlock(view, block, this.rules) };
   }
 
   /** Only the pools that a node would read, so that a payment to any other shows up as lost funds. */

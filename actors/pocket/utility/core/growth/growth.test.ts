@@ -1,3 +1,5 @@
+import { seededRandom } from '../../../../../runtime/random.ts';
+import { applyGenerally } from '../../testing/ledger.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { compareBytes, toHex } from '../../../chain/encoding/hex.ts';
@@ -137,6 +139,25 @@ test('one block cannot pass the limit, even while growth is free', () => {
   assert.equal(chain.rules.space!.bytePrice, 0n);
   const codes = chain.do(...Array.from({ length: 102 }, () => sendOf(APP)));
   assert.deepEqual([codes.indexOf(STATE_FULL), chain.rules.space!.freeBytes], [100, 0]);
+});
+
+test('the fast path equals the general ledger while growth is free, has a price and is refused', () => {
+  const chain = serviceChain();
+  leaveFree(chain, 60_000, GOVERNOR);
+  const [random, poor] = [seededRandom(4n), testKey(9)];
+  const codes = new Set<number>();
+  chain.do(sendOf(APP, poor.address, 400n * FEE));
+  for (let blocks = 0; blocks < 30; blocks++) {
+    const fresh = Array.from({ length: 30 }, newAddress);
+    const transactions = fresh.slice(0, 16).map((_, index) => {
+      const from = index === 0 && chain.balance(poor) >= FEE ? poor : APP;
+      return chain.signed(sendOf(from, fresh[Math.floor(random.fraction() * fresh.length)]));
+    });
+    const { block, result, view } = chain.execute({ transactions });
+    assert.deepEqual(result, applyGenerally(view, block, chain.rules));
+    for (const { code } of chain.next({ transactions })) codes.add(code);
+  }
+  assert.deepEqual([...codes].sort(), [0, 41, STATE_FULL]);
 });
 
 test('stakes, services, delegations, revenue shares, groups and proposals each fill the state, and no further', () => {

@@ -33,7 +33,7 @@ const GROUP_MESSAGES = 3;
 const COUNCIL = new TestGroup(KEYS[0]!, policyOf(KEYS.slice(0, 3), 2, 2n));
 
 /** Sessions of four blocks, short pauses and small stakes, so that everything happens within a few dozen blocks. */
-function genesisOf(version: 1 | 2 | 4): string {
+function genesisOf(version: 1 | 2 | 4, more: object = {}): string {
   const types = TYPE_NAMES.slice(1, version === 1 ? 5 : 6);
   const staking = {
     minimum_stake: '1000000',
@@ -65,7 +65,7 @@ function genesisOf(version: 1 | 2 | 4): string {
   const rest =
     version === 1
       ? { relays_from_height: 0, params }
-      : { protocol_version: version, groups, params: { ...params, ...governed, ...groupOwned } };
+      : { protocol_version: version, groups, params: { ...params, ...governed, ...groupOwned, ...more } };
   return genesisText(
     KEYS.slice(0, 1),
     KEYS.map((key): [TestKey, bigint] => [key, 60_000_000n]),
@@ -93,7 +93,7 @@ class Pair {
   /** Executes one block with those of the actions that are valid in it. */
   next(count: number, actionAt: (index: number) => Action): void {
     const height = this.#chain.height + 1n;
-    this.plain.begin(height, this.#chain.hashOf(height - 1n));
+    this.plain.begin(height, this.#chain.hashOf(height - 1n), this.#chain.stateBytes);
     const chosen: PreparedTransaction[] = [];
     const expected: Verdict[] = [];
     for (let index = 0; index < count; index++) {
@@ -112,6 +112,7 @@ class Pair {
       if (verdict === 'done' && 'vrfProof' in message) this.#count('mined Proof done');
     }
     const receipts = this.#chain.next({ transactions: chosen });
+    if (receipts.some(({ error }) => error.startsWith('STATE_FULL'))) this.#count('STATE_FULL');
     const verdicts = receipts.map(({ code }) => (code === 0 ? 'done' : 'failed'));
     assert.deepEqual(
       verdicts,
@@ -309,6 +310,26 @@ test('the ledger equals a plain model under random orders of all messages and pa
   requireSeen(seen, ['mined Proof'], ['done']);
   requireSeen(seen, ['GroupCreate'], ['done', 'failed']);
   requireSeen(seen, ['GroupPropose', 'GroupApprove', 'GroupRevoke', 'GroupExecute'], ['done', 'failed', 'invalid']);
+});
+
+test('it equals the model while the state fills up, and claims settle meanwhile', () => {
+  const seen = new Map<string, number>();
+  const pair = new Pair(genesisOf(4, { max_state_bytes: '50000', state_byte_price: '1' }), seen);
+  const messages = new RandomMessages(seededRandom(1n), pair.plain.state, KEYS);
+  const sound = (message: Message): Action => ({ message, isSound: true });
+  pair.next(KEYS.length, (i) => sound(messages.stake(KEYS[i]!, FIRST_STAKES[i]!, 9_000_000n, SERVICES)));
+  const next = (): Action => {
+    const action = messages.next();
+    // The model does not know the sizes of what these add.
+    return /EditStake|Delegate|Service|Share/.test(action.message.type) ? next() : action;
+  };
+  for (let block = 1; block < BLOCKS; block++) {
+    const send = { type: 'utility.MessageSend', from: KEYS[block % KEYS.length]!.address, amount: 1n } as const;
+    pair.next(7, (i) => (i < 2 ? sound({ ...send, to: new Uint8Array(20).fill(block + 100 * i) }) : next()));
+  }
+  requireSeen(seen, ['Send', 'Stake'], ['done', 'failed']);
+  requireSeen(seen, ['Claim', 'ChangeParameter'], ['done']);
+  assert.ok(seen.has('STATE_FULL'));
 });
 
 test('in protocol version 2 it equals the model too', () => {

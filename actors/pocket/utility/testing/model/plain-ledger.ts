@@ -1,3 +1,4 @@
+import { PlainGrowth } from './plain-growth.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { FullGenesis } from '../../../chain/genesis/genesis.ts';
 import {
@@ -34,6 +35,7 @@ const NEW_ACTOR = { paused: null, leaves: null, punished: 0n, gateways: [], shar
 export class PlainLedger {
   readonly state: PlainState;
   readonly groups: PlainGroups;
+  readonly #growth: PlainGrowth;
   readonly #voting: PlainVoting;
   readonly #governance: PlainGovernance;
   readonly #keys: ReadonlyMap<string, TestKey>;
@@ -43,6 +45,7 @@ export class PlainLedger {
   /** @param genesis with accounts, validators and groups only */
   constructor({ params, accounts, validators, groups }: FullGenesis, keys: readonly TestKey[]) {
     this.state = new PlainState(params);
+    this.#growth = new PlainGrowth(this.state);
     this.#voting = new PlainVoting(this.state);
     this.#governance = new PlainGovernance(this.state, this.#voting);
     this.groups = new PlainGroups(this.state);
@@ -57,7 +60,7 @@ export class PlainLedger {
     );
   }
 
-  begin(height: bigint, beacon: Uint8Array): void {
+  begin(height: bigint, beacon: Uint8Array, stateBytes: number): void {
     const { state } = this;
     state.height = height;
     state.inForce = new Map(state.params);
@@ -65,6 +68,7 @@ export class PlainLedger {
     this.#taken.clear();
     this.#governance.begin();
     this.#voting.begin();
+    this.#growth.begin(stateBytes);
     beginSessions(state, beacon);
   }
 
@@ -146,7 +150,7 @@ export class PlainLedger {
     if (message.type === 'utility.MessageGroupCreate') return this.groups.create(message);
     if (message.type === 'utility.MessageGroupUpdate') throw new Error('Only a proposal can change a group.');
     if (needsIbc(message)) throw new Error('The model has no IBC.');
-    if (message.type === 'utility.MessageSend') return state.move(signer, toHex(message.to), message.amount);
+    if (message.type === 'utility.MessageSend') return this.#growth.send(signer, toHex(message.to), message.amount);
     if (message.type === 'utility.MessageStake') return this.#stake(message, signer);
     if (message.type === 'utility.MessageService') return this.#putService(message, signer);
     const [type, address] =
@@ -202,7 +206,7 @@ export class PlainLedger {
       return false;
     if (!this.#voting.permits(type, key.hex)) return false;
     if (type === ACTOR_FISHERMAN && !state.inForce.get('fisherman_allow_list')!.includes(key.hex)) return false;
-    if (!state.move(signer, STAKE_POOLS[type]!, amount)) return false;
+    if (!this.#growth.stake(signer, STAKE_POOLS[type]!, message)) return false;
     this.#add(message);
     return true;
   }

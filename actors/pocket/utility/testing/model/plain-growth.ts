@@ -1,0 +1,37 @@
+import type { MessageStake } from '../../../chain/transactions/messages.ts';
+import type { PlainState } from './plain-state.ts';
+
+/** The limit and the price of the state. It knows the sizes of new accounts and stakes, and is told the size of the parent's state. */
+export class PlainGrowth {
+  readonly #state: PlainState;
+  #price = 0n;
+  #free = Number.POSITIVE_INFINITY;
+
+  constructor(state: PlainState) {
+    this.#state = state;
+  }
+
+  begin(stateBytes: number): void {
+    if (!this.#state.inForce.has('max_state_bytes')) return;
+    const limit = Number(this.#state.param('max_state_bytes'));
+    this.#free = Math.max(0, limit - stateBytes);
+    this.#price = stateBytes > limit / 2 ? this.#state.param('state_byte_price') : 0n;
+    for (let step = 17; step < 32; step++) if (stateBytes >= (step * limit) / 32) this.#price *= 2n;
+  }
+
+  send(from: string, to: string, amount: bigint): boolean {
+    return this.#pay(from, to, amount, this.#state.balances.has(to) ? 0 : 256);
+  }
+
+  stake(from: string, pool: string, { amount, serviceUrl, chains }: MessageStake): boolean {
+    return this.#pay(from, pool, amount, 2_048 + 2 * serviceUrl.length + 5 * (256 + 64 * chains.length));
+  }
+
+  #pay(from: string, to: string, amount: bigint, bytes: number): boolean {
+    const state = this.#state;
+    const charge = this.#price * BigInt(bytes);
+    if (bytes > this.#free || state.balance(from) < amount + charge) return false;
+    this.#free -= bytes;
+    return state.move(from, to, amount) && state.move(from, 'FeeCollector', charge);
+  }
+}
