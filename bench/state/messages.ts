@@ -1,5 +1,4 @@
 /** What one message costs a node, in the pure ledger, beside its fee. */
-import { applyBlock } from '../../actors/pocket/utility/testing/ledger.ts';
 
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signedBytes } from '../../actors/pocket/chain/transactions/transaction.ts';
@@ -15,6 +14,7 @@ import {
   withConnection,
 } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { applyBlock } from '../../actors/pocket/utility/testing/ledger.ts';
 import { claimOf } from '../../actors/pocket/utility/testing/relays.ts';
 import { ServiceChain } from '../../actors/pocket/utility/testing/service-chain.ts';
 import { APP, SERVICERS, STAKE, serviceOf } from '../../actors/pocket/utility/testing/service-network.ts';

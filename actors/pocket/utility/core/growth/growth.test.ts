@@ -1,7 +1,6 @@
-import { seededRandom } from '../../../../../runtime/random.ts';
-import { applyGenerally } from '../../testing/ledger.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { seededRandom } from '../../../../../runtime/random.ts';
 import { compareBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { denomOf, encodeAck, pathPrefix } from '../../../chain/ibc/packet.ts';
 import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
@@ -14,6 +13,7 @@ import { actorMessageOf, stakeOf, type TestChain } from '../../testing/chain.ts'
 import { SHORT_SESSIONS, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { createClientOf, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
+import { applyGenerally } from '../../testing/ledger.ts';
 import { claimOf } from '../../testing/relays.ts';
 import { ServiceChain } from '../../testing/service-chain.ts';
 import { APP, GOVERNOR, SERVICERS, STAKE, serviceOf } from '../../testing/service-network.ts';

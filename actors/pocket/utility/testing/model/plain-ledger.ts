@@ -1,4 +1,3 @@
-import { PlainGrowth } from './plain-growth.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { FullGenesis } from '../../../chain/genesis/genesis.ts';
 import {
@@ -22,6 +21,7 @@ import type { MessageService } from '../../../chain/transactions/service-message
 import type { TestKey } from '../fixtures.ts';
 import { PlainGovernance } from './plain-governance.ts';
 import { PlainGroups } from './plain-groups.ts';
+import { PlainGrowth } from './plain-growth.ts';
 import { beginSessions, claim, prove, report, settle } from './plain-relays.ts';
 import { isActive, numberIn, type PlainActor, PlainState, STAKE_POOLS, TYPE_NAMES } from './plain-state.ts';
 import { PlainVoting } from './plain-voting.ts';
