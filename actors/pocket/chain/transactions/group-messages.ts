@@ -70,8 +70,8 @@ interface MessageOnProposal<T extends string> {
   signer: Uint8Array;
 }
 export type MessageGroupApprove = MessageOnProposal<'utility.MessageGroupApprove'>;
-type MessageGroupRevoke = MessageOnProposal<'utility.MessageGroupRevoke'>;
-type MessageGroupExecute = MessageOnProposal<'utility.MessageGroupExecute'>;
+export type MessageGroupRevoke = MessageOnProposal<'utility.MessageGroupRevoke'>;
+export type MessageGroupExecute = MessageOnProposal<'utility.MessageGroupExecute'>;
 
 /** The messages that members send. */
 export type MemberMessage = MessageGroupPropose | MessageGroupApprove | MessageGroupRevoke | MessageGroupExecute;

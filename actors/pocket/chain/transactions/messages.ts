@@ -112,7 +112,7 @@ export interface MessageDoubleSign extends Evidence {
 }
 
 /** Proves that a validator signed a false IBC checkpoint. It has no signature and no fee. */
-interface MessageFalseCheckpoint {
+export interface MessageFalseCheckpoint {
   type: 'utility.MessageFalseCheckpoint';
   vote: CheckpointVote;
 }

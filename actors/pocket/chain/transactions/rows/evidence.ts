@@ -8,6 +8,7 @@ import {
 } from '../../gen/message_pb.ts';
 import { type CheckpointVote, findVoteProblem, readCheckpointVote } from '../../ibc/checkpoint-vote.ts';
 import { type Evidence, findEvidenceProblem, type Statement } from '../evidence.ts';
+import type { MessageFalseCheckpoint } from '../messages.ts';
 import { check, row } from './row.ts';
 
 const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckpointSchema, {
@@ -20,7 +21,7 @@ const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckp
     check(vote !== undefined, 'TX_EVIDENCE_INVALID', 'invalid evidence: the vote is missing');
     return { vote: readCheckpointVote(vote) };
   },
-  check({ vote }) {
+  check({ vote }: MessageFalseCheckpoint) {
     const problem = findVoteProblem(vote);
     check(problem === null, 'TX_EVIDENCE_INVALID', `invalid evidence: ${problem}`);
   },

@@ -14,7 +14,9 @@ import { policyJson } from '../../state/group-json.ts';
 import {
   groupOf,
   type MessageGroupApprove,
+  type MessageGroupExecute,
   type MessageGroupPropose,
+  type MessageGroupRevoke,
   type ProposedMessage,
 } from '../group-messages.ts';
 import { GOVERNANCE_ROWS } from './governance.ts';
@@ -77,7 +79,7 @@ export const PROPOSABLE_ROWS = [
 
 type ProposableRow = MessageRow<ProposedMessage, ReturnType<(typeof PROPOSABLE_ROWS)[number]['json']>>;
 type Proposing = Omit<MessageGroupPropose, 'type'>;
-type OnProposal = Omit<MessageGroupApprove, 'type'>;
+type OnProposal = Omit<MessageGroupApprove | MessageGroupRevoke | MessageGroupExecute, 'type'>;
 
 const propose = row('utility.MessageGroupPropose', MessageGroupProposeSchema, {
   requires,
