@@ -34,7 +34,7 @@ function buildChain(): IbcChain {
   const params = { ...SHORT_SESSIONS, acl_owner: OWNER.hex, max_state_bytes: String(LIMIT), state_byte_price: '1' };
   const chain = new IbcChain(ibcGenesis('a-1', { protocol_version: 4, allow_v1_transactions: true, params }));
   const [a, b] = withChannel(withConnection(withClients(chain)));
-  const [late, incoming] = [a.send(), b.send()];
+  const [late, incoming] = [a.send({ memo: 'x'.repeat(3_000) }), b.send()];
   a.must(a.update(), a.receive(incoming));
   const policy = { members: [BOB.address], threshold: 1, delayBlocks: 0n, votingBlocks: 10n };
   const grow = (n: number): Message[] => [

@@ -14,6 +14,8 @@ import { encodeService, type Service } from './service.ts';
 export const ENTRY_BYTES = 256;
 /** An amount has fewer digits than this, so a balance keeps its size when it changes. */
 const IBC_VALUE_STEP_BYTES = 64;
+/** Pruning cannot remove an open packet from the database and its snapshots, so a large one counts a quarter of its size. */
+const STORED_STEP_BYTES = 1_024;
 /** A decoded actor without its lists, and its slots in the indexes by height. */
 const ACTOR_BYTES = 2_048;
 /** A byte array on the JavaScript heap, or a small object with its arrays. */
@@ -40,7 +42,7 @@ export function isIbcValueInMemory(key: string): boolean {
 /** Like the functions below, it returns 0 for an absent entry. */
 export function ibcEntryBytes(key: string, value: Uint8Array | null | undefined): number {
   if (!value) return 0;
-  if (!isIbcValueInMemory(key)) return ENTRY_BYTES;
+  if (!isIbcValueInMemory(key)) return ENTRY_BYTES * (1 + Math.floor(value.length / STORED_STEP_BYTES));
   return ENTRY_BYTES + key.length + IBC_VALUE_STEP_BYTES * Math.ceil(value.length / IBC_VALUE_STEP_BYTES);
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { IbcChange } from '../../../chain/ibc/entries.ts';
-import { consensusStatePrefix } from '../../../chain/ibc/paths.ts';
+import { consensusStatePrefix, packetKey } from '../../../chain/ibc/paths.ts';
 import { IbcState } from './ibc-state.ts';
 
 const PREFIXES = [consensusStatePrefix('07-tendermint-1', 0n), consensusStatePrefix('07-tendermint-10', 4n)];
@@ -44,4 +44,14 @@ test('a read selects exactly the requested consensus states, whether they are co
       assert.deepEqual(found(base), found(branch));
     }),
   );
+});
+
+test('the data of an open packet is not kept, but its size is, also for a staged branch', () => {
+  const packet = { tree: 'token', key: packetKey('channel-0', 1n) } as const;
+  const base = new IbcState();
+  base.apply([{ ...packet, value: new Uint8Array(61_000) }]);
+  assert.throws(() => base.read({ keys: [packet], series: [] }, NO_TRIES), /not kept in memory/);
+  const branch = new IbcState(base);
+  assert.equal(branch.bytesOf(packet, { digest: () => new Uint8Array(32) }), 60 * 256);
+  assert.equal(branch.bytesOf(packet, NO_TRIES), 0);
 });

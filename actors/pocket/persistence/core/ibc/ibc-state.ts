@@ -1,6 +1,6 @@
 import { type IbcChange, type IbcEntry, type IbcKey, type IbcTree, ibcTrieKey } from '../../../chain/ibc/entries.ts';
 import { RECEIPT } from '../../../chain/ibc/values.ts';
-import { ibcEntryBytes, isIbcValueInMemory } from '../../../chain/state/state-size.ts';
+import { ENTRY_BYTES, ibcEntryBytes, isIbcValueInMemory } from '../../../chain/state/state-size.ts';
 import type { IbcRequest, IbcSeries } from '../../protocol.ts';
 import type { StateTries } from '../tries.ts';
 
@@ -14,6 +14,8 @@ export class IbcState {
   readonly #base: IbcState | null;
   /** One character for each byte: a string takes a tenth of the overhead of a byte array. Null hides a value of the base. */
   readonly #values: Record<IbcTree, Map<string, string | null>> = { ibc: new Map(), token: new Map() };
+  /** The sizes of the values that are not in memory, if they count for more than an entry. They never change. */
+  readonly #largeBytes = new Map<string, number>();
   /** The ascending heights of each series. A branch copies a list of its base when it first changes it. */
   readonly #series = new Map<string, bigint[]>();
 
@@ -24,7 +26,12 @@ export class IbcState {
 
   apply(changes: readonly IbcChange[]): void {
     for (const { tree, key, value } of changes) {
-      if (!isIbcValueInMemory(key)) continue;
+      if (!isIbcValueInMemory(key)) {
+        const bytes = ibcEntryBytes(key, value);
+        if (bytes > ENTRY_BYTES) this.#largeBytes.set(detached(key), bytes);
+        else this.#largeBytes.delete(key);
+        continue;
+      }
       if (value === null && this.#base === null) this.#values[tree].delete(key);
       else this.#values[tree].set(detached(key), value && Buffer.from(value).toString('latin1'));
       const member = SERIES_KEY.exec(key);
@@ -48,7 +55,9 @@ export class IbcState {
 
   /** What an entry adds to `state_bytes`. @param tries those of the same state */
   bytesOf({ tree, key }: IbcKey, tries: Pick<StateTries, 'digest'>): number {
-    return ibcEntryBytes(key, isIbcValueInMemory(key) ? this.#get(tree, key) : tries.digest(tree, ibcTrieKey(key)));
+    if (isIbcValueInMemory(key)) return ibcEntryBytes(key, this.#get(tree, key));
+    if (tries.digest(tree, ibcTrieKey(key)) === null) return 0;
+    return this.#largeBytes.get(key) ?? this.#base?.bytesOf({ tree, key }, tries) ?? ENTRY_BYTES;
   }
 
   #get(tree: IbcTree, key: string): Uint8Array | null {
