@@ -293,6 +293,14 @@ groups:
           summary: "A servicer key of {{ $labels.instance }} is {{ $labels.state }}"
           page: docs/operate/troubleshooting.md#a-servicer-gets-no-relays
 
+      - alert: PotorooKeyBalanceLow
+        expr: potoroo_servicer_low_balance or potoroo_fisherman_low_balance
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The key {{ $labels.address }} of {{ $labels.instance }} will soon be unable to pay its fees"
+          page: docs/operate/troubleshooting.md#a-key-has-a-low-balance
+
       - alert: PotorooRelaysRejected
         expr: >-
           sum by (instance, service) (rate(potoroo_servicer_relays_total{code!="0"}[5m]))

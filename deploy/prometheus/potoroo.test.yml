@@ -440,3 +440,17 @@ tests:
         eval_time: 8m
         exp_samples:
           - { labels: '{alertname="PotorooStateGrowthCharged", instance="bad"}', value: 1 }
+
+  - name: keys with a low balance
+    interval: 1m
+    input_series:
+      - series: potoroo_fisherman_low_balance{instance="one", address="aa"}
+        values: 1x10
+    alert_rule_test:
+      - alertname: PotorooKeyBalanceLow
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: one, address: aa }
+            exp_annotations:
+              summary: "The key aa of one will soon be unable to pay its fees"
+              page: docs/operate/troubleshooting.md#a-key-has-a-low-balance

@@ -1,10 +1,13 @@
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
 import { openResources } from '../../../runtime/actor/resources.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
+import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { hasRule } from '../chain/governance/versions.ts';
 import { loadKeys } from '../keys/keystore.ts';
+import { BalanceMonitor } from '../node-api/balance-monitor.ts';
 import { ChainView } from '../node-api/chain-view.ts';
+import { NetworkDirectory } from '../node-api/network-directory.ts';
 import { NodeApi } from '../node-api/node-api.ts';
+import { Submitter } from '../node-api/submitter.ts';
 import type { FishermanConfig, FishermanStart } from './config.ts';
 import { SampleStore } from './io/sample-store.ts';
 import { fishermanMetrics } from './metrics.ts';
@@ -27,21 +30,26 @@ async function open(context: Context<FishermanProtocol, FishermanStart>): Promis
   const metrics = fishermanMetrics(context.metrics);
   const loaded = await loadKeys(context.config.keys, config.password_file);
   const keys = new Map(loaded.map(({ address, seed }) => [address, seed]));
+  const network = new NetworkDirectory(directory);
   const store = new SampleStore(directory, log);
   const api = new NodeApi({ url: config.node_url, address_file: nodeAddressFile });
   const scheduler = new Scheduler({ config, fishermen: [...keys.keys()], api, store, metrics, clock, random, log });
+  const submitter = new Submitter(api);
   const reporter = new Reporter({ api, store, directory, keys, metrics, log });
 
   let isStopped = false;
   let working = Promise.resolve();
   let lastBlockMs: number | undefined;
   const warn = (error: unknown): void => {
-    if (!isStopped) log.warn({ error: toErrorRecord(error) }, 'failed to process a block: retrying at the next one');
+    if (hasCode(error, 'NETWORK_CHANGED')) context.fail(error);
+    else if (!isStopped)
+      log.warn({ error: toErrorRecord(error) }, 'failed to process a block: retrying at the next one');
   };
   const follow = async (height: bigint, intervalMs: number): Promise<void> => {
     const { params, nextSession } = chain;
     // Blocks that arrive while another is being processed are skipped, except for the latest.
     if (isStopped || height !== chain.height || params === undefined) return;
+    network.require(await submitter.networkId());
     await reporter.follow({ height, params, sessionRules: (start) => chain.sessionRules(start) }).catch(warn);
     if (nextSession === undefined || !hasRule(nextSession.rules.version, 'reports')) return;
     await scheduler.follow(height, nextSession.height, intervalMs).catch(warn);
@@ -50,15 +58,19 @@ async function open(context: Context<FishermanProtocol, FishermanStart>): Promis
     const nowMs = clock.monotonicMs();
     const intervalMs = lastBlockMs === undefined ? FIRST_INTERVAL_MS : nowMs - lastBlockMs;
     lastBlockMs = nowMs;
-    working = working.then(() => follow(height, intervalMs));
+    working = working.then(() => follow(height, intervalMs).catch(warn));
   };
-  const chain = new ChainView({ api, clock, log, onHeight });
+  const chain = new ChainView({ api, clock, log, onHeight, onNetworkChanged: (error) => context.fail(error) });
+  const balances = new BalanceMonitor({ kind: 'report', addresses: [...keys.keys()], api, chain, clock, log });
+  metrics.watch(balances);
   chain.start();
+  void balances.start();
   return {
     reconfigure: (next) => scheduler.reconfigure(next),
     async stop() {
       isStopped = true;
       chain.stop();
+      balances.stop();
       await scheduler.stop();
       await api.close();
       await working;

@@ -29,6 +29,7 @@ test('a report survives a restart at every block, and the history agrees with th
     pending.push(...submitted(body));
     return submitReply([{ code: 0, message: '', hash: '' }]);
   };
+  Object.assign(peers.persistence, { session: ledger.persistence.ask.session });
   const node = await startNode(peers, {}, server.url);
   const api = new NodeApi({ url: node.url, address_file: '' });
   t.after(async () => {

@@ -1,10 +1,13 @@
 import type { Logger } from 'pino';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
+import { decodeCountedRelay } from '../chain/relays/counted-relay.ts';
 import { missingProofFine } from '../chain/relays/payment.ts';
+import { decodeRelayMeta } from '../chain/relays/relay.ts';
 import { buildReport, buildReportProof, needsReportProof, reportPay } from '../chain/relays/report-proof.ts';
 import { settlementHeight } from '../chain/relays/windows.ts';
 import type { MessageReport } from '../chain/transactions/service-messages.ts';
+import { FeeBudget } from '../node-api/fee-budget.ts';
 import type { NodeApi } from '../node-api/node-api.ts';
 import { type Moment, type SessionTerms, termsFinder } from '../node-api/session-terms.ts';
 import { type SignedSubmission, Submitter } from '../node-api/submitter.ts';
@@ -30,6 +33,8 @@ interface PendingReport {
   readonly session: SessionSamples;
   readonly message: MessageReport;
   entry: ReportEntry;
+  /** True once this process has submitted it. */
+  isSent?: boolean;
 }
 
 /**
@@ -63,15 +68,21 @@ export class Reporter {
     for (const fisherman of new Set(due.map(({ id }) => id.fisherman))) {
       for (const report of await fetchOpenReports(api, fisherman)) open.set(keyOf(report), report);
     }
-    for (const session of due) {
-      for (const report of await this.#close(session)) {
-        if (isFinished(report.entry)) continue;
-        try {
-          await this.#advance(report, open.get(keyOf(report.entry)), moment.height, termsOf(session));
-        } catch (error) {
-          const { code, message } = toErrorRecord(error);
-          this.#note(report, `${code}: ${message}`);
-        }
+    const reports: PendingReport[] = [];
+    for (const session of due) reports.push(...(await this.#close(session)).filter(({ entry }) => !isFinished(entry)));
+    const budget = new FeeBudget('report', moment.params, (address) => this.#submitter.balance(address));
+    for (const { session, entry, isSent } of reports) {
+      const { claimClose, proofClose } = termsOf(session).windows;
+      const committed = open.get(keyOf(entry));
+      if (committed?.proved === false && moment.height < proofClose) budget.reserveProof(entry.fisherman);
+      if (!committed && isSent && moment.height < claimClose) budget.reservePending(entry.fisherman);
+    }
+    for (const report of reports) {
+      try {
+        await this.#advance(report, open.get(keyOf(report.entry)), moment.height, termsOf(report.session), budget);
+      } catch (error) {
+        const { code, message } = toErrorRecord(error);
+        this.#note(report, `${code}: ${message}`);
       }
     }
     this.#save();
@@ -95,11 +106,14 @@ export class Reporter {
     open: OpenReport | undefined,
     height: bigint,
     terms: SessionTerms,
+    budget: FeeBudget,
   ): Promise<void> {
     const { claimClose, proofOpen, proofClose } = terms.windows;
     if (open === undefined) {
       if (height >= claimClose) return this.#settle(report, height, terms);
-      return this.#send(report, await this.#signReport(report, terms));
+      report.isSent ||= await this.#canProve(report, budget);
+      if (report.isSent) await this.#send(report, await this.#signReport(report, terms));
+      return;
     }
     report.entry = { ...report.entry, state: open.proved ? 'proved' : 'reported', reason: '' };
     if (open.root !== toHex(report.message.root)) return this.#note(report, 'another process reported with this key');
@@ -107,6 +121,21 @@ export class Reporter {
     if (open.proved || height < proofOpen - 1n || height >= proofClose) return;
     const proof = await this.#signProof(report, terms);
     if (proof !== null) await this.#send(report, proof);
+  }
+
+  /** False if the report would be fined for lack of a proof. One that only lacks the fees is tried again at the next block. */
+  async #canProve(report: PendingReport, budget: FeeBudget): Promise<boolean> {
+    const { fisherman, servicer, application, service, session_height } = report.entry;
+    const record = report.session.samplesOf(servicer).find((sample) => sample.record !== null)?.record;
+    const sessionId = record && decodeRelayMeta(decodeCountedRelay(record).meta).sessionId;
+    if (sessionId && (await this.#submitter.isForeign(sessionId, application, service, BigInt(session_height)))) {
+      const reason = 'the samples were taken on another network, or on blocks that were rolled back';
+      this.#finish(report, { state: 'missed', upokt: '0', reason });
+      return false;
+    }
+    const reason = await budget.admit(fisherman);
+    if (reason !== null && reason !== report.entry.reason) this.#note(report, reason);
+    return reason === null;
   }
 
   /** The report is not in the state and can no longer enter it. Works out what became of it. */

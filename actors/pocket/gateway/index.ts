@@ -37,7 +37,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   const metrics = gatewayMetrics(context.metrics);
   const keys = await loadKeys(config.keys, gateway.password_file);
   const api = new NodeApi({ url: gateway.node_url, address_file: nodeAddressFile });
-  const chain = new ChainView({ api, clock, log });
+  const chain = new ChainView({ api, clock, log, onNetworkChanged: (error) => context.fail(error) });
   const sessions = new SessionCache(api, chain, clock);
   const targets = new TargetPolicy({ api, clock, allowList: gateway.allowed_private_addresses });
   const settings = new Settings(gateway);

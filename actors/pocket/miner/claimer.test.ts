@@ -7,6 +7,7 @@ import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { recordsOf } from '../../../test/support/relays/relay-records.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { NodeApi } from '../node-api/node-api.ts';
+import type { SessionRequest } from '../persistence/protocol.ts';
 import { silent, testServer } from '../persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../rpc/testing/node.ts';
 import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../utility/testing/fixtures.ts';
@@ -54,6 +55,9 @@ test('the earnings agree with what the chain paid, and all keys share one reques
   const ledger = await LedgerNode.start(server, 'potoroo', GENESIS);
   const peers = healthyPeers();
   peers.utility.submit = async (body) => submitReply(await ledger.submit(...submitted(body)));
+  Object.assign(peers.persistence, {
+    session: (request: SessionRequest) => ledger.persistence.ask('session', request),
+  });
   const node = await startNode(peers, {}, server.url);
   const apis: CountingApi[] = [];
   t.after(async () => {
@@ -63,7 +67,8 @@ test('the earnings agree with what the chain paid, and all keys share one reques
     await server.stop();
   });
   const { params } = parseGenesis(GENESIS);
-  const startMiner = async (name: string, isOlderNode: boolean) => {
+  const { id } = await ledger.persistence.ask('session', { application: app.address, service: '0001', height: 0n });
+  const startMiner = async (name: string, isOlderNode: boolean, sessionId = id) => {
     const api = Object.assign(new CountingApi({ url: node.url, address_file: '' }), { isOlderNode });
     apis.push(api);
     const logs = await RelayLogStore.open(join(server.home, name), []);
@@ -73,7 +78,7 @@ test('the earnings agree with what the chain paid, and all keys share one reques
         application: app.address,
         service: '0001',
         sessionHeight: 0n,
-        records: recordsOf(3, 1),
+        records: recordsOf(3, 1, sessionId),
         units: 6n,
       });
     }
@@ -92,13 +97,17 @@ test('the earnings agree with what the chain paid, and all keys share one reques
     await startMiner('older', true),
     await startMiner('away', false),
   ];
+  const foreign = await startMiner('foreign', false, new Uint8Array(32));
   for (let height = 1n; height <= 22n; height++) {
     await ledger.decide();
+    await foreign.follow(height);
     await current.follow(height);
     await older.follow(height);
   }
   await away.follow(22n);
   assert.equal(current.api.claimRequests, 12, 'one for each of the heights 11 to 22');
+
+  assert.match(foreign.settled.get(staked.hex)!.reason, /served on another network/);
 
   const balances = await Promise.all(servicers.map(({ hex }) => node.post('/v1/query/balance', { address: hex })));
   assert.deepEqual(

@@ -9,7 +9,9 @@ import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
 import { type SessionWindows, settlementHeight } from '../chain/relays/windows.ts';
 import { claimKey } from '../chain/state/claim.ts';
 import { FULL_SCORE } from '../chain/state/report-cards.ts';
+import { submissionFees } from '../chain/transactions/fees.ts';
 import type { Message } from '../chain/transactions/messages.ts';
+import { FeeBudget } from '../node-api/fee-budget.ts';
 import { type Moment, termsFinder } from '../node-api/session-terms.ts';
 import type { SignedSubmission } from '../node-api/submitter.ts';
 import type { Earning } from './core/earnings.ts';
@@ -46,6 +48,15 @@ interface Sent extends SignedSubmission {
  */
 type Fines = Map<string, bigint>;
 
+/** What one claim is advanced with at a height. */
+interface Step {
+  readonly moment: Moment;
+  readonly rules: RelayRules;
+  readonly fines: Fines;
+  readonly budget: FeeBudget;
+  readonly claim: OpenClaim | undefined;
+}
+
 /**
  * Submits claims for the logs and proofs for the selected claims. It resubmits both until the chain's state shows them,
  * because acceptance by the node does not guarantee inclusion. Everything except the logs can be read from the chain
@@ -76,9 +87,16 @@ export class Claimer {
     const open = await this.#parts.api.claims([...new Set(due.map(({ work }) => work.earning.servicer))]);
     const claims = new Map(open.map((claim) => [seatOf(claim), claim]));
     const fines: Fines = new Map();
+    const budget = new FeeBudget('claim', moment.params, (address) => this.#parts.api.balance(address));
+    for (const { work, windows } of due) {
+      const claim = claims.get(seatOf(work.earning));
+      if (claim?.proved === false && moment.height < windows.proofClose) budget.reserveProof(claim.servicer);
+      if (!claim && this.#sent.has(work) && moment.height < windows.claimClose)
+        budget.reservePending(work.earning.servicer);
+    }
     for (const { work, rules, windows } of due.sort((a, b) => compareBytes(a.key, b.key))) {
       const claim = claims.get(seatOf(work.earning));
-      await this.#attempt(work, () => this.#advance(work, windows, { moment, rules, fines, claim }));
+      await this.#attempt(work, () => this.#advance(work, windows, { moment, rules, fines, budget, claim }));
     }
   }
 
@@ -96,7 +114,7 @@ export class Claimer {
   async #advance(
     work: PendingClaim,
     windows: SessionWindows,
-    { moment, rules, fines, claim }: { moment: Moment; rules: RelayRules; fines: Fines; claim: OpenClaim | undefined },
+    { moment, rules, fines, budget, claim }: Step,
   ): Promise<void> {
     if (claim !== undefined) return this.#claimed(work, windows, { claim, moment, rules });
     if (work.claimed > 0n) {
@@ -104,7 +122,7 @@ export class Claimer {
       return;
     }
     const worth = priceOfUnits(work.log.units, rules, targetOf(work.earning));
-    const fee = BigInt(moment.params.get('message_claim_fee') ?? 0);
+    const fee = submissionFees('claim', moment.params).submission;
     if (worth <= fee && !this.#parts.belowFee) {
       return this.#lose(
         work,
@@ -115,6 +133,7 @@ export class Claimer {
       // Wait for relays that a slow backend is still processing, for up to half of the window.
       const isEarly = 2n * moment.height < windows.claimOpen + windows.claimClose;
       if (!work.isClosed && isEarly && (await this.#parts.isServing(work.place))) return;
+      if (!this.#sent.has(work) && !(await this.#canProve(work, budget))) return;
       return this.#send(await this.#claimOf(work, windows), work);
     }
     // The claim may have been committed and settled while this process was down.
@@ -135,6 +154,19 @@ export class Claimer {
       settle_height: String(settleHeight),
     };
     await this.#settle(work, windows, rules, fines);
+  }
+
+  /** False if the claim would be fined for lack of a proof. One that only lacks the fees is tried again at the next block. */
+  async #canProve(work: PendingClaim, budget: FeeBudget): Promise<boolean> {
+    const { servicer, application, service } = work.earning;
+    const sessionId = await work.log.readSessionId();
+    if (sessionId && (await this.#parts.api.isForeign(sessionId, application, service, work.place.sessionHeight))) {
+      await this.#lose(work, 'the relays were served on another network, or on blocks that were rolled back');
+      return false;
+    }
+    const reason = await budget.admit(servicer);
+    if (reason !== null) work.earning = { ...work.earning, reason };
+    return reason === null;
   }
 
   async #claimed(

@@ -2,10 +2,11 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
 import { openResources } from '../../../runtime/actor/resources.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
+import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { Valkey } from '../../../runtime/valkey/valkey.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { ChainView } from '../node-api/chain-view.ts';
+import { NetworkDirectory } from '../node-api/network-directory.ts';
 import { NodeApi } from '../node-api/node-api.ts';
 import { termsFinder } from '../node-api/session-terms.ts';
 import { servicerProtocol } from '../servicer/protocol.ts';
@@ -37,6 +38,7 @@ interface Miner {
 async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner> {
   const { clock, config, log } = context;
   const metrics = minerMetrics(context.metrics);
+  const directory = new NetworkDirectory(config.logs);
   const file = new EarningsFile(join(config.logs, 'earnings.json'));
   let earnings = file.read(log);
   const logs = await RelayLogStore.open(config.logs, earnings.sessions);
@@ -53,8 +55,9 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
       sessions: () => earnings.sessions,
       ...{ logs, log },
     });
+  const chainApi = new ChainApi(api);
   const claimer = new Claimer({
-    api: new ChainApi(api),
+    api: chainApi,
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
     belowFee: config.claim_below_fee,
     settled: async (one, claimed, place) => {
@@ -87,10 +90,12 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
     if (isBusy || chain.params === undefined) return;
     isBusy = true;
     try {
+      directory.require(await chainApi.networkId());
       const moment = { height, params: chain.params, sessionRules: (start: bigint) => chain.sessionRules(start) };
       await collector?.follow(height, termsFinder(moment));
       await claimer.follow(moment);
     } catch (error) {
+      if (hasCode(error, 'NETWORK_CHANGED')) return context.fail(error);
       log.warn({ error: toErrorRecord(error) }, 'failed to process claims: retrying at the next block');
     } finally {
       isBusy = false;
@@ -98,7 +103,13 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
     // A block that arrived in the meantime may be the last of a window.
     if (chain.height !== height && !isStopped) void follow(chain.height);
   };
-  const chain = new ChainView({ api, clock, log, onHeight: (height) => void follow(height) });
+  const chain = new ChainView({
+    api,
+    clock,
+    log,
+    onHeight: (height) => void follow(height),
+    onNetworkChanged: (error) => context.fail(error),
+  });
 
   let cancel = (): void => undefined;
   const keep = async (): Promise<void> => {

@@ -53,7 +53,13 @@ function startOf(name: string): MinerStart {
 /** Three relays, of six units. */
 function served(number: number): ServedRelays {
   const place = { servicer: addressOf(publicKeyOf(SERVICER)), application: node.application.address };
-  return { ...place, service: '0021', sessionHeight: 20n, records: recordsOf(3, number), units: 6n };
+  return {
+    ...place,
+    service: '0021',
+    sessionHeight: 20n,
+    records: recordsOf(3, number, node.sessionId(20)),
+    units: 6n,
+  };
 }
 
 /** The stored record of a claim that was sent, then settled while the miner was down. */
@@ -63,7 +69,7 @@ async function settledAway(name: string, { inBlock, threshold }: { inBlock: bool
   const config = startOf(name);
   const first = await startActor(miner, config, AT_REST);
   const sent = node.submitted.length;
-  await first.ask.append(served(2), ENVELOPE);
+  await first.ask.append(served(3), ENVELOPE);
   node.height++;
   await until('the claim', () => node.submitted.length > sent);
   await first.stop();

@@ -2,12 +2,19 @@ import type { Logger } from 'pino';
 import * as z from 'zod';
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
+import { NETWORK_ID } from '../chain/encoding/canonical.ts';
 import type { RelayRules } from '../chain/relays/relay-rules.ts';
 import { ChainRules } from './chain-rules.ts';
+import { networkChangedError } from './network-directory.ts';
 import type { NodeApi } from './node-api.ts';
 
 const healthSchema = z
-  .object({ height: z.int(), block_time: z.string(), params_hash: z.string().optional() })
+  .object({
+    height: z.int(),
+    block_time: z.string(),
+    params_hash: z.string().optional(),
+    network_id: z.string().regex(NETWORK_ID).optional(),
+  })
   // The time is empty, and the height negative, while the node's database is unavailable.
   .refine(({ height, block_time }) => height < 0 || !Number.isNaN(Date.parse(block_time)), 'block_time is not a time');
 
@@ -19,12 +26,23 @@ const QUIET_MAX_MS = 1_000;
 /** The delay before polling again after a failure. */
 const RETRY_MS = 1_000;
 
+export interface ChainViewOptions {
+  readonly api: Pick<NodeApi, 'ask'>;
+  readonly clock: Clock;
+  readonly log: Logger;
+  onHeight?(height: bigint): void;
+  /** The node belongs to another network now, so everything learned from it is void. Polling has stopped. */
+  onNetworkChanged?(error: Error): void;
+}
+
 /** Follows the tip of the chain by polling a node. */
 export class ChainView {
   readonly #api: Pick<NodeApi, 'ask'>;
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #onHeight: (height: bigint) => void;
+  readonly #onNetworkChanged: ChainViewOptions['onNetworkChanged'];
+  #networkId: string | undefined;
   #height = -1n;
   #blockTimeMs = 0;
   /** Monotonic time at which the latest block was seen; null at the start and after an outage. */
@@ -36,7 +54,8 @@ export class ChainView {
   /** Ensures that an outage is logged once. */
   #isUnreachable = false;
 
-  constructor(parts: { api: Pick<NodeApi, 'ask'>; clock: Clock; log: Logger; onHeight?: (height: bigint) => void }) {
+  constructor(parts: ChainViewOptions) {
+    this.#onNetworkChanged = parts.onNetworkChanged;
     this.#api = parts.api;
     this.#rules = new ChainRules(parts.api);
     this.#clock = parts.clock;
@@ -102,7 +121,8 @@ export class ChainView {
   async #poll(): Promise<void> {
     let delayMs = POLL_MS;
     try {
-      const { height, block_time, params_hash } = await this.#api.ask('/v1/health', null, healthSchema);
+      const { height, block_time, params_hash, network_id } = await this.#api.ask('/v1/health', null, healthSchema);
+      if (network_id !== undefined && !this.#follows(network_id, BigInt(height))) return;
       this.#isUnreachable = false;
       // The height is negative while the node's database is unavailable.
       if (height >= 0 && BigInt(height) !== this.#height) {
@@ -118,6 +138,19 @@ export class ChainView {
       this.#isUnreachable = true;
     }
     if (!this.#isStopped) this.#cancel = this.#clock.after(delayMs, () => void this.#poll());
+  }
+
+  /** False if the node's network is no longer the one that this view has followed. */
+  #follows(networkId: string, height: bigint): boolean {
+    // A node of an earlier release names no network. After its upgrade, only a lower height shows that the chain is new.
+    const isRestarted = this.#networkId === undefined && height >= 0n && height < this.#height;
+    if (isRestarted || (this.#networkId ?? networkId) !== networkId) {
+      this.stop();
+      this.#onNetworkChanged?.(networkChangedError(this.#networkId ?? 'an earlier one', networkId));
+      return false;
+    }
+    if (height >= 0n) this.#networkId = networkId;
+    return true;
   }
 
   #advance(height: bigint, blockTimeMs: number): void {

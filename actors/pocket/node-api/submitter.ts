@@ -1,10 +1,15 @@
 import * as z from 'zod';
 import { orNull } from '../../../runtime/errors.ts';
-import { fromHex, toHex } from '../chain/encoding/hex.ts';
+import { equalBytes, fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { isAccepted } from '../chain/transactions/submission-codes.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
+import { fetchBalance } from './fee-budget.ts';
 import type { NodeApi } from './node-api.ts';
+import { fetchSession } from './session-api.ts';
+
+/** The chain refuses a claim or report for such a session anyway. */
+const NO_SESSION = ['SESSION_UNKNOWN', 'SESSION_APPLICATION_UNKNOWN', 'SESSION_EMPTY'];
 
 const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string() }) }) });
 const hashSchema = z.string().regex(/^[0-9a-f]{64}$/);
@@ -34,6 +39,21 @@ export class Submitter {
   async networkId(): Promise<string> {
     this.#networkId ??= (await this.#api.ask('/v1/query/block', {}, blockSchema)).block.block_header.network_id;
     return this.#networkId;
+  }
+
+  /** uPOKT of an account at the tip. */
+  balance(address: string): Promise<bigint> {
+    return fetchBalance(this.#api, address);
+  }
+
+  /**
+   * True if a record names another session than the chain has at its height. It was then served on another network, or on a
+   * branch that was rolled back, and could not be proved.
+   */
+  async isForeign(sessionId: Uint8Array, application: string, service: string, height: bigint): Promise<boolean> {
+    // Height 0 would select the next session.
+    const session = await orNull(fetchSession(this.#api, application, service, height || 1n), ...NO_SESSION);
+    return session !== null && !equalBytes(session.session_id, sessionId);
   }
 
   /** A block's beacon, which is its hash in protocol version 1. Null if the node does not have the block. */

@@ -6,6 +6,7 @@ import { createRelayServer } from '../../../runtime/http/server.ts';
 import { Valkey } from '../../../runtime/valkey/valkey.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { minerProtocol } from '../miner/protocol.ts';
+import { BalanceMonitor } from '../node-api/balance-monitor.ts';
 import { ChainView } from '../node-api/chain-view.ts';
 import { NodeApi } from '../node-api/node-api.ts';
 import { AnswerSigner } from './answer-signer.ts';
@@ -31,14 +32,15 @@ async function open(
   const metrics = servicerMetrics(context.metrics);
   const keys = await loadKeys(directory, servicer.password_file);
   const api = new NodeApi({ url: servicer.node_url, address_file: nodeAddressFile });
-  const chain = new ChainView({ api, clock, log });
+  const chain = new ChainView({ api, clock, log, onNetworkChanged: (error) => context.fail(error) });
   const miner = context.peer(minerProtocol);
   const backends = new Backends(servicer.services, metrics, log);
   const valkey = servicer.valkey_url === '' ? undefined : await Valkey.open(servicer.valkey_url, log);
   const store = valkey ? new SharedRelayStore(valkey, log) : new LocalRelayStore(miner);
   const addresses = keys.map(({ address }) => address);
   const stakes = new StakeMonitor({ api, addresses, backends: backends.byService, clock, log });
-  const status = { backends: backends.byService, chain, maxAgeMs: servicer.max_chain_age_ms, stakes, store };
+  const balances = new BalanceMonitor({ kind: 'claim', addresses, api, chain, clock, log });
+  const status = { backends: backends.byService, chain, maxAgeMs: servicer.max_chain_age_ms, stakes, balances, store };
   metrics.watch(status);
   const sessions = new SessionCache({
     api,
@@ -71,6 +73,7 @@ async function open(
   const url = await listenHttp(server, { ...servicer, address_file: addressFile, section: 'servicer' });
   chain.start();
   void stakes.start();
+  void balances.start();
   log.info({ url, servicers: addresses, services: Object.keys(servicer.services) }, 'servicer listening');
   return {
     sessions,
@@ -79,6 +82,7 @@ async function open(
       await Promise.all([sockets.drain(servicer.drain_timeout_ms), drainHttp(server, servicer.drain_timeout_ms)]);
       chain.stop();
       stakes.stop();
+      balances.stop();
       valkey?.close();
       await Promise.all([api.close(), backends.close()]);
     },

@@ -66,6 +66,17 @@ export function servicerMetrics(registry: Registry) {
       this.set(Number(store.problem === null));
     },
   });
+  let lowKeys: ReadonlySet<string> = new Set();
+  new Gauge({
+    name: 'potoroo_servicer_low_balance',
+    help: '1 for each key whose balance pays for fewer than 100 claims and their proofs.',
+    labelNames: ['address'] as const,
+    registers,
+    collect() {
+      this.reset();
+      for (const address of lowKeys) this.set({ address }, 1);
+    },
+  });
   return {
     relays: new Counter({
       name: 'potoroo_servicer_relays_total',
@@ -126,6 +137,7 @@ export function servicerMetrics(registry: Registry) {
       watched = sources.backends;
       keys = sources.stakes.keys;
       store = sources.store;
+      lowKeys = sources.balances.lowKeys;
     },
   };
 }

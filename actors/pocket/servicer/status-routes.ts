@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { ServerReply } from '../../../runtime/http/server.ts';
+import type { BalanceMonitor } from '../node-api/balance-monitor.ts';
 import type { ChainView } from '../node-api/chain-view.ts';
 import type { Backend } from './io/backend.ts';
 import type { StakeMonitor } from './io/stake-monitor.ts';
@@ -13,6 +14,7 @@ export interface StatusSources {
   readonly chain: Pick<ChainView, 'height' | 'ageMs'>;
   readonly maxAgeMs: number;
   readonly stakes: StakeMonitor;
+  readonly balances: Pick<BalanceMonitor, 'lowKeys'>;
   readonly store: Pick<RelayStore, 'problem'>;
 }
 
@@ -30,8 +32,8 @@ function healthOf({ backends, stakes }: StatusSources): object {
   return { live: true, servicers: [...stakes.keys.keys()], services };
 }
 
-/** Stakes do not count: a relayer must be reachable before the first session of a new stake begins. */
-function readinessOf({ backends, chain, maxAgeMs, stakes, store }: StatusSources, only: string | undefined) {
+/** Stakes and balances do not count: a relayer must be reachable before the first session of a new stake begins. */
+function readinessOf({ backends, chain, maxAgeMs, stakes, balances, store }: StatusSources, only: string | undefined) {
   const isKnown = chain.height >= 0n;
   const node = {
     ready: isKnown && chain.ageMs <= maxAgeMs,
@@ -51,6 +53,7 @@ function readinessOf({ backends, chain, maxAgeMs, stakes, store }: StatusSources
     store: { ready: store.problem === null, cause: store.problem ?? '' },
     services: Object.fromEntries(services),
     servicers: Object.fromEntries(stakes.keys),
+    low_balance: [...balances.lowKeys],
   };
 }
 

@@ -189,7 +189,7 @@ export class MempoolSync {
   #compare(batch: TransactionBatch, tip: TipView): void {
     const { mempool } = this;
     for (const index of tip.replayed) mempool.removeCommitted(batch.replayKeys, index);
-    const superseded = batch.others.filter((index) => isSuperseded(batch.decode(index), tip));
+    const superseded = batch.others.filter((index) => isSuperseded(batch.decode(index), tip, this.#rules.version));
     const entries = superseded.map((index) => mempool.store.findExactly(batch, index));
     this.#left('superseded', mempool.drop(entries.filter((entry) => entry !== ABSENT)));
     const amounts = viewOf(tip.balances);

@@ -130,6 +130,7 @@ export class StandInNode {
 
   /** What a miner asks for. */
   #chainAnswer(path: string, body: string): object | undefined {
+    if (path === '/v1/query/balance') return { balance: 1_000_000_000 };
     if (path === '/v1/query/claims') return { claims: [], total_pages: 1 };
     if (path === '/v1/query/servicer') return { staked_amount: this.stake };
     if (path === '/v1/query/block') return { block: { block_header: { network_id: 'test' } } };

@@ -10,10 +10,10 @@ const [signer, servicer] = [publicKeyOf(GATEWAY), publicKeyOf(SERVICER)];
 export const SESSION_ID = new Uint8Array(32).fill(3);
 
 /** Records of one batch; relay i costs i + 1 units. */
-export function recordsOf(count: number, number: number): Uint8Array[] {
+export function recordsOf(count: number, number: number, sessionId: Uint8Array = SESSION_ID): Uint8Array[] {
   const metas = Array.from({ length: count }, (_, i) =>
     encodeRelayMeta({
-      ...{ sessionId: SESSION_ID, servicer: addressOf(servicer), signer, computeUnits: BigInt(i + 1) },
+      ...{ sessionId, servicer: addressOf(servicer), signer, computeUnits: BigInt(i + 1) },
       ...{ payloadHash: sha256(Uint8Array.of(i)), nonce: new Uint8Array(16).fill(number) },
     }),
   );

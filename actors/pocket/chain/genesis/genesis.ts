@@ -108,7 +108,14 @@ export function genesisJson(genesis: FullGenesis): string {
     ...unlessEmpty('services', genesis.services.map(serviceEntry)),
     ...unlessEmpty(
       'report_cards',
-      genesis.reportCards.map(({ servicer, cards }) => ({ servicer: toHex(servicer), cards })),
+      genesis.reportCards.map(({ servicer, cards }) => ({
+        servicer: toHex(servicer),
+        // Sessions are numbered from 0 again, so reports get a new expiry.
+        cards: cards.map(({ service, reports }) => ({
+          service,
+          reports: reports.map(({ samples, correct }) => ({ samples, correct })),
+        })),
+      })),
     ),
     ...unlessEmpty(
       'groups',

@@ -127,6 +127,7 @@ export const PARAM_SPECS: ReadonlyMap<string, ParamSpec> = new Map(
       ),
       ['max_state_bytes', '1073741824', integer(4_096n, BigInt(LARGEST_STATE_BYTES))],
       ['state_byte_price', '40', integer(0n, 1_000_000n)],
+      ['report_card_sessions', '96', integer(1n, LONGEST)],
       ['message_byte_fee', '40', integer(0n, 1_000n)],
     ]),
     ...group('ibc', 'block', [

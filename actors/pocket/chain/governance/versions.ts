@@ -36,8 +36,16 @@ export const RULES_SINCE = {
   groups: 4,
   /** The IBC escrow cannot become an owner, like every other pool. */
   noPoolOwners: 4,
-  /** Growth of the state has a price and a limit. Large transactions and packets pay for their bytes. */
+  /** Growth of the state has a price and a limit. Large transactions and packets pay for their bytes, and claims and reports for their proofs. */
   boundedState: 4,
+  /** A claim, report or proof may be valid until its window closes, even beyond the transaction window. */
+  wholeWindows: 4,
+  /** A slash for evidence covers every height up to its block, and the checkpoints of a validator that it has paused. */
+  singleSlash: 4,
+  /** A report leaves its card after `report_card_sessions`, and a card with few samples does not lower pay. */
+  expiringReports: 4,
+  /** The difficulty counts each payment at the price of its own session. */
+  sessionPricedDifficulty: 4,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

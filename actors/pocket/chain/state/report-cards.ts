@@ -1,5 +1,5 @@
 import { ADDRESS_BYTES } from '../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32 } from '../encoding/canonical.ts';
+import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32, isUint64 } from '../encoding/canonical.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { ReportCardsSchema } from '../gen/state_pb.ts';
 import { MAX_REPORT_SAMPLES } from './report.ts';
@@ -17,10 +17,18 @@ const FULL_PAY_SCORE = 950_000n;
 /** A lower score earns nothing. */
 const LOWEST_PAID_SCORE = 500_000n;
 
-/** The part of a settled report that a card keeps. */
-interface ReportResult {
+/** From protocol version 4 on, fewer samples do not lower pay. One outage of a minute would otherwise decide a card. */
+const MIN_SAMPLES = 20;
+
+interface Counts {
   readonly samples: number;
   readonly correct: number;
+}
+
+/** The part of a settled report that a card keeps. */
+interface ReportResult extends Counts {
+  /** The number of the first session in which it no longer counts. Absent before protocol version 4, and in a genesis file. */
+  readonly expiry?: bigint;
 }
 
 /** The latest settled reports on one servicer for one service. */
@@ -53,8 +61,23 @@ export function addToCards({ servicer, cards }: ReportCards, service: string, re
   return { servicer, cards: [...others, { service, reports }].slice(-MAX_CARDS) };
 }
 
-export function cardTotals({ reports }: ReportCard): ReportResult {
-  const sum = (field: keyof ReportResult): number => reports.reduce((total, one) => total + one[field], 0);
+/**
+ * Drops the reports that have expired, and gives an expiry to those without one. Returns `value` itself if nothing changes.
+ * @param session the number of the current session
+ * @param lifetime in sessions
+ */
+export function expireReports(value: ReportCards, session: bigint, lifetime: bigint): ReportCards {
+  const isCurrent = ({ expiry }: ReportResult): boolean => expiry !== undefined && expiry > session;
+  if (value.cards.every(({ reports }) => reports.every(isCurrent))) return value;
+  const cards = value.cards.map(({ service, reports }) => ({
+    service,
+    reports: reports.map((one) => ({ ...one, expiry: one.expiry ?? session + lifetime })).filter(isCurrent),
+  }));
+  return { servicer: value.servicer, cards: cards.filter(({ reports }) => reports.length > 0) };
+}
+
+export function cardTotals({ reports }: ReportCard): Counts {
+  const sum = (field: keyof Counts): number => reports.reduce((total, one) => total + one[field], 0);
   return { samples: sum('samples'), correct: sum('correct') };
 }
 
@@ -66,7 +89,10 @@ export function cardScore(card: ReportCard): bigint {
 
 /** The part of its pay that a servicer keeps, in parts per million. Without a card it keeps all. */
 export function payFactor(card: ReportCard | undefined): bigint {
-  const score = card === undefined ? FULL_SCORE : cardScore(card);
+  if (card === undefined) return FULL_SCORE;
+  // Reports have an expiry from protocol version 4 on, so the card alone says which rule holds.
+  if (card.reports[0]!.expiry !== undefined && cardTotals(card).samples < MIN_SAMPLES) return FULL_SCORE;
+  const score = cardScore(card);
   if (score >= FULL_PAY_SCORE) return FULL_SCORE;
   return score < LOWEST_PAID_SCORE ? 0n : score;
 }
@@ -88,8 +114,8 @@ function copyCards({ servicer, cards }: ReportCards) {
   return { servicer, cards: cards.map(({ service, reports }) => ({ service, reports: reports.map(copyResult) })) };
 }
 
-function copyResult({ samples, correct }: ReportResult): ReportResult {
-  return { samples, correct };
+function copyResult({ samples, correct, expiry }: ReportResult): ReportResult {
+  return expiry ? { samples, correct, expiry } : { samples, correct };
 }
 
 function check({ servicer, cards }: ReportCards): void {
@@ -104,6 +130,13 @@ function check({ servicer, cards }: ReportCards): void {
   }
 }
 
-function isPossible({ samples, correct }: ReportResult): boolean {
-  return isUint32(samples) && isUint32(correct) && samples >= 1 && samples <= MAX_REPORT_SAMPLES && correct <= samples;
+function isPossible({ samples, correct, expiry = 0n }: ReportResult): boolean {
+  return (
+    isUint64(expiry) &&
+    isUint32(samples) &&
+    isUint32(correct) &&
+    samples >= 1 &&
+    samples <= MAX_REPORT_SAMPLES &&
+    correct <= samples
+  );
 }

@@ -38,7 +38,7 @@ export interface Service {
   readonly terms: readonly ServiceTerm[];
   /** The moving average of the relays paid per session. */
   readonly average: bigint;
-  /** uPOKT paid since the session began. */
+  /** uPOKT paid since the session began. From protocol version 4 on, counted at this session's price. */
   readonly paid: bigint;
 }
 

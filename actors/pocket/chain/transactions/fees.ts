@@ -5,7 +5,7 @@ import { encodeMessage, feeParam } from './message-codecs.ts';
 import { isEvidence, isMeteredBySize, type Message } from './messages.ts';
 
 export const IBC_BYTE_FEE_PARAM = 'ibc_fee_per_byte';
-/** From protocol version 4 on. A network that has it also has the other size rules of this file. */
+/** From protocol version 4 on. A network that has it also has the other fee rules of that version. */
 const BYTE_FEE_PARAM = 'message_byte_fee';
 /** The size that a message's own fee covers. Every transfer and stake of an ordinary size fits. */
 const COVERED_BYTES = 1_024;
@@ -29,7 +29,21 @@ export function transactionFee(message: Message, bytes: number, params: FeeParam
   return messageFee(message, bytes, params) + BigInt(params.get(BYTE_FEE_PARAM) ?? 0n) * BigInt(extraBytes);
 }
 
+/**
+ * The fees of a claim or report, and of its proof. From protocol version 4 on the first includes the second, so that neither an
+ * empty account nor a rise of the fee can keep a proof out and get its author fined.
+ */
+export function submissionFees(kind: 'claim' | 'report', params: FeeParams): { submission: bigint; proof: bigint } {
+  const submission = BigInt(params.get(`message_${kind}_fee`) ?? 0n);
+  const proof = BigInt(params.get(kind === 'claim' ? 'message_proof_fee' : 'message_report_proof_fee') ?? 0n);
+  return params.has(BYTE_FEE_PARAM) ? { submission: submission + proof, proof: 0n } : { submission, proof };
+}
+
 function messageFee(message: Message, bytes: number, params: FeeParams): bigint {
+  if ('sessionHeight' in message) {
+    const { submission, proof } = submissionFees('fisherman' in message ? 'report' : 'claim', params);
+    return 'record' in message ? proof : submission;
+  }
   const price = (name: string | null): bigint => BigInt(params.get(name ?? '') ?? 0n);
   const fee = price(feeParam(message));
   const proposed = executableBy(message);

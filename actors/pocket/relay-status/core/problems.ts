@@ -7,6 +7,7 @@ export const SECTIONS = {
   node: 'a-servicer-or-gateway-has-no-node',
   backend: 'a-backend-is-down',
   key: 'a-servicer-gets-no-relays',
+  balance: 'a-key-has-a-low-balance',
   store: 'valkey-is-unavailable',
   service: 'a-gateway-cannot-serve-a-service',
 } as const;
@@ -45,7 +46,13 @@ export function findProcessProblems(role: Role, state: RoleState): RelayProblem[
   return [problem(`${role}: NOT_RESPONDING`, 'read its log; it is restarting, overloaded or cannot start', 'process')];
 }
 
-export function findServicerProblems({ node, store, services, servicers }: ServicerReadiness): RelayProblem[] {
+export function findServicerProblems({
+  node,
+  store,
+  services,
+  servicers,
+  low_balance = [],
+}: ServicerReadiness): RelayProblem[] {
   const problems: RelayProblem[] = [];
   if (!node.ready) {
     const todo = 'check servicer.node_url, and that the node is running and in sync';
@@ -72,7 +79,12 @@ export function findServicerProblems({ node, store, services, servicers }: Servi
     const todo = KEY_FIXES[state];
     if (todo !== undefined) problems.push(problem(`servicer: KEY_${state.toUpperCase()}: ${address}`, todo, 'key'));
   }
-  return problems;
+  return [...problems, ...findBalanceProblems('servicer', low_balance)];
+}
+
+export function findBalanceProblems(role: Role, addresses: readonly string[]): RelayProblem[] {
+  const todo = 'send funds to this key, which pays the fees but does not receive the pay';
+  return addresses.map((address) => problem(`${role}: LOW_BALANCE: ${address}`, todo, 'balance'));
 }
 
 export function findGatewayProblems({ node, services, applications }: GatewayReadiness): RelayProblem[] {

@@ -1,7 +1,7 @@
 import type * as z from 'zod';
 import { ANSWER } from '../../chain/relays/relay.ts';
 import { readSeries, type Series, sumBy } from './counters.ts';
-import { findGatewayProblems, findProcessProblems, findServicerProblems } from './problems.ts';
+import { findBalanceProblems, findGatewayProblems, findProcessProblems, findServicerProblems } from './problems.ts';
 import {
   earningsSummarySchema,
   type FishermanStatus,
@@ -57,7 +57,9 @@ export function buildGatewayStatus(probe: RoleProbe): GatewayStatus {
 export function buildFishermanStatus({ process, pid, metrics }: RoleProbe): FishermanStatus {
   const state = stateOf(process, metrics === null ? null : { ready: true });
   const samples = sumBy(readSeries(metrics ?? '', 'potoroo_fisherman_samples_total'), 'result');
-  const problems = state === 'ready' ? [] : findProcessProblems('fisherman', state);
+  const lowKeys = [...sumBy(readSeries(metrics ?? '', 'potoroo_fisherman_low_balance'), 'address').keys()];
+  const problems =
+    state === 'ready' ? findBalanceProblems('fisherman', lowKeys) : findProcessProblems('fisherman', state);
   return { state, pid, samples: Object.fromEntries(samples), problems };
 }
 

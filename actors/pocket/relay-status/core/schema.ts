@@ -20,6 +20,7 @@ export const servicerReadinessSchema = z.object({
     }),
   ),
   servicers: z.record(z.string(), z.object({ state: z.string(), services: z.array(z.string()) })),
+  low_balance: z.array(z.string()).optional().describe('The keys that will soon be unable to pay their fees.'),
 });
 export type ServicerReadiness = z.infer<typeof servicerReadinessSchema>;
 

@@ -67,6 +67,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   const sql = createQueries(parts.database);
   const read = { ...sql, tip: async () => parts.tip.height ?? sql.tip() };
   const state = createNodeState({
+    networkId: parts.networkId,
     clock,
     consensus,
     p2p,

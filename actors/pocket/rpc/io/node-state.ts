@@ -27,6 +27,7 @@ const DELIVERY_TIMEOUT_MS = 250;
 const WARNINGS_CACHE_MS = 5_000;
 
 export interface StateParts {
+  readonly networkId: string;
   readonly clock: Clock;
   readonly consensus: Peer<ConsensusProtocol>;
   readonly p2p: Peer<P2pProtocol>;
@@ -51,7 +52,7 @@ export function createNodeState(parts: StateParts): NodeState {
   return {
     health: cached(clock, HEALTH_CACHE_MS, async () => {
       const [health, found] = await Promise.all([askHealth(parts, validator, delivery()), warnings().catch(() => [])]);
-      return found.length === 0 ? health : { ...health, warnings: found };
+      return { ...health, network_id: parts.networkId, ...(found.length > 0 && { warnings: found }) };
     }),
     consensus: cached(clock, STATE_CACHE_MS, () => consensus.ask('state', {})),
   };

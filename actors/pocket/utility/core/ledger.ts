@@ -134,6 +134,7 @@ export class BlockLedger {
         this.#verified.has(offender) ? validators.get(offender) : undefined,
         message,
         this.#state.checkpoints,
+        rules.version,
       );
       return;
     }

@@ -244,7 +244,11 @@ function checkBinding(transaction: Transaction, rules: LedgerRules, height: bigi
       },
     );
   }
-  const isExempt = transaction.message.type === 'utility.MessageDoubleSign' && hasRule(rules.version, 'promptEvidence');
+  const { message } = transaction;
+  // Each has a limit of its own: the age of the evidence, or the end of the window.
+  const isExempt =
+    (message.type === 'utility.MessageDoubleSign' && hasRule(rules.version, 'promptEvidence')) ||
+    ('sessionHeight' in message && hasRule(rules.version, 'wholeWindows'));
   if (validUntilHeight > last && !isExempt) {
     throw new CodedError('TX_TOO_FAR', `valid_until_height is too far ahead. The current maximum is ${last}.`, {
       height,

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { hasRule } from '../../chain/governance/versions.ts';
 import { type Actor, isActive, NO_HEIGHT } from '../../chain/state/actor.ts';
 import { type EvidenceMessage, offenceOf } from '../../chain/transactions/messages.ts';
 import type { BlockState } from './block-state.ts';
@@ -42,6 +43,7 @@ export function requireSlashable(
   offender: Actor | undefined,
   evidence: EvidenceMessage,
   record: CheckpointRecord | null,
+  version: number,
 ): void {
   const { address, height } = offenceOf(evidence);
   const data = { validator: toHex(address), height };
@@ -49,7 +51,10 @@ export function requireSlashable(
     throw new CodedError('EVIDENCE_OFFENDER_UNKNOWN', 'The offender is not a staked validator.', data);
   }
   if ('vote' in evidence) record!.requireFalse(evidence.vote);
-  if (offender.punishedHeight < offenceHeight(evidence, record)) return;
+  // An abandoned branch may be longer than the chain, and its checkpoints would each count as a new offence.
+  const isServingSlash = offender.pausedHeight !== NO_HEIGHT && offender.pausedHeight <= offender.punishedHeight;
+  const isCovered = 'vote' in evidence && isServingSlash && hasRule(version, 'singleSlash');
+  if (!isCovered && offender.punishedHeight < offenceHeight(evidence, record)) return;
   throw new CodedError(
     'EVIDENCE_PUNISHED',
     `The validator was already slashed for height ${offender.punishedHeight}. Offences up to that height no longer count.`,
@@ -61,8 +66,16 @@ export function requireSlashable(
 export function slash(state: BlockState, evidence: EvidenceMessage): void {
   const offender = state.validators.get(toHex(offenceOf(evidence).address))!;
   if ('vote' in evidence) state.checkpoints!.markSlashed(evidence.vote);
-  const punishedHeight = offenceHeight(evidence, state.checkpoints);
-  punish(state, { ...offender, punishedHeight }, state.rules.doubleSignBurnPercentage);
+  const { height, rules } = state;
+  if (!hasRule(rules.version, 'singleSlash')) {
+    const punishedHeight = offenceHeight(evidence, state.checkpoints);
+    punish(state, { ...offender, punishedHeight }, rules.doubleSignBurnPercentage);
+    return;
+  }
+  // An unstaking validator is paused too, which marks it as serving this slash.
+  const isUnstakingOnly = offender.unstakingHeight !== NO_HEIGHT && offender.pausedHeight === NO_HEIGHT;
+  const pausedHeight = isUnstakingOnly ? height : offender.pausedHeight;
+  punish(state, { ...offender, punishedHeight: height, pausedHeight }, rules.doubleSignBurnPercentage);
 }
 
 /** A vote for a future height counts as an offence in this block. Otherwise one slash would excuse all until that height. */

@@ -48,10 +48,15 @@ export function slotsFilledBy(transactions: readonly PreparedTransaction[]): Fil
 }
 
 /** @throws CodedError CLAIM_EXISTS, REPORT_EXISTS, PROOF_NOT_NEEDED, EVIDENCE_* */
-export function requireOpenSlot(prepared: PreparedTransaction, view: SlotView): void {
+export function requireOpenSlot(prepared: PreparedTransaction, view: SlotView, version: number): void {
   const { message } = prepared.transaction;
   if (isEvidence(message)) {
-    requireSlashable(view.validators.get(toHex(offenceOf(message).address)), message, view.checkpoints ?? null);
+    requireSlashable(
+      view.validators.get(toHex(offenceOf(message).address)),
+      message,
+      view.checkpoints ?? null,
+      version,
+    );
   }
   const key = prepared.claim;
   if (key === null) return;
@@ -67,9 +72,9 @@ export function requireOpenSlot(prepared: PreparedTransaction, view: SlotView): 
 }
 
 /** True if the transaction can never be included because its slot is filled or gone. */
-export function isSuperseded(prepared: PreparedTransaction, view: SlotView): boolean {
+export function isSuperseded(prepared: PreparedTransaction, view: SlotView, version: number): boolean {
   try {
-    requireOpenSlot(prepared, view);
+    requireOpenSlot(prepared, view, version);
     return false;
   } catch (error) {
     if (error instanceof CodedError) return true;

@@ -1,4 +1,5 @@
 import { toHex } from '../../chain/encoding/hex.ts';
+import { LATEST_VERSION } from '../../chain/governance/versions.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { type Service, serviceKey } from '../../chain/state/service.ts';
 import { type Message, signerOf } from '../../chain/transactions/messages.ts';
@@ -12,12 +13,12 @@ import { APP, serviceGenesis } from './service-network.ts';
 
 const KEYS = new Map(Array.from({ length: 12 }, (_, i) => testKey(i + 1)).map((key) => [key.hex, key]));
 
-/** The network of service-network.ts in memory. */
+/** The network of service-network.ts in memory, at the latest protocol version unless `rest` names another. */
 export class ServiceChain extends TestChain {
   readonly source: RelaySource;
 
   constructor(params: Record<string, string> = {}, rest: object = {}) {
-    const genesis = serviceGenesis(params, rest);
+    const genesis = serviceGenesis(params, { protocol_version: LATEST_VERSION, ...rest });
     const source = new RelaySource(genesis);
     super(genesis, source);
     this.source = source;
@@ -72,5 +73,12 @@ export class ServiceChain extends TestChain {
 
   pool(address: Uint8Array): bigint {
     return this.view.pools.get(toHex(address)) ?? 0n;
+  }
+}
+
+/** The same network under the rules of fees, cards and difficulty that version 4 replaces. */
+export class Version2Chain extends ServiceChain {
+  constructor(params: Record<string, string> = {}, rest: object = {}) {
+    super(params, { protocol_version: 2, ...rest });
   }
 }

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { checkpointDigest, checkpointSignBytes, type VoteContent } from '../../../chain/ibc/checkpoint-vote.ts';
 import { testVote } from '../../../chain/ibc/testing/checkpoints.ts';
+import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { actorMessageOf, doubleSign, TestChain } from '../../testing/chain.ts';
@@ -24,9 +25,9 @@ class RecordingChain {
   readonly chain: TestChain;
   readonly values = new Map<string, Uint8Array>();
 
-  constructor(features = ['ibc']) {
+  constructor(features = ['ibc'], version = 2) {
     const params = { validator_unstaking_blocks: String(UNSTAKING), validator_minimum_stake: '1' };
-    const rest = { protocol_version: 2, max_block_bytes: 2_000_000, features, params };
+    const rest = { protocol_version: version, max_block_bytes: 2_000_000, features, params };
     const genesis = genesisText([alice, bob, carol], [[bob, STAKE]], rest);
     this.chain = new TestChain(genesis, new RelaySource(genesis));
   }
@@ -153,4 +154,24 @@ describe('evidence of a false checkpoint', () => {
 it('the record holds no more than the unstaking period', () => {
   const { values } = new RecordingChain().advanceTo(300n);
   assert.deepEqual([...values.keys()].sort(), ['checkpoints/digests/3', 'checkpoints/digests/4', 'checkpoints/oldest']);
+});
+
+it('from version 4 on, an abandoned branch costs one slash, even if it is longer than the chain', () => {
+  for (const isUnstaking of [false, true]) {
+    const recording = new RecordingChain(['ibc'], 4).advanceTo(5n);
+    const { chain } = recording;
+    const own = { actorType: ACTOR_VALIDATOR, address: bob.address, signer: bob.address };
+    if (isUnstaking) recording.next(chain.sign({ type: 'utility.MessageUnstake', ...own }, bob, chain.height + 1n));
+    recording.next(recording.evidence(2n));
+    for (const height of [3n, chain.height, 1_000n]) {
+      recording.next();
+      recording.refuse('EVIDENCE_PUNISHED', recording.evidence(height));
+    }
+    assert.equal(recording.stake, slashed(1));
+    if (isUnstaking) continue;
+    recording.advanceTo(12n).next(chain.sign({ type: 'utility.MessageUnpause', ...own }, bob, 13n));
+    recording.refuse('EVIDENCE_PUNISHED', recording.evidence(4n));
+    recording.next(recording.evidence(12n));
+    assert.equal(recording.stake, slashed(2), 'a new offence is slashed again');
+  }
 });

@@ -157,7 +157,7 @@ export class Admission {
     index: number,
     prepared: PreparedTransaction,
     tip: TipView,
-    { params, validatorLimit }: LedgerRules,
+    { params, validatorLimit, version }: LedgerRules,
   ): void {
     const { message } = prepared.transaction;
     const height = tip.height + 1n;
@@ -179,7 +179,7 @@ export class Admission {
     // A journaled claim was in its window when it was accepted, and its last valid height expires it.
     if (prepared.claim !== null && this.#source !== 'journal') validateSubmission(tip.relays!, prepared, height);
     if (this.#source !== 'journal') this.#requireVouchers(prepared, tip);
-    requireOpenSlot(prepared, tip);
+    requireOpenSlot(prepared, tip, version);
   }
 
   /** @throws CodedError INSUFFICIENT_FUNDS */

@@ -65,7 +65,17 @@ function genesisOf(version: 1 | 2 | 4, more: object = {}): string {
   const rest =
     version === 1
       ? { relays_from_height: 0, params }
-      : { protocol_version: version, groups, params: { ...params, ...governed, ...groupOwned, ...more } };
+      : {
+          protocol_version: version,
+          groups,
+          params: {
+            ...params,
+            ...governed,
+            ...groupOwned,
+            ...(version === 4 && { report_card_sessions: '3' }),
+            ...more,
+          },
+        };
   return genesisText(
     KEYS.slice(0, 1),
     KEYS.map((key): [TestKey, bigint] => [key, 60_000_000n]),

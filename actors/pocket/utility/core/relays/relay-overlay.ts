@@ -1,6 +1,7 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { PROTOCOL_VERSION } from '../../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
+import { type RelayPrice, relayPrice } from '../../../chain/relays/difficulty.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { sessionStartedAt } from '../../../chain/relays/session.ts';
 import { sessionParams, sessionRules } from '../../../chain/relays/session-rules.ts';
@@ -145,6 +146,11 @@ export class RelayOverlay {
   /** The prices and target of a session that has begun. This block's writes do not affect them. */
   settingsOf(id: string, session: SessionStart): ServiceSettings {
     return settingsAt(this.services.before(toHex(serviceKey(id))) ?? defaultService(id), session.height);
+  }
+
+  /** What a relay of the service is worth in a session that has begun. */
+  priceOf(id: string, session: SessionStart): RelayPrice {
+    return relayPrice(this.settingsOf(id, session), this.rulesOf(session));
   }
 
   get serviceCount(): number {

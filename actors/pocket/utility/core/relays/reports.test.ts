@@ -10,7 +10,7 @@ import { TestChain } from '../../testing/chain.ts';
 import { SHORT_SESSIONS, stakedEntry, type TestKey } from '../../testing/fixtures.ts';
 import { TestMempool } from '../../testing/mempool.ts';
 import { claimOf } from '../../testing/relays.ts';
-import { ServiceChain } from '../../testing/service-chain.ts';
+import { Version2Chain } from '../../testing/service-chain.ts';
 import {
   APP,
   FISHERMAN,
@@ -29,17 +29,17 @@ const TEN = Array.from({ length: 10 }, () => 100n);
 /** The servicer's share of a claim of TEN. */
 const FULL_PAY = 33_180n;
 
-function proofOf(chain: ServiceChain, { message, samples }: ReturnType<typeof reportOn>) {
+function proofOf(chain: Version2Chain, { message, samples }: ReturnType<typeof reportOn>) {
   return buildReportProof(message, samples, chain.proofSeed(message.sessionHeight), FISHERMAN.address);
 }
 
-function cardOf(chain: ServiceChain, { hex }: TestKey) {
+function cardOf(chain: Version2Chain, { hex }: TestKey) {
   const cards = chain.source.state.records.card.get(hex);
   return cards && reportCardsJson(cards).cards[0];
 }
 
 /** Runs one session until it is settled, and returns what each servicer earned. @param correct of ten, by servicer */
-function runSession(chain: ServiceChain, correct: readonly number[]): bigint[] {
+function runSession(chain: Version2Chain, correct: readonly number[]): bigint[] {
   const start = chain.to(((chain.height + 9n) / 10n) * 10n).height;
   const before = SERVICERS.map((key) => chain.balance(key));
   const served = SERVICERS.map((key) => chain.served(key, TEN));
@@ -54,7 +54,7 @@ function runSession(chain: ServiceChain, correct: readonly number[]): bigint[] {
 }
 
 test("the card and the pay of the one servicer that answers wrongly fall, and the others' do not", () => {
-  const chain = new ServiceChain(FREE);
+  const chain = new Version2Chain(FREE);
   const supply = chain.supply;
   assert.deepEqual(runSession(chain, [10, 6, 10]), [FULL_PAY, (FULL_PAY * 6n) / 10n, FULL_PAY]);
   assert.deepEqual(runSession(chain, [10, 0, 9]), [FULL_PAY, 0n, FULL_PAY], 'below 50 % earns nothing, from 95 % all');
@@ -67,7 +67,7 @@ test("the card and the pay of the one servicer that answers wrongly fall, and th
 });
 
 test('a report without a valid proof is fined, earns nothing and changes no card', () => {
-  const chain = new ServiceChain(FREE);
+  const chain = new Version2Chain(FREE);
   const [honest, forged, own] = [APP, OWNER, FISHERMAN].map((signer, i) =>
     reportOn(chain.served(SERVICERS[i]!, TEN, signer), 0),
   );
@@ -101,7 +101,7 @@ test('a report without a valid proof is fined, earns nothing and changes no card
 });
 
 test('a report of no answers needs no proof, and pay is limited to 100 samples and to the DAO pool', () => {
-  const chain = new ServiceChain(FREE, {
+  const chain = new Version2Chain(FREE, {
     pools: [{ address: Buffer.from(POOL_DAO).toString('hex'), amount: '1500000' }],
   });
   const [silent, ...busy] = SERVICERS.map((key) => reportOn(chain.served(key, [1n]), 1));
@@ -122,7 +122,7 @@ test('a report of no answers needs no proof, and pay is limited to 100 samples a
 });
 
 test('an invalid report makes its block invalid, and reports have their own room in blocks and in the mempool', () => {
-  const chain = new ServiceChain({ reports_per_block: '2' });
+  const chain = new Version2Chain({ reports_per_block: '2' });
   const [first, second, third] = SERVICERS.map((key) => reportOn(chain.served(key, [1n]), 1).message);
   assert.throws(() => chain.to(9n).check(first!), { code: 'WINDOW_CLOSED' });
   chain.next();
@@ -153,7 +153,7 @@ test('an invalid report makes its block invalid, and reports have their own room
 });
 
 test('only listed fishermen can stake and are seated', () => {
-  const chain = new ServiceChain();
+  const chain = new Version2Chain();
   const terms = { actorType: ACTOR_FISHERMAN, chains: ['0001'], amount: STAKE, serviceUrl: 'localhost:1' };
   const stake: Message = {
     type: 'utility.MessageStake',
@@ -179,7 +179,7 @@ test('only listed fishermen can stake and are seated', () => {
 });
 
 test("another account cannot stake a listed fisherman's or a gateway's key, which would let it act as the output address", () => {
-  const chain = new ServiceChain({ fisherman_allow_list: OWNER.hex });
+  const chain = new Version2Chain({ fisherman_allow_list: OWNER.hex });
   const stake = (actorType: number, { address: signer }: TestKey): Message => ({
     ...{ type: 'utility.MessageStake', actorType, chains: ['0001'], amount: STAKE, serviceUrl: 'localhost:1' },
     ...{ publicKey: OWNER.publicKey, output: APP.address, signer },
@@ -193,7 +193,7 @@ test("another account cannot stake a listed fisherman's or a gateway's key, whic
 
 test('a fisherman stays until its reports are settled, and the cards of a servicer leave with its stake', () => {
   const params = { fisherman_unstaking_blocks: '8', servicer_unstaking_blocks: '30' };
-  const chain = new ServiceChain(params, { servicers: [stakedEntry(SERVICERS[0], STAKE)] });
+  const chain = new Version2Chain(params, { servicers: [stakedEntry(SERVICERS[0], STAKE)] });
   const report = reportOn(chain.served(SERVICERS[0], [1n]), 1);
   const leave = (actorType: number, { address }: TestKey): Message => ({
     type: 'utility.MessageUnstake',
@@ -209,7 +209,7 @@ test('a fisherman stays until its reports are settled, and the cards of a servic
   const report_cards = [
     { servicer: SERVICERS[0].hex, cards: [{ service: '0001', reports: [{ samples: 2, correct: 1 }] }] },
   ];
-  const carded = new ServiceChain(params, { report_cards });
+  const carded = new Version2Chain(params, { report_cards });
   carded.do(leave(ACTOR_SERVICER, SERVICERS[0]));
   assert.equal(cardOf(carded.to(30n), SERVICERS[0])?.score_ppm, 500_000);
   assert.equal(cardOf(carded.to(31n), SERVICERS[0]), undefined);

@@ -12,7 +12,7 @@ import { buildRelayLayer } from '../../../persistence/core/relays/layer.ts';
 import { RelayView } from '../../../persistence/core/relays/relay-view.ts';
 import { stakedEntry, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { claimOf, type Served, serve } from '../../testing/relays.ts';
-import { ServiceChain } from '../../testing/service-chain.ts';
+import { Version2Chain } from '../../testing/service-chain.ts';
 import { APP, DAO_FUNDS, GOVERNOR, OWNER, SERVICERS, STAKE, serviceOf } from '../../testing/service-network.ts';
 import { relayRequest } from './relay-view.ts';
 
@@ -24,7 +24,7 @@ const ADD_FEE = 1_000_000_000n;
 const OWNED = { id: '0001', name: 'Ethereum', owner: OWNER.hex };
 
 /** Claims and proves relays of the session in progress, and runs until they are settled. */
-function settle(chain: ServiceChain, served: Served): void {
+function settle(chain: Version2Chain, served: Served): void {
   const { sessionHeight } = served.place;
   chain.to(sessionHeight + 10n).do(claimOf(served, SERVICER));
   chain.to(sessionHeight + 16n).do(served.prove(chain.proofSeed(sessionHeight), SERVICER));
@@ -32,7 +32,7 @@ function settle(chain: ServiceChain, served: Served): void {
 }
 
 test('anyone can add a free service ID, only acl_owner a served one, and only the owner can change it', () => {
-  const chain = new ServiceChain();
+  const chain = new Version2Chain();
   assert.deepEqual(chain.do(serviceOf('free', OWNER), serviceOf('free', APP), serviceOf('0001', OWNER)), [0, 231, 231]);
   assert.equal(chain.balance(OWNER), 10n * STAKE - ADD_FEE - 2n * FEE);
   assert.equal(chain.pool(POOL_DAO), DAO_FUNDS + ADD_FEE + (3n * FEE * 9n) / 10n);
@@ -44,12 +44,12 @@ test('anyone can add a free service ID, only acl_owner a served one, and only th
   const { name, owner, compute_units, probability } = serviceJson(chain.service('free')!);
   assert.deepEqual([name, owner, compute_units, probability], ['Renamed', OWNER.hex, 7, 1]);
 
-  const costly = new ServiceChain({ add_service_fee: String(100n * STAKE) });
+  const costly = new Version2Chain({ add_service_fee: String(100n * STAKE) });
   assert.deepEqual([costly.do(serviceOf('free', OWNER)), costly.service('free')], [[41], undefined]);
 });
 
 test('a session keeps its prices, a proof must meet the lowest of them, and the owner earns 2.5 %', () => {
-  const chain = new ServiceChain(
+  const chain = new Version2Chain(
     {},
     { services: [{ ...OWNED, compute_units: 9, methods: [{ name: 'a', units: 5 }] }] },
   );
@@ -71,7 +71,7 @@ test('a session keeps its prices, a proof must meet the lowest of them, and the 
 
 test('with a target of a tenth of the traffic, a tenth of the relays count, and 50 sessions pay within 5 % of all relays', () => {
   const [TRAFFIC, SESSIONS] = [1_500, 50];
-  const chain = new ServiceChain({ target_num_relays: '150', message_claim_fee: '0', message_proof_fee: '0' });
+  const chain = new Version2Chain({ target_num_relays: '150', message_claim_fee: '0', message_proof_fee: '0' });
   const sessions: Served[] = [];
   let counted = 0;
   /** Draws each of the session's requests with the servicer's secret. */
@@ -115,7 +115,7 @@ test('with a target of a tenth of the traffic, a tenth of the relays count, and 
 });
 
 test("below the base target, a proof needs the servicer's VRF proof and a relay that counts", () => {
-  const chain = new ServiceChain({}, { services: [{ id: '0001', target: `40${'00'.repeat(31)}` }] });
+  const chain = new Version2Chain({}, { services: [{ id: '0001', target: `40${'00'.repeat(31)}` }] });
   const { id: sessionId } = chain.session();
   const mined = chain.served(SERVICER, [10n]);
   const cheat = SERVICERS[1];
@@ -143,7 +143,7 @@ test("below the base target, a proof needs the servicer's VRF proof and a relay 
   }
   assert.deepEqual(chain.do(mined.prove(seed, SERVICER)), [0]);
 
-  const plain = new ServiceChain();
+  const plain = new Version2Chain();
   const served = plain.served(SERVICER, [1n]);
   plain.to(10n).do(claimOf(served, SERVICER));
   const needless = { ...served.prove(seed, SERVICER), vrfProof: proveRelaySecret(SERVICER.seed, sessionId).proof };
@@ -151,7 +151,7 @@ test("below the base target, a proof needs the servicer's VRF proof and a relay 
 });
 
 test("revenue shares are set by the output address, and those of the session's start divide the pay", () => {
-  const chain = new ServiceChain({}, { servicers: [{ ...stakedEntry(SERVICER, STAKE), output: OWNER.hex }] });
+  const chain = new Version2Chain({}, { servicers: [{ ...stakedEntry(SERVICER, STAKE), output: OWNER.hex }] });
   const partner = testKey(20);
   const share = (signer: TestKey, basisPoints: number, address = partner.address): Message => {
     return {
@@ -175,7 +175,7 @@ test("half of the seats go to the application's zone, and a new zone applies fro
     ...stakedEntry(testKey(30 + i), STAKE),
     geo_zone: i < 3 ? 'eu' : 'us',
   }));
-  const chain = new ServiceChain(
+  const chain = new Version2Chain(
     { servicers_per_session: '5' },
     { servicers, applications: [{ ...stakedEntry(APP, STAKE), geo_zone: 'eu' }] },
   );
@@ -196,7 +196,7 @@ test("half of the seats go to the application's zone, and a new zone applies fro
 });
 
 test('a gateway stakes into its own pool and gets its stake back', () => {
-  const chain = new ServiceChain({ gateway_unstaking_blocks: '30' });
+  const chain = new Version2Chain({ gateway_unstaking_blocks: '30' });
   const on = { actorType: ACTOR_GATEWAY, signer: OWNER.address };
   const terms = {
     publicKey: OWNER.publicKey,
@@ -217,7 +217,7 @@ test('a block reads no service, card or actor that it does not touch', () => {
   const services = Array.from({ length: 200 }, (_, i) => ({ ...OWNED, id: String(1_000 + i) }));
   const cards = [{ service: '0001', reports: [{ samples: 1, correct: 1 }] }];
   const report_cards = SERVICERS.map(({ hex }) => ({ servicer: hex, cards }));
-  const chain = new ServiceChain(
+  const chain = new Version2Chain(
     {},
     { services: [...services, { id: 'mine', target: '01'.repeat(32) }], report_cards },
   );
@@ -231,7 +231,7 @@ test('a block reads no service, card or actor that it does not touch', () => {
 });
 
 test('two staged branches with the same beacon do not share their rankings', () => {
-  const chain = new ServiceChain().to(8n);
+  const chain = new Version2Chain().to(8n);
   const start = { ...chain.source.state.sessions.get(0n)!, height: 10n };
   const claims = [{ servicer: SERVICER.address, application: APP.address, service: '0001', sessionHeight: 10n }];
   const seatsWith = (pausedHeight: bigint): number[] => {

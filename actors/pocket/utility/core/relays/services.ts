@@ -1,7 +1,8 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { integerParam } from '../../../chain/governance/param-value.ts';
-import { retarget } from '../../../chain/relays/difficulty.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
+import { relayPrice, retarget } from '../../../chain/relays/difficulty.ts';
 import { copyPrices } from '../../../chain/relays/price.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../chain/state/params.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
@@ -51,9 +52,12 @@ function requireFree({ rules, relays }: BlockState, { id, signer }: MessageServi
  * base. A service without an owner leaves the state when it has only default values left.
  */
 export function retargetServices(book: RelayOverlay): void {
+  const ended = hasRule(book.rules.version, 'sessionPricedDifficulty') ? book.sessions.at(-2) : undefined;
   for (const service of book.services.list()) {
-    if (service.paid > 0n || service.now.target !== null) book.services.put(retarget(service, book.rules));
-    else if (
+    if (service.paid > 0n || service.now.target !== null) {
+      const price = ended ? book.priceOf(service.id, ended) : relayPrice(service.now, book.rules);
+      book.services.put(retarget(service, book.rules, price));
+    } else if (
       service.owner === null &&
       book.sessions.every((session) => book.settingsOf(service.id, session).target === null)
     ) {

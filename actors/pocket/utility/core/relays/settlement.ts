@@ -1,7 +1,9 @@
 import { MAX_AMOUNT, minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { integerParam } from '../../../chain/governance/param-value.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
+import { reprice } from '../../../chain/relays/difficulty.ts';
 import { missingProofFine, splitEarnings, splitPayment } from '../../../chain/relays/payment.ts';
 import { needsReportProof, reportPay } from '../../../chain/relays/report-proof.ts';
 import {
@@ -15,7 +17,7 @@ import {
 import type { Claim } from '../../../chain/state/claim.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD } from '../../../chain/state/pools.ts';
 import type { Report } from '../../../chain/state/report.ts';
-import { addToCards } from '../../../chain/state/report-cards.ts';
+import { addToCards, expireReports, type ReportCards } from '../../../chain/state/report-cards.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { stakingRules } from '../rules.ts';
 import { beginUnstaking } from '../staking.ts';
@@ -57,6 +59,17 @@ function settleReport(state: BlockState, book: RelayOverlay, report: Report): vo
   state.accounts.add(toHex(fisherman.output), pay);
   const cards = book.cards.get(toHex(report.servicer)) ?? { servicer: report.servicer, cards: [] };
   book.cards.put(addToCards(cards, report.service, report));
+  currentCards(state, book, report.servicer);
+}
+
+/** A servicer's cards, without expired reports. They are written back, so that the state shows what decided the pay. */
+function currentCards({ rules }: BlockState, book: RelayOverlay, servicer: Uint8Array): ReportCards | undefined {
+  const stored = book.cards.get(toHex(servicer));
+  if (stored === undefined || !hasRule(rules.version, 'expiringReports')) return stored;
+  const cards = expireReports(stored, book.sessions.at(-1)!.number, integerParam(rules.params, 'report_card_sessions'));
+  if (cards.cards.length === 0) book.cards.remove(stored);
+  else if (cards !== stored) book.cards.put(cards);
+  return cards;
 }
 
 function settleClaim(state: BlockState, book: RelayOverlay, claim: Claim): void {
@@ -93,7 +106,7 @@ function payClaim(state: BlockState, book: RelayOverlay, claim: Claim, servicer:
   state.pools.add(REWARDS, proposer);
   if (service.owner === null) state.pools.add(DAO, owner);
   else state.accounts.add(toHex(service.owner), owner);
-  const card = book.cards.get(toHex(claim.servicer))?.cards.find((one) => one.service === claim.service);
+  const card = currentCards(state, book, claim.servicer)?.cards.find((one) => one.service === claim.service);
   // This block's writes do not affect past sessions.
   const before = actorsOfType(state, ACTOR_SERVICER).before(toHex(claim.servicer))!;
   const { revenueShares = [] } = termAt(before, claim.sessionHeight);
@@ -101,8 +114,15 @@ function payClaim(state: BlockState, book: RelayOverlay, claim: Claim, servicer:
     state.accounts.add(toHex(address), amount);
   }
   if (hasRule(state.rules.version, 'relayMining')) {
-    book.services.put({ ...service, paid: minAmount(service.paid + claim.amount, MAX_AMOUNT) });
+    book.services.put({ ...service, paid: minAmount(service.paid + countedAmount(state, book, claim), MAX_AMOUNT) });
   }
+}
+
+/** What a payment adds to the traffic of its service, which the next session start divides by the current session's price. */
+function countedAmount({ rules }: BlockState, book: RelayOverlay, { amount, service, sessionHeight }: Claim): bigint {
+  if (!hasRule(rules.version, 'sessionPricedDifficulty')) return amount;
+  const [own, current] = [book.session(sessionHeight)!, book.sessions.at(-1)!];
+  return reprice(amount, book.priceOf(service, own), book.priceOf(service, current));
 }
 
 function giveBack(state: BlockState, { application, amount }: Claim): void {

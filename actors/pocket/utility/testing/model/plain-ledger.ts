@@ -87,7 +87,7 @@ export class PlainLedger {
     const signer = toHex('from' in message ? message.from : message.signer);
     const proposed = executableBy(message);
     // No proposed message of the model has more than 256 bytes.
-    const fee = state.param(feeName(message)) + (proposed === null ? 0n : state.param(feeName(proposed)));
+    const fee = feeIn(state, message) + (proposed === null ? 0n : feeIn(state, proposed));
     if (state.balance(signer) < fee) return 'invalid';
     if ('sessionHeight' in message && !this.#submit(message, isSound)) return 'invalid';
     state.move(signer, 'FeeCollector', fee);
@@ -258,7 +258,8 @@ export class PlainLedger {
     const burned = (actor.stake * state.param('double_sign_burn_percentage')) / 100n;
     state.move('ValidatorStakePool', null, burned);
     actor.stake -= burned;
-    actor.punished = first.height;
+    actor.punished = state.isVersion4 ? state.height : first.height;
+    if (state.isVersion4 && actor.leaves !== null) actor.paused ??= state.height;
     if (this.#isLastValidator(actor)) return true;
     if (isActive(actor)) actor.paused = state.height;
     if (actor.leaves === null && actor.stake < state.param('validator_minimum_stake')) state.unstake(actor);
@@ -275,6 +276,13 @@ function needsVersion2(message: Message): boolean {
   if ('actorType' in message)
     return 'geoZone' in message || [ACTOR_FISHERMAN, ACTOR_GATEWAY].includes(message.actorType);
   return isGovernanceMessage(message) || /Service|Share|Report/.test(message.type);
+}
+
+function feeIn(state: PlainState, message: Message): bigint {
+  const fee = state.param(feeName(message));
+  if (!state.isVersion4 || !('sessionHeight' in message)) return fee;
+  if (message.type === 'utility.MessageClaim') return fee + state.param('message_proof_fee');
+  return message.type === 'utility.MessageReport' ? fee + state.param('message_report_proof_fee') : 0n;
 }
 
 function feeName(message: Message): string {

@@ -13,6 +13,7 @@ import {
   isActive,
   numberIn,
   type PlainActor,
+  type PlainResult,
   type PlainSession,
   type PlainState,
   STAKE_POOLS,
@@ -26,6 +27,7 @@ export function beginSessions(state: PlainState, beacon: Uint8Array): void {
   const last = state.sessions.at(-1);
   for (const session of state.sessions) if (windowsOf(session).proofOpen === state.height) session.proofSeed = beacon;
   if (last !== undefined && state.height < windowsOf(last).next) return;
+  state.sessionNumber++;
   state.sessions.push({
     ...{ height: last === undefined ? 0n : state.height, seed: beacon, proofSeed: new Uint8Array() },
     ...{ params: state.inForce, actors: state.before, services: structuredClone(state.services) },
@@ -36,13 +38,19 @@ export function beginSessions(state: PlainState, beacon: Uint8Array): void {
       if (service.owner === null && !isMined) state.services.delete(id);
       continue;
     }
-    const worth = state.param('compute_units_to_tokens_multiplier') * service.units;
-    const relays = worth === 0n ? 0n : (service.paid * state.param('compute_unit_cost_granularity')) / worth;
+    const [worth, granularity] = priceIn(state.isVersion4 && last ? last : state.sessions.at(-1)!, id);
+    const relays = worth === 0n ? 0n : (service.paid * granularity) / worth;
     const wanted = state.param('target_num_relays');
     service.average = service.average === 0n ? relays : nextAverage(service.average, relays);
     service.target = service.average > wanted ? (BASE_TARGET * wanted) / service.average : null;
     service.paid = 0n;
   }
+}
+
+/** A relay is worth the first number divided by the second. */
+function priceIn({ params, services }: PlainSession, service: string): [bigint, bigint] {
+  const worth = numberIn(params, 'compute_units_to_tokens_multiplier') * (services.get(service)?.units ?? 1n);
+  return [worth, numberIn(params, 'compute_unit_cost_granularity')];
 }
 
 type Place = Omit<ClaimId, 'servicer'>;
@@ -156,7 +164,11 @@ export function settle(state: PlainState): void {
     if (!stands(state, open, fisherman)) continue;
     state.move('DAO', fisherman.output, minAmount(amountOf(open), state.balance('DAO')));
     const card = `${toHex(open.servicer)}/${open.service}`;
-    state.results.set(card, [...(state.results.get(card) ?? []), [open.samples, open.correct]]);
+    state.results.set(card, [
+      ...(state.results.get(card) ?? []),
+      [open.samples, open.correct, Number.POSITIVE_INFINITY],
+    ]);
+    expireResults(state, open.servicer);
   }
   for (const open of takeDue(state, state.claims)) {
     if (stands(state, open, state.actor(ACTOR_SERVICER, open.servicer)!)) pay(state, open);
@@ -180,16 +192,39 @@ function pay(state: PlainState, { amount, servicer, service, sessionHeight }: Me
   give('DAO', (amount * 45n) / 1_000n);
   give('ProposerReward', (amount * 14n) / 100n);
   give(state.services.get(service)?.owner ?? 'DAO', amount / 40n);
-  const score = scoreOf(state.results.get(`${toHex(servicer)}/${service}`));
+  expireResults(state, servicer);
+  const results = state.results.get(`${toHex(servicer)}/${service}`);
+  const hasFewSamples = state.isVersion4 && (results ?? []).reduce((sum, [samples]) => sum + samples, 0) < 20;
+  const score = hasFewSamples ? 1_000_000n : scoreOf(results);
   if (score < 950_000n) give(null, score < 500_000n ? left : left - (left * score) / 1_000_000n);
   const kept = left;
   const { shares, output } = state.session(sessionHeight)!.actors.get(`${ACTOR_SERVICER}/${toHex(servicer)}`)!;
   for (const [address, points] of shares) give(address, (kept * BigInt(points)) / 10_000n);
   give(output, left);
-  if (state.isVersion2) state.service(service).paid += amount;
+  if (!state.isVersion2) return;
+  const [[worthThen, perThen], [worthNow, perNow]] = [
+    priceIn(state.session(sessionHeight)!, service),
+    priceIn(state.sessions.at(-1)!, service),
+  ];
+  const repriced = worthThen === 0n ? 0n : (amount * perThen * worthNow) / (worthThen * perNow);
+  state.service(service).paid += state.isVersion4 ? repriced : amount;
 }
 
-export function scoreOf(results: readonly [number, number][] = [[1, 1]]): bigint {
+function expireResults(state: PlainState, servicer: Uint8Array): void {
+  if (!state.isVersion4) return;
+  const fresh = state.sessionNumber + Number(state.param('report_card_sessions'));
+  for (const [card, results] of state.results) {
+    if (!card.startsWith(toHex(servicer))) continue;
+    const dated = results
+      .slice(-24)
+      .map(([samples, correct, expiry]): PlainResult => [samples, correct, Number.isFinite(expiry) ? expiry : fresh]);
+    const kept = dated.filter(([, , expiry]) => expiry > state.sessionNumber);
+    if (kept.length > 0) state.results.set(card, kept);
+    else state.results.delete(card);
+  }
+}
+
+export function scoreOf(results: readonly PlainResult[] = [[1, 1, 0]]): bigint {
   const sum = (column: 0 | 1): bigint => BigInt(results.slice(-24).reduce((total, row) => total + row[column], 0));
   return (1_000_000n * sum(1)) / sum(0);
 }

@@ -46,6 +46,9 @@ export interface PlainSession {
   readonly services: ReadonlyMap<string, PlainService>;
 }
 
+/** The expiry is a session number, and infinite before version 4. */
+export type PlainResult = [samples: number, correct: number, expiry: number];
+
 interface Pending {
   proved: boolean;
   readonly settles: bigint;
@@ -67,8 +70,10 @@ export class PlainState {
   sessions: PlainSession[] = [];
   readonly claims = new Map<string, MessageClaim & Pending & { readonly amount: bigint }>();
   readonly reports = new Map<string, MessageReport & Pending>();
-  /** The samples and the correct ones of every settled report, by `servicer/service`. */
-  readonly results = new Map<string, [number, number][]>();
+  /** The samples, the correct ones and the expiry of every settled report, by `servicer/service`. */
+  readonly results = new Map<string, PlainResult[]>();
+  /** The number of the current session. */
+  sessionNumber = -1;
   burned = 0n;
 
   constructor(params: ReadonlyMap<string, string>) {
@@ -78,6 +83,10 @@ export class PlainState {
 
   get isVersion2(): boolean {
     return this.params.has('protocol_version');
+  }
+
+  get isVersion4(): boolean {
+    return this.inForce.has('report_card_sessions');
   }
 
   param(name: string): bigint {
