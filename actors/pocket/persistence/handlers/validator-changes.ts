@@ -1,6 +1,6 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { readValidatorSetChanges } from '../io/read-chain.ts';
-import { fillGap, findGap } from '../io/validator-changes/gaps.ts';
+import { extendChanges, findGap } from '../io/validator-changes/gaps.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
 export function getValidatorSetChanges(
@@ -15,10 +15,13 @@ export async function getChangeGap({ database }: Store, { deadlineMs }: Envelope
   return { gap: await database.run(deadlineMs, (sql) => findGap(sql)) };
 }
 
-export async function fillChangeGap(
+export function fillChangeGap(
   { database, context }: Store,
   { gap, changes }: Request<'fillChangeGap'>,
   { deadlineMs }: Envelope,
 ): Promise<Reply<'fillChangeGap'>> {
-  return { gap: await database.transaction(deadlineMs, (tx) => fillGap(tx, context.config.genesis, gap, changes)) };
+  return database.transaction(deadlineMs, async (tx) => {
+    const linkedTo = await extendChanges(tx, context.config.genesis, gap, changes);
+    return { gap: await findGap(tx(), linkedTo) };
+  });
 }

@@ -20,7 +20,7 @@ import { validatorRules } from '../../core/validators.ts';
 import type { StoredHeader } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
 import { readExtent, requireUnpruned } from '../read-chain.ts';
-import { fillGap, findGap } from '../validator-changes/gaps.ts';
+import { extendChanges, findGap } from '../validator-changes/gaps.ts';
 import { heightAfter, readChanges } from '../validator-changes/read.ts';
 import { writeDurable } from './durable-file.ts';
 import { chunkFile, manifestFile, readIfExists, type SnapshotSource } from './snapshot-files.ts';
@@ -140,7 +140,7 @@ function noHeight(first: bigint, last: bigint): CodedError {
 
 /**
  * Replaces the chain with the state of a snapshot, in one transaction, and records the validator set changes that lead to it.
- * @throws as restoreSnapshot and fillGap
+ * @throws as restoreSnapshot and extendChanges
  */
 export async function restoreFrom(
   database: Database,
@@ -152,8 +152,11 @@ export async function restoreFrom(
     Number.POSITIVE_INFINITY,
     async (tx) => {
       (await restoreSnapshot(tx, snapshot, options)).tip.tries.release();
-      let gap = await findGap(tx());
-      for await (const changes of snapshot.changes()) gap &&= await fillGap(tx, genesis, gap, changes);
+      // Even without a gap, a set may be missing that was replaced by its predecessor. The signer may still be at that set.
+      let after = (await findGap(tx()))?.after ?? 0n;
+      const before = snapshot.manifest.header.height;
+      for await (const changes of snapshot.changes())
+        after = await extendChanges(tx, genesis, { after, before }, changes);
     },
     LONG_ATTEMPT_MS,
   );

@@ -35,29 +35,29 @@ export async function findGap(sql: Sql, linkedTo = 0n): Promise<ChangeGap | null
 }
 
 /**
- * Verifies changes from an untrusted source, and stores those that continue the record into the gap.
- * @returns the first gap that is left
+ * Verifies changes from an untrusted source, and stores those that continue the record from `after`, and lie below `before`.
+ * @returns the height of the last one, or `after`
  * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_* if a change is provably false
  */
-export async function fillGap(
+export async function extendChanges(
   tx: Transaction,
   genesis: Genesis,
-  gap: ChangeGap,
+  { after, before }: ChangeGap,
   changes: readonly StoredHeader[],
-): Promise<ChangeGap | null> {
-  let trusted = trustHeader(await readLink(tx(), gap.after));
-  let validators = await readSetAfter(tx(), genesis, gap.after);
+): Promise<bigint> {
+  let trusted = trustHeader(await readLink(tx(), after));
+  let validators = await readSetAfter(tx(), genesis, after);
   for (const change of changes) {
     const header = decodeHeader(change.header);
     if (header.height <= trusted.header.height) continue;
     // An honest source may have a gap of its own.
     const isNext = changesValidators(header) && equalBytes(header.valSetHash, trusted.header.nextValSetHash);
-    if (!isNext || header.height >= gap.before) break;
+    if (!isNext || header.height >= before) break;
     trusted = verifyHeader(trusted, header, change.commitQc, validators);
     validators = decodeNextValidators(header, change.validators);
     await insertChanges(tx, [change]);
   }
-  return findGap(tx(), trusted.header.height);
+  return trusted.header.height;
 }
 
 /** The header of genesis, or of the recorded change at this height. */

@@ -213,6 +213,16 @@ describe('the record of validator set changes', () => {
     assert.deepEqual(await query('copied', 'select height from validator_change order by 1'), ['3', '6', '9', '12']);
   });
 
+  it('keeps a set that was replaced by its predecessor when an exported snapshot is restored', async () => {
+    const folder = join(server.home, 'early');
+    const snapshot = await withDatabase(server.url, 'potoroo', (one) =>
+      createSnapshot(one, folder, { height: 8n, genesis }),
+    );
+    await stop(await start('early'));
+    await withDatabase(server.url, 'early', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
+    assert.deepEqual(await query('early', 'select height from validator_change order by 1'), ['3', '6']);
+  });
+
   it('is built by the migration from what release 0.5.0 stored', async () => {
     const rows = `select height, md5(header || commit_qc || validators) from validator_change order by 1`;
     const all = await query('potoroo', rows);
@@ -225,6 +235,20 @@ describe('the record of validator set changes', () => {
     assert.deepEqual(await query('pruned', 'select * from v_retention'), ['true,10,11,26,false']);
     assert.deepEqual(await query('joined', 'select * from v_retention'), ['true,12,13,26,true']);
     await assert.rejects(query('joined', 'select * from accounts_at(11)'), { code: 'PT410' });
+  });
+
+  it('is found by the migration behind many missed blocks', async () => {
+    await loadReleased('missed', 'archive');
+    await query(
+      'missed',
+      `
+      update block set height = height + 60000 where height >= 25; update actor set height = height + 60000 where height >= 25;
+      insert into actor (actor_type, address, height, public_key, chains, service_url, staked_amount, paused_height, unstaking_height, output_address)
+      select actor_type, address, h, public_key, chains, service_url, staked_amount, -1, -1, output_address
+      from actor, generate_series(25, 60000) h where height = 24`,
+    );
+    await migrateSchema(server.url, 'missed');
+    assert.deepEqual(await query('missed', 'select height from validator_change order by 1'), CHANGES.map(String));
   });
 
   it('is not lost by pruning beside a released node', async () => {
