@@ -102,6 +102,16 @@ describe('a full node whose peers announce blocks', () => {
     assert.deepEqual([...world.state.sync.window.keys()], [tip + 3n]);
   });
 
+  it('keeps its source while its lag varies around the range in which it picks one', () => {
+    const { world, chain, peers } = following(150);
+    const { source } = world.state.sync;
+    for (const lag of [8n, 9n, 8n, 12n]) {
+      const announcement = { height: chain.height + lag, blockHash: chain.genesisHash, pushBytes: 0, block: null };
+      world.input({ kind: 'announcement', from: peers[0]!.address, announcement });
+      assert.equal(world.state.sync.source, source);
+    }
+  });
+
   it('catches up by requests, and then has blocks pushed', () => {
     const one = new FollowingWorld([150, 150]);
     for (let block = 0; block < 500; block++) one.chain.grow();

@@ -11,7 +11,9 @@ import { discardPeerBlocks, onPushedBlock } from './window.ts';
  */
 
 /** Pushes are of use within this distance of the tip. It is also the number of announcements kept per peer. */
-const PUSH_RANGE = 8;
+const PUSH_RANGE = 16;
+/** A new source must be nearer, or a node that lags by about the range would subscribe again at every block. */
+const PICK_RANGE = PUSH_RANGE / 2;
 /** The time for a new subscription to start, during which the source is not blamed for a block that it did not push. */
 const SUBSCRIBE_MS = 2_000;
 /** A peer becomes the source if it announces this many blocks in a row earlier by this margin. */
@@ -28,7 +30,7 @@ export function onAnnouncement(s: State, from: Uint8Array, { height, blockHash, 
     const earlier = peer.announced.filter((one) => one.height !== height).slice(1 - PUSH_RANGE);
     peer.announced = [...earlier, { height, blockHash, pushBytes, atMs: s.nowMs }];
     peer.max = height;
-  } else if (source?.peer === peer && isNear(s, height)) {
+  } else if (source?.peer === peer && isWithin(s, height, PUSH_RANGE)) {
     source.pushed = height;
     onPushedBlock(s, peer, height, block);
   }
@@ -37,13 +39,13 @@ export function onAnnouncement(s: State, from: Uint8Array, { height, blockHash, 
 /** Drops a source that is of no use any more, and picks one if there is none. */
 export function updateSource(s: State) {
   const { sync } = s;
-  if (sync.source && !canPush(s, sync.source.peer)) {
+  if (sync.source && !canPush(s, sync.source.peer, PUSH_RANGE)) {
     // Otherwise a source that holds this node back until it is out of range would be picked again.
     if (hasMissed(s, sync.source, s.height)) sync.source.peer.misses++;
     sync.source = null;
   }
   if (sync.source || s.isValidator) return;
-  const candidates = [...sync.peers.values()].filter((peer) => isAvailable(s, peer) && canPush(s, peer));
+  const candidates = [...sync.peers.values()].filter((peer) => isAvailable(s, peer) && canPush(s, peer, PICK_RANGE));
   setSource(s, candidates);
 }
 
@@ -61,7 +63,7 @@ export function rankAnnouncers(s: State) {
     const isTrue = announced !== undefined && equalBytes(announced.blockHash, s.tip.blockHash);
     if (announced && !isTrue) discardPeerBlocks(s, peer, 'announcement_false');
     peer.leads = isTrue && announced.atMs + LEAD_MS <= sourceMs ? peer.leads + 1 : 0;
-    if (isTrue && peer !== source?.peer && canPush(s, peer)) rivals.push(peer);
+    if (isTrue && peer !== source?.peer && canPush(s, peer, PUSH_RANGE)) rivals.push(peer);
   }
   if (!source || rivals.length === 0) return;
   const isMissed = hasMissed(s, source, s.tip.height);
@@ -92,11 +94,11 @@ function setSource(s: State, candidates: SyncPeer[]) {
   for (const one of s.sync.peers.values()) one.leads = 0;
 }
 
-function canPush(s: State, peer: SyncPeer): boolean {
+function canPush(s: State, peer: SyncPeer, range: number): boolean {
   const last = peer.announced.at(-1);
-  return !s.isValidator && s.sync.peers.get(peer.hex) === peer && last !== undefined && isNear(s, last.height);
+  return !s.isValidator && s.sync.peers.get(peer.hex) === peer && last !== undefined && isWithin(s, last.height, range);
 }
 
-function isNear(s: State, height: bigint): boolean {
-  return Math.abs(Number(height - s.tip.height)) <= PUSH_RANGE;
+function isWithin(s: State, height: bigint, range: number): boolean {
+  return Math.abs(Number(height - s.tip.height)) <= range;
 }

@@ -68,7 +68,7 @@ export class Announcer {
   accept(stream: Stream, peerId: string): void {
     const { clock, recent, offence } = this.#options;
     if (!this.#rates.take(peerId, 1, clock.monotonicMs())) {
-      offence(peerId, 'too_many_streams');
+      offence(peerId, 'sync_rate');
       stream.abort(new Error('too many subscriptions'));
       return;
     }
