@@ -1,7 +1,6 @@
 import type { Header } from '../../chain/blocks/block.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { report, type State, wallClockMs } from './state.ts';
-import { isSyncing } from './sync/sync.ts';
 
 /** A height that takes this much longer than the block interval is slow: its block may be old when it arrives. */
 const SLOW_HEIGHT_MS = 3_000;
@@ -22,7 +21,8 @@ export function reportTimestamp(s: State, { proposerAddress, timestamp_ms }: Hea
 
 function mayBeOld(s: State): boolean {
   const isSlow = s.nowMs - s.sync.enteredMs > s.settings.emptyBlockIntervalMs + SLOW_HEIGHT_MS;
-  return isSlow || s.catchup !== null || isSyncing(s);
+  const isSynced = s.catchup === null && (s.isValidator || s.sync.phase === 'synced');
+  return isSlow || !isSynced;
 }
 
 function countOthers(s: State): number {
