@@ -34,6 +34,8 @@ const WAN_KBIT_PER_SECOND: readonly Range[] = [
   [100, 20_000],
   [20_000, 100_000],
 ];
+/** Honest nodes forward a bounded part of a validator's flood. Its messages are not scaled down, and would fill the slowest links. */
+const FLOODED_KBIT_PER_SECOND: Range = [2_000, 20_000];
 
 export interface Scenario {
   readonly seed: number;
@@ -123,12 +125,12 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
   const faults = new Set(drawn.faults);
   const keys = (real ? realKeys : modelKeys)(nodes, drawMembership(own, faults));
   const world = new World(keys, seededRandom(BigInt(seed)), settings);
-  const wideArea = drawn.wideArea ?? drawWideArea(seed, faults);
-  if (wideArea) world.network.spread(seed, wideArea);
   world.paddingBytes = 1_000 * drawn.blockKb;
   const beganMs = world.nowMs;
   try {
     const { coalition, counts } = populate(world, seed, faults, broken, drawn.broadcast);
+    const wideArea = drawn.wideArea ?? drawWideArea(seed, faults, counts.flood !== undefined);
+    if (wideArea) world.network.spread(seed, wideArea);
     const starts = RandomSource.of(seed, 'starts');
     for (const node of world.nodes) world.after(starts.between(0, 300), () => node.start());
     const misfortune = new FaultInjector(world, seed, faults, faultsMs, coalition);
@@ -168,10 +170,11 @@ function drawMembership(chance: RandomSource, faults: ReadonlySet<Fault>): Membe
   };
 }
 
-function drawWideArea(seed: number, faults: ReadonlySet<Fault>): WideAreaProfile | null {
+function drawWideArea(seed: number, faults: ReadonlySet<Fault>, isFlooded: boolean): WideAreaProfile | null {
   const chance = RandomSource.of(seed, 'wan');
   if (!faults.has('wan') || !chance.happens(WAN_SHARE)) return null;
-  return { rttMs: chance.pick(WAN_RTTS_MS), kbitPerSecond: chance.pick(WAN_KBIT_PER_SECOND) };
+  const rttMs = chance.pick(WAN_RTTS_MS);
+  return { rttMs, kbitPerSecond: isFlooded ? FLOODED_KBIT_PER_SECOND : chance.pick(WAN_KBIT_PER_SECOND) };
 }
 
 function mistakeOf({ rules = null }: Scenario): BrokenRules | null {
