@@ -211,7 +211,7 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'ibc',
-    summary: 'Tokens travel to and from ibc-go 8 and 10. The first run compiles both for about ten minutes',
+    summary: 'Tokens travel to and from ibc-go 8 and 10. The first run compiles both for several minutes',
     when: [...pocket('chain/ibc/', 'ibc-relayer/', 'utility/core/ibc/'), 'test/ibc/cosmos/', 'test/ibc/go/'],
     command: ['dist/test/ibc/cosmos/main.js'],
     short: { seconds: 120, args: ['proofs', 'transfers'] },

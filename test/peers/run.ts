@@ -99,8 +99,8 @@ const source = (name: string): string => new URL(`../../../test/peers/${name}`, 
 const gouroboros = join(folder, 'gouroboros');
 await run('go', ['build', '-o', gouroboros], { cwd: source('gouroboros') });
 const target = join(CACHE, 'pallas');
-await run('cargo', ['build', '--locked', '--target-dir', target], { cwd: source('pallas'), maxBuffer: 10_000_000 });
-const programs = { gouroboros, pallas: join(target, 'debug/pallas-peer') };
+await run('cargo', ['build', '--release', '--target-dir', target], { cwd: source('pallas'), maxBuffer: 10_000_000 });
+const programs = { gouroboros, pallas: join(target, 'release/pallas-peer') };
 
 let [passed, failed] = [0, 0];
 for (const [name, program] of Object.entries(programs)) {

@@ -13,23 +13,11 @@ const PROGRAMS = {
   chain10: ['./chain'],
 } as const;
 
-/** The programs have little work to do, so the time to compile the Cosmos SDK matters more than their speed. */
-const QUICK_BUILD = ['-gcflags=all=-N -l -dwarf=false', '-ldflags=-s -w'];
-
 /** Returns the program's path. Go does nothing if the program is up to date, and never writes to the module. */
 export function buildProgram(name: keyof typeof PROGRAMS): string {
   const path = join(CACHE, 'ibc-go', name);
   if (!existsSync(path)) console.log(`Building ${path}. The first build can take several minutes.`);
-  const parameters = [
-    'build',
-    '-mod=readonly',
-    '-buildvcs=false',
-    '-trimpath',
-    ...QUICK_BUILD,
-    '-o',
-    path,
-    ...PROGRAMS[name],
-  ];
+  const parameters = ['build', '-mod=readonly', '-buildvcs=false', '-o', path, ...PROGRAMS[name]];
   const { status } = spawnSync('go', parameters, { cwd: MODULE, stdio: 'inherit' });
   if (status !== 0) throw new Error(`\`go ${parameters.join(' ')}\` failed in ${MODULE}`);
   return path;
