@@ -30,10 +30,6 @@ export class DelayedLink {
     return `/ip4/${HOST}/tcp/${this.port}`;
   }
 
-  get isCut(): boolean {
-    return this.#isCut;
-  }
-
   /** Drops every connection with the data in flight, and each new one. */
   cut(): void {
     this.#isCut = true;

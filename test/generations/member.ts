@@ -1,0 +1,77 @@
+import { allBlockHashes, type BlockHashes, latestHeight } from '../../cli/client/block-hashes.ts';
+import { NodeClient } from '../../cli/client/node-client.ts';
+import type { LocalNode } from '../../cli/commands/localnet/local-node.ts';
+import type { NodePorts } from '../../cli/commands/localnet/ports.ts';
+import type { NodeConfigInput } from '../../config/schema.ts';
+import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
+import type { LocalSigner } from '../../sdk/client.ts';
+import { editConfig } from '../support/edit-config.ts';
+import type { DelayedLink } from './link.ts';
+
+export interface MemberParts {
+  readonly name: string;
+  readonly process: LocalNode;
+  readonly ports: NodePorts;
+  readonly peerId: string;
+  /** Its validator key. */
+  readonly signer: LocalSigner;
+  /** The link through which peers reach it. */
+  readonly link: DelayedLink;
+}
+
+type Sections = Pick<NodeConfigInput, 'p2p' | 'database' | 'consensus' | 'supervision'>;
+
+/** One node of the scenario. */
+export class Member {
+  readonly name: string;
+  readonly process: LocalNode;
+  readonly ports: NodePorts;
+  readonly peerId: string;
+  readonly signer: LocalSigner;
+  readonly link: DelayedLink;
+  readonly home: HomeLayout;
+  readonly client: NodeClient;
+
+  constructor(parts: MemberParts) {
+    this.name = parts.name;
+    this.process = parts.process;
+    this.ports = parts.ports;
+    this.peerId = parts.peerId;
+    this.signer = parts.signer;
+    this.link = parts.link;
+    this.home = homeLayout(parts.process.status.home);
+    this.client = new NodeClient(`http://127.0.0.1:${parts.ports.rpc}`);
+  }
+
+  get isRunning(): boolean {
+    return this.process.status.state === 'running';
+  }
+
+  /** What its peers dial. */
+  get multiaddr(): string {
+    return `${this.link.multiaddr}/p2p/${this.peerId}`;
+  }
+
+  /** Sets these keys for the next start, and keeps the others. */
+  configure({ p2p, database, consensus, supervision }: Sections): void {
+    editConfig(this.home, (config) => ({
+      ...config,
+      p2p: { ...config.p2p, ...p2p },
+      database: { ...config.database, ...database },
+      consensus: { ...config.consensus, ...consensus },
+      supervision: { ...config.supervision, ...supervision },
+    }));
+  }
+
+  height(): Promise<number> {
+    return latestHeight(this.client);
+  }
+
+  /** The hashes of all blocks that it has. */
+  async readChain(): Promise<BlockHashes[]> {
+    const { blocksFrom, latest } = await this.client.retention();
+    const chain: BlockHashes[] = [];
+    for await (const block of allBlockHashes(this.client, Number(blocksFrom), Number(latest))) chain.push(block);
+    return chain;
+  }
+}
