@@ -24,7 +24,7 @@ export interface AnnouncingPeer {
   delayMs: number;
 }
 
-export const BLOCK_INTERVAL_MS = 500;
+const BLOCK_INTERVAL_MS = 500;
 const RTT_MS = 300;
 
 /** A node at the tip of a growing chain, whose peers are 300 ms away and announce blocks as p2p does. */

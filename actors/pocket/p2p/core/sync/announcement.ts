@@ -8,7 +8,7 @@ import { decodeBlockReply } from '../sync-response.ts';
 /** The payload of FRAME_TIP: the height (8 bytes), the size of the block frame that follows (4) and the block hash. */
 const SIZE_AT = 8;
 const HASH_AT = 12;
-export const TIP_BYTES = HASH_AT + HASH_BYTES;
+const TIP_BYTES = HASH_AT + HASH_BYTES;
 
 export function encodeTip({ height, blockHash, pushBytes }: Omit<Announcement, 'block'>): Uint8Array {
   const bytes = new Uint8Array(TIP_BYTES);
