@@ -40,6 +40,15 @@ describe('a full node whose peers announce blocks', () => {
     assert.equal(one.source, -1);
   });
 
+  it('keeps no source that is always behind it', () => {
+    const one = new FollowingWorld([150, 4_000]);
+    one.peers[0]!.announcing = 'silent';
+    one.grow(40);
+    const { pushes } = one;
+    one.grow(20);
+    assert.deepEqual([one.source, one.pushes], [-1, pushes]);
+  });
+
   it('changes its source for a peer that is consistently earlier, but not for a small lead', () => {
     const one = following(150, 400);
     one.peers[0]!.delayMs = 450;

@@ -46,7 +46,11 @@ export function updateSource(s: State) {
   }
   if (sync.source || s.isValidator) return;
   const candidates = [...sync.peers.values()].filter((peer) => isAvailable(s, peer) && canPush(s, peer, PICK_RANGE));
-  setSource(s, candidates);
+  // A peer that gets its blocks from this node misses every one, and is never ahead.
+  setSource(
+    s,
+    candidates.filter(({ misses, announced }) => misses === 0 || announced.at(-1)!.height >= s.height),
+  );
 }
 
 /**
@@ -65,9 +69,12 @@ export function rankAnnouncers(s: State) {
     peer.leads = isTrue && announced.atMs + LEAD_MS <= sourceMs ? peer.leads + 1 : 0;
     if (isTrue && peer !== source?.peer && canPush(s, peer, PUSH_RANGE)) rivals.push(peer);
   }
-  if (!source || rivals.length === 0) return;
+  if (!source) return;
   const isMissed = hasMissed(s, source, s.tip.height);
-  if (isMissed) source.peer.misses++;
+  if (isMissed) {
+    source.peer.misses++;
+    s.sync.source = null;
+  }
   setSource(s, isMissed ? rivals : rivals.filter(isLeading));
 }
 
