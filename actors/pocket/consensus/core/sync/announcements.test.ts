@@ -40,6 +40,15 @@ describe('a full node whose peers announce blocks', () => {
     assert.equal(one.source, -1);
   });
 
+  it('keeps no source that is always behind it', () => {
+    const one = new FollowingWorld([150, 4_000]);
+    one.peers[0]!.announcing = 'silent';
+    one.grow(40);
+    const { pushes } = one;
+    one.grow(20);
+    assert.deepEqual([one.source, one.pushes], [-1, pushes]);
+  });
+
   it('changes its source for a peer that is consistently earlier, but not for a small lead', () => {
     const one = following(150, 400);
     one.peers[0]!.delayMs = 450;
@@ -100,6 +109,16 @@ describe('a full node whose peers announce blocks', () => {
     push(0, tip + 20n);
     push(0, tip + 3n);
     assert.deepEqual([...world.state.sync.window.keys()], [tip + 3n]);
+  });
+
+  it('keeps its source while its lag varies around the range in which it picks one', () => {
+    const { world, chain, peers } = following(150);
+    const { source } = world.state.sync;
+    for (const lag of [8n, 9n, 8n, 12n]) {
+      const announcement = { height: chain.height + lag, blockHash: chain.genesisHash, pushBytes: 0, block: null };
+      world.input({ kind: 'announcement', from: peers[0]!.address, announcement });
+      assert.equal(world.state.sync.source, source);
+    }
   });
 
   it('catches up by requests, and then has blocks pushed', () => {
