@@ -14,6 +14,7 @@ import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { CoreEvent, Effect } from '../../actors/pocket/consensus/core/effect.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { modelKeys, rulesWith } from './node/keys.ts';
+import { leaves } from './node/ledger.ts';
 import type { SimulatedNode } from './node/node.ts';
 import { World } from './world/world.ts';
 
@@ -226,6 +227,17 @@ test('a block that one validator decided alone is proposed again and decided by 
   }
   world.network.heal();
   reach(world, 5);
+});
+
+test('a validator that leaves the set has its blocks pushed', () => {
+  const world = network(5);
+  const leaving = world.nodes.find(({ options }) => equalBytes(options.address, world.keys.all[4]!.address))!;
+  world.pool.push(leaves(4));
+  reach(world, 10);
+  leaving.facts.length = 0;
+  reach(world, 20);
+  const outcomes = leaving.facts.flatMap((fact) => (fact.fact === 'fetched' ? fact.outcome : []));
+  assert.deepEqual(new Set(outcomes), new Set(['pushed']));
 });
 
 test('a node that joins late fetches the blocks that it missed', () => {

@@ -13,6 +13,7 @@ import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
 import { Door, type Keys } from '../node/keys.ts';
 import { type NodeEnvironment, type NodeOptions, type SimulatedMessage, SimulatedNode } from '../node/node.ts';
+import { announceBlock } from './announcements.ts';
 import { Mesh } from './mesh.ts';
 import { Network } from './network.ts';
 import { RandomSource } from './random-source.ts';
@@ -195,6 +196,7 @@ export class World implements NodeEnvironment {
   committed(node: SimulatedNode, height: number) {
     this.trace.note(this.nowMs, node.name, `commits height ${height}`);
     this.judge.committed(node, height);
+    announceBlock(this, node, BigInt(height));
   }
 
   stepped(node: SimulatedNode, what: string, message: ConsensusMessage | null) {
