@@ -15,6 +15,7 @@ import { InvariantChecker, Violation } from '../invariants.ts';
 import { HeaderRules } from '../node/header-rules.ts';
 import { Door, type Keys } from '../node/keys.ts';
 import { type NodeEnvironment, type NodeOptions, type SimulatedMessage, SimulatedNode } from '../node/node.ts';
+import { announceBlock } from './announcements.ts';
 import { Mesh } from './mesh.ts';
 import { Network } from './network.ts';
 import { RandomSource } from './random-source.ts';
@@ -199,6 +200,7 @@ export class World implements NodeEnvironment {
   committed(node: SimulatedNode, height: number) {
     this.trace.note(this.nowMs, node.name, `commits height ${height}`);
     this.judge.committed(node, height);
+    announceBlock(this, node, BigInt(height));
   }
 
   stepped(node: SimulatedNode, what: string, message: ConsensusMessage | null) {
