@@ -7,6 +7,8 @@ import type { Network } from './network.ts';
 const ROLES = ['validator-a', 'validator-b', 'validator-c', 'hidden', 'sentry-a', 'sentry-b', 'bridge', 'entry'];
 /** The role that an earlier release has, if there is one. */
 const RELEASED_ROLE = 'validator-b';
+/** The latest one that release 0.5.0 implements. */
+const RELEASED_PROTOCOL_VERSION = 3;
 
 /** One set of nodes that is a complete network. */
 export interface Generation {
@@ -33,7 +35,8 @@ export function publicNodesOf({ validators, sentries }: Generation): Member[] {
 /** Creates the local network. @param released the `potoroo` script of an earlier release */
 export async function createFounders(network: Network, released: string | undefined): Promise<Generation> {
   const options = { validators: 4, sentries: true, fullNodes: 2, relays: false, databaseUrl: undefined };
-  const { nodes } = await prepareNetwork(network.layout, options);
+  const protocolVersion = released === undefined ? undefined : RELEASED_PROTOCOL_VERSION;
+  const { nodes } = await prepareNetwork(network.layout, { ...options, protocolVersion });
   const founders = await assemble(network, (role, index) =>
     network.adopt(`${role}-1`, nodes[index]!.ports, role === RELEASED_ROLE ? released : undefined),
   );

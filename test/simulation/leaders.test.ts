@@ -154,7 +154,8 @@ test('if the validators that may lead do not propose, an absent one gets a turn'
 test("proposers with a third of the power that leave out a validator's votes do not cost it a turn", () => {
   const world = network(modelKeys(10));
   const [censors, victim] = [world.nodes.slice(0, 3), world.nodes[3]!];
-  world.network.filter = (from, to, { type }) => from !== victim || !censors.some((one) => one === to) || type !== MESSAGE_VOTE;
+  world.network.filter = (from, to, { type }) =>
+    from !== victim || !censors.some((one) => one === to) || type !== MESSAGE_VOTE;
   const chain = start(world.nodes);
   reach(world, chain, 30);
   assert.ok(Math.max(...missedBy(victim, chain)) > 0);
