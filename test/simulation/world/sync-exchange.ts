@@ -1,7 +1,14 @@
 import type { PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
 import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
 import type { SimulatedNode } from '../node/node.ts';
-import type { World } from './world.ts';
+import type { Network } from './network.ts';
+
+/** What an exchange needs of the world. */
+interface Surroundings {
+  readonly network: Network;
+  readonly nowMs: number;
+  after(delayMs: number, run: () => void): void;
+}
 
 /** The frame of a response, and all of one that has no block. */
 const OVERHEAD_BYTES = 100;
@@ -19,7 +26,7 @@ export interface SyncExchange {
  * @param server undefined if no such peer is running and connected
  */
 export function exchangeSync(
-  world: World,
+  world: Surroundings,
   client: SimulatedNode,
   server: SimulatedNode | undefined,
   { id, request, respond }: SyncExchange,
