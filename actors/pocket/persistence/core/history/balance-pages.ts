@@ -3,7 +3,7 @@ import { copyBytes, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { AMOUNT_BYTES, BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
 import { HEIGHT_BYTES } from '../../../chain/transactions/receipts.ts';
-import { copyWords, sortRows } from './sort-rows.ts';
+import { copyWords, sortRowsInSteps } from './sort-rows.ts';
 import type { Page } from './transaction-pages.ts';
 
 /**
@@ -90,8 +90,8 @@ export class LatestBalances {
     }
   }
 
-  /** The rows, ordered by address. */
-  sorted(): DatedBalances {
-    return sortRows(new Uint8Array(this.#words.buffer, 0, this.#addresses.size * DATED_BYTES), DATED_BYTES);
+  /** Returns the rows, ordered by address, and yields meanwhile. Nothing may be added afterwards. */
+  sorting(): Generator<void, DatedBalances> {
+    return sortRowsInSteps(new Uint8Array(this.#words.buffer, 0, this.#addresses.size * DATED_BYTES), DATED_BYTES);
   }
 }

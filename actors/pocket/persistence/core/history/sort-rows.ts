@@ -30,6 +30,34 @@ export function sortRows(rows: Uint8Array, rowBytes: number): Uint8Array {
   return sorted;
 }
 
+/**
+ * `sortRows` for millions of rows: a merge sort that yields after each step, so that its caller can pause. It overwrites `rows`.
+ * @param stepRows the most rows that one step sorts or merges
+ */
+export function* sortRowsInSteps(rows: Uint8Array, rowBytes: number, stepRows = 65_536): Generator<void, Uint8Array> {
+  const stepBytes = stepRows * rowBytes;
+  if (rows.length <= stepBytes) return sortRows(rows, rowBytes);
+  for (let at = 0; at < rows.length; at += stepBytes) {
+    rows.set(sortRows(rows.subarray(at, at + stepBytes), rowBytes), at);
+    yield;
+  }
+  let [from, to]: [Uint8Array, Uint8Array] = [rows, new Uint8Array(rows.length)];
+  for (let width = stepBytes; width < rows.length; width *= 2, [from, to] = [to, from]) {
+    const [source, target] = [viewOf(from), viewOf(to)];
+    for (let start = 0; start < rows.length; start += 2 * width) {
+      const [middle, end] = [Math.min(start + width, rows.length), Math.min(start + 2 * width, rows.length)];
+      for (let [left, right, at] = [start, middle, start]; at < end; at += rowBytes) {
+        const isLeft = right === end || (left < middle && compareRows(source, left, source, right, rowBytes) <= 0);
+        copyWords(source, isLeft ? left : right, target, at, rowBytes);
+        if (isLeft) left += rowBytes;
+        else right += rowBytes;
+        if (at % stepBytes === 0) yield;
+      }
+    }
+  }
+  return from;
+}
+
 function sortGroup(halves: Uint32Array, first: number, end: number, compare: (a: number, b: number) => number): void {
   const offsets: number[] = [];
   for (let row = first; row < end; row++) offsets.push(halves[2 * row + LOW]!);

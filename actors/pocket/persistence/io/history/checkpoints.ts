@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import {
@@ -28,7 +29,7 @@ const KEPT_EVERY = 8;
 
 /** Writes the balances with which a chain begins. */
 export async function writeBaseCheckpoint(tx: Transaction, height: bigint, balances: LatestBalances): Promise<void> {
-  const rows = balances.sorted();
+  const rows = await sortBalances(balances);
   await tx()`insert into checkpoint values (${height}, ${rows.length / DATED_BYTES}, true, 0)`;
   for (const statement of pageStatements(height, rows)) await statement.run(tx());
 }
@@ -74,7 +75,7 @@ export async function collectBalances(run: Runner, checkpoint: bigint, height: b
   for await (const pages of readPages(run, BALANCE_PAGE, checkpoint + 1n, height)) {
     for (const page of pages) latest.add(withHeight(decodeBalancePages([page]), page.height));
   }
-  return latest.sorted();
+  return sortBalances(latest);
 }
 
 /** Every statement can be repeated. The last one makes the checkpoint visible, if all that it was made from still stands. */
@@ -104,6 +105,15 @@ async function writeNumbered(run: Runner, height: bigint, ordinal: number): Prom
       delete from checkpoint_page where height = (select height from gone)`,
   );
   throw historyRemoved(height);
+}
+
+/** Sorting a full state at once would block the thread for seconds, and the supervisor would restart it. */
+async function sortBalances(balances: LatestBalances): Promise<DatedBalances> {
+  const steps = balances.sorting();
+  for (let step = steps.next(); ; step = steps.next()) {
+    if (step.done) return step.value;
+    await setImmediate();
+  }
 }
 
 function* pageStatements(height: bigint, rows: DatedBalances): Generator<Statement> {
