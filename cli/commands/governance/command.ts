@@ -11,10 +11,14 @@ import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { fetchGovernance } from './state.ts';
+import { requireSafeActivation } from './unreleased.ts';
 
 /** With `next`, the transaction gets this many blocks to be committed before the session starts. */
 const MARGIN_BLOCKS = 5n;
 const HEIGHT_HELP = 'a future session start; `next` for the nearest one; 0 cancels';
+const UNRELEASED_HELP = 'schedule it within a day although this node lacks it. Nodes that still lack it then stop';
+
+type ActivationFlags = SubmitFlags & { unreleased: boolean };
 
 export function governanceCommand(): Command {
   return new Command('governance')
@@ -53,18 +57,24 @@ function changeParameterCommand(): Command {
 
 function upgradeCommand(): Command {
   return signedCommand('upgrade', 'Schedule a protocol version. Nodes that lack it stop before its height', [
-    'owner 3 1200000 --wait',
-    'owner 3 0 --wait',
+    'owner 4 1200000 --wait',
+    'owner 4 0 --wait',
   ])
     .argument('<version>', 'protocol version')
     .argument('<height>', HEIGHT_HELP)
-    .action((wanted: string, text: string, at: string, flags: SubmitFlags) => {
+    .option('--unreleased', UNRELEASED_HELP, false)
+    .action((wanted: string, text: string, at: string, flags: ActivationFlags) => {
       if (!/^\d{1,5}$/.test(text)) throw usageError(`the version must be a whole number, not "${text}"`);
       const [version, given] = [Number(text), parseActivationHeight(at)];
       return submitMessage(wanted, flags, async (key, client) => {
         const height = given ?? (await nextSessionStart(client));
-        if (height !== 0n && version > (await fetchGovernance(client)).supported_version) {
-          note(`This node lacks protocol version ${version}. Every node that does will stop before block ${height}.`);
+        const { height: tip, supported_version } = await fetchGovernance(client);
+        if (height !== 0n && version > supported_version) {
+          await requireSafeActivation(
+            client,
+            { lacking: `protocol version ${version}`, height, tip },
+            flags.unreleased,
+          );
         }
         return {
           message: messages.upgrade({ version, height, signer: key.address }),
@@ -82,12 +92,14 @@ function featureCommand(): Command {
     .argument('<name>', `name of the feature; this release has ${Object.keys(FEATURES).join(', ')}`)
     .addArgument(new Argument('<state>', 'the state from that height').choices(['on', 'off']))
     .argument('<height>', HEIGHT_HELP)
-    .action((wanted: string, name: string, state: string, at: string, flags: SubmitFlags) => {
+    .option('--unreleased', UNRELEASED_HELP, false)
+    .action((wanted: string, name: string, state: string, at: string, flags: ActivationFlags) => {
       const [enabled, given] = [state === 'on', parseActivationHeight(at)];
       return submitMessage(wanted, flags, async (key, client) => {
         const height = given ?? (await nextSessionStart(client));
         if (height !== 0n && enabled && !Object.hasOwn(FEATURES, name)) {
-          note(`This release lacks the feature ${name}. Every node that does will stop before block ${height}.`);
+          const { height: tip } = await fetchGovernance(client);
+          await requireSafeActivation(client, { lacking: `the feature ${name}`, height, tip }, flags.unreleased);
         }
         return {
           message: messages.feature({ name, enabled, height, signer: key.address }),

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { genesisText, stakedEntry, type TestKey, testKey } from '../../utility/testing/fixtures.ts';
-import { equalBytes } from '../encoding/hex.ts';
+import { equalBytes, toHex } from '../encoding/hex.ts';
 import { listFeatures, pendingUpgrade } from '../governance/protocol-state.ts';
 import type { Account } from '../state/account.ts';
 import { groupAddress, newGroup } from '../state/group.ts';
 import { POOL_APP_STAKE, POOL_SERVICER_STAKE } from '../state/pools.ts';
 import { defaultService } from '../state/service.ts';
 import { exportGenesis } from './export-genesis.ts';
+import { genesisValidators } from './genesis.ts';
 import { parseGenesis } from './parse-genesis.ts';
 
 const [active, paused, app, leaver, servicer, owner] = [1, 2, 3, 4, 5, 6].map(testKey) as [
@@ -83,4 +84,28 @@ test('an export refunds open claims, pays out unstaking actors, and keeps what d
     ['5', owner.hex, null],
   );
   assert.deepEqual(listFeatures(params), [{ name: 'burn_fees', isEnabled: true, switchHeight: null }]);
+});
+
+test('an export leaves only the named validators active', () => {
+  const previous = parseGenesis(genesisText([active, paused, leaver], [], { protocol_version: 2 }));
+  const actors = previous.validators.map((one) =>
+    equalBytes(one.address, paused.address) ? { ...one, pausedHeight: 7n } : one,
+  );
+  const { accounts, pools, params } = previous;
+  const state = {
+    timestamp_ms: 5_000n,
+    accounts,
+    pools,
+    params,
+    actors,
+    claims: [],
+    services: [],
+    groups: [],
+    reportCards: [],
+  };
+  const exportWith = (...keys: TestKey[]) =>
+    exportGenesis(previous, state, { networkId: 'again', validators: keys.map(({ hex }) => hex) });
+  const { list } = genesisValidators(exportWith(active, paused));
+  assert.deepEqual(list.map(({ address }) => toHex(address)).sort(), [active.hex, paused.hex].sort());
+  assert.throws(() => exportWith(active, owner), { code: 'GENESIS_INVALID' });
 });

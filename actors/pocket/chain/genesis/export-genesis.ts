@@ -1,3 +1,4 @@
+import { CodedError } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
 import {
   featureEntry,
@@ -50,6 +51,14 @@ export interface ExportedState {
   readonly groups: readonly Group[];
 }
 
+export interface ExportOptions {
+  readonly networkId: string;
+  /** Replaces all owners. */
+  readonly owner?: string | undefined;
+  /** Hex addresses of the validators that are active on the new chain. All others are paused. By default none changes. */
+  readonly validators?: readonly string[] | undefined;
+}
+
 const STAKE_POOLS: ReadonlyMap<number, Uint8Array> = new Map([
   [ACTOR_APP, POOL_APP_STAKE],
   [ACTOR_SERVICER, POOL_SERVICER_STAKE],
@@ -63,13 +72,12 @@ const STAKE_POOLS: ReadonlyMap<number, Uint8Array> = new Map([
  * pending: open claims return to their applications, and unstaking actors are paid out. IBC channels and vouchers do not
  * carry over, so the DAO gets the escrowed uPOKT and can compensate their holders.
  * @param previous supplies the settings that are not state, such as the block interval
- * @param owner replaces all owners
  * @throws GENESIS_INVALID, RELAY_PARAMS_INVALID
  */
 export function exportGenesis(
   previous: Genesis,
   state: ExportedState,
-  { networkId, owner }: { readonly networkId: string; readonly owner?: string | undefined },
+  { networkId, owner, validators }: ExportOptions,
 ): FullGenesis {
   const [accounts, pools] = [new Map(amountsByAddress(state.accounts)), new Map(amountsByAddress(state.pools))];
   add(pools, POOL_DAO, pools.get(toHex(POOL_IBC_ESCROW)) ?? 0n);
@@ -92,7 +100,7 @@ export function exportGenesis(
     voteWeight: voteWeightInForce(state.params, previous.voteWeight),
     accounts: toAccounts(accounts),
     pools: toAccounts(pools),
-    validators: ofType(ACTOR_VALIDATOR),
+    validators: validators ? activateOnly(ofType(ACTOR_VALIDATOR), validators) : ofType(ACTOR_VALIDATOR),
     applications: ofType(ACTOR_APP),
     servicers: ofType(ACTOR_SERVICER),
     fishermen: ofType(ACTOR_FISHERMAN),
@@ -105,6 +113,17 @@ export function exportGenesis(
   };
   // Parsing validates the result, sorts it, and adds the parameters of later versions.
   return parseGenesis(genesisJson(draft));
+}
+
+/** @throws GENESIS_INVALID */
+function activateOnly(staked: readonly Actor[], active: readonly string[]): Actor[] {
+  const unknown = active.find((address) => !staked.some((one) => toHex(one.address) === address));
+  if (unknown !== undefined) {
+    throw new CodedError('GENESIS_INVALID', `${unknown} is not a staked validator at this height, or is unstaking.`, {
+      validator: unknown,
+    });
+  }
+  return staked.map((one) => ({ ...one, pausedHeight: active.includes(toHex(one.address)) ? NO_HEIGHT : 0n }));
 }
 
 /** The actors, with each open claim added to its application's stake. The amount is still in the stake pool. */

@@ -64,7 +64,8 @@ async function startTwoSentries(t: TestContext, options: TestNodeOptions = {}) {
   return { open, sentries, hidden };
 }
 
-describe('sentries', { concurrency: true }, () => {
+// All hosts share one thread, on which too many handshakes at once would time out together.
+describe('sentries', { concurrency: 3 }, () => {
   it('carry messages in both directions, and either one may fail', async (t) => {
     const { open, sentries, hidden } = await startTwoSentries(t);
     const [block, vote] = [randomBytes(300_000), randomBytes(200)];
