@@ -94,7 +94,8 @@ function createHost({ config, key, gate, topics }: HostOptions): Promise<Host> {
     addresses: {
       listen: config.listen,
       announce: config.announce,
-      announceFilter: (addresses) => dialableFrom(0, addresses),
+      // A hidden node signs no peer record, which a misconfigured sentry would share.
+      announceFilter: (addresses) => (config.sentries.length > 0 ? [] : dialableFrom(0, addresses)),
     },
     transports: [
       tcp({

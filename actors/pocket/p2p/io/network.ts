@@ -39,6 +39,7 @@ import { PEERS_PROTOCOL } from './discovery/peer-exchange.ts';
 import { CheckpointGossip, checkpointTopic } from './gossip/checkpoint-gossip.ts';
 import { Gossip } from './gossip/gossip.ts';
 import { GossipStarter } from './gossip/gossip-starter.ts';
+import { setDirectPeer } from './gossip/gossipsub-limits.ts';
 import { gossipTopic, ibcGossipTopic } from './gossip/topics.ts';
 import { type Host, startHost } from './libp2p-host.ts';
 import { P2pMetrics } from './metrics.ts';
@@ -328,7 +329,7 @@ export class Network implements ConsensusSender {
     // A private peer may be listed by its validator address, which is not known before its hello.
     const mayBePrivate = this.#options.config.private_peers.length > 0;
     const connected = this.#sessions.all.map((session) =>
-      session.isPrivate || (mayBePrivate && session.credentials === undefined)
+      session.isPrivate || session.isHidden || (mayBePrivate && session.credentials === undefined)
         ? { ...ANONYMOUS_PEER, connected: true }
         : session.info(),
     );
@@ -408,7 +409,8 @@ export class Network implements ConsensusSender {
     });
     this.#dialer = new Dialer(this.#host, parts, {
       connected: (peerId) => this.#sessions.get(peerId) !== undefined,
-      listensAt: (address) => this.#sessions.all.some((session) => session.listensAt(address)),
+      // A hidden node learns the peer id of an unpinned sentry only by dialling it.
+      listensAt: (address) => !this.#isHidden && this.#sessions.all.some((session) => session.listensAt(address)),
       banned: (peerId) => this.#offences.isBanned(peerId),
     });
     this.#router = new ConsensusRouter(
@@ -433,7 +435,7 @@ export class Network implements ConsensusSender {
           this.#events.connected(validators, addresses);
           this.#subscriptions.onPeersChanged(addresses);
         },
-        carrying: () => this.#redial(),
+        carrying: () => this.#redialler.redialNow(),
         wanted: (addresses) => this.#events.wanted(addresses),
         certified: (session, connection) => {
           if (!this.#admin.enforceBan(session)) this.#discovery.onCertified(session, connection);
@@ -477,6 +479,7 @@ export class Network implements ConsensusSender {
         connected: (session, connection) => this.#consensus.open(session, connection),
         disconnected: (session) => {
           this.#router.onDisconnected(session);
+          setDirectPeer(this.#host.services.pubsub, session.peerId, false);
           this.#dialer.onDisconnected(session.peerId);
           this.#discovery.onDisconnected(session.peerId);
         },
@@ -567,7 +570,10 @@ export class Network implements ConsensusSender {
 
   #onSentryStream(stream: Stream, connection: Connection): void {
     const session = this.#admitted(stream, connection);
-    if (session !== undefined) this.#router.acceptSentryLink(stream, session);
+    if (session === undefined) return;
+    session.isHidden = true;
+    setDirectPeer(this.#host.services.pubsub, session.peerId, session.isPrivate);
+    this.#router.acceptSentryLink(stream, session);
   }
 
   #onSubscription(stream: Stream, connection: Connection): void {

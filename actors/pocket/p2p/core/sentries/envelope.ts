@@ -93,26 +93,16 @@ export class EnvelopeDecoder {
   }
 }
 
-/** The detail of `broadcast`. */
-export interface BroadcastDetail {
-  /** True for the one sentry that also serves the releases without sentries. */
-  readonly isPrimary: boolean;
-  /** Undefined for a plain broadcast. For a NEWROUND, its certificate or null. */
-  readonly certificate: Uint8Array | null | undefined;
+const BY_REFERENCE = 1;
+
+/** @param certificate undefined for a plain broadcast. For a NEWROUND, its certificate or null */
+export function encodeBroadcastDetail(certificate: Uint8Array | null | undefined): Uint8Array {
+  return certificate === undefined ? EMPTY : Buffer.concat([Uint8Array.of(BY_REFERENCE), certificate ?? EMPTY]);
 }
 
-const PRIMARY = 1;
-const BY_REFERENCE = 2;
-
-export function encodeBroadcastDetail({ isPrimary, certificate }: BroadcastDetail): Uint8Array {
-  const flags = (isPrimary ? PRIMARY : 0) | (certificate === undefined ? 0 : BY_REFERENCE);
-  return Buffer.concat([Uint8Array.of(flags), certificate ?? EMPTY]);
-}
-
-export function decodeBroadcastDetail(detail: Uint8Array): BroadcastDetail {
-  const flags = detail[0] ?? 0;
-  const certificate = detail.length > 1 ? detail.subarray(1) : null;
-  return { isPrimary: (flags & PRIMARY) !== 0, certificate: flags & BY_REFERENCE ? certificate : undefined };
+export function decodeBroadcastDetail(detail: Uint8Array): Uint8Array | null | undefined {
+  if (detail[0] !== BY_REFERENCE) return undefined;
+  return detail.length > 1 ? detail.subarray(1) : null;
 }
 
 const VIEW_BYTES = 12;

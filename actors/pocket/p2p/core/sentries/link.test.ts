@@ -37,12 +37,7 @@ test('envelopes survive their encoding, and other bytes are decoded or refused w
     }),
   );
   for (const certificate of [undefined, null, Buffer.from([7])]) {
-    for (const isPrimary of [true, false]) {
-      assert.deepEqual(decodeBroadcastDetail(encodeBroadcastDetail({ isPrimary, certificate })), {
-        isPrimary,
-        certificate,
-      });
-    }
+    assert.deepEqual(decodeBroadcastDetail(encodeBroadcastDetail(certificate)), certificate);
   }
 });
 

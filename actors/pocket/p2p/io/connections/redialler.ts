@@ -37,6 +37,13 @@ export class Redialler {
     this.#returnedAtMs = nowMs;
   }
 
+  /** Dials at once, and again when the connections that are being refused just now have closed. */
+  redialNow(): void {
+    this.#redial();
+    this.#cancel();
+    this.#cancel = this.#clock.after(2 * DELAY_MS, this.#redial);
+  }
+
   stop(): void {
     this.#cancel();
   }

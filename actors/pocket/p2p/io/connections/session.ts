@@ -40,6 +40,8 @@ export class Session {
   isSentry = false;
   /** True if it is listed in `p2p.private_peers`. */
   isPrivate = false;
+  /** True once it has asked this node to be its sentry, even if it was refused. */
+  isHidden = false;
   /** Hex addresses of the validators whose messages the peer wants forwarded. */
   wants: ReadonlySet<string> = new Set();
 

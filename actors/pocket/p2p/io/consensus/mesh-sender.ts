@@ -64,15 +64,15 @@ export class MeshSender implements ConsensusSender {
     this.offers.stop();
   }
 
-  /** @param includesOlder false to leave out the releases without sentries, which another sentry serves */
-  broadcast(message: Uint8Array, includesOlder = true): void {
-    const peers = this.#audience(includesOlder);
+  /** @param served validators that another sentry serves, which are left out if they run a release without sentries */
+  broadcast(message: Uint8Array, served: readonly Uint8Array[] = []): void {
+    const peers = this.#audience(served);
     if (peers !== null && !this.tree.broadcast(peers, message)) this.#send(peers, message);
   }
 
   /** Broadcasts directly. Peers that support it get the certificate's hash instead of the certificate. */
-  broadcastByReference(message: Uint8Array, certificate: Uint8Array | null, includesOlder = true): void {
-    const peers = this.#audience(includesOlder);
+  broadcastByReference(message: Uint8Array, certificate: Uint8Array | null, served: readonly Uint8Array[] = []): void {
+    const peers = this.#audience(served);
     if (peers === null) return;
     const rest = certificate ? this.tree.sendByReference(peers, message, certificate) : peers;
     if (rest.length > 0 || peers.length === 0) this.#send(rest, message);
@@ -112,11 +112,12 @@ export class MeshSender implements ConsensusSender {
   }
 
   /** The peers that get a broadcast. Null if all of them are left to another sentry. */
-  #audience(includesOlder: boolean): Session[] | null {
+  #audience(served: readonly Uint8Array[]): Session[] | null {
     const peers = this.#options.sessions.all.filter(({ proven }) => proven);
-    if (includesOlder) return peers;
-    const current = peers.filter(({ link }) => link?.isLatestVersion);
-    return current.length > 0 ? current : null;
+    if (served.length === 0) return peers;
+    const isServed = new Set(served.map(toHex));
+    const rest = peers.filter(({ link, validators }) => link?.isLatestVersion || !isServed.has(validators[0]!));
+    return rest.length > 0 ? rest : null;
   }
 
   /** The peers that lead to these validators. Null if this node is the sentry of them all. */

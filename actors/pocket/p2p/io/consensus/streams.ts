@@ -92,8 +92,8 @@ export class ConsensusStreams {
   readonly #maxMessageBytes: number;
   readonly #messageRates = new RateLimiter(MESSAGE_RATE, MAX_REMEMBERED);
   readonly #helloRates = new RateLimiter(HELLO_RATE, MAX_REMEMBERED);
-  /** The certificates of the validators that this node carries as their sentry. */
-  #delegations: readonly Uint8Array[] = [];
+  /** The certificates of the validators that this node carries as their sentry, by hex address. */
+  #delegations: ReadonlyMap<string, Uint8Array> = new Map();
   readonly #relays: Forwarding;
   /** The last `connected` event, initially no peers. */
   #connectedSaid = ' ';
@@ -143,7 +143,7 @@ export class ConsensusStreams {
 
   /** Presents the certificates of the validators that this node now carries, by hex address. */
   carry(certificates: ReadonlyMap<string, Uint8Array>): void {
-    this.#delegations = [...certificates.values()];
+    this.#delegations = certificates;
     this.#options.sessions.setCarriedHere(certificates.keys());
     this.presentCertificate();
     this.emitConnected();
@@ -180,6 +180,7 @@ export class ConsensusStreams {
   /** Reclassifies all peers after a validator set change, so none has to reconnect. */
   onValidatorSetChanged(): void {
     this.#options.sessions.assignRoles();
+    if (this.#delegations.size > 1) this.presentCertificate();
     this.emitConnected();
   }
 
@@ -205,7 +206,7 @@ export class ConsensusStreams {
   #link(session: Session, connection: Connection): OutboundStream {
     const { clock, random, metrics, offences } = this.#options;
     return new OutboundStream(connection, sendQueueLimits(this.#maxMessageBytes), clock, random, {
-      hello: (isLatestVersion) => this.#encodeHello(session, isLatestVersion),
+      hello: (isLatestVersion) => this.#encodeHello(isLatestVersion),
       accepted: () => {
         metrics.handshakes.inc({ direction: 'out', outcome: 'accepted' });
         this.#events.welcomed(session, connection);
@@ -221,12 +222,18 @@ export class ConsensusStreams {
     });
   }
 
-  /** To a release without sentries, a sentry presents its first validator's certificate as its own. */
-  #encodeHello({ isPrivate }: Session, isLatestVersion: boolean): Uint8Array | undefined {
-    const { genesis, certificates } = this.#options;
+  /**
+   * To a release without sentries, a sentry presents its first validator's certificate as its own. Current validators come first,
+   * in an order on which all their sentries agree.
+   */
+  #encodeHello(isLatestVersion: boolean): Uint8Array | undefined {
+    const { genesis, certificates, validators } = this.#options;
     const own = certificates.current;
     if (own === undefined) return undefined;
-    const delegations = isPrivate ? [] : this.#delegations;
+    const delegations = [...this.#delegations.keys()]
+      .sort()
+      .sort((a, b) => Number(validators.isCurrent(b)) - Number(validators.isCurrent(a)))
+      .map((address) => this.#delegations.get(address)!);
     const certificate = isLatestVersion ? own : (delegations[0] ?? own);
     const hello = encodeHello({ version: P2P_VERSION, networkId: genesis.networkId, certificate });
     return isLatestVersion && delegations.length > 0
@@ -270,11 +277,12 @@ export class ConsensusStreams {
   }
 
   #onAccepted(session: Session, connection: Connection, inbound: InboundStream, credentials: Credentials): void {
-    const { metrics, sessions } = this.#options;
+    const { metrics, sessions, isOwnSentry } = this.#options;
     metrics.handshakes.inc({ direction: 'in', outcome: 'accepted' });
     const former = session.inbound;
     session.inbound = inbound;
-    sessions.setCredentials(session, credentials);
+    // The sentry link, not the hello, says which validators this node's own sentry leads to.
+    sessions.setCredentials(session, isOwnSentry(session.peerId) ? { ...credentials, carried: [] } : credentials);
     session.admit(connection);
     if (former !== inbound) {
       session.wants = new Set();

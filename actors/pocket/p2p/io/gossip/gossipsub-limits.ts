@@ -13,6 +13,8 @@ interface Rpc {
 /** The parts of gossipsub that this file patches. Most are private, which is why the version is pinned. */
 interface Internals {
   readonly streamsOutbound: ReadonlyMap<string, { readonly rawStream: Stream }>;
+  /** Peers that get every message, whether or not they are in the mesh. */
+  readonly direct: Set<string>;
   /** Messages of the last heartbeats. */
   readonly mcache: { getGossipIDs(topics: Set<string>): ReadonlyMap<string, Uint8Array[]> };
   createOutboundStream(peer: PeerId, connection: Connection): Promise<void>;
@@ -33,6 +35,13 @@ export interface GossipLimits {
   dropped(messages: number): void;
   /** Whether the peer is connected to the message's source, and so needs no copy from this node. */
   hears(peerId: string, source: string): boolean;
+}
+
+/** Forwards all gossip to a peer that has no other source, which a full mesh would otherwise prune, or stops doing so. */
+export function setDirectPeer(pubsub: GossipSub, peerId: string, isDirect: boolean): void {
+  const { direct } = pubsub as unknown as Internals;
+  if (isDirect) direct.add(peerId);
+  else direct.delete(peerId);
 }
 
 /**

@@ -208,6 +208,9 @@ describe('sentries', { concurrency: 3 }, () => {
       `SENTRY_REFUSED ${validator.address} (it is a validator itself, and a sentry must be a full node)`,
     ];
     await until(() => problemsOf(hidden).sort().join() === expected.sort().join(), 'the reasons');
+    // The misconfigured sentry has nothing to publish.
+    assert.deepEqual(hidden.network.addresses, []);
+    assert.ok(!JSON.stringify(unaware.network.peers()).includes(hidden.network.peerId));
   });
 
   it('stand in for the validator towards a release without sentries, which gets one copy of a broadcast', async (t) => {
@@ -227,6 +230,34 @@ describe('sentries', { concurrency: 3 }, () => {
     await until(() => older.every(({ messages }) => messages.some((one) => equalBytes(one, direct))), 'the message');
     assert.equal(older.flatMap(({ messages }) => messages).filter((one) => equalBytes(one, proposal)).length, 1);
     await Promise.all(older.map(({ stop }) => stop()));
+  });
+
+  it('serve an earlier release that reaches only the less connected one, under the key that is a validator', async (t) => {
+    const open = await Promise.all([0, 2].map((index) => start(t, { index, discover: false })));
+    const best = await startSentry(t, [1], { peers: open.map(({ address }) => address), discover: false });
+    const other = await startSentry(t, [1, 9], { discover: false });
+    const unstaked = await startHidden(t, 9, [other]);
+    await until(() => problemsOf(unstaked).length === 0, 'the first link');
+    const hidden = await startHidden(t, 1, [best, other]);
+    await until(() => problemsOf(hidden).join() === `SENTRY_ISOLATED ${other.address}`, 'the links');
+    const older = await connectValidator(other, TREE_PROTOCOL);
+    await reaches(3, hidden);
+    assert.deepEqual(older.hellos, [hexOf(1)]);
+    const proposal = randomBytes(200);
+    hidden.network.broadcast(proposal);
+    await until(() => older.messages.some((one) => equalBytes(one, proposal)), 'the broadcast');
+    await older.stop();
+  });
+
+  it('carry the messages of a public validator that is also their private peer', async (t) => {
+    const open = await start(t, { index: 0 });
+    const sentry = await startSentry(t, [0, 1], { peers: [open.address] });
+    const hidden = await startHidden(t, 1, [sentry]);
+    await reaches(1, open, hidden);
+    const [proposal, vote] = [randomBytes(200), randomBytes(200)];
+    open.network.broadcast(proposal);
+    hidden.network.send([addressOfValidator(0)], vote);
+    await Promise.all([arrives(hidden, proposal), arrives(open, vote)]);
   });
 
   it('cannot pose as their validator while another sentry carries it', async (t) => {

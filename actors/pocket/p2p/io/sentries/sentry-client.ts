@@ -110,12 +110,12 @@ export class SentryClient implements ConsensusSender {
   }
 
   #broadcast(view: Uint8Array, certificate: Uint8Array | null | undefined): void {
-    const uplinks = this.#findRecipients();
-    const primary = choosePrimary(uplinks);
-    const message = copy(view);
-    for (const uplink of uplinks) {
-      const detail = encodeBroadcastDetail({ isPrimary: uplink === primary, certificate });
-      uplink.push(envelope('broadcast', { detail, message }));
+    const [message, detail] = [copy(view), encodeBroadcastDetail(certificate)];
+    const served = new Set<string>();
+    for (const uplink of inOrderOfPreference(this.#findRecipients())) {
+      const addresses = uplink.reachable.filter((address) => served.has(address)).map(fromHex);
+      uplink.push(envelope('broadcast', { addresses, detail, message }));
+      for (const address of uplink.reachable) served.add(address);
     }
   }
 
@@ -138,10 +138,11 @@ function copy(bytes: Uint8Array): Uint8Array {
 
 /**
  * A release without sentries takes each of them for the validator, and would drop its DECIDE after too many copies of the
- * earlier steps. It gets broadcasts from one sentry only: the best connected of those that are evidently alive.
+ * earlier steps. It gets broadcasts from one sentry only: the first in this order that reaches it. Sentries that are evidently
+ * alive come first, the best connected one before the others.
  */
-function choosePrimary(uplinks: readonly Uplink[]): Uplink | undefined {
+function inOrderOfPreference(uplinks: Uplink[]): Uplink[] {
   const latestMs = Math.max(...uplinks.map(({ receivedAtMs }) => receivedAtMs));
-  const alive = uplinks.filter(({ receivedAtMs }) => latestMs - receivedAtMs <= SILENT_MS);
-  return alive.sort((a, b) => b.reachable.length - a.reachable.length)[0];
+  const isSilent = ({ receivedAtMs }: Uplink): number => Number(latestMs - receivedAtMs > SILENT_MS);
+  return uplinks.sort((a, b) => isSilent(a) - isSilent(b) || b.reachable.length - a.reachable.length);
 }

@@ -125,9 +125,9 @@ export class SentryServer {
     const author = fromHex(client.address);
     switch (kind) {
       case 'broadcast': {
-        const { isPrimary, certificate } = decodeBroadcastDetail(detail);
-        if (certificate === undefined) mesh.broadcast(message, isPrimary);
-        else mesh.broadcastByReference(message, certificate, isPrimary);
+        const certificate = decodeBroadcastDetail(detail);
+        if (certificate === undefined) mesh.broadcast(message, addresses);
+        else mesh.broadcastByReference(message, certificate, addresses);
         this.#deliverTo(others, author, message);
         break;
       }
