@@ -97,7 +97,7 @@ export interface RelayStateReply {
   serviceCount: number;
   /** The requested service IDs that a servicer is staked for. */
   served: string[];
-  /** The report cards of the servicers in `actors`. */
+  /** The published and the dated report cards of the servicers in `actors`. */
   cards: ReportCards[];
 }
 

@@ -16,7 +16,7 @@ import { actorOptionsJson } from '../state/actor-options.ts';
 import type { Group } from '../state/group.ts';
 import { policyJson } from '../state/group-json.ts';
 import { pricesJson } from '../state/record-json.ts';
-import type { ReportCards } from '../state/report-cards.ts';
+import { type ReportCards, withoutExpiries } from '../state/report-cards.ts';
 import type { Service } from '../state/service.ts';
 
 /** Bytes reserved for a header: a fixed part, and a part of the QC for each validator. */
@@ -111,10 +111,7 @@ export function genesisJson(genesis: FullGenesis): string {
       genesis.reportCards.map(({ servicer, cards }) => ({
         servicer: toHex(servicer),
         // Sessions are numbered from 0 again, so reports get a new expiry.
-        cards: cards.map(({ service, reports }) => ({
-          service,
-          reports: reports.map(({ samples, correct }) => ({ samples, correct })),
-        })),
+        cards: cards.map(withoutExpiries),
       })),
     ),
     ...unlessEmpty(

@@ -2,7 +2,7 @@ import { type Claim, claimKey, decodeClaim, encodeClaim } from './claim.ts';
 import { decodeGroup, encodeGroup, type Group } from './group.ts';
 import { decodeProposal, encodeProposal, type Proposal, proposalKey } from './proposal.ts';
 import { decodeReport, encodeReport, type Report, reportKey } from './report.ts';
-import { decodeReportCards, encodeReportCards, type ReportCards } from './report-cards.ts';
+import { decodeReportCards, encodeReportCards, type ReportCards, reportCardsKey } from './report-cards.ts';
 import { decodeService, encodeService, type Service, serviceKey } from './service.ts';
 
 /**
@@ -34,7 +34,7 @@ export interface RecordKind<T> {
 const settleHeightOf = ({ settleHeight }: Claim | Report): bigint => settleHeight;
 
 export const RECORD_KINDS: { readonly [T in RecordTree]: RecordKind<RecordTypes[T]> } = {
-  card: { encode: encodeReportCards, decode: decodeReportCards, key: ({ servicer }) => servicer },
+  card: { encode: encodeReportCards, decode: decodeReportCards, key: reportCardsKey },
   claim: { encode: encodeClaim, decode: decodeClaim, key: claimKey, goneHeight: settleHeightOf },
   group: { encode: encodeGroup, decode: decodeGroup, key: ({ address }) => address },
   proposal: { encode: encodeProposal, decode: decodeProposal, key: proposalKey },

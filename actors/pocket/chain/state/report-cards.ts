@@ -1,9 +1,16 @@
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32, isUint64 } from '../encoding/canonical.ts';
+import { toHex } from '../encoding/hex.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { ReportCardsSchema } from '../gen/state_pb.ts';
 import { MAX_REPORT_SAMPLES } from './report.ts';
 import { SERVICE_ID } from './service.ts';
+
+/**
+ * From protocol version 4 on, a servicer has up to two entries in the trie. Its dated cards hold every report with its expiry.
+ * Its published cards, under its address, are derived from those. Queries and proofs show only the published cards, which must
+ * never get a new field: released light clients reject a value that has one.
+ */
 
 /** A card covers this many of the latest settled reports. */
 export const CARD_REPORTS = 24;
@@ -17,7 +24,7 @@ const FULL_PAY_SCORE = 950_000n;
 /** A lower score earns nothing. */
 const LOWEST_PAID_SCORE = 500_000n;
 
-/** From protocol version 4 on, fewer samples do not lower pay. One outage of a minute would otherwise decide a card. */
+/** From protocol version 4 on, a card with fewer samples is not published. One outage of a minute would otherwise decide a card. */
 const MIN_SAMPLES = 20;
 
 interface Counts {
@@ -27,7 +34,7 @@ interface Counts {
 
 /** The part of a settled report that a card keeps. */
 interface ReportResult extends Counts {
-  /** The number of the first session in which it no longer counts. Absent before protocol version 4, and in a genesis file. */
+  /** The number of the first session in which it no longer counts. Only dated cards have it. */
   readonly expiry?: bigint;
 }
 
@@ -40,7 +47,7 @@ export interface ReportCard {
 
 /** The report cards of a servicer. They are removed when its stake is paid out. */
 export interface ReportCards {
-  /** 20 bytes, and the key in the trie. */
+  /** 20 bytes. */
   readonly servicer: Uint8Array;
   /** One per service, the most recently changed last. */
   readonly cards: readonly ReportCard[];
@@ -52,6 +59,35 @@ const CARDS: Format<typeof ReportCardsSchema> = {
   prefix: 'STATE',
   maxBytes: MAX_VALUE_BYTES,
 };
+
+/** The key of a servicer's dated cards. */
+export function datedCardsKey(servicer: Uint8Array): Uint8Array {
+  return Uint8Array.of(...servicer, 1);
+}
+
+export function isDated({ cards }: ReportCards): boolean {
+  return cards[0]?.reports[0]?.expiry !== undefined;
+}
+
+/** The key in the trie. */
+export function reportCardsKey(value: ReportCards): Uint8Array {
+  return isDated(value) ? datedCardsKey(value.servicer) : value.servicer;
+}
+
+/** Those of the dated cards that have enough samples to decide pay, without their expiries. */
+export function publishCards({ servicer, cards }: ReportCards): ReportCards {
+  return { servicer, cards: cards.filter((card) => cardTotals(card).samples >= MIN_SAMPLES).map(withoutExpiries) };
+}
+
+export function withoutExpiries({ service, reports }: ReportCard): ReportCard {
+  return { service, reports: reports.map(({ samples, correct }) => ({ samples, correct })) };
+}
+
+/** Reduces the entries of the trie to one per servicer: the one with all its reports. */
+export function completeCards(entries: readonly ReportCards[]): ReportCards[] {
+  const dated = new Set(entries.filter(isDated).map(({ servicer }) => toHex(servicer)));
+  return entries.filter((entry) => isDated(entry) || !dated.has(toHex(entry.servicer)));
+}
 
 /** The cards after one more settled report. */
 export function addToCards({ servicer, cards }: ReportCards, service: string, result: ReportResult): ReportCards {
@@ -90,8 +126,6 @@ export function cardScore(card: ReportCard): bigint {
 /** The part of its pay that a servicer keeps, in parts per million. Without a card it keeps all. */
 export function payFactor(card: ReportCard | undefined): bigint {
   if (card === undefined) return FULL_SCORE;
-  // Reports have an expiry from protocol version 4 on, so the card alone says which rule holds.
-  if (card.reports[0]!.expiry !== undefined && cardTotals(card).samples < MIN_SAMPLES) return FULL_SCORE;
   const score = cardScore(card);
   if (score >= FULL_PAY_SCORE) return FULL_SCORE;
   return score < LOWEST_PAID_SCORE ? 0n : score;
@@ -127,6 +161,8 @@ function check({ servicer, cards }: ReportCards): void {
     ensure(reports.length >= 1 && reports.length <= CARD_REPORTS, 'STATE', 'reports', `must be 1 to ${CARD_REPORTS}`);
     const rule = `must have 1 to ${MAX_REPORT_SAMPLES} samples, and no more correct ones`;
     ensure(reports.every(isPossible), 'STATE', 'reports', rule);
+    const isUniform = reports.every(({ expiry }) => (expiry !== undefined) === isDated({ servicer, cards }));
+    ensure(isUniform, 'STATE', 'reports', 'must all have an expiry, or none');
   }
 }
 

@@ -3,7 +3,7 @@ import { decodeHeader } from '../../chain/blocks/block.ts';
 import type { ExportedState } from '../../chain/genesis/export-genesis.ts';
 import { decodeClaim } from '../../chain/state/claim.ts';
 import { decodeGroup } from '../../chain/state/group.ts';
-import { decodeReportCards } from '../../chain/state/report-cards.ts';
+import { completeCards, decodeReportCards } from '../../chain/state/report-cards.ts';
 import { decodeService } from '../../chain/state/service.ts';
 import type { AccountRow } from '../protocol.ts';
 import type { Transaction } from './database.ts';
@@ -47,7 +47,7 @@ export async function exportState(
     params: new Map((await paramsAt(tx(), height)).map(({ name, value }) => [name, value])),
     claims: (await values('claim')).map(decodeClaim),
     services: (await values('service')).map(decodeService),
-    reportCards: (await values('card')).map(decodeReportCards),
+    reportCards: completeCards((await values('card')).map(decodeReportCards)),
     groups: (await values('group')).map(decodeGroup),
   };
   return { height, blockHash: block!.hash, state };

@@ -8,6 +8,7 @@ import type { Actor } from '../../chain/state/actor.ts';
 import { sharesJson } from '../../chain/state/actor-options.ts';
 import { packBalances } from '../../chain/state/balance-list.ts';
 import { decodeParam } from '../../chain/state/params.ts';
+import { isDated } from '../../chain/state/report-cards.ts';
 import { stateValueJson } from '../../chain/state/state-proof-json.ts';
 import { stateSpaceOf } from '../../chain/state/state-size.ts';
 import { decodeStateValue } from '../../chain/state/state-values.ts';
@@ -226,9 +227,14 @@ function balanceRows(height: bigint, rows: readonly AccountRow[]): ColumnValue[]
 }
 
 function valueRows(height: bigint, rows: readonly ValueRow[]): ColumnValue[][] {
-  const factsOf = ({ tree, value }: ValueRow): string =>
-    JSON.stringify(value.length === 0 || tree === 'replay' ? null : stateValueJson(decodeStateValue(tree, value)));
-  return rows.map((row) => [row.tree, row.key, height, row.value, factsOf(row), row.goneHeight]);
+  return rows.map((row) => [row.tree, row.key, height, row.value, JSON.stringify(factsOf(row)), row.goneHeight]);
+}
+
+/** What the SQL views show of a value. They list a servicer's published cards, so its dated ones have no facts. */
+function factsOf({ tree, value }: ValueRow): object | null {
+  if (value.length === 0 || tree === 'replay') return null;
+  const decoded = decodeStateValue(tree, value);
+  return decoded.tree === 'card' && isDated(decoded.cards) ? null : stateValueJson(decoded);
 }
 
 function changedParams({ values }: Pick<ChangeSet, 'values'>): ParamRow[] {

@@ -24,6 +24,7 @@ import type { ActorKey } from '../../persistence/protocol.ts';
 import type { ActorOverlay } from './actor-overlay.ts';
 import { actorsOfType, allActorOverlays, type BlockState } from './block-state.ts';
 import { requirePermitted } from './governance/voting.ts';
+import { removeCards } from './relays/cards.ts';
 import { stakingRules } from './rules.ts';
 
 /**
@@ -144,8 +145,7 @@ export function payOutStakes(state: BlockState): void {
       state.pools.add(pool, -actor.stakedAmount);
       state.accounts.add(toHex(actor.output), actor.stakedAmount);
       book.remove(actor.address);
-      const cards = actor.type === ACTOR_SERVICER ? state.relays!.cards.get(toHex(actor.address)) : undefined;
-      if (cards !== undefined) state.relays!.cards.remove(cards);
+      if (actor.type === ACTOR_SERVICER) removeCards(state.relays!.cards, actor.address);
     }
   }
 }

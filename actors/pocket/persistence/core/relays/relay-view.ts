@@ -5,6 +5,7 @@ import { applicationSessionId, sessionStartedAt } from '../../../chain/relays/se
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, type Actor, termAt } from '../../../chain/state/actor.ts';
 import { type ClaimId, claimKey } from '../../../chain/state/claim.ts';
 import { type ReportId, reportKey } from '../../../chain/state/report.ts';
+import { datedCardsKey } from '../../../chain/state/report-cards.ts';
 import { defaultService, type Service, serviceKey, settingsAt } from '../../../chain/state/service.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
 import type {
@@ -78,7 +79,9 @@ export class RelayView {
       serviceCount: state.serviceCount(),
       served: state.served(request.services),
       cards: distinct(
-        actors.map(({ type, address }) => (type === ACTOR_SERVICER ? state.record('card', address) : undefined)),
+        actors
+          .flatMap(({ type, address }) => (type === ACTOR_SERVICER ? [address, datedCardsKey(address)] : []))
+          .map((key) => state.record('card', key)),
       ),
     };
   }

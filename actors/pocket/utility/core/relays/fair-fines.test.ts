@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { buildReportProof } from '../../../chain/relays/report-proof.ts';
+import { datedCardsKey, encodeReportCards } from '../../../chain/state/report-cards.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { claimOf } from '../../testing/relays.ts';
 import { ServiceChain } from '../../testing/service-chain.ts';
@@ -68,6 +70,21 @@ test('a card lowers pay only with enough samples, and only until its reports exp
   reportBadly(chain, 60n, 1);
   assert.deepEqual(earnings(chain, 90n), [0n, full]);
   assert.deepEqual(earnings(chain, 150n), [full, full]);
+});
+
+test("the value under a servicer's address keeps the encoding that released light clients accept", () => {
+  const chain = new ServiceChain({ report_card_sessions: '12' });
+  const entries = () =>
+    [servicer.hex, toHex(datedCardsKey(servicer.address))].map((key) => chain.source.state.records.card.get(key));
+  reportBadly(chain, 0n, 19);
+  chain.to(30n);
+  assert.deepEqual(entries().map(Boolean), [false, true]);
+  reportBadly(chain, 30n, 1);
+  chain.to(60n);
+  // The servicer, then the card of service 0001 with two reports that have only their samples: 19 and 1.
+  assert.equal(toHex(encodeReportCards(entries()[0]!)), `0a14${servicer.hex}120e0a04303030311202081312020801`);
+  earnings(chain, 180n);
+  assert.deepEqual(entries(), [undefined, undefined]);
 });
 
 test('a change of the price or of its parameters does not change the estimated traffic', () => {

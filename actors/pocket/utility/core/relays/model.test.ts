@@ -11,7 +11,7 @@ import { decodeTarget } from '../../../chain/relays/relay-mining.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { policyJson } from '../../../chain/state/group-json.ts';
 import { ALL_POOLS } from '../../../chain/state/pools.ts';
-import { cardScore } from '../../../chain/state/report-cards.ts';
+import { cardScore, completeCards } from '../../../chain/state/report-cards.ts';
 import { type Message, signerOf } from '../../../chain/transactions/messages.ts';
 import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
@@ -193,8 +193,8 @@ class Pair {
       claims: lines([...records.claim].map(([key, one]) => [key, one.amount, one.proved, one.settleHeight])),
       reports: lines([...records.report].map(([key, one]) => [key, one.proved, one.settleHeight])),
       cards: lines(
-        [...records.card].flatMap(([servicer, { cards }]) =>
-          cards.map((card) => [`${servicer}/${card.service}`, cardScore(card)]),
+        completeCards([...records.card.values()]).flatMap(({ servicer, cards }) =>
+          cards.map((card) => [`${toHex(servicer)}/${card.service}`, cardScore(card)]),
         ),
       ),
     };

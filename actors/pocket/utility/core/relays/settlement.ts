@@ -1,6 +1,5 @@
 import { MAX_AMOUNT, minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { integerParam } from '../../../chain/governance/param-value.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { reprice } from '../../../chain/relays/difficulty.ts';
@@ -17,10 +16,10 @@ import {
 import type { Claim } from '../../../chain/state/claim.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD } from '../../../chain/state/pools.ts';
 import type { Report } from '../../../chain/state/report.ts';
-import { addToCards, expireReports, type ReportCards } from '../../../chain/state/report-cards.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { stakingRules } from '../rules.ts';
 import { beginUnstaking } from '../staking.ts';
+import { addReport, currentCards } from './cards.ts';
 import { takeDue } from './record-overlay.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 
@@ -57,19 +56,7 @@ function settleReport(state: BlockState, book: RelayOverlay, report: Report): vo
   const pay = minAmount(reportPay(report), state.pools.get(DAO));
   state.pools.add(DAO, -pay);
   state.accounts.add(toHex(fisherman.output), pay);
-  const cards = book.cards.get(toHex(report.servicer)) ?? { servicer: report.servicer, cards: [] };
-  book.cards.put(addToCards(cards, report.service, report));
-  currentCards(state, book, report.servicer);
-}
-
-/** A servicer's cards, without expired reports. They are written back, so that the state shows what decided the pay. */
-function currentCards({ rules }: BlockState, book: RelayOverlay, servicer: Uint8Array): ReportCards | undefined {
-  const stored = book.cards.get(toHex(servicer));
-  if (stored === undefined || !hasRule(rules.version, 'expiringReports')) return stored;
-  const cards = expireReports(stored, book.sessions.at(-1)!.number, integerParam(rules.params, 'report_card_sessions'));
-  if (cards.cards.length === 0) book.cards.remove(stored);
-  else if (cards !== stored) book.cards.put(cards);
-  return cards;
+  addReport(state, book, report);
 }
 
 function settleClaim(state: BlockState, book: RelayOverlay, claim: Claim): void {
