@@ -11,7 +11,7 @@ import type { Message } from '../../../chain/transactions/messages.ts';
 import { signTransaction } from '../../../chain/transactions/transaction.ts';
 import { actorMessageOf, stakeOf, type TestChain } from '../../testing/chain.ts';
 import { SHORT_SESSIONS, type TestKey, testKey } from '../../testing/fixtures.ts';
-import { createClientOf, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
+import { createClientOf, TRUSTING_MS, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
 import { applyGenerally } from '../../testing/ledger.ts';
 import { claimOf } from '../../testing/relays.ts';
@@ -286,7 +286,7 @@ test('a transaction that never expires is invalid above half of the limit, becau
 });
 
 test('the switch to version 4 sets the limit to at least four times the state', () => {
-  const chain = new ServiceChain();
+  const chain = new ServiceChain({}, { protocol_version: 3 });
   chain.do({ type: 'utility.MessageUpgrade', version: 4, height: 10n, signer: GOVERNOR.address });
   assert.equal(chain.to(8n).rules.space, null);
   assert.equal(chain.to(9n).rules.space!.maxBytes, 2 ** 30);
@@ -327,14 +327,27 @@ test('in a full state, client updates replace consensus states, and open packets
   b.must(b.update(), b.receive(sent), b.receive(refused));
   leaveFree(a.chain, 0, OWNER);
   const full = a.chain.stateBytes;
-  for (let updates = 0; updates < 10; updates++) a.must(a.update(), a.update());
+  for (let updates = 0; updates < 10; updates++) {
+    a.chain.clock.nowMs += TRUSTING_MS / 2n;
+    a.sync();
+  }
   // The keys of higher heights have more digits.
   assert.ok(a.chain.stateBytes - full < 10);
-  a.chain.clock.nowMs += 2_000_000n;
+  a.chain.clock.nowMs += TRUSTING_MS / 2n;
   a.must(a.update(), a.acknowledge(sent, encodeAck(null)), a.acknowledge(refused, encodeAck('IBC_RECEIVER_INVALID')));
   a.must(a.timeOut(late));
   assert.equal(a.chain.vouchers(ALICE, denom), 100n);
   assert.ok(a.chain.stateBytes < full - 4 * ENTRY_BYTES);
+});
+
+test('updates cannot flush the recent consensus states of a client, so they count as growth', () => {
+  const [a] = linked();
+  const states = () => [...a.chain.values.ibc.keys()].filter((key) => key.includes('consensusStates'));
+  const before = states();
+  leaveFree(a.chain, 500, OWNER);
+  a.sync();
+  assertRefused(a.chain, ibcOf([a.update()]));
+  assert.deepEqual(states().slice(0, -1), before);
 });
 
 test('from version 4 on, a transaction pays for its size, and a transfer for its packet as it is encoded', () => {

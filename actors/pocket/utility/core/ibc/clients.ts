@@ -82,15 +82,16 @@ export function updateClient(context: IbcContext, { clientId, clientMessage }: M
   if (stored !== null && equalBytes(stored, encodeConsensusState(next))) return 'updated';
   const heights = context.store.heightsAround(client.id, height);
   if (stored !== null || isOutOfOrder(context, client, heights, height, next)) {
-    saveClient(context, client, { frozenHeight: FROZEN_HEIGHT });
+    context.journal.exempt(() => saveClient(context, client, { frozenHeight: FROZEN_HEIGHT }));
     return 'frozen';
   }
-  if (pruneExpired(context, client, heights) === 0 && context.rules.space?.isScarce)
-    pruneOldest(context, client, heights);
-  addConsensusState(context, client, height, next);
-  if (height > client.state.latestHeight!.revisionHeight) {
+  const add = (): void => {
+    addConsensusState(context, client, height, next);
+    if (height <= client.state.latestHeight!.revisionHeight) return;
     saveClient(context, client, { latestHeight: create(HeightSchema, heightOf(client.state.chainId, height)) });
-  }
+  };
+  if (context.journal.exempt(() => makeRoom(context, client, heights))) context.journal.exempt(add);
+  else add();
   return 'updated';
 }
 
@@ -189,10 +190,23 @@ function pruneExpired({ store, nowNs }: IbcContext, client: Client, heights: rea
   return pruned;
 }
 
-/** Updates pay nothing for growth, so each makes room for itself. The latest state stays: a client has at least two. */
-function pruneOldest({ store }: IbcContext, client: Client, heights: readonly bigint[]): void {
+/**
+ * Prunes for an update. Once space is scarce, that includes a state that has used half of its trusting period. Younger ones
+ * stay, because anyone can update a client, and pending proofs and evidence of misbehaviour need them.
+ * @returns true if the update is exempt from growth: it replaces a state, or adds the client's second. A client can therefore
+ * always be updated before it expires.
+ */
+function makeRoom(context: IbcContext, client: Client, heights: readonly bigint[]): boolean {
+  const { store, rules, nowNs } = context;
+  if (pruneExpired(context, client, heights) > 0) return true;
+  if (!rules.space?.isScarce) return false;
   const oldest = heights.find((height) => store.ibc.get(keyAt(client, height)) !== null)!;
-  if (oldest < client.state.latestHeight!.revisionHeight) store.ibc.set(keyAt(client, oldest), null);
+  if (oldest === client.state.latestHeight!.revisionHeight) return true;
+  const key = keyAt(client, oldest);
+  const ageNs = nowNs - toNs(decodeConsensusState(store.ibc.get(key)!).timestamp);
+  if (2n * ageNs < toNs(client.state.trustingPeriod)) return false;
+  store.ibc.set(key, null);
+  return true;
 }
 
 function keyAt({ id, state }: Client, height: bigint): string {

@@ -29,11 +29,10 @@ const HANDLERS: { readonly [M in IbcMessage as M['$typeName']]: Handler<M> } = {
 };
 
 /**
- * Open packets must be able to settle in a full state. Closing one frees more than its refund adds, an update replaces a
- * consensus state once space is scarce, and only governance recovers clients.
+ * Open packets must be able to settle in a full state. Closing one frees more than its refund adds, and only
+ * governance recovers clients. `updateClient` decides for itself which updates are exempt.
  */
 const EXEMPT_FROM_GROWTH: ReadonlySet<IbcMessage['$typeName']> = new Set([
-  'ibc.core.client.v1.MsgUpdateClient',
   'ibc.core.client.v1.MsgRecoverClient',
   'ibc.core.channel.v1.MsgAcknowledgement',
   'ibc.core.channel.v1.MsgTimeout',
