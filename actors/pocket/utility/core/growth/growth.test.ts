@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { create } from '@bufbuild/protobuf';
 import { seededRandom } from '../../../../../runtime/random.ts';
 import { compareBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { MsgRecoverClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
 import { denomOf, encodeAck, pathPrefix } from '../../../chain/ibc/packet.ts';
 import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import { groupAddress } from '../../../chain/state/group.ts';
 import { ENTRY_BYTES, stateSpaceOf } from '../../../chain/state/state-size.ts';
-import type { ProposedMessage } from '../../../chain/transactions/group-messages.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { signTransaction } from '../../../chain/transactions/transaction.ts';
 import { actorMessageOf, stakeOf, type TestChain } from '../../testing/chain.ts';
 import { SHORT_SESSIONS, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { approve, propose, TestGroup } from '../../testing/groups.ts';
 import { createClientOf, TRUSTING_MS, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
 import { applyGenerally } from '../../testing/ledger.ts';
@@ -260,20 +262,34 @@ test('a group that owns the limit raises it in a full state, but its other propo
   );
   leaveFree(chain, 0, GOVERNOR);
   chain.do(change('max_state_bytes_owner', toHex(owner!.address), GOVERNOR));
-  const propose = (message: ProposedMessage): Message => ({
-    type: 'utility.MessageGroupPropose',
-    message,
-    signer: APP.address,
-  });
-  assertRefused(chain, propose(sendOf(owner!)));
-  assertRefused(chain, propose({ type: 'utility.MessageGroupUpdate', policy, signer: other!.address }));
+  assertRefused(chain, propose(APP, sendOf(owner!)));
+  assertRefused(chain, propose(APP, { type: 'utility.MessageGroupUpdate', policy, signer: other!.address }));
   const message = change('max_state_bytes', 1_000_000, owner!);
-  assert.deepEqual(chain.do(propose(message)), [0]);
+  assert.deepEqual(chain.do(propose(APP, message)), [0]);
   assert.deepEqual(
     chain.do({ type: 'utility.MessageGroupApprove', proposal: 1n, message, signer: SERVICER.address }),
     [0],
   );
   assert.equal(chain.rules.space!.maxBytes, 1_000_000);
+});
+
+test('in a full state, the group that recovers clients can propose a recovery, and nothing else', () => {
+  const [a] = linked();
+  const { chain } = a;
+  const [council, other] = [0, 1].map((salt) => new TestGroup(ALICE, policyOf(ALICE, BOB), salt));
+  chain.do(council!.creation, other!.creation, change('ibc_recovery_address', council!.hex, OWNER));
+  chain.clock.nowMs += TRUSTING_MS;
+  const creation = createClientOf(a.other.chain.snapshot());
+  const recovery = create(MsgRecoverClientSchema, {
+    subjectClientId: a.clientId,
+    substituteClientId: a.must(creation),
+  });
+  leaveFree(chain, 0, OWNER);
+  const message = { type: 'utility.MessageIbc' as const, messages: [recovery], signer: council!.address };
+  assertRefused(chain, propose(ALICE, { ...message, signer: other!.address }));
+  assertRefused(chain, propose(ALICE, { ...message, messages: [creation, recovery] }));
+  assert.deepEqual(chain.do(propose(ALICE, message), approve(BOB, 1n, message)), ['ok', 'ok']);
+  assert.ok(chain.created.includes('execution-1'));
 });
 
 test('a transaction that never expires is invalid above half of the limit, because its replay key would stay', () => {
