@@ -80,7 +80,7 @@ Examples:
 }
 
 export function revokeCommand(): Command {
-  return proposalCommand('revoke', 'Withdraw an approval. A proposal that loses its last one is cancelled')
+  return proposalCommand('revoke', 'Withdraw an approval. If its proposer does so, a proposal is cancelled')
     .addHelpText('after', '\nExample:\n  $ potoroo group revoke bob GROUP 1 --wait\n')
     .action((wanted: string, group: string, id: bigint, flags: SubmitFlags) =>
       submit(wanted, { group, id }, flags, (proposal, signer) => {

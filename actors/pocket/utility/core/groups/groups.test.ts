@@ -67,9 +67,9 @@ test('a proposal runs once the threshold has been held for the delay, and a revo
   assert.deepEqual(chain.do(execute(ALICE, 1n, change), approve(BOB, 1n, change)), ['PROPOSAL_NOT_EXECUTABLE', 'ok']);
   assert.deepEqual(chain.do(revoke(BOB, 1n, change), approve(BOB, 1n, change)), ['ok', 'ok']);
   // The threshold holds throughout, so these do not restart it.
-  assert.deepEqual(chain.do(approve(CAROL, 1n, change), revoke(ALICE, 1n, change)), ['ok', 'ok']);
+  assert.deepEqual(chain.do(approve(CAROL, 1n, change), revoke(BOB, 1n, change)), ['ok', 'ok']);
   assert.deepEqual(chain.do(execute(BOB, 1n, change)), ['PROPOSAL_NOT_EXECUTABLE']);
-  assert.deepEqual(chain.do(approve(ALICE, 1n, change)), ['ok']);
+  assert.deepEqual(chain.do(approve(BOB, 1n, change)), ['ok']);
   assert.equal(chain.params.get('message_send_fee'), '10000');
   assert.deepEqual(chain.do(execute(ALICE, 1n, change), execute(BOB, 1n, change)), ['ok', 'PROPOSAL_UNKNOWN']);
   assert.equal(chain.params.get('message_send_fee'), '7');
@@ -107,6 +107,15 @@ test('an approval counts only for the message that it repeats', () => {
   const [shown, stored] = [WALLET.send(PAYEE.address, 1n), WALLET.send(ALICE.address, FUNDS)];
   assert.deepEqual(chain.do(propose(ALICE, stored), approve(BOB, 1n, shown)), ['ok', 'PROPOSAL_MISMATCH']);
   assert.equal(balanceOf(chain, WALLET), FUNDS);
+});
+
+test('a proposer that revokes cancels its proposal and frees its slot, whoever else has approved', () => {
+  const chain = funded();
+  const change = COUNCIL.change('message_send_fee', '7');
+  chain.do(...Array.from({ length: 4 }, () => propose(ALICE, change)), approve(BOB, 1n, change));
+  assert.deepEqual(chain.do(revoke(ALICE, 1n, change), propose(ALICE, change)), ['ok', 'ok']);
+  assert.deepEqual(chain.created, ['revocation-1', 'cancellation-1', 'proposal-5']);
+  assert.deepEqual(chain.do(approve(CAROL, 1n, change)), ['PROPOSAL_UNKNOWN']);
 });
 
 test('each member has four open proposals, and the next message removes those that have expired', () => {

@@ -54,7 +54,9 @@ export function applyMemberMessage(state: BlockState, message: MemberMessage, ru
   const executes =
     message.type === 'utility.MessageGroupExecute' || (isDue && !isRevoked && group.policy.delayBlocks === 0n);
   if (executes) return [...ids, ...execute(state, group, proposal, message.message, run)];
-  if (proposal.approvals.length === 0) return [...ids, ...close(state, group, proposal), `cancellation-${proposal.id}`];
+  // Otherwise another member's approval could hold one of the proposer's slots until the proposal expires.
+  const isWithdrawn = isRevoked && equalBytes(message.signer, proposal.proposer);
+  if (isWithdrawn) return [...ids, ...close(state, group, proposal), `cancellation-${proposal.id}`];
   return [...ids, ...store(state, group, proposal)];
 }
 
@@ -89,7 +91,7 @@ function newProposal(state: BlockState, group: Group, { signer, message }: Messa
     ({ proposer, lastHeight }) => lastHeight >= height && equalBytes(proposer, signer),
   );
   if (own.length >= MAX_PROPOSALS_PER_MEMBER) {
-    const text = `A member can have ${MAX_PROPOSALS_PER_MEMBER} open proposals. Execute one, or revoke all approvals of one.`;
+    const text = `A member can have ${MAX_PROPOSALS_PER_MEMBER} open proposals. Execute one, or revoke one to cancel it.`;
     throw new CodedError('PROPOSALS_TOO_MANY', text);
   }
   // Governance is exempt from the limit of the state, so only an owner may store such a proposal.

@@ -76,7 +76,7 @@ export class PlainGroups {
     let kept = open.filter((one) => one !== before);
     const proposed = message.message;
     if (!isExecution && !(isDue && delayBlocks === 0n)) {
-      if (approvals.length > 0) kept.push({ ...before, approvals, heldSince });
+      if (approvals.includes(before.proposer)) kept.push({ ...before, approvals, heldSince });
     } else if (proposed.type === 'utility.MessageGroupUpdate') {
       group.policy = proposed.policy;
       kept = [];
