@@ -60,7 +60,13 @@ async function open(context: Context<FishermanProtocol, FishermanStart>): Promis
     lastBlockMs = nowMs;
     working = working.then(() => follow(height, intervalMs).catch(warn));
   };
-  const chain = new ChainView({ api, clock, log, onHeight, onNetworkChanged: (error) => context.fail(error) });
+  const chain = new ChainView({
+    api,
+    clock,
+    log,
+    onHeight,
+    onNetworkChanged: (error) => context.fail(network.recordChange(error)),
+  });
   const balances = new BalanceMonitor({ kind: 'report', addresses: [...keys.keys()], api, chain, clock, log });
   metrics.watch(balances);
   chain.start();

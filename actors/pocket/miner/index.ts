@@ -108,7 +108,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
     clock,
     log,
     onHeight: (height) => void follow(height),
-    onNetworkChanged: (error) => context.fail(error),
+    onNetworkChanged: (error) => context.fail(directory.recordChange(error)),
   });
 
   let cancel = (): void => undefined;

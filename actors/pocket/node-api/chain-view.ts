@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import * as z from 'zod';
 import type { Clock } from '../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
+import { type CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { NETWORK_ID } from '../chain/encoding/canonical.ts';
 import type { RelayRules } from '../chain/relays/relay-rules.ts';
 import { ChainRules } from './chain-rules.ts';
@@ -32,7 +32,7 @@ export interface ChainViewOptions {
   readonly log: Logger;
   onHeight?(height: bigint): void;
   /** The node belongs to another network now, so everything learned from it is void. Polling has stopped. */
-  onNetworkChanged?(error: Error): void;
+  onNetworkChanged?(error: CodedError): void;
 }
 
 /** Follows the tip of the chain by polling a node. */

@@ -9,7 +9,7 @@ import { RELAY_PARAMS } from '../chain/state/params.ts';
 import { BalanceMonitor } from './balance-monitor.ts';
 import { ChainView } from './chain-view.ts';
 import { FeeBudget } from './fee-budget.ts';
-import { NetworkDirectory } from './network-directory.ts';
+import { NetworkDirectory, networkChangedError } from './network-directory.ts';
 
 const log = pino({ level: 'silent' });
 const settle = () => new Promise(setImmediate);
@@ -60,6 +60,19 @@ test('the files of another network are set aside, and return with it', (t) => {
   assert.equal(readFileSync(logFile, 'utf8'), 'old');
   moveTo('new');
   assert.equal(readFileSync(logFile, 'utf8'), 'new');
+});
+
+test('after a recorded change, the next start sets the old files aside before it has asked the node', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-networks-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'one.relays'), 'old');
+  const running = new NetworkDirectory(directory);
+  running.require('old');
+  const error = networkChangedError('old', 'new');
+  assert.equal(running.recordChange(error), error);
+  const restarted = new NetworkDirectory(directory);
+  assert.deepEqual(readdirSync(directory).sort(), ['network.json', 'other-networks']);
+  restarted.require('new');
 });
 
 test("a view notices that its node's network has changed, but not that the node was upgraded", async () => {

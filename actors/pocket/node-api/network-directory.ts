@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { parseJson } from '../chain/json-rpc/json-text.ts';
 
@@ -54,6 +54,19 @@ export class NetworkDirectory {
     this.#write(own === undefined ? { network_id: networkId } : { network_id: own, next: networkId });
     if (own !== undefined) throw networkChangedError(own, networkId);
     this.#networkId = networkId;
+  }
+
+  /**
+   * Records the network that a NETWORK_CHANGED error names, so that the next start exchanges the files before it opens any.
+   * @returns the error that the actor must fail with: the given one, or that of writing the marker
+   */
+  recordChange(error: CodedError): unknown {
+    try {
+      this.require(String(error.data.to));
+    } catch (failure) {
+      if (!hasCode(failure, 'NETWORK_CHANGED')) return failure;
+    }
+    return error;
   }
 
   /** A network ID may hold slashes, and its letter case matters. */
