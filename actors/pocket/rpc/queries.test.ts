@@ -451,6 +451,7 @@ test('health is ready while all actors respond and the node is not syncing', asy
         peers: 1,
         syncing: false,
         sync_state: 'pacemaker',
+        network_id: 'test',
       },
     ],
   );

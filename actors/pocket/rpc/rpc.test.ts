@@ -330,6 +330,7 @@ test('without a database, queries report the outage and everything else works', 
         peers: 1,
         syncing: false,
         sync_state: 'pacemaker',
+        network_id: 'test',
       },
     ],
   );
