@@ -8,6 +8,7 @@ import { stakeOf } from '../../actors/pocket/utility/testing/chain.ts';
 import { SHORT_SESSIONS, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import {
   createClientOf,
+  TRUSTING_MS,
   withChannel,
   withClients,
   withConnection,
@@ -51,7 +52,7 @@ function buildChain(): IbcChain {
   ];
   let round = 0;
   while (chain.do(...grow(round++)).includes('ok')) assert.ok(round < 20);
-  chain.clock.nowMs += 2_000_000n;
+  chain.clock.nowMs += TRUSTING_MS / 2n;
   assert.deepEqual(chain.do(ibcOf([a.update(), a.timeOut(late)])), ['ok']);
   while (chain.height < SNAPSHOT_HEIGHT + 1) chain.do();
   chain.do({

@@ -197,7 +197,8 @@ describe('a pruned chain', () => {
       for (const path of Object.keys(paths).filter((one) => /^\/v1\/query\//.test(one))) {
         const schema = paths[path].post?.requestBody.content['application/json'].schema;
         if (schema?.properties.height === undefined) continue;
-        const fields = (schema.required ?? []).map((name: string) => [name, values[name] ?? PAYEE]);
+        const valueFor = (name: string) => (schema.properties[name].type === 'integer' ? 1 : (values[name] ?? PAYEE));
+        const fields = (schema.required ?? []).map((name: string) => [name, valueFor(name)]);
         const { status, body } = await node.post(path, { ...Object.fromEntries(fields), height: 79 });
         assert.deepEqual([status, body.code], [410, 'HEIGHT_PRUNED'], path);
         routes++;
