@@ -37,11 +37,6 @@ test('changed scenarios are optional, and the most recent change comes first', (
   assert.equal(describePlan('--changed', null), 'core short, chart short?, ibc short?');
 });
 
-test('the budget never leaves out test files', () => {
-  const files: Scenario = { name: 'slow', summary: '', when: 'always', files: ['slow/'], ...SIZES };
-  assert.equal(planJobs([files], parseOptions(['--budget', '0']), [])[0]!.isOptional, false);
-});
-
 test('arguments replace those of the size, and get the time limit of the full size', () => {
   assert.equal(describePlan('chart -- --full --seed 7'), 'chart --full,--seed,7');
   assert.equal(plan('chart -- --seed 7')[0]!.limitSeconds, limitSeconds(SIZES.full));

@@ -21,7 +21,7 @@ export function planJobs(table: readonly Scenario[], options: Options, changes: 
   return [...selected, ...added].map((scenario) => {
     const { short, full = short } = scenario;
     const size = options.full ? full : short;
-    const isOptional = 'command' in scenario && !scenario.ignoresBudget && !options.names.includes(scenario.name);
+    const isOptional = !scenario.ignoresBudget && !options.names.includes(scenario.name);
     if (options.args === null) return { scenario, size, limitSeconds: limitSeconds(size), isOptional };
     return { scenario, size: { ...size, args: options.args }, limitSeconds: limitSeconds(full), isOptional };
   });

@@ -23,16 +23,16 @@ interface Row {
   /** Set if it waits much of the time, and can share two cores with another such scenario. */
   readonly cores?: 1;
   readonly needs?: readonly Requirement[];
+  /** It runs even on a machine that is too slow for the budget. */
+  readonly ignoresBudget?: true;
 }
 
 export interface ProgramScenario extends Row {
   /** The arguments of `node` that precede those of the size. Exit code 0 means that the scenario passed. */
   readonly command: readonly string[];
-  /** It runs even on a machine that is too slow for the budget. */
-  readonly ignoresBudget?: true;
 }
 
-/** Test files that are too slow for `npm test`. They run whatever the budget is, so that every test file runs in one of the two commands. */
+/** Test files that are too slow for `npm test`. Every test file runs in one of the two commands. */
 export interface FileScenario extends Row {
   readonly when: 'always';
   /** Prefixes of the paths of `*.test.ts` files. */

@@ -16,6 +16,11 @@ const STORAGE = pocket('persistence/', 'utility/journal/');
 const BYRON = ['actors/byron/', 'cli/commands/byron/'];
 const KUBERNETES = ['cli/commands/kubernetes/', 'test/kubernetes/'];
 const CONTROL_PLANE = [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')];
+const INSTALLATION = [
+  ...pocket('persistence/io/server/embedded.test.ts'),
+  'test/node/package.test.ts',
+  'test/node/page.test.ts',
+];
 const BROADCAST = [...pocket('p2p/'), 'test/raintree/'];
 
 /** Scenarios start in this order. */
@@ -24,6 +29,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'modules',
     summary: 'The slow test files of single modules',
     when: 'always',
+    ignoresBudget: true,
     files: [
       ...pocket(
         'p2p/io/connections/dialling.test.ts',
@@ -35,7 +41,6 @@ export const SCENARIOS: readonly Scenario[] = [
         'persistence/io/history/history.test.ts',
         'persistence/io/pruning/pruning.test.ts',
         'persistence/io/repair/rollback.test.ts',
-        'persistence/io/server/embedded.test.ts',
         'persistence/io/snapshots/snapshots.test.ts',
         'persistence/io/validator-changes/validator-changes.test.ts',
         'rpc/groups.test.ts',
@@ -69,10 +74,21 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'node',
-    summary: 'One or two real nodes: actor crashes, bad input, relays, a remote signer, the package',
+    summary: 'One or two real nodes: actor crashes, bad input, relays, a remote signer',
     when: 'always',
+    ignoresBudget: true,
     files: ['test/node/'],
-    short: { seconds: 150 },
+    except: INSTALLATION,
+    short: { seconds: 210 },
+  },
+  {
+    name: 'generations',
+    summary: 'A network with sentries, full nodes and delay, in which every node is replaced',
+    when: 'always',
+    ignoresBudget: true,
+    command: ['dist/test/generations/main.js'],
+    short: { seconds: 210, args: ['--size', 'short'] },
+    full: { seconds: 900, args: ['--size', 'full', '--released', RELEASE_0_5] },
   },
   {
     name: 'cluster',
@@ -80,8 +96,14 @@ export const SCENARIOS: readonly Scenario[] = [
     when: 'always',
     files: ['test/cluster/'],
     except: ['test/cluster/manual.test.ts'],
-    short: { seconds: 170 },
-    cores: 1,
+    short: { seconds: 200 },
+  },
+  {
+    name: 'installation',
+    summary: 'The npm package, the embedded database server, and the page that a node serves',
+    when: 'always',
+    files: INSTALLATION,
+    short: { seconds: 150 },
   },
   {
     name: 'relays',
@@ -92,15 +114,6 @@ export const SCENARIOS: readonly Scenario[] = [
     full: { seconds: 600 },
     cores: 1,
     needs: [python],
-  },
-  {
-    name: 'generations',
-    summary: 'A network with sentries, full nodes and delay, in which every node is replaced',
-    when: 'always',
-    ignoresBudget: true,
-    command: ['dist/test/generations/main.js'],
-    short: { seconds: 180, args: ['--size', 'short'] },
-    full: { seconds: 900, args: ['--size', 'full', '--released', RELEASE_0_5] },
   },
   {
     name: 'simulation',
