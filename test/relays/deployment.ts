@@ -23,6 +23,8 @@ export const SESSION = 20;
 export const SESSION_MS = 120_000;
 const GENESIS = {
   params: {
+    // Every relay must be in a claim, even when a slow machine makes the sessions long.
+    target_num_relays: '1000000000',
     blocks_per_session: String(SESSION),
     claim_window_open_offset: '2',
     claim_window_close_offset: String(SESSION - 3),
