@@ -88,7 +88,7 @@ export const SCENARIOS: readonly Scenario[] = [
     ignoresBudget: true,
     command: ['dist/test/generations/main.js'],
     short: { seconds: 210, args: ['--size', 'short'] },
-    full: { seconds: 900, args: ['--size', 'full', '--released', RELEASE_0_5] },
+    full: { seconds: 500, args: ['--size', 'full', '--released', RELEASE_0_5] },
   },
   {
     name: 'cluster',
