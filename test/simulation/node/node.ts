@@ -25,7 +25,6 @@ import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { Violation } from '../invariants.ts';
 import type { RandomSource } from '../world/random-source.ts';
 import type { WorldSettings } from '../world/settings.ts';
-import type { SyncExchange } from '../world/sync-exchange.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 import { type Keys, NETWORK_ID } from './keys.ts';
 import { type SignerModel, safeSigner, signsAnything } from './signer.ts';
@@ -69,6 +68,13 @@ export interface Mask {
 
 /** Blocks that somebody asks for. */
 export type BlockRange = Pick<Extract<PeerRequest, { kind: 'fetchBlocks' }>, 'height' | 'count'>;
+
+/** A sync request, and the function that takes its response or its failure. */
+export interface SyncExchange {
+  readonly id: number;
+  readonly request: PeerRequest;
+  readonly respond: (input: Input) => void;
+}
 
 /** How a node ends: its consensus actor alone, its process, or its machine, which forgets what is not synced. */
 export type Crash = 'actor' | 'process' | 'power';

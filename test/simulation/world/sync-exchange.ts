@@ -1,17 +1,11 @@
 import type { PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
 import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
-import type { SimulatedNode } from '../node/node.ts';
-import type { World } from './world.ts';
+import type { SimulatedNode, SyncExchange } from '../node/node.ts';
+import type { Network } from './network.ts';
+import type { Timeline } from './timeline.ts';
 
 /** The frame of a response, and all of one that has no block. */
 const OVERHEAD_BYTES = 100;
-
-/** A sync request, and the function that takes its response or its failure. */
-export interface SyncExchange {
-  readonly id: number;
-  readonly request: PeerRequest;
-  readonly respond: (input: Input) => void;
-}
 
 /**
  * Runs a sync request. A nearby peer responds at once. On a wide-area link, one round trip opens the stream and another carries
@@ -19,30 +13,30 @@ export interface SyncExchange {
  * @param server undefined if no such peer is running and connected
  */
 export function exchangeSync(
-  world: World,
+  network: Network,
+  timeline: Timeline,
   client: SimulatedNode,
   server: SimulatedNode | undefined,
   { id, request, respond }: SyncExchange,
 ) {
-  const { network } = world;
   if (!server || !network.serves(client, server)) return respond(unreachable(id));
   if (!network.wideArea) return respond(responseOf(server, id, request));
   const outbound = network.wideArea.link(client.index, server.index);
   const inbound = network.wideArea.link(server.index, client.index);
   const timeoutMs = 'timeoutMs' in request ? request.timeoutMs : Number.POSITIVE_INFINITY;
-  const deadlineMs = world.nowMs + timeoutMs;
+  const deadlineMs = timeline.nowMs + timeoutMs;
   const { crashes } = server;
   const isConnected = () =>
     server.crashes === crashes && network.reaches(client, server) && network.reaches(server, client);
-  world.after(outbound.backlogMs + 2 * outbound.delayMs + inbound.delayMs, () => {
+  timeline.after(outbound.backlogMs + 2 * outbound.delayMs + inbound.delayMs, () => {
     if (!isConnected()) return respond(unreachable(id));
     // Like the real client, this one keeps waiting once the response has begun to arrive.
-    if (world.nowMs + inbound.backlogMs + inbound.delayMs > deadlineMs) {
+    if (timeline.nowMs + inbound.backlogMs + inbound.delayMs > deadlineMs) {
       const late: Input = { kind: 'failed', id, code: 'DEADLINE_EXCEEDED', message: 'no response in time' };
-      return world.after(deadlineMs - world.nowMs, () => respond(late));
+      return timeline.after(deadlineMs - timeline.nowMs, () => respond(late));
     }
     const response = responseOf(server, id, request);
-    world.after(inbound.transmit(sizeOf(response)), () => respond(isConnected() ? response : unreachable(id)));
+    timeline.after(inbound.transmit(sizeOf(response)), () => respond(isConnected() ? response : unreachable(id)));
   });
 }
 

@@ -12,13 +12,19 @@ import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
 import { Door, type Keys } from '../node/keys.ts';
-import { type NodeEnvironment, type NodeOptions, type SimulatedMessage, SimulatedNode } from '../node/node.ts';
+import {
+  type NodeEnvironment,
+  type NodeOptions,
+  type SimulatedMessage,
+  SimulatedNode,
+  type SyncExchange,
+} from '../node/node.ts';
 import { announceBlock } from './announcements.ts';
 import { Mesh } from './mesh.ts';
 import { Network } from './network.ts';
 import { RandomSource } from './random-source.ts';
 import type { WorldSettings } from './settings.ts';
-import { exchangeSync, type SyncExchange } from './sync-exchange.ts';
+import { exchangeSync } from './sync-exchange.ts';
 import { Timeline } from './timeline.ts';
 import { Trace } from './trace.ts';
 
@@ -182,7 +188,7 @@ export class World implements NodeEnvironment {
   fetch(from: SimulatedNode, exchange: SyncExchange) {
     const peers = this.#receiversOf(exchange.request.from);
     const server = peers.find((node) => node.up && this.network.areConnected(from, node));
-    exchangeSync(this, from, server, exchange);
+    exchangeSync(this.network, this.#timeline, from, server, exchange);
   }
 
   started(node: SimulatedNode) {
