@@ -1,6 +1,7 @@
 /** The table of `npm run test:e2e`. See docs/develop/testing.md. */
 import { byronFixtures, chromium, linux, programs, python, valkey } from './requirements.ts';
 import { type FileScenario, hasPrefix, type Release, type Scenario } from './scenario.ts';
+import { SLOW_FILES } from './slow-files.ts';
 
 /** The last release whose local network has relays and protocol version 1. */
 const RELEASE_0_1: Release = { commit: '836d28e9' };
@@ -30,47 +31,8 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'The slow test files of single modules',
     when: 'always',
     ignoresBudget: true,
-    files: [
-      ...pocket(
-        'p2p/io/connections/dialling.test.ts',
-        'p2p/io/discovery/discovery.test.ts',
-        'p2p/io/hostile.test.ts',
-        'p2p/io/sync/followers.test.ts',
-        'persistence/index.test.ts',
-        'persistence/io/database-monitor.test.ts',
-        'persistence/io/history/history.test.ts',
-        'persistence/io/pruning/pruning.test.ts',
-        'persistence/io/repair/rollback.test.ts',
-        'persistence/io/snapshots/snapshots.test.ts',
-        'persistence/io/validator-changes/validator-changes.test.ts',
-        'rpc/groups.test.ts',
-        'rpc/proofs.test.ts',
-        'rpc/queries.test.ts',
-        'rpc/query-plans.test.ts',
-        'rpc/services.test.ts',
-        'utility/relays-on-persistence.test.ts',
-        'utility/storable.test.ts',
-        'utility/superseded.test.ts',
-      ),
-      'actors/byron/storage/recovery.test.ts',
-      'cli/chain/chain.test.ts',
-      'cli/cli.test.ts',
-      'cli/commands/actor/command.test.ts',
-      'cli/commands/init/command.test.ts',
-      'cli/commands/keys/command.test.ts',
-      'cli/commands/localnet/chaos/chaos.test.ts',
-      'cli/commands/localnet/localnet.test.ts',
-      'cli/commands/signer/command.test.ts',
-      'cli/commands/verify/command.test.ts',
-      'cli/process/node-process.test.ts',
-      'runtime/supervision/supervisor.test.ts',
-      'test/ibc/ledger.test.ts',
-      'test/raintree/sockets.test.ts',
-      'test/simulation/report.test.ts',
-      'test/upgrade/older-chain.test.ts',
-      'wasm/ed25519/kernel.test.ts',
-    ],
-    short: { seconds: 230 },
+    files: SLOW_FILES,
+    short: { seconds: 340 },
   },
   {
     name: 'node',
