@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { ROOT } from '../support/pages.ts';
 import { findChromium, findProgram } from '../support/programs.ts';
 import type { Requirement } from './scenario.ts';
 
@@ -8,6 +9,14 @@ export function programs(...names: string[]): Requirement {
   return () => {
     const missing = names.filter((name) => findProgram(name) === undefined);
     return missing.length === 0 ? null : `${missing.join(', ')} on PATH`;
+  };
+}
+
+/** A toolchain that is older than a module's `go` line refuses every command. */
+export function goFor(directory: string): Requirement {
+  return () => {
+    const { status } = spawnSync('go', ['list', '-m'], { cwd: join(ROOT, directory) });
+    return status === 0 ? null : `the version of Go that ${directory}/go.mod names`;
   };
 }
 

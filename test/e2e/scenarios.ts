@@ -1,5 +1,5 @@
 /** The table of `npm run test:e2e`. See docs/develop/testing.md. */
-import { byronFixtures, chromium, linux, programs, python, valkey } from './requirements.ts';
+import { byronFixtures, chromium, goFor, linux, programs, python, valkey } from './requirements.ts';
 import { type FileScenario, hasPrefix, type Release, type Scenario } from './scenario.ts';
 import { SLOW_FILES } from './slow-files.ts';
 
@@ -289,7 +289,7 @@ export const SCENARIOS: readonly Scenario[] = [
     when: ['actors/byron/network/', 'test/peers/'],
     command: ['dist/test/peers/run.js'],
     short: { seconds: 30 },
-    needs: [programs('go', 'cargo')],
+    needs: [goFor('test/peers/gouroboros'), programs('cargo')],
   },
   {
     name: 'peers-legacy',
