@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { multiaddr } from '@multiformats/multiaddr';
 import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
 import { gossipTopic } from '../../actors/pocket/p2p/io/gossip/topics.ts';
-import { stranger } from '../../test/support/faults/stranger.ts';
+import { startUnknownPeer } from '../../test/support/faults/unknown-peer.ts';
 
 const BURST_MS = 10;
 /** Delay before reconnecting. */
@@ -42,7 +42,7 @@ export class Flood {
   }
 
   async #live(): Promise<void> {
-    const peer = await stranger();
+    const peer = await startUnknownPeer();
     try {
       // The node may refuse the connection, or close it at any time.
       const connection = await peer.dial(multiaddr(this.#address));

@@ -13,7 +13,7 @@ import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { type Outcome, potoroo, until } from '../support/command.ts';
 import { BrokenHome } from '../support/faults/broken-home.ts';
 import { encodeRaw, otherSignature, type RawTransaction, rawTransaction } from '../support/faults/raw-transaction.ts';
-import { stranger } from '../support/faults/stranger.ts';
+import { startUnknownPeer } from '../support/faults/unknown-peer.ts';
 import { exchange, OneNode } from '../support/one-node.ts';
 
 /**
@@ -282,7 +282,7 @@ describe('a peer that sends garbage', { timeout: 120_000 }, () => {
   });
 
   unchanging('on its streams is reset, counted and eventually banned', async () => {
-    const [peer, hasty] = [await stranger(), await stranger()];
+    const [peer, hasty] = [await startUnknownPeer(), await startUnknownPeer()];
     try {
       const connection = await peer.dial(multiaddr(node.entry.p2p_address));
       const say = async (protocol: string, bytes: Uint8Array, over = connection): Promise<void> => {

@@ -22,7 +22,7 @@ import {
 } from '../../actors/pocket/p2p/testing/network.ts';
 import { encodeFrame, FrameReader } from '../../runtime/libp2p/frame.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
-import { stranger } from '../support/faults/stranger.ts';
+import { startUnknownPeer } from '../support/faults/unknown-peer.ts';
 
 const INDEX = 3;
 const ADDRESS = toHex(addressOfValidator(INDEX));
@@ -41,7 +41,7 @@ export interface ScriptedValidator {
 
 /** Connects to a test node as validator 3, with a new peer id and one version of the protocol. */
 export async function connectValidator(node: TestNode, protocol = CONSENSUS_PROTOCOL): Promise<ScriptedValidator> {
-  const peer = await stranger({});
+  const peer = await startUnknownPeer({});
   const kinds: number[] = [];
   const hellos: string[] = [];
   const messages: Uint8Array[] = [];

@@ -10,7 +10,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { encodeFrame, type Frame, FrameReader } from '../../../../runtime/libp2p/frame.ts';
 import { seededRandom } from '../../../../runtime/random.ts';
-import { stranger } from '../../../../test/support/faults/stranger.ts';
+import { startUnknownPeer } from '../../../../test/support/faults/unknown-peer.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { MsgConnectionOpenConfirmSchema } from '../../chain/gen/ibc/connection_pb.ts';
@@ -46,13 +46,13 @@ async function node(options: Parameters<typeof testNode>[0] = {}): Promise<TestN
   return made;
 }
 
-type Attacker = Awaited<ReturnType<typeof stranger>>;
+type Attacker = Awaited<ReturnType<typeof startUnknownPeer>>;
 
 const msgIdFn = ({ data }: { data: Uint8Array }): Uint8Array => createHash('sha256').update(data).digest();
 
 /** A libp2p node that says what a test wants. */
 async function attacker(limits: { maxInboundDataLength?: number } = {}): Promise<Attacker> {
-  const made = await stranger(limits);
+  const made = await startUnknownPeer(limits);
   cleanups.push(() => made.stop());
   return made;
 }

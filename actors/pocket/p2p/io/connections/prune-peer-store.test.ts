@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
-import { stranger } from '../../../../../test/support/faults/stranger.ts';
+import { startUnknownPeer } from '../../../../../test/support/faults/unknown-peer.ts';
 import { until } from '../../testing/network.ts';
 import { prunePeerStore } from './prune-peer-store.ts';
 
 it('prunes disconnected and unreachable peers, and keeps connected ones', async () => {
-  const own = await stranger({ listen: ['/ip4/127.0.0.1/tcp/0'] });
-  const [guest, friend, absent] = [await stranger(), await stranger(), await stranger()];
+  const own = await startUnknownPeer({ listen: ['/ip4/127.0.0.1/tcp/0'] });
+  const [guest, friend, absent] = [await startUnknownPeer(), await startUnknownPeer(), await startUnknownPeer()];
   try {
     const names = async () => (await own.peerStore.all()).map(({ id }) => id.toString()).sort();
     for (const peer of [guest, friend]) await peer.dial(own.getMultiaddrs());

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import { multiaddr } from '@multiformats/multiaddr';
-import { stranger } from '../../../../../test/support/faults/stranger.ts';
+import { startUnknownPeer } from '../../../../../test/support/faults/unknown-peer.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { toArrays } from '../../../../../wasm/slices.ts';
 import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
@@ -56,7 +56,7 @@ test('the same batch passes full nodes and a validator, and does so again when i
 
 test('a peer that republishes only the transactions, as release 0.5.0 does, can forward them', async (t) => {
   const [origin] = (await line(t, [10])) as [TestNode];
-  const released = await stranger({ msgIdFn: ({ data }) => sha256(data) });
+  const released = await startUnknownPeer({ msgIdFn: ({ data }) => sha256(data) });
   t.after(() => released.stop());
   const { pubsub } = released.services;
   const topic = gossipTopic('test');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GossipSub } from '@libp2p/gossipsub';
-import { stranger } from '../../../../../test/support/faults/stranger.ts';
+import { startUnknownPeer } from '../../../../../test/support/faults/unknown-peer.ts';
 import { until } from '../../testing/network.ts';
 import { limitGossipsub } from './gossipsub-limits.ts';
 
@@ -20,7 +20,10 @@ function delayStreams(pubsub: GossipSub, opened: Promise<void>): void {
 }
 
 test('a message published before the stream to a peer opens still reaches it, although only the author sends it', async (t) => {
-  const [author, peer] = await Promise.all([stranger(), stranger({ listen: ['/ip4/127.0.0.1/tcp/0'] })]);
+  const [author, peer] = await Promise.all([
+    startUnknownPeer(),
+    startUnknownPeer({ listen: ['/ip4/127.0.0.1/tcp/0'] }),
+  ]);
   t.after(() => Promise.all([author.stop(), peer.stop()]));
   const { promise: opened, resolve: open } = Promise.withResolvers<void>();
   const heard: string[] = [];

@@ -8,7 +8,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
 import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
 import { connectValidator } from '../../../../../test/raintree/faulty-validator.ts';
-import { stranger } from '../../../../../test/support/faults/stranger.ts';
+import { startUnknownPeer } from '../../../../../test/support/faults/unknown-peer.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { FRAME_MESSAGES, FRAME_SENTRY_HELLO } from '../../core/frame-kinds.ts';
@@ -179,7 +179,7 @@ describe('sentries', { concurrency: 3 }, () => {
     // A validator that knows only the open one asks for the hidden one, and is given the sentry.
     const late = await start(t, { index: 2, peers: [open.address], peersFile: file('late') });
     await reaches(2, late, hidden);
-    const outsider = await stranger({});
+    const outsider = await startUnknownPeer({});
     t.after(() => outsider.stop());
     await assert.rejects(outsider.dial(multiaddr(hidden.address)).then((one) => one.newStream(CONSENSUS_PROTOCOL)));
     await assert.rejects(hidden.network.admin.change({ kind: 'add', peer: open.address }), { code: 'PEER_INVALID' });
@@ -292,7 +292,7 @@ describe('sentries', { concurrency: 3 }, () => {
       [{ lifetimeMs: -1 }, 'certificate_expired'],
       [{ peerId: open.network.peerId }, 'certificate_invalid'],
     ] as const) {
-      const peer = await stranger({});
+      const peer = await startUnknownPeer({});
       t.after(() => peer.stop());
       const request = { peerId: peer.peerId.toString(), expires_ms: Date.now() + 60_000 };
       const own = await testSigner(seedOf(9), 'test').ask('certify', request);

@@ -5,7 +5,7 @@ import type { Connection, Stream } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
-import { stranger } from '../../../../../test/support/faults/stranger.ts';
+import { startUnknownPeer } from '../../../../../test/support/faults/unknown-peer.ts';
 import type { Announcement } from '../../../chain/blocks/announcement.ts';
 import { encodeSyncRequest } from '../../../chain/blocks/sync.ts';
 import { FRAME_HELLO, FRAME_TIP, FRAME_VERDICT } from '../../core/frame-kinds.ts';
@@ -18,7 +18,7 @@ import { BLOCKS_PROTOCOL, TIPS_PROTOCOL } from './announcer.ts';
 import { SYNC_PROTOCOL } from './client.ts';
 
 const VIOLATIONS = 'potoroo_p2p_violations_total';
-type Stranger = Awaited<ReturnType<typeof stranger>>;
+type UnknownPeer = Awaited<ReturnType<typeof startUnknownPeer>>;
 
 async function startPair(t: TestContext, options?: TestNodeOptions): Promise<[BlockServer, Follower]> {
   const server = await BlockServer.start(options);
@@ -29,8 +29,8 @@ async function startPair(t: TestContext, options?: TestNodeOptions): Promise<[Bl
 }
 
 /** A bare libp2p host that has completed the handshake with the key of this index. */
-async function admit(t: TestContext, node: TestNode, index: number): Promise<[Stranger, Connection]> {
-  const peer = await stranger();
+async function admit(t: TestContext, node: TestNode, index: number): Promise<[UnknownPeer, Connection]> {
+  const peer = await startUnknownPeer();
   t.after(() => peer.stop());
   await peer.handle(CONSENSUS_PROTOCOL, (stream) => void stream.send(encodeFrame(FRAME_VERDICT, Uint8Array.of(1, 0))));
   const { length } = node.known();

@@ -6,8 +6,8 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { createLibp2p } from 'libp2p';
 
-/** A peer of nobody's network: it speaks libp2p and gossipsub, and nothing of Potoroo's. */
-export function stranger({ listen = [], ...gossip }: Partial<GossipsubOpts> & { listen?: string[] } = {}) {
+/** Starts a peer that speaks libp2p and gossipsub, but none of Potoroo's protocols. */
+export function startUnknownPeer({ listen = [], ...gossip }: Partial<GossipsubOpts> & { listen?: string[] } = {}) {
   return createLibp2p({
     addresses: { listen },
     // Its pings time out on a busy machine, and would end the connection that a test is watching.
