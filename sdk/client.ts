@@ -2,7 +2,7 @@
 
 export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
-export { type Trust, trustGenesis } from '../actors/pocket/chain/state/state-proof.ts';
+export { type Trust, trustGenesis } from '../actors/pocket/chain/state/proofs/state-proof.ts';
 export type { Message } from '../actors/pocket/chain/transactions/messages.ts';
 export { decodeSignBytes, type UnsignedTransaction } from '../actors/pocket/chain/transactions/transaction.ts';
 export { createMnemonic, type MnemonicOptions } from '../actors/pocket/keys/mnemonic.ts';

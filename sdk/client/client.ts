@@ -1,7 +1,7 @@
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { parseStateProof } from '../../actors/pocket/chain/state/parse-state-proof.ts';
-import { type Trust, trustGenesis } from '../../actors/pocket/chain/state/state-proof.ts';
+import { parseStateProof } from '../../actors/pocket/chain/state/proofs/parse-state-proof.ts';
+import { type Trust, trustGenesis } from '../../actors/pocket/chain/state/proofs/state-proof.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError } from '../../runtime/errors.ts';

@@ -1,5 +1,5 @@
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { type StateProof, type Trust, verifyStateProof } from '../../actors/pocket/chain/state/state-proof.ts';
+import { type StateProof, type Trust, verifyStateProof } from '../../actors/pocket/chain/state/proofs/state-proof.ts';
 import { CodedError } from '../../runtime/errors.ts';
 
 export interface VerifiedBalance {

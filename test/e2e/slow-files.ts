@@ -2,7 +2,7 @@
 export const SLOW_FILES: readonly string[] = [
   'actors/byron/storage/model.test.ts',
   'actors/byron/storage/recovery.test.ts',
-  'actors/pocket/chain/state/state-proof.test.ts',
+  'actors/pocket/chain/state/proofs/state-proof.test.ts',
   'actors/pocket/consensus/core/sync/sync.test.ts',
   'actors/pocket/keys/keystore.test.ts',
   'actors/pocket/p2p/io/connections/dialling.test.ts',

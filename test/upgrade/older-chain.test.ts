@@ -9,7 +9,7 @@ import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts
 import { scheduleOf } from '../../actors/pocket/chain/governance/activation.ts';
 import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
 import { DEFAULT_OWNER } from '../../actors/pocket/chain/state/params.ts';
-import { decodeSnapshotManifest } from '../../actors/pocket/chain/state/snapshot.ts';
+import { decodeSnapshotManifest } from '../../actors/pocket/chain/state/snapshots/snapshot.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { Database } from '../../actors/pocket/persistence/io/database.ts';

@@ -1,4 +1,4 @@
-import type { GroupJson } from '../../actors/pocket/chain/state/group-json.ts';
+import type { GroupJson } from '../../actors/pocket/chain/state/groups/group-json.ts';
 import type { ReportJson, ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
 import type { BroadcastResponse, BroadcastsResponse } from '../../actors/pocket/rpc/core/broadcasts.ts';
 import type { GovernanceResponse } from '../../actors/pocket/rpc/core/governance.ts';

@@ -6,15 +6,15 @@ import type { IbcChange, IbcEntry, IbcKey } from '../chain/ibc/entries.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import type { AmountList, BalanceList } from '../chain/state/balance-list.ts';
 import type { Claim, ClaimId } from '../chain/state/claim.ts';
-import type { Group } from '../chain/state/group.ts';
-import type { Proposal } from '../chain/state/proposal.ts';
+import type { Group } from '../chain/state/groups/group.ts';
+import type { Proposal } from '../chain/state/groups/proposal.ts';
+import type { StateProof } from '../chain/state/proofs/state-proof.ts';
 import type { RecordTree } from '../chain/state/records.ts';
 import type { Report, ReportId } from '../chain/state/report.ts';
 import type { ReportCards } from '../chain/state/report-cards.ts';
 import type { Service, ServiceSettings } from '../chain/state/service.ts';
 import type { SessionParam, SessionStart } from '../chain/state/session-start.ts';
-import type { HistoryPolicy } from '../chain/state/snapshot-policy.ts';
-import type { StateProof } from '../chain/state/state-proof.ts';
+import type { HistoryPolicy } from '../chain/state/snapshots/snapshot-policy.ts';
 import type { PackedReceipts, ReceiptRow } from '../chain/transactions/receipts.ts';
 import { CHECKPOINT_REQUESTS } from './checkpoint-protocol.ts';
 
@@ -453,7 +453,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ),
     /** The heights of the local snapshots in ascending order, and the first height that `blocks` serves. */
     snapshots: question<object, { heights: bigint[]; earliest: bigint }>('sync', 10_000, [], ['heights', 'earliest']),
-    /** The canonical manifest (chain/state/snapshot.ts) of the snapshot at a height; null if there is none. */
+    /** The canonical manifest (chain/state/snapshots/snapshot.ts) of the snapshot at a height; null if there is none. */
     manifest: question<{ height: bigint }, { manifest: Uint8Array | null }>('sync', 10_000, ['height'], ['manifest']),
     /** One chunk of that snapshot, by its index in the manifest. */
     chunk: question<{ height: bigint; index: number }, { chunk: Uint8Array | null }>(

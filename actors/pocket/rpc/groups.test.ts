@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { parseStateProof } from '../chain/state/parse-state-proof.ts';
+import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
 import { type Message, signerOf } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';

@@ -9,9 +9,9 @@ import { MsgUpdateClientSchema } from '../chain/gen/ibc/client_pb.ts';
 import { genesisValidators } from '../chain/genesis/genesis.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { checkpointOf, checkpointSet, encodeCheckpointSet, encodeSignedHeader } from '../chain/ibc/checkpoint.ts';
-import { parseStateProof } from '../chain/state/parse-state-proof.ts';
-import { type Proven, trustGenesis, verifyStateProof } from '../chain/state/state-proof.ts';
-import { stateProofJsonSchema } from '../chain/state/state-proof-schema.ts';
+import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
+import { type Proven, trustGenesis, verifyStateProof } from '../chain/state/proofs/state-proof.ts';
+import { stateProofJsonSchema } from '../chain/state/proofs/state-proof-schema.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { indexEntry } from '../persistence/core/index-entry.ts';
 import {

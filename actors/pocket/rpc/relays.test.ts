@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { RealLedger } from '../../../test/support/real-ledger.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
-import { parseStateProof } from '../chain/state/parse-state-proof.ts';
+import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../utility/testing/fixtures.ts';

@@ -9,7 +9,7 @@ import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { buildReportProof } from '../chain/relays/report-proof.ts';
 import { ACTOR_SERVICER } from '../chain/state/actor.ts';
-import { parseStateProof } from '../chain/state/parse-state-proof.ts';
+import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction, transactionHash } from '../chain/transactions/transaction.ts';
 import { createKey } from '../keys/keystore.ts';

@@ -1,7 +1,11 @@
 import { compareBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
-import { DEFAULT_VOTING_BLOCKS, findPolicyProblem, groupAddress } from '../../../actors/pocket/chain/state/group.ts';
-import { policyJson } from '../../../actors/pocket/chain/state/group-json.ts';
+import {
+  DEFAULT_VOTING_BLOCKS,
+  findPolicyProblem,
+  groupAddress,
+} from '../../../actors/pocket/chain/state/groups/group.ts';
+import { policyJson } from '../../../actors/pocket/chain/state/groups/group-json.ts';
 import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { parseWhole } from '../group/arguments.ts';

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { DEFAULT_VOTING_BLOCKS, MAX_GROUP_MEMBERS } from '../../../actors/pocket/chain/state/group.ts';
+import { DEFAULT_VOTING_BLOCKS, MAX_GROUP_MEMBERS } from '../../../actors/pocket/chain/state/groups/group.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { Group } from '../../../sdk/client/queries/types.ts';

@@ -2,8 +2,12 @@ import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import { blockHash, encodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { SnapshotManifest } from '../../../actors/pocket/chain/state/snapshot.ts';
-import { type Trust, trustGenesis, verifyCertifiedHeader } from '../../../actors/pocket/chain/state/state-proof.ts';
+import {
+  type Trust,
+  trustGenesis,
+  verifyCertifiedHeader,
+} from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
+import type { SnapshotManifest } from '../../../actors/pocket/chain/state/snapshots/snapshot.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { parseHeightArgument, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';

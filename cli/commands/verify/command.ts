@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { decodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { type Proven, verifyStateProof } from '../../../actors/pocket/chain/state/state-proof.ts';
-import { keyText, stateValueJson } from '../../../actors/pocket/chain/state/state-proof-json.ts';
+import { type Proven, verifyStateProof } from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
+import { keyText, stateValueJson } from '../../../actors/pocket/chain/state/proofs/state-proof-json.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { readProof, resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
 import { print, printJson } from '../../terminal/terminal.ts';

@@ -4,7 +4,7 @@ import { NATIVE_DENOM, normalizeDenom } from '../../../actors/pocket/chain/ibc/p
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import type { MethodUnits } from '../../../actors/pocket/chain/relays/price.ts';
 import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
-import { DEFAULT_VOTING_BLOCKS, type GroupPolicy } from '../../../actors/pocket/chain/state/group.ts';
+import { DEFAULT_VOTING_BLOCKS, type GroupPolicy } from '../../../actors/pocket/chain/state/groups/group.ts';
 import type { ProposedMessage } from '../../../actors/pocket/chain/transactions/group-messages.ts';
 import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';
 import {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { encodeQc, STEP_COMMIT } from '../consensus/consensus.ts';
 import { encodeValidatorSet, validatorSet } from '../consensus/validators.ts';
 import { toHex } from '../encoding/hex.ts';
-import { decodeSnapshotManifest, encodeSnapshotManifest } from '../state/snapshot.ts';
+import { decodeSnapshotManifest, encodeSnapshotManifest } from '../state/snapshots/snapshot.ts';
 import { TEST_NETWORK, type TestValidator, testHeaders, testQc, testValidators } from '../testing/fixtures.ts';
 import { beaconOf, proveBeacon } from './beacon.ts';
 import { blockHash, decodeHeader, encodeHeader, type Header } from './block.ts';

@@ -4,7 +4,7 @@ import { genesisText, stakedEntry, type TestKey, testKey } from '../../utility/t
 import { equalBytes, toHex } from '../encoding/hex.ts';
 import { listFeatures, pendingUpgrade } from '../governance/protocol-state.ts';
 import type { Account } from '../state/account.ts';
-import { groupAddress, newGroup } from '../state/group.ts';
+import { groupAddress, newGroup } from '../state/groups/group.ts';
 import { POOL_APP_STAKE, POOL_SERVICER_STAKE } from '../state/pools.ts';
 import { defaultService } from '../state/service.ts';
 import { exportGenesis } from './export-genesis.ts';

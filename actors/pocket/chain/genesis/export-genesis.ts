@@ -22,7 +22,7 @@ import {
   NO_HEIGHT,
 } from '../state/actor.ts';
 import type { Claim } from '../state/claim.ts';
-import type { Group } from '../state/group.ts';
+import type { Group } from '../state/groups/group.ts';
 import { addedByRelays, IBC_PARAMS, isOwnerParam } from '../state/params.ts';
 import {
   POOL_APP_STAKE,

@@ -10,7 +10,7 @@ import {
   isGroupAddress,
   MAX_GROUP_MEMBERS,
   newGroup,
-} from '../state/group.ts';
+} from '../state/groups/group.ts';
 import { isPoolAddress } from '../state/pools.ts';
 import { parsePricesJson } from '../state/record-json.ts';
 import { MAX_REPORT_SAMPLES } from '../state/report.ts';

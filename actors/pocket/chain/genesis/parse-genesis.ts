@@ -24,7 +24,7 @@ import { relayRules } from '../relays/relay-rules.ts';
 import type { Account } from '../state/account.ts';
 import { type Actor, isActive } from '../state/actor.ts';
 import { actorOptionsJson } from '../state/actor-options.ts';
-import { isGroupAddress } from '../state/group.ts';
+import { isGroupAddress } from '../state/groups/group.ts';
 import {
   ACL_OWNER,
   DEFAULT_OWNER,

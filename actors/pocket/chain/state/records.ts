@@ -1,6 +1,6 @@
 import { type Claim, claimKey, decodeClaim, encodeClaim } from './claim.ts';
-import { decodeGroup, encodeGroup, type Group } from './group.ts';
-import { decodeProposal, encodeProposal, type Proposal, proposalKey } from './proposal.ts';
+import { decodeGroup, encodeGroup, type Group } from './groups/group.ts';
+import { decodeProposal, encodeProposal, type Proposal, proposalKey } from './groups/proposal.ts';
 import { decodeReport, encodeReport, type Report, reportKey } from './report.ts';
 import { decodeReportCards, encodeReportCards, type ReportCards, reportCardsKey } from './report-cards.ts';
 import { decodeService, encodeService, type Service, serviceKey } from './service.ts';

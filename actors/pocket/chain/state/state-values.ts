@@ -11,9 +11,9 @@ import {
   decodeActor,
 } from './actor.ts';
 import { type Claim, decodeClaim } from './claim.ts';
-import { decodeGroup, type Group } from './group.ts';
+import { decodeGroup, type Group } from './groups/group.ts';
+import { decodeProposal, type Proposal } from './groups/proposal.ts';
 import { decodeParam } from './params.ts';
-import { decodeProposal, type Proposal } from './proposal.ts';
 import type { RecordTree } from './records.ts';
 import { decodeReport, type Report } from './report.ts';
 import { decodeReportCards, type ReportCards } from './report-cards.ts';

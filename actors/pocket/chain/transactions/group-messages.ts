@@ -1,4 +1,4 @@
-import type { GroupPolicy } from '../state/group.ts';
+import type { GroupPolicy } from '../state/groups/group.ts';
 import { type GovernanceMessage, isGovernanceMessage } from './governance-messages.ts';
 import type { IbcTransactionMessage } from './ibc-messages.ts';
 import type {

@@ -3,8 +3,12 @@ import { blockHash, decodeBlock, decodeHeader, encodeBlock, encodeHeader } from 
 import type { SyncedHeader } from '../../chain/blocks/sync.ts';
 import { changesValidators } from '../../chain/blocks/validator-changes.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../chain/state/snapshot.ts';
-import type { HistoryPolicy } from '../../chain/state/snapshot-policy.ts';
+import {
+  decodeSnapshotManifest,
+  isSnapshotChunk,
+  type SnapshotManifest,
+} from '../../chain/state/snapshots/snapshot.ts';
+import type { HistoryPolicy } from '../../chain/state/snapshots/snapshot-policy.ts';
 import type { CoreEvent, CoreRequest, Effect, HeaderQuery, PeerRequest, RunBlock } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import { hotpokt, type Rules } from '../core/rules.ts';

@@ -6,7 +6,7 @@ import {
   type SnapshotChunkInfo,
   type SnapshotTree,
   snapshotValueBytes,
-} from '../../chain/state/snapshot.ts';
+} from '../../chain/state/snapshots/snapshot.ts';
 
 /** A chunk as it is written to disk and listed in the manifest. */
 export interface CutChunk {

@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { encodeHeader } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { encodeTrieProof } from '../../chain/state/state-proof.ts';
+import { encodeTrieProof } from '../../chain/state/proofs/state-proof.ts';
 import { trieKeyOf } from '../../chain/state/state-values.ts';
 import type { ChainState } from '../core/chain-state.ts';
 import type { Database } from '../io/database.ts';

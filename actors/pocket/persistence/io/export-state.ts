@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader } from '../../chain/blocks/block.ts';
 import type { ExportedState } from '../../chain/genesis/export-genesis.ts';
 import { decodeClaim } from '../../chain/state/claim.ts';
-import { decodeGroup } from '../../chain/state/group.ts';
+import { decodeGroup } from '../../chain/state/groups/group.ts';
 import { completeCards, decodeReportCards } from '../../chain/state/report-cards.ts';
 import { decodeService } from '../../chain/state/service.ts';
 import type { AccountRow } from '../protocol.ts';

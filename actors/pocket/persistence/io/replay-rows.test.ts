@@ -10,7 +10,7 @@ import {
   decodeSnapshotManifest,
   encodeSnapshotChunk,
   encodeSnapshotManifest,
-} from '../../chain/state/snapshot.ts';
+} from '../../chain/state/snapshots/snapshot.ts';
 import { address, advance, draft, startActor, type TestActor, testGenesis, testServer } from '../testing/harness.ts';
 
 const HEIGHT = 4n;

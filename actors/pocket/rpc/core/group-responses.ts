@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { groupSchema, policySchema, proposalSchema } from '../../chain/state/group-schema.ts';
+import { groupSchema, policySchema, proposalSchema } from '../../chain/state/groups/group-schema.ts';
 
 /** The schemas of the group routes, and of the group messages in transactions. */
 

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { decodeHeader } from '../../chain/blocks/block.ts';
 import { decodeValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { stateProofJsonSchema } from '../../chain/state/state-proof-schema.ts';
+import { stateProofJsonSchema } from '../../chain/state/proofs/state-proof-schema.ts';
 import type { StoredHeader } from '../../persistence/protocol.ts';
 import { hex, integer } from './responses.ts';
 

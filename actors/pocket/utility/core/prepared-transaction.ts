@@ -7,7 +7,7 @@ import { hasRule, type ProtocolRule, RULES_SINCE } from '../../chain/governance/
 import type { CheckpointVote } from '../../chain/ibc/checkpoint-vote.ts';
 import { ACTOR_TYPE_NAMES, stakesItself } from '../../chain/state/actor.ts';
 import { claimKey } from '../../chain/state/claim.ts';
-import { isGroupAddress } from '../../chain/state/group.ts';
+import { isGroupAddress } from '../../chain/state/groups/group.ts';
 import { reportKey } from '../../chain/state/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import { effectiveMessage, executableBy } from '../../chain/transactions/group-messages.ts';

@@ -1,6 +1,6 @@
 import { compareBytes, toHex } from '../../chain/encoding/hex.ts';
-import { type GroupPolicy, groupAddress } from '../../chain/state/group.ts';
-import { policyJson } from '../../chain/state/group-json.ts';
+import { type GroupPolicy, groupAddress } from '../../chain/state/groups/group.ts';
+import { policyJson } from '../../chain/state/groups/group-json.ts';
 import type { ProposedMessage } from '../../chain/transactions/group-messages.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import type { TestKey } from './fixtures.ts';

@@ -9,8 +9,14 @@ import {
   MessageGroupUpdateSchema,
   type ProposedMessage as WireMessage,
 } from '../../gen/group_pb.ts';
-import { copyPolicy, findPolicyProblem, type GroupPolicy, groupAddress, isGroupAddress } from '../../state/group.ts';
-import { policyJson } from '../../state/group-json.ts';
+import {
+  copyPolicy,
+  findPolicyProblem,
+  type GroupPolicy,
+  groupAddress,
+  isGroupAddress,
+} from '../../state/groups/group.ts';
+import { policyJson } from '../../state/groups/group-json.ts';
 import {
   groupOf,
   type MessageGroupApprove,

@@ -3,7 +3,11 @@ import { blockHash } from '../../../chain/blocks/block.ts';
 import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
-import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../../chain/state/snapshot.ts';
+import {
+  decodeSnapshotManifest,
+  isSnapshotChunk,
+  type SnapshotManifest,
+} from '../../../chain/state/snapshots/snapshot.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
 import type { RestoreRequest, SnapshotStage } from '../effect.ts';
 import { ask, cancelRequests, canRequest, findPendingRequest, report, type State } from '../state.ts';

@@ -13,7 +13,7 @@ import {
   isSnapshotChunk,
   type SnapshotChunkInfo,
   type SnapshotManifest,
-} from '../../../chain/state/snapshot.ts';
+} from '../../../chain/state/snapshots/snapshot.ts';
 import { snapshotTrieEntry } from '../../core/snapshot-keys.ts';
 import { StateTries } from '../../core/tries.ts';
 import { validatorRules } from '../../core/validators.ts';

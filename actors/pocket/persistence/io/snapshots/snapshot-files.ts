@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { SnapshotChunkInfo, SnapshotManifest } from '../../../chain/state/snapshot.ts';
+import type { SnapshotChunkInfo, SnapshotManifest } from '../../../chain/state/snapshots/snapshot.ts';
 
 /** The layout of a snapshot directory, which is the same for created and downloaded snapshots. */
 

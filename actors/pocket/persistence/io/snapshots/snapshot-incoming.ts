@@ -7,7 +7,7 @@ import {
   isSnapshotChunk,
   type SnapshotChunkInfo,
   type SnapshotManifest,
-} from '../../../chain/state/snapshot.ts';
+} from '../../../chain/state/snapshots/snapshot.ts';
 import { writeDurable } from './durable-file.ts';
 import { chunkFile, manifestFile, readIfExists } from './snapshot-files.ts';
 

@@ -5,7 +5,7 @@ import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { packBalances } from '../../../chain/state/balance-list.ts';
-import type { SnapshotManifest } from '../../../chain/state/snapshot.ts';
+import type { SnapshotManifest } from '../../../chain/state/snapshots/snapshot.ts';
 import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
 import { SnapshotReader } from '../../core/snapshot-rows.ts';
 import type { ValidatorRules, Validators } from '../../core/validators.ts';

@@ -8,7 +8,7 @@ import {
   MAX_SNAPSHOT_CHUNKS,
   type SnapshotChunkInfo,
   type SnapshotManifest,
-} from '../../../chain/state/snapshot.ts';
+} from '../../../chain/state/snapshots/snapshot.ts';
 import type { CutChunk } from '../../core/snapshot-chunks.ts';
 import { writeDurable } from './durable-file.ts';
 import { chunkFile, manifestFile, readIfExists } from './snapshot-files.ts';

@@ -39,7 +39,7 @@ import {
   encodeSnapshotManifest,
   type SnapshotChunk,
   type SnapshotManifest,
-} from '../../../chain/state/snapshot.ts';
+} from '../../../chain/state/snapshots/snapshot.ts';
 import { evidenceOf } from '../../../chain/transactions/evidence.ts';
 import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
 import { indexEntry } from '../../core/index-entry.ts';

@@ -1,8 +1,8 @@
 import type { FastifyInstance } from 'fastify';
 import type * as z from 'zod';
 import { fromHex } from '../../../chain/encoding/hex.ts';
-import type { ProposalJson } from '../../../chain/state/group-json.ts';
-import { groupSchema } from '../../../chain/state/group-schema.ts';
+import type { ProposalJson } from '../../../chain/state/groups/group-json.ts';
+import { groupSchema } from '../../../chain/state/groups/group-schema.ts';
 import { decodeMessage, messageJson } from '../../../chain/transactions/message-codecs.ts';
 import {
   groupsResponse,

@@ -1,7 +1,7 @@
 import { equalRanges } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
-import { isGroupAddress } from '../../../chain/state/group.ts';
+import { isGroupAddress } from '../../../chain/state/groups/group.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import { type LedgerRules, poolsAt, transferFee } from '../rules.ts';
 import type { TransactionBatch } from './transaction-batch.ts';

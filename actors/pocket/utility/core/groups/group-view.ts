@@ -1,8 +1,8 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
-import { type Group, groupAddress, isMember } from '../../../chain/state/group.ts';
-import { proposalKey } from '../../../chain/state/proposal.ts';
+import { type Group, groupAddress, isMember } from '../../../chain/state/groups/group.ts';
+import { proposalKey } from '../../../chain/state/groups/proposal.ts';
 import { groupOf, isMemberMessage, type MemberMessage } from '../../../chain/transactions/group-messages.ts';
 import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
 import type { WriteJournal } from '../growth/write-journal.ts';

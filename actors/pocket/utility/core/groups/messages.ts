@@ -8,8 +8,8 @@ import {
   MAX_PROPOSALS_PER_MEMBER,
   newGroup,
   type ProposalSummary,
-} from '../../../chain/state/group.ts';
-import { type Proposal, proposalKey } from '../../../chain/state/proposal.ts';
+} from '../../../chain/state/groups/group.ts';
+import { type Proposal, proposalKey } from '../../../chain/state/groups/proposal.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import type {
   MemberMessage,

@@ -6,7 +6,7 @@ import { compareBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { MsgRecoverClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
 import { denomOf, encodeAck, pathPrefix } from '../../../chain/ibc/packet.ts';
 import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
-import { groupAddress } from '../../../chain/state/group.ts';
+import { groupAddress } from '../../../chain/state/groups/group.ts';
 import { ENTRY_BYTES, stateSpaceOf } from '../../../chain/state/state-size.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { signTransaction } from '../../../chain/transactions/transaction.ts';

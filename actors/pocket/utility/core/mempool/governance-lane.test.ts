@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { groupAddress } from '../../../chain/state/group.ts';
+import { groupAddress } from '../../../chain/state/groups/group.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { signTransaction } from '../../../chain/transactions/transaction.ts';
 import { NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';

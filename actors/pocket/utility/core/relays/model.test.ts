@@ -9,7 +9,7 @@ import { IN_FORCE_PREFIX, isProtocolState } from '../../../chain/governance/prot
 import { lowestPrice } from '../../../chain/relays/price.ts';
 import { decodeTarget } from '../../../chain/relays/relay-mining.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
-import { policyJson } from '../../../chain/state/group-json.ts';
+import { policyJson } from '../../../chain/state/groups/group-json.ts';
 import { ALL_POOLS } from '../../../chain/state/pools.ts';
 import { cardScore, completeCards } from '../../../chain/state/report-cards.ts';
 import { type Message, signerOf } from '../../../chain/transactions/messages.ts';

@@ -1,5 +1,5 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { type GroupPolicy, groupAddress } from '../../../chain/state/group.ts';
+import { type GroupPolicy, groupAddress } from '../../../chain/state/groups/group.ts';
 import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import {
   groupOf,

@@ -1,10 +1,10 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { equalRanges } from '../../../../wasm/slices.ts';
-import { ADDRESS_BYTES } from '../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
-import { compareBytes, equalBytes } from '../encoding/hex.ts';
-import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
-import { GroupSchema, MessageGroupCreateSchema } from '../gen/group_pb.ts';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { equalRanges } from '../../../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../../encoding/address.ts';
+import { decodeCanonical, encodeCanonical, ensure, type Format } from '../../encoding/canonical.ts';
+import { compareBytes, equalBytes } from '../../encoding/hex.ts';
+import { MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
+import { GroupSchema, MessageGroupCreateSchema } from '../../gen/group_pb.ts';
 
 export const MAX_GROUP_MEMBERS = 20;
 /** Each member has its own limit, so a stolen key cannot keep the others from proposing its removal. */

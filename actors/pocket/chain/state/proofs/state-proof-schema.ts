@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { MAX_VALIDATORS } from '../consensus/validators.ts';
-import { groupSchema, proposalSchema } from './group-schema.ts';
-import { actorOptionsSchema, reportCardsSchema, reportSchema, serviceSchema } from './record-schema.ts';
-import { ACTOR_KINDS, PROVABLE_TREES } from './state-values.ts';
+import { MAX_VALIDATORS } from '../../consensus/validators.ts';
+import { groupSchema, proposalSchema } from '../groups/group-schema.ts';
+import { actorOptionsSchema, reportCardsSchema, reportSchema, serviceSchema } from '../record-schema.ts';
+import { ACTOR_KINDS, PROVABLE_TREES } from '../state-values.ts';
 
 const hex = (what: string) =>
   z

@@ -1,9 +1,9 @@
-import { blockHash, decodeHeader } from '../blocks/block.ts';
-import { toHex } from '../encoding/hex.ts';
-import type { Actor, Term } from './actor.ts';
-import { type ActorOptionsJson, actorOptionsJson } from './actor-options.ts';
-import type { Claim } from './claim.ts';
-import { type GroupJson, groupJson, type ProposalJson, proposalJson } from './group-json.ts';
+import { blockHash, decodeHeader } from '../../blocks/block.ts';
+import { toHex } from '../../encoding/hex.ts';
+import type { Actor, Term } from '../actor.ts';
+import { type ActorOptionsJson, actorOptionsJson } from '../actor-options.ts';
+import type { Claim } from '../claim.ts';
+import { type GroupJson, groupJson, type ProposalJson, proposalJson } from '../groups/group-json.ts';
 import {
   type ReportCardsJson,
   type ReportJson,
@@ -11,10 +11,10 @@ import {
   reportJson,
   type ServiceJson,
   serviceJson,
-} from './record-json.ts';
-import type { SessionStart } from './session-start.ts';
+} from '../record-json.ts';
+import type { SessionStart } from '../session-start.ts';
+import { ACTOR_KINDS, decodeStateValue, type ProvableTree, type StateValue } from '../state-values.ts';
 import type { StateProof } from './state-proof.ts';
-import { ACTOR_KINDS, decodeStateValue, type ProvableTree, type StateValue } from './state-values.ts';
 
 /** The first field of a proof file. An incompatible format gets a new number. */
 const FORMAT = 'potoroo-state-proof/1';

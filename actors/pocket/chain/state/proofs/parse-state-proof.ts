@@ -1,9 +1,9 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import { fromHex } from '../encoding/hex.ts';
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { fromHex } from '../../encoding/hex.ts';
+import type { ProvableTree } from '../state-values.ts';
 import type { StateProof } from './state-proof.ts';
 import { type StateProofJson, stateProofJson } from './state-proof-json.ts';
 import { stateProofJsonSchema } from './state-proof-schema.ts';
-import type { ProvableTree } from './state-values.ts';
 
 /**
  * Parses a proof document. Its human-readable fields must match the encoded bytes, so that they cannot mislead.

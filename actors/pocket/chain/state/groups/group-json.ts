@@ -1,4 +1,4 @@
-import { toHex } from '../encoding/hex.ts';
+import { toHex } from '../../encoding/hex.ts';
 import type { Group, GroupPolicy } from './group.ts';
 import type { Proposal } from './proposal.ts';
 

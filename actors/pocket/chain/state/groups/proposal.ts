@@ -1,7 +1,7 @@
-import { ADDRESS_BYTES } from '../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
-import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
-import { GroupProposalSchema } from '../gen/group_pb.ts';
+import { ADDRESS_BYTES } from '../../encoding/address.ts';
+import { decodeCanonical, encodeCanonical, ensure, type Format } from '../../encoding/canonical.ts';
+import { MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
+import { GroupProposalSchema } from '../../gen/group_pb.ts';
 import { copySummary, isAddressSet, isValidSummary, type ProposalSummary } from './group.ts';
 
 const PROPOSAL_KEY_BYTES = ADDRESS_BYTES + 8;
