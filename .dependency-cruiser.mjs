@@ -26,7 +26,7 @@ const NODE_AND_THREADS =
   '^(node:|fs$|path$|worker_threads$|piscina$|comlink$|postgres$|fastify$|libp2p$|pino$|prom-client$)';
 
 /** The npm packages that chain formats may use. */
-const PURE_PACKAGES = 'node_modules/(@bufbuild/protobuf|@noble/(curves|hashes)|zod)/';
+const PURE_PACKAGES = 'node_modules/(@bufbuild/protobuf|@noble/(curves|hashes)|@scure/base|zod)/';
 
 const KUBERNETES_CLIENT = '@kubernetes/client-node';
 

@@ -1,7 +1,8 @@
 /** Every code that the chain formats raise. The reference in the docs is generated from this list. */
 export const CHAIN_ERRORS = {
   HEX_INVALID: 'The value is not lower-case hex with an even number of digits.',
-  ADDRESS_INVALID: 'The address is not 40 lower-case hex digits (20 bytes).',
+  ADDRESS_INVALID:
+    "The address is neither 40 hex digits nor Bech32 with the network's prefix. The message gives the reason.",
   AMOUNT_INVALID: 'The amount is not a decimal integer from 0 to 2^128 - 1 uPOKT.',
 
   TX_MALFORMED: 'The transaction cannot be decoded or has an invalid field.',

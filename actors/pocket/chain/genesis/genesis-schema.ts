@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { MAX_VALIDATORS } from '../consensus/validators.ts';
 import { addressOf } from '../encoding/address.ts';
+import { ADDRESS_PREFIX, ADDRESS_PREFIX_FIX, DEFAULT_ADDRESS_PREFIX } from '../encoding/address-text.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { NETWORK_ID } from '../encoding/canonical.ts';
 import { equalBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
@@ -154,6 +155,11 @@ const CHAIN_ID_FIX = 'expected the id of the network: 1 to 64 printable ASCII ch
 export const genesisSchema = z.strictObject({
   genesis_time: genesisTime,
   chain_id: z.string(CHAIN_ID_FIX).regex(NETWORK_ID, CHAIN_ID_FIX),
+  /** The prefix of Bech32 addresses. */
+  address_prefix: z
+    .string(ADDRESS_PREFIX_FIX)
+    .regex(ADDRESS_PREFIX, ADDRESS_PREFIX_FIX)
+    .default(DEFAULT_ADDRESS_PREFIX),
   max_block_bytes: whole(1, MAX_BLOCK_BYTES).default(4_000_000),
   block_interval_ms: whole(1, 3_600_000).default(500),
   empty_block_interval_ms: whole(1, 3_600_000).default(1_000),

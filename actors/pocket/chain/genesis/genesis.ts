@@ -5,6 +5,7 @@ import {
   type VoteWeight,
   validatorSet,
 } from '../consensus/validators.ts';
+import { DEFAULT_ADDRESS_PREFIX } from '../encoding/address-text.ts';
 import { formatAmount } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
@@ -30,6 +31,8 @@ export type LeaderElection = 'round_robin' | 'sortition';
 export interface Genesis {
   /** `chain_id` in the file. */
   networkId: string;
+  /** The prefix of the network's Bech32 addresses. */
+  addressPrefix: string;
   /** Timestamp of block 0. */
   genesisTime_ms: bigint;
   maxBlockBytes: number;
@@ -93,6 +96,7 @@ export function genesisJson(genesis: FullGenesis): string {
     tx_window_blocks: genesis.txWindowBlocks,
     allow_v1_transactions: genesis.allowV1Transactions,
     // Omitted at their defaults, so that the genesis hashes of older networks do not change.
+    ...(genesis.addressPrefix === DEFAULT_ADDRESS_PREFIX ? {} : { address_prefix: genesis.addressPrefix }),
     ...(genesis.voteWeight === 'validator' ? {} : { vote_weight: genesis.voteWeight }),
     ...(genesis.leaderElection === 'round_robin' ? {} : { leader_election: genesis.leaderElection }),
     ...(genesis.hasRelays ? { relays_from_height: 0 } : {}),

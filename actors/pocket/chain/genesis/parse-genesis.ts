@@ -60,6 +60,7 @@ function toGenesis(file: GenesisFile): FullGenesis {
   if (file.protocol_version === 1) requireV1State(file);
   const genesis: FullGenesis = {
     networkId: file.chain_id,
+    addressPrefix: file.address_prefix,
     genesisTime_ms: file.genesis_time,
     maxBlockBytes: file.max_block_bytes,
     blockInterval_ms: file.block_interval_ms,
