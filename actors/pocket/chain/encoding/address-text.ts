@@ -1,5 +1,4 @@
-import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
-import { bech32 } from '@scure/base';
+import { bech32, hex } from '@scure/base';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { normalizeHex } from './hex.ts';
 
@@ -17,7 +16,7 @@ export const HEX_ADDRESS = /^[0-9a-f]{40}$/;
 
 /** @param address 40 hex digits */
 export function toBech32(address: string, prefix: string): string {
-  return bech32.encodeFromBytes(prefix, hexToBytes(address));
+  return bech32.encodeFromBytes(prefix, hex.decode(address));
 }
 
 /**
@@ -27,8 +26,8 @@ export function toBech32(address: string, prefix: string): string {
 export function fromBech32(text: string, prefix?: string): string | null {
   const decoded = bech32.decodeUnsafe(text);
   // 20 bytes are exactly 32 words of five bits.
-  if (!decoded || decoded.words.length !== 32 || decoded.prefix !== (prefix ?? decoded.prefix)) return null;
-  return bytesToHex(bech32.fromWords(decoded.words));
+  if (decoded?.words.length !== 32 || decoded.prefix !== (prefix ?? decoded.prefix)) return null;
+  return hex.encode(bech32.fromWords(decoded.words));
 }
 
 /** True for text that is meant as Bech32, even if it is mistyped. Only such text needs the network's prefix to be read. */
