@@ -102,8 +102,14 @@ describe('the web page', { skip }, () => {
     const { page, ...rest } = await open('#/node');
     const row = page.locator('.actors tbody tr', { hasText: 'utility' });
     await row.and(page.locator('.up')).waitFor();
+    // The row is red for a moment only, which polling can miss.
+    await row.evaluate((element) => {
+      new MutationObserver(() => {
+        if (element.classList.contains('down')) document.body.dataset.wasRed = '';
+      }).observe(element, { attributeFilter: ['class'] });
+    });
     const killed = potoroo('actor', 'kill', 'utility', '--by', 'throw', '--home', network.node(1).home);
-    await row.and(page.locator('.down')).waitFor();
+    await page.locator('body[data-was-red]').waitFor();
     await row.and(page.locator('.up')).waitFor();
     await row.locator('rect.break').first().waitFor({ state: 'attached' });
     assert.equal((await killed).code, 0);
