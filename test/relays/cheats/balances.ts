@@ -24,9 +24,12 @@ export async function readBalances(databaseUrl: string, first: number): Promise<
   const sql = openSql(databaseUrl);
   try {
     const heights = await sql<Height[]>`
+      -- Materialized, or the functions could be called for heights that the node lacks, before those are filtered out.
+      with blocks as materialized (
+        select * from v_blocks where height >= greatest((select state_from from v_extent), ${first}))
       select b.height, b.hash, b.state_hash, a.total + p.total as total, s.servicers as staked,
         p.app - s.applications - c.claimed as app_excess, p.servicer - s.servicers as servicer_excess
-      from v_extent e join v_blocks b on b.height >= greatest(e.state_from, ${first})
+      from blocks b
       cross join lateral (select sum(amount) as total from accounts_at(b.height)) a
       cross join lateral (select sum(amount) as total, sum(amount) filter (where name = 'AppStakePool') as app,
         sum(amount) filter (where name = 'ServicerStakePool') as servicer from pools_at(b.height)) p
