@@ -101,6 +101,13 @@ export const nodeConfigSchema = z
     upgrade_v2: upgradeV2Schema
       .optional()
       .describe('Switch to protocol version 2, for a network that began at version 1. Must be the same on all nodes'),
+    skip_upgrades: z
+      .array(z.int().min(1).max(Number.MAX_SAFE_INTEGER))
+      .max(1_000)
+      .optional()
+      .describe(
+        'Heights at which the protocol upgrade and the feature switches that governance has scheduled are cancelled. Must be the same on all nodes',
+      ),
     log: section(logSchema),
     supervision: section(supervisionSchema),
     database: section(databaseConfigSchema),

@@ -2,6 +2,7 @@ import type { Context } from '../../runtime/actor/actor.ts';
 import type { MainProtocol } from '../../runtime/actor/main-protocol.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import type { MainPart } from '../../runtime/supervision/main-actor.ts';
+import type { Schedule } from '../pocket/chain/governance/activation.ts';
 import { describeUnsupported, findHaltReason } from '../pocket/chain/governance/halt.ts';
 import { findUnsupported, type Params, protocolVersion } from '../pocket/chain/governance/protocol-state.ts';
 import { persistenceProtocol } from '../pocket/persistence/protocol.ts';
@@ -23,7 +24,7 @@ export class HaltWatcher implements MainPart {
   readonly observes = false;
   /** Resolves with UPGRADE_NEEDED or HALT_HEIGHT_REACHED when the node should shut down. */
   readonly halted: Promise<CodedError>;
-  readonly #haltHeight: number | undefined;
+  readonly #schedule: Schedule;
   readonly #onParams: (params: Params) => void;
   #halt!: (reason: CodedError) => void;
   #cancel: () => void = () => undefined;
@@ -31,9 +32,9 @@ export class HaltWatcher implements MainPart {
   #warning = { text: '', atMs: 0 };
 
   /** @param onParams called with the parameters at the tip, after each poll */
-  constructor(haltHeight: number | undefined, onParams: (params: Params) => void) {
+  constructor(schedule: Schedule, onParams: (params: Params) => void) {
     this.#onParams = onParams;
-    this.#haltHeight = haltHeight;
+    this.#schedule = schedule;
     this.halted = new Promise((resolve) => {
       this.#halt = resolve;
     });
@@ -61,7 +62,7 @@ export class HaltWatcher implements MainPart {
       this.#report(context, metrics, params, tip.height);
       this.#onParams(params);
     }
-    const reason = tip && findHaltReason(params, tip.height + 1n, this.#haltHeight);
+    const reason = tip && findHaltReason(params, tip.height + 1n, this.#schedule);
     if (reason !== null) context.log.warn({ code: reason.code, ...reason.data }, reason.message);
     this.#cancel =
       reason === null
@@ -70,7 +71,7 @@ export class HaltWatcher implements MainPart {
   }
 
   #report({ log, clock }: MainContext, metrics: ProtocolMetrics, params: Params, height: bigint): void {
-    const unsupported = findUnsupported(params);
+    const unsupported = findUnsupported(params, this.#schedule.skipUpgrades);
     metrics.version.set(protocolVersion(params));
     metrics.upgradeNeeded.set(unsupported === null ? 0 : Number(unsupported.height || height + 1n));
     const text = unsupported === null ? '' : describeUnsupported(unsupported);

@@ -71,13 +71,13 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   shareKernels();
   const genesisFile = pinGenesis(config.genesis_file);
   // Checked before the database is started.
-  scheduleOf(genesisFile.genesis, config);
+  const schedule = scheduleOf(genesisFile.genesis, config);
   if (config.signer.remote === '') await checkKey(config.signer);
   const { url, programs } = config.database;
   if (url === '') clearLibpqEnvironment();
   const embedded = url === '' ? await startEmbedded({ home, log, programs }) : undefined;
   const databaseUrl = embedded?.url ?? url;
-  const watcher = new HaltWatcher(config.halt_height, (params) =>
+  const watcher = new HaltWatcher(schedule, (params) =>
     supervisor.setActive('checkpointer', isIbcEnabled(params, genesisFile.genesis)),
   );
   const peers = new PeerRequests();
@@ -160,7 +160,7 @@ export function supervisionGroups(
   { genesisFile: { source, genesis }, databaseUrl }: DerivedConfig,
 ): GroupSpec[] {
   const { signer, p2p, consensus, utility, rpc, telemetry, supervision } = config;
-  const schedule = { ...scheduleOf(genesis, config), haltHeight: config.halt_height };
+  const schedule = scheduleOf(genesis, config);
   const database = { ...config.database, url: databaseUrl };
   const dataDirectory = config.database.url === '' ? findDataDirectory(home) : undefined;
   const child = <Config>(folder: string, start: Config, dependents: string[] = []): ChildSpec =>
@@ -211,6 +211,7 @@ export function supervisionGroups(
       networkId,
       txWindowBlocks,
       validatorLimit,
+      skipUpgrades: schedule.skipUpgrades,
       crashes,
       home,
     }),

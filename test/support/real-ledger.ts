@@ -44,7 +44,7 @@ export class RealLedger {
   }
 
   static async start(url: string, options: StartOptions): Promise<RealLedger> {
-    const { genesis, relaysFrom = null, upgradeV2 } = options;
+    const { genesis, relaysFrom = null, upgradeV2, skipUpgrades } = options;
     const persistence = await startActor(url, options);
     const asks = persistence.packed as unknown as Record<string, (body: unknown) => Promise<unknown>>;
     const peer = { tell: () => true, ask: (name: string, body: unknown) => asks[name]!(body), ready: true };
@@ -57,6 +57,7 @@ export class RealLedger {
         genesis: parseGenesis(genesis),
         relaysFrom,
         upgradeV2,
+        skipUpgrades,
       },
       clock: systemClock,
       random: systemRandom,

@@ -242,6 +242,11 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   while ((await tip()).height < 3n * BEGIN - 1n) await ledger.advance();
   await assert.rejects(ledger.advance(), { code: 'UPGRADE_NEEDED', message: /Block 180 needs protocol version 99/ });
   await ledger.stop();
+  ledger = await RealLedger.start(server.url, { ...options, skipUpgrades: [180] });
+  await ledger.advance();
+  assert.deepEqual(await rows(sql`select * from v_protocol`), ['3,,']);
+  assert.deepEqual((await toldToJoiners()).skip_upgrades, [180]);
+  await ledger.stop();
 
   const open = (schema: string) =>
     new Database({ url: server.url, schema, poolSize: 2, clock: systemClock, log: silent, onRetry: () => undefined });
@@ -262,7 +267,7 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   }
   // Each rollback checks the state hash of its new tip: 120, 119 and 59.
   for (const [blocks, protocol] of [
-    [59n, '3,99,180'],
+    [60n, '3,99,180'],
     [1n, '2,3,120'],
     [BEGIN, '1,,'],
   ] as const) {

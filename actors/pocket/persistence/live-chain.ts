@@ -1,6 +1,7 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { beaconOf } from '../chain/blocks/beacon.ts';
-import { type IbcNetwork, isIbcEnabledAt } from '../chain/governance/ibc-feature.ts';
+import { paramsAt, type Schedule } from '../chain/governance/activation.ts';
+import { type IbcNetwork, isIbcEnabled } from '../chain/governance/ibc-feature.ts';
 import { protocolVersion } from '../chain/governance/protocol-state.ts';
 import { hasRule } from '../chain/governance/versions.ts';
 import type { ChainState } from './core/chain-state.ts';
@@ -9,10 +10,12 @@ import type { Tip } from './protocol.ts';
 /** The chain in memory. Restoring a snapshot replaces it. */
 export class LiveChain {
   readonly #network: IbcNetwork;
+  readonly #schedule: Schedule;
   #state: ChainState;
   #isRestoring = false;
 
-  constructor(state: ChainState, network: IbcNetwork) {
+  constructor(state: ChainState, network: IbcNetwork, schedule: Schedule) {
+    this.#schedule = schedule;
     this.#network = network;
     this.#state = state;
   }
@@ -36,7 +39,7 @@ export class LiveChain {
       voters: [...voters.list],
       validators: [...validators.active.list],
       beacon: header.beacon && beaconOf(header),
-      hasIbc: isIbcEnabledAt(params, this.#network, header.height + 1n),
+      hasIbc: isIbcEnabled(paramsAt(params, header.height + 1n, this.#schedule), this.#network),
       missedBlocks: hasRule(protocolVersion(params), 'weightedLeaders') ? validators.missedBlocks : undefined,
     };
   }

@@ -76,6 +76,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const chain = new LiveChain(
       await openChain(database, { genesis, genesisSource, relays, schedule: config, proofs, deadlineMs, log }),
       genesis,
+      config,
     );
     const { height } = chain.tip;
     const facts = { height, staged: chain.state.stagedBlocks };

@@ -135,6 +135,8 @@ export interface RpcStart {
   readonly networkId: string;
   /** How far ahead the last valid height of a transaction may be. */
   readonly txWindowBlocks: number;
+  /** Heights whose activations the node cancels. */
+  readonly skipUpgrades?: readonly number[] | undefined;
   /** The directory of crash reports, served at /v1/node/crashes. */
   readonly crashes: string;
   /** The node's home. Its servicer and gateway are reported at /v1/node/relays. */

@@ -41,6 +41,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     networkId,
     txWindowBlocks,
     validatorLimit,
+    skipUpgrades: context.config.skipUpgrades,
     crashes,
     home,
     tracer: context.tracer,

@@ -177,7 +177,7 @@ export class BlockExecutor {
   async #rulesAfter(parent: Uint8Array, height: bigint, trace: string): Promise<LedgerRules> {
     const { params, stateBytes } = await this.#persistence.ask('params', { at: parent }, { trace });
     const before = new Map(params);
-    const halt = findHaltReason(before, height, this.#context.config.haltHeight);
+    const halt = findHaltReason(before, height, this.#context.config);
     if (halt !== null) throw halt;
     return rulesAt(this.#rules, before, height, stateBytes);
   }

@@ -30,8 +30,8 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
   uses: [persistenceProtocol, p2pProtocol],
   listens: [persistenceProtocol, p2pProtocol],
   async start(context) {
-    const { genesis, relaysFrom, upgradeV2 } = context.config;
-    const rules = ledgerRules(genesis, { relaysFrom, upgradeV2 });
+    const { genesis, relaysFrom, upgradeV2, skipUpgrades } = context.config;
+    const rules = ledgerRules(genesis, { relaysFrom, upgradeV2, skipUpgrades });
     const metrics = utilityMetrics(context.metrics);
     const verifier = new Verifier(context.clock, metrics, genesis.networkId, context.config.utility.verify_threads);
     const keeper = new MempoolSync(context, rules, metrics);

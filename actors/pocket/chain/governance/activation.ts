@@ -20,6 +20,7 @@ import {
   pendingUpgrade,
   protocolVersion,
   RELAYS_FROM,
+  SKIP_UPGRADES,
   UPGRADE_V2,
   upgradeEntries,
 } from './protocol-state.ts';
@@ -37,8 +38,18 @@ export interface Schedule {
   /** The first height with relays. */
   readonly relaysFrom: number | null;
   readonly upgradeV2?: UpgradeV2 | undefined;
+  /** Heights at which whatever governance has scheduled is cancelled. */
+  readonly skipUpgrades?: readonly number[] | undefined;
   /** The last block that this node commits. Unlike the others, it can differ between nodes. */
   readonly haltHeight?: number | undefined;
+}
+
+/** The keys of config.json that make a schedule. */
+interface ConfiguredHeights {
+  readonly relays_from_height?: number | undefined;
+  readonly upgrade_v2?: UpgradeV2 | undefined;
+  readonly skip_upgrades?: readonly number[] | undefined;
+  readonly halt_height?: number | undefined;
 }
 
 /**
@@ -47,10 +58,11 @@ export interface Schedule {
  */
 export function scheduleOf(
   genesis: { readonly hasRelays: boolean; readonly params: Params },
-  config: { readonly relays_from_height?: number | undefined; readonly upgrade_v2?: UpgradeV2 | undefined },
+  config: ConfiguredHeights,
 ): Schedule {
   const { relays_from_height: configured = null, upgrade_v2: upgradeV2 } = config;
-  if (upgradeV2 === undefined) return { relaysFrom: configured };
+  const unchecked = { skipUpgrades: config.skip_upgrades, haltHeight: config.halt_height };
+  if (upgradeV2 === undefined) return { relaysFrom: configured, ...unchecked };
   const refuse = (fix: string): never => {
     throw new CodedError('UPGRADE_CONFIG_INVALID', `upgrade_v2 in config.json is invalid: ${fix}.`, { ...upgradeV2 });
   };
@@ -63,20 +75,28 @@ export function scheduleOf(
   const height = BigInt(upgradeV2.height);
   if (height % blocksPerSession !== 0n) refuse(`the height must be a session start, a multiple of ${blocksPerSession}`);
   if (height < from) refuse(`the height must be at least relays_from_height, ${from}`);
-  return { relaysFrom: genesis.hasRelays ? null : (configured ?? upgradeV2.height), upgradeV2 };
+  return { relaysFrom: genesis.hasRelays ? null : (configured ?? upgradeV2.height), upgradeV2, ...unchecked };
 }
 
 /**
  * The parameters that change at the start of a block, before its transactions.
  * @param parent the parameters in the state before the block
  */
-export function activatedAt(parent: Params, height: bigint, { relaysFrom, upgradeV2 }: Schedule): Params {
+export function activatedAt(parent: Params, height: bigint, schedule: Schedule): Params {
+  const { relaysFrom, upgradeV2, skipUpgrades } = schedule;
   const entries: [string, string][] = [];
   if (relaysFrom === Number(height)) entries.push(...addedByRelays(parent));
   if (upgradeV2?.height === Number(height)) {
     entries.push(...addedByV2(new Map([...parent, ...entries]), upgradeV2));
     if (relaysFrom !== null) entries.push([RELAYS_FROM, String(relaysFrom)]);
   }
+  entries.push(...(skipUpgrades?.includes(Number(height)) ? cancellations : activations)(parent, height));
+  return new Map(entries);
+}
+
+/** Applies what governance has scheduled for a height. */
+function activations(parent: Params, height: bigint): [string, string][] {
+  const entries: [string, string][] = [];
   const upgrade = pendingUpgrade(parent);
   if (upgrade?.height === height) {
     entries.push([PROTOCOL_VERSION, String(upgrade.version)], ...upgradeEntries(null));
@@ -87,7 +107,24 @@ export function activatedAt(parent: Params, height: bigint, { relaysFrom, upgrad
     entries.push(featureEntry({ name, isEnabled: !isEnabled, switchHeight: null }));
     if (name === 'ibc') entries.push(...missingParams(parent, IBC_PARAMS));
   }
-  return new Map(entries);
+  return entries;
+}
+
+/**
+ * Cancels what governance has scheduled for a height, and records that. It cancels all of it, whether this software
+ * implements it or not, so that every release computes the same state. If nothing is scheduled, the state stays as it is.
+ */
+function cancellations(parent: Params, height: bigint): [string, string][] {
+  const entries = listFeatures(parent)
+    .filter(({ switchHeight }) => switchHeight === height)
+    .map((feature) => featureEntry({ ...feature, switchHeight: null }));
+  if (pendingUpgrade(parent)?.height === height) entries.push(...upgradeEntries(null));
+  return entries.length === 0 ? [] : [...entries, [SKIP_UPGRADES, [...storedSkips(parent), height].join()]];
+}
+
+/** The heights at which a state records a cancellation, in ascending order. */
+export function storedSkips(params: Params): number[] {
+  return params.get(SKIP_UPGRADES)?.split(',').map(Number) ?? [];
 }
 
 /** The parameters in force in a block. @param parent the parameters in the state before the block */

@@ -1,23 +1,31 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { Schedule } from './activation.ts';
 import { findUnsupported, type Params, type Unsupported } from './protocol-state.ts';
 import { LATEST_VERSION } from './versions.ts';
 
 /**
  * Why this node must not execute a block, or null if it may.
  * @param parent the parameters in the state before the block
- * @param haltHeight the last height that the operator allows, if any
  * @returns UPGRADE_NEEDED or HALT_HEIGHT_REACHED
  */
-export function findHaltReason(parent: Params, height: bigint, haltHeight: number | undefined): CodedError | null {
+export function findHaltReason(
+  parent: Params,
+  height: bigint,
+  { haltHeight, skipUpgrades }: Schedule,
+): CodedError | null {
   if (haltHeight !== undefined && height > haltHeight) {
     const message = `The node has reached its halt height, ${haltHeight}. Start it without --halt-height to continue.`;
     return new CodedError('HALT_HEIGHT_REACHED', message, { height: haltHeight });
   }
-  const unsupported = findUnsupported(parent);
+  const unsupported = findUnsupported(parent, skipUpgrades);
   if (unsupported === null || unsupported.height > height) return null;
+  const skip =
+    unsupported.height === 0n
+      ? ''
+      : ` If the network agrees to cancel it, add ${height} to skip_upgrades on all nodes.`;
   return new CodedError(
     'UPGRADE_NEEDED',
-    `Block ${height} needs ${unsupported.needs}, which this software does not implement (it supports protocol versions up to ${LATEST_VERSION}). Install a release that does, and start the node again.`,
+    `Block ${height} needs ${unsupported.needs}, which this software does not implement (it supports protocol versions up to ${LATEST_VERSION}). Install a release that does, and start the node again.${skip}`,
     { needs: unsupported.needs, height },
   );
 }

@@ -1,5 +1,5 @@
 import { MAX_CHAIN_ID_BYTES } from '../ibc/tendermint/client-state.ts';
-import { hasFeature, hasFeatureAt, type Params } from './protocol-state.ts';
+import { hasFeature, type Params } from './protocol-state.ts';
 
 /** Room for the largest IBC transaction beside a header and other transactions. */
 const MIN_BLOCK_BYTES = 1_048_576;
@@ -22,9 +22,4 @@ export function findIbcObstacle({ networkId, maxBlockBytes }: IbcNetwork): strin
  */
 export function isIbcEnabled(params: Params, network: IbcNetwork): boolean {
   return hasFeature(params, 'ibc') && findIbcObstacle(network) === null;
-}
-
-/** Like `isIbcEnabled`, for the block of a height. @param parent the parameters in the state before the block */
-export function isIbcEnabledAt(parent: Params, network: IbcNetwork, height: bigint): boolean {
-  return hasFeatureAt(parent, 'ibc', height) && findIbcObstacle(network) === null;
 }

@@ -17,6 +17,8 @@ const UPGRADE_HEIGHT = 'upgrade_height';
 export const UPGRADE_V2 = 'upgrade_v2';
 /** Recorded at that switch if the genesis file predates relays, because nothing else shows the height afterwards. */
 export const RELAYS_FROM = 'relays_from_height';
+/** The heights whose activations the operators have cancelled, separated by commas. Nodes that join copy it. */
+export const SKIP_UPGRADES = 'skip_upgrades';
 /** Followed by the name of a voting parameter: the value that has taken effect (voting-rules.ts). */
 export const IN_FORCE_PREFIX = 'in_force.';
 /** Followed by a feature's name. The value is `on` or `off`, or `on@<height>` or `off@<height>` while a switch is pending. */
@@ -48,7 +50,7 @@ export interface Unsupported {
 /** True for an entry of the parameter trie that is protocol state and not a parameter. */
 export function isProtocolState(name: string): boolean {
   return (
-    [PROTOCOL_VERSION, UPGRADE_VERSION, UPGRADE_HEIGHT, UPGRADE_V2, RELAYS_FROM].includes(name) ||
+    [PROTOCOL_VERSION, UPGRADE_VERSION, UPGRADE_HEIGHT, UPGRADE_V2, RELAYS_FROM, SKIP_UPGRADES].includes(name) ||
     name.startsWith(FEATURE_PREFIX) ||
     name.startsWith(IN_FORCE_PREFIX)
   );
@@ -91,14 +93,11 @@ export function hasFeature(params: Params, name: FeatureName): boolean {
   return readFeature(params, name).isEnabled;
 }
 
-/** True if a feature is on in the block of this height. @param parent the parameters in the state before the block */
-export function hasFeatureAt(parent: Params, name: FeatureName, height: bigint): boolean {
-  const { isEnabled, switchHeight } = readFeature(parent, name);
-  return isEnabled !== (switchHeight === height);
-}
-
-/** The earliest version or feature, in force or scheduled, that this software lacks; null if there is none. */
-export function findUnsupported(params: Params): Unsupported | null {
+/**
+ * The earliest version or feature, in force or scheduled, that this software lacks; null if there is none.
+ * @param skipUpgrades the heights whose activations this node cancels
+ */
+export function findUnsupported(params: Params, skipUpgrades: readonly number[] = []): Unsupported | null {
   const found: Unsupported[] = [];
   for (const upgrade of [{ version: protocolVersion(params), height: 0n }, pendingUpgrade(params)]) {
     if (upgrade === null || upgrade.version <= LATEST_VERSION) continue;
@@ -108,5 +107,6 @@ export function findUnsupported(params: Params): Unsupported | null {
     const height = isEnabled ? 0n : switchHeight;
     if (height !== null && !Object.hasOwn(FEATURES, name)) found.push({ needs: `feature ${name}`, height });
   }
-  return found.sort((a, b) => Number(a.height - b.height))[0] ?? null;
+  found.sort((a, b) => Number(a.height - b.height));
+  return found.find(({ height }) => !skipUpgrades.includes(Number(height))) ?? null;
 }

@@ -43,7 +43,7 @@ async function commitBranch(
   }
   // A block above the halt height may have been staged before the node was restarted with it.
   const last = path.at(-1);
-  const halt = last && findHaltReason(chain.state.tip.params, last.header.height, store.context.config.haltHeight);
+  const halt = last && findHaltReason(chain.state.tip.params, last.header.height, store.context.config);
   if (halt?.code === 'HALT_HEIGHT_REACHED') throw halt;
   // A child's header carries the QC that decided its parent.
   const decided = path.map((block, index) => {

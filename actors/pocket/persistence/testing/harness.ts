@@ -157,6 +157,7 @@ export async function startActor(
     startFrom?: 'genesis';
     relaysFrom?: number | null;
     upgradeV2?: UpgradeV2 | undefined;
+    skipUpgrades?: readonly number[] | undefined;
   } = {},
 ): Promise<TestActor> {
   const committed: bigint[] = [];
@@ -188,6 +189,7 @@ export async function startActor(
       genesisSource: options.genesisSource ?? keptText(text),
       relaysFrom: options.relaysFrom ?? null,
       upgradeV2: options.upgradeV2,
+      skipUpgrades: options.skipUpgrades,
       snapshots,
       sharedTip,
     },

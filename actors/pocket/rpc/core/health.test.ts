@@ -150,6 +150,7 @@ test('an upgrade that the node lacks is reported early, and the node stays ready
   const params = new Map(Object.entries({ protocol_version: '2', upgrade_version: '9', upgrade_height: '600' }));
   const reasons = ['protocol: UPGRADE_NEEDED: this node lacks protocol version 9 and will stop before block 600'];
   assert.deepEqual(verdict({ params }), { ready: true, degraded: true, reasons });
+  assert.deepEqual(verdict({ params, skipUpgrades: [600] }).reasons, []);
   const hashOf = (height: string) =>
     computeHealth({ ...WELL, params: params.set('upgrade_height', height) }).params_hash;
   assert.notEqual(hashOf('600'), hashOf('0'));

@@ -49,6 +49,7 @@ export interface ProbeResults {
   /** The parameters at the tip; null if persistence did not respond. */
   readonly params: Params | null;
   readonly stateBytes?: number | undefined;
+  readonly skipUpgrades?: readonly number[] | undefined;
   readonly standbys: readonly StandbyStatus[];
   /** Null until utility has responded. */
   readonly delivery: DeliveryStatus | null;
@@ -78,6 +79,7 @@ export function computeHealth({
   validator,
   params,
   stateBytes,
+  skipUpgrades,
   standbys,
   delivery,
   ...findings
@@ -111,7 +113,7 @@ export function computeHealth({
   // While the node syncs, its state is history: a pause in it may have ended long ago.
   const problem = validator === null || syncing ? null : validatorProblem(validator);
   if (problem !== null) add('validator', problem);
-  const unsupported = params && findUnsupported(params);
+  const unsupported = params && findUnsupported(params, skipUpgrades);
   if (unsupported !== null) add('protocol', `UPGRADE_NEEDED: ${describeUnsupported(unsupported)}`);
   const unusable = standbys.filter(({ state, lag_seconds }) => state === 'diverged' || lag_seconds >= STANDBY_GRACE_S);
   if (unusable.length > 0)

@@ -45,6 +45,7 @@ export interface ApiParts extends ServerParts {
   readonly txWindowBlocks: number;
   /** Maximum size of the validator set. */
   readonly validatorLimit: number;
+  readonly skipUpgrades?: readonly number[] | undefined;
   /** Directory of crash reports. */
   readonly crashes: string;
   readonly home: string;
@@ -68,6 +69,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   const read = { ...sql, tip: async () => parts.tip.height ?? sql.tip() };
   const state = createNodeState({
     networkId: parts.networkId,
+    skipUpgrades: parts.skipUpgrades,
     clock,
     consensus,
     p2p,

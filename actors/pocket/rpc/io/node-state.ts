@@ -28,6 +28,7 @@ const WARNINGS_CACHE_MS = 5_000;
 
 export interface StateParts {
   readonly networkId: string;
+  readonly skipUpgrades?: readonly number[] | undefined;
   readonly clock: Clock;
   readonly consensus: Peer<ConsensusProtocol>;
   readonly p2p: Peer<P2pProtocol>;
@@ -125,6 +126,7 @@ async function askHealth(
     p2p: network,
     persistence: await asked.persistence,
     ...(await asked.params),
+    skipUpgrades: parts.skipUpgrades,
     delivery: await delivery,
     standbys: parts.database.standbys,
     supervisor: await asked.supervisor,

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { storedSkips } from '../../../chain/governance/activation.ts';
 import { findHaltReason } from '../../../chain/governance/halt.ts';
 import { checkParamValue } from '../../../chain/governance/param-value.ts';
 import { PARAM_SPECS } from '../../../chain/governance/parameters.ts';
-import { pendingUpgrade, readFeature } from '../../../chain/governance/protocol-state.ts';
+import { pendingUpgrade, protocolVersion, readFeature } from '../../../chain/governance/protocol-state.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { sessionRules } from '../../../chain/relays/session-rules.ts';
 import { sessionWindows } from '../../../chain/relays/windows.ts';
@@ -37,7 +38,7 @@ const [validator, owner, other, app, servicer] = [1, 2, 3, 4, 5].map(testKey) as
 class GovernedChain extends TestChain {
   readonly source: RelaySource;
 
-  constructor(params: Record<string, string> = {}, version = 2) {
+  constructor(params: Record<string, string> = {}, version = 2, skipUpgrades: number[] = []) {
     const funded = [owner, other, app, servicer].map((key): [TestKey, bigint] => [key, 10n * STAKE]);
     const genesis = genesisText([validator], funded, {
       ...{ protocol_version: version, relays_from_height: 0, pools: [{ address: DAO, amount: '5000' }] },
@@ -45,7 +46,7 @@ class GovernedChain extends TestChain {
       params: { ...SHORT_SESSIONS, acl_owner: owner.hex, ...params },
     });
     const source = new RelaySource(genesis);
-    super(genesis, source);
+    super(genesis, source, { relaysFrom: null, skipUpgrades });
     this.source = source;
   }
 
@@ -244,16 +245,36 @@ test('a feature switches at its height, and a pending switch can be replaced or 
 
 test('a node halts before the first version or feature that it lacks, unless that is cancelled', () => {
   const chain = new GovernedChain();
-  const needs = (height: bigint) => findHaltReason(chain.params, height, undefined)?.data.needs;
+  const needs = (height: bigint) => findHaltReason(chain.params, height, { relaysFrom: null })?.data.needs;
   chain.do(upgrade(98, 20n), upgrade(99, 30n), feature('constructor', true, 20n), feature('burn_fees', true, 10n));
   assert.deepEqual(pendingUpgrade(chain.params), { version: 99, height: 30n });
   assert.deepEqual([needs(19n), needs(20n)], [undefined, 'feature constructor']);
   chain.do(feature('constructor', false, 20n));
   assert.deepEqual([needs(29n), needs(30n)], [undefined, 'protocol version 99']);
   // The state of a later snapshot has the version in force.
-  assert.equal(findHaltReason(chain.to(31n).params, 32n, undefined)?.code, 'UPGRADE_NEEDED');
+  assert.equal(findHaltReason(chain.to(31n).params, 32n, { relaysFrom: null })?.code, 'UPGRADE_NEEDED');
   assert.equal(pendingUpgrade(chain.params), null);
 });
+
+for (const version of [2, 3, 4]) {
+  test(`skip_upgrades cancels all that is scheduled for its heights, and nothing else (version ${version})`, () => {
+    const schedule = { relaysFrom: null, skipUpgrades: [40, 10, 30] };
+    const chain = new GovernedChain({}, version, schedule.skipUpgrades);
+    const needs = (height: bigint) => findHaltReason(chain.params, height, schedule)?.data.needs;
+    chain.do(upgrade(99, 30n), feature('burn_fee', true, 30n), feature('burn_fees', true, 20n));
+    assert.deepEqual(storedSkips(chain.to(22n).params), [], 'nothing was scheduled for height 10');
+    chain.do(feature('burn_fees', false, 40n), feature('later', true, 50n));
+    assert.equal(needs(30n), undefined);
+    assert.match(findHaltReason(chain.params, 30n, { relaysFrom: null })!.message, /add 30 to skip_upgrades/);
+
+    const { params } = chain.to(42n);
+    assert.deepEqual([protocolVersion(params), pendingUpgrade(params), storedSkips(params)], [version, null, [30, 40]]);
+    assert.deepEqual(readFeature(params, 'burn_fee'), { name: 'burn_fee', isEnabled: false, switchHeight: null });
+    assert.deepEqual(readFeature(params, 'burn_fees'), { name: 'burn_fees', isEnabled: true, switchHeight: null });
+    assert.deepEqual([needs(49n), needs(50n)], [undefined, 'feature later']);
+    assert.deepEqual(chain.do(set('skip_upgrades', '50')), [85], 'it is not a parameter');
+  });
+}
 
 test('version 2 adds governance and stricter checks, and accepts evidence that outlives the transaction window', () => {
   const params = { validator_max_evidence_age_in_blocks: '100' };

@@ -4,8 +4,9 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { exportGenesis } from '../../../chain/genesis/export-genesis.ts';
 import { genesisJson } from '../../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { isIbcEnabledAt } from '../../../chain/governance/ibc-feature.ts';
-import { hasFeatureAt } from '../../../chain/governance/protocol-state.ts';
+import { paramsAt } from '../../../chain/governance/activation.ts';
+import { isIbcEnabled } from '../../../chain/governance/ibc-feature.ts';
+import { hasFeature } from '../../../chain/governance/protocol-state.ts';
 import { denomOf } from '../../../chain/ibc/packet.ts';
 import { balanceKey } from '../../../chain/ibc/paths.ts';
 import { packAmounts } from '../../../chain/state/balance-list.ts';
@@ -95,7 +96,7 @@ test('the feature brings its messages, parameters and pool at its height, and ke
     ['feature.ibc'],
   );
   assert.deepEqual(
-    [9n, 10n].map((height) => hasFeatureAt(chain.params, 'ibc', height)),
+    [9n, 10n].map((height) => hasFeature(paramsAt(chain.params, height, { relaysFrom: null }), 'ibc')),
     [false, true],
   );
 
@@ -134,7 +135,7 @@ test('a network with a long ID or small blocks cannot have IBC', () => {
     assert.deepEqual(chain.do(switchOf(true, 10n)), ['ok']);
     while (chain.height < 10n) chain.do();
     assertOff(chain);
-    assert.equal(isIbcEnabledAt(chain.params, parseGenesis(chain.genesis), 11n), false);
+    assert.equal(isIbcEnabled(chain.params, parseGenesis(chain.genesis)), false);
   }
 });
 
