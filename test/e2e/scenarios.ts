@@ -184,10 +184,12 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'upgrade',
-    summary: 'A network of an earlier release crosses two protocol versions, halts and is exported',
+    summary:
+      'A network of an earlier release crosses every later protocol version, skips a feature, halts and is exported',
     when: [...pocket('chain/governance/', 'persistence/io/migrations'), 'test/upgrade/'],
     command: ['dist/test/upgrade/main.js'],
-    short: { seconds: 180, args: [RELEASE_0_1] },
+    short: { seconds: 200, args: [RELEASE_0_5] },
+    full: { seconds: 240, args: [RELEASE_0_1] },
   },
   {
     name: 'checkpoints',

@@ -1,19 +1,25 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { protocolVersion } from '../../actors/pocket/chain/governance/protocol-state.ts';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { send, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
-import { readGenesis } from '../../config/genesis-file.ts';
+import { pinGenesis, readGenesis } from '../../config/genesis-file.ts';
+import type { NodeConfigInput } from '../../config/schema.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import type * as Sdk from '../../sdk/client.ts';
 import { BIN } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { LocalNetwork } from '../support/local-network.ts';
+import { ROOT } from '../support/pages.ts';
 
 /** Takes a network that an earlier release wrote through every kind of upgrade. See README.md. */
 
@@ -26,6 +32,7 @@ const COMMAND_LIMIT_MS = 120_000;
 const [released] = process.argv.slice(2);
 if (released === undefined)
   throw new Error('usage: npm run test:e2e -- upgrade -- <built checkout of an earlier release>');
+const checkout = resolve(process.env.INIT_CWD ?? '.', released);
 const folder = mkdtempSync(join(tmpdir(), 'potoroo-upgrade-'));
 const directory = join(folder, 'net');
 const follower = join(folder, 'follower');
@@ -38,18 +45,49 @@ async function json(...parameters: string[]) {
   return JSON.parse(await run(BIN, ...parameters, '--json'));
 }
 
-/** Lets the earlier release write the first blocks, and configures the switch. Returns the owner's address. */
-async function writeOlderChain(): Promise<string> {
+function editConfigs(entries: NodeConfigInput): void {
+  for (const { home } of readStatus(localnetLayout(directory)).nodes) {
+    editConfig(homeLayout(home), (config) => ({ ...config, ...entries }));
+  }
+}
+
+/** Lets the earlier release write the first blocks, and configures the switch from version 1. */
+async function writeOlderChain(): Promise<{ owner: string; version: number }> {
   const quick = join(folder, 'quick.json');
   writeFileSync(quick, JSON.stringify({ block_interval_ms: 250, empty_block_interval_ms: 500 }));
-  const bin = join(resolve(process.env.INIT_CWD ?? '.', released!), 'bin', 'potoroo');
+  const bin = join(checkout, 'bin', 'potoroo');
   await run(bin, 'localnet', '--dir', directory, '--genesis', quick, '--blocks', '8', '--load', '5');
-  const { accounts } = localnetLayout(directory);
-  const { address } = JSON.parse(readFileSync(join(accounts, readdirSync(accounts)[0]!), 'utf8'));
-  for (const { home } of readStatus(localnetLayout(directory)).nodes) {
-    editConfig(homeLayout(home), (config) => ({ ...config, upgrade_v2: { height: UPGRADE_HEIGHT, owner: address } }));
-  }
-  return address;
+  const layout = localnetLayout(directory);
+  const { params } = readGenesis(homeLayout(layout.home(1)).genesis).genesis;
+  const version = protocolVersion(params);
+  if (version > 1) return { owner: params.get('acl_owner')!, version };
+  const { address } = JSON.parse(readFileSync(join(layout.accounts, readdirSync(layout.accounts)[0]!), 'utf8'));
+  editConfigs({ upgrade_v2: { height: UPGRADE_HEIGHT, owner: address } });
+  return { owner: address, version };
+}
+
+/** Sends one transfer after the other while `work` runs, with the earlier release's `potoroo/client` if it has one. */
+async function withTransfers(network: LocalNetwork, owner: string, work: () => Promise<void>): Promise<void> {
+  const module = [checkout, ROOT].map((root) => join(root, 'dist', 'threads', 'client.js')).find(existsSync)!;
+  const { Client, messages, signerFromKey }: typeof Sdk = await import(pathToFileURL(module).href);
+  const [client, signer, recipient] = [new Client(network.node(2).rpc_url), signerFromKey(testKey(2).seed), testKey(3)];
+  await json('account', 'send', owner, signer.address, '1000000000', '--dir', directory, '--wait');
+  const transfer = () => client.send(signer, messages.send({ from: signer.address, to: recipient.hex, amount: 1n }));
+  let [sent, isDone] = [0n, false];
+  const sendAll = async (): Promise<void> => {
+    for (; !isDone; sent++) await transfer();
+  };
+  await Promise.all([
+    sendAll(),
+    work().finally(() => {
+      isDone = true;
+    }),
+  ]);
+  const { height } = await transfer();
+  const { sha256 } = pinGenesis(homeLayout(network.node(1).home).genesis).source;
+  const proven = await client.verifiedBalance(recipient.hex, await client.trustGenesis(sha256), { minHeight: height });
+  assert.equal(proven.amount, sent + 1n);
+  console.log(`${module} sent ${proven.amount} transfers meanwhile, and verified the recipient's balance`);
 }
 
 /** Sends relays while `work` runs, and waits until every answered one is paid. */
@@ -75,8 +113,8 @@ async function withRelays(network: LocalNetwork, work: () => Promise<void>): Pro
   console.log(`${answered} relays were answered and paid meanwhile`);
 }
 
-/** Switches to version 3 while the replay window holds transfers, and checks that those of both versions stay in it. */
-async function switchToVersion3(network: LocalNetwork, owner: string): Promise<void> {
+/** Switches to a version while the replay window holds transfers, and checks that those of both versions stay in it. */
+async function switchTo(network: LocalNetwork, owner: string, version: number): Promise<void> {
   const { home, rpc_url } = network.node(1);
   const { networkId } = readGenesis(homeLayout(home).genesis).genesis;
   const post = (path: string, body: object) =>
@@ -98,32 +136,57 @@ async function switchToVersion3(network: LocalNetwork, owner: string): Promise<v
     return bytes;
   };
   await json('account', 'send', owner, sender.hex, '1000000', '--dir', directory, '--wait');
-  const before = await commit('before');
-  const upgrade = await json('governance', 'upgrade', owner, '3', 'next', '--dir', directory, '--wait');
+  const before = await commit(`before ${version}`);
+  const upgrade = await govern(owner, 'upgrade', String(version), 'next');
   await network.reaches(upgrade.activation_height);
-  const after = await commit('after');
+  const after = await commit(`after ${version}`);
   assert.deepEqual([await submit(before), await submit(after)], [TX_COMMITTED, TX_COMMITTED]);
-  console.log(`the network switched to version 3 at height ${upgrade.activation_height}, and refuses replays`);
+  console.log(`the network switched to version ${version} at height ${upgrade.activation_height}, and refuses replays`);
 }
 
-async function governAndHalt(network: LocalNetwork, owner: string): Promise<number> {
-  const govern = (command: string, ...rest: string[]) =>
-    json('governance', command, owner, ...rest, '--dir', directory, '--wait');
-  await network.allRunning();
-  assert.ok((await network.height(1)) < UPGRADE_HEIGHT);
-  await withRelays(network, async () => {
-    await network.reaches(UPGRADE_HEIGHT);
-    await govern('change-parameter', 'message_send_fee', '20000');
-    await govern('change-parameter', 'blocks_per_session', '7');
-    const { activation_height } = await govern('feature', 'burn_fees', 'on', 'next');
-    await switchToVersion3(network, owner);
-    await network.reaches(activation_height + 8);
-  });
-  const { protocol_version, features } = await json('query', 'params', '--dir', directory);
-  assert.deepEqual([protocol_version, features[0].enabled], [3, true]);
-  assert.equal((await json('account', 'send', owner, owner, '1', '--dir', directory, '--wait')).fee, 20_000);
-  console.log('the network runs version 3, with another fee, session length and feature');
+const govern = (owner: string, command: string, ...rest: string[]) =>
+  json('governance', command, owner, ...rest, '--dir', directory, '--wait');
 
+/** Changes parameters and a feature, and goes through every later version. */
+async function crossVersions(network: LocalNetwork, owner: string, from: number): Promise<void> {
+  if (from === 1) await network.reaches(UPGRADE_HEIGHT);
+  await govern(owner, 'change-parameter', 'message_send_fee', '20000');
+  await govern(owner, 'change-parameter', 'blocks_per_session', '7');
+  await govern(owner, 'feature', 'burn_fees', 'on', 'next');
+  for (let version = Math.max(from, 2) + 1; version <= LATEST_VERSION; version++)
+    await switchTo(network, owner, version);
+  await network.reaches((await network.height(1)) + 8);
+  const { protocol_version, features } = await json('query', 'params', '--dir', directory);
+  assert.deepEqual([protocol_version, features[0].enabled], [LATEST_VERSION, true]);
+  assert.equal((await json('account', 'send', owner, owner, '1', '--dir', directory, '--wait')).fee, 20_000);
+  console.log(`the network runs version ${LATEST_VERSION}, with another fee, session length and feature`);
+}
+
+/** Schedules what no node has, and waits until all have stopped. Returns the height that they do not execute. */
+async function halt(
+  network: LocalNetwork,
+  owner: string,
+  needs: string,
+  command: string,
+  ...rest: string[]
+): Promise<number> {
+  const { activation_height: stop } = await govern(owner, command, ...rest, 'next', '--unreleased');
+  const error = `error UPGRADE_NEEDED: Block ${stop} needs ${needs}`;
+  await network.until('every node has stopped', () =>
+    network.nodes.every(({ log }) => readFileSync(log, 'utf8').includes(error)),
+  );
+  return stop;
+}
+
+async function skipMistypedFeature(network: LocalNetwork, owner: string): Promise<void> {
+  const stop = await halt(network, owner, 'feature burn_fee', 'feature', 'burn_fee', 'on');
+  // The local network restarts its nodes by itself.
+  editConfigs({ skip_upgrades: [stop] });
+  await network.reaches(stop + 2);
+  console.log(`the network stopped for a mistyped feature, and skipped it at height ${stop}`);
+}
+
+async function syncFromGenesis(network: LocalNetwork): Promise<void> {
   const height = await network.height(1);
   await json('init', '--home', follower, '--join', network.node(1).rpc_url, '--unencrypted');
   await run(BIN, 'start', '--home', follower, '--halt-height', String(height));
@@ -134,16 +197,15 @@ async function governAndHalt(network: LocalNetwork, owner: string): Promise<numb
   const [own, theirs] = [await exported(follower, 'own.json'), await exported(network.node(1).home, 'theirs.json')];
   assert.deepEqual([own.block_hash, own.genesis_sha256], [theirs.block_hash, theirs.genesis_sha256]);
   console.log(`a new node synced from genesis to its halt height ${height}, with the same hashes`);
+}
 
-  const { activation_height: stop } = await govern('upgrade', String(UNKNOWN_VERSION), 'next');
-  await network.until('every node has stopped', () =>
-    network.nodes.every(({ log }) =>
-      readFileSync(log, 'utf8').includes(
-        `error UPGRADE_NEEDED: Block ${stop} needs protocol version ${UNKNOWN_VERSION}`,
-      ),
-    ),
-  );
-  return stop;
+async function upgradeAndHalt(network: LocalNetwork, owner: string, version: number): Promise<number> {
+  await network.allRunning();
+  assert.ok((await network.height(1)) < UPGRADE_HEIGHT);
+  await withRelays(network, () => withTransfers(network, owner, () => crossVersions(network, owner, version)));
+  await skipMistypedFeature(network, owner);
+  await syncFromGenesis(network);
+  return halt(network, owner, `protocol version ${UNKNOWN_VERSION}`, 'upgrade', String(UNKNOWN_VERSION));
 }
 
 /** Starts the exported chain with its four validators, in homes of their own. */
@@ -170,9 +232,9 @@ async function restart(homes: readonly string[], stop: number): Promise<void> {
   console.log('the exported state started a new chain, which ran to its halt height');
 }
 
-const owner = await writeOlderChain();
+const { owner, version } = await writeOlderChain();
 const network = new LocalNetwork(directory);
-const stop = await governAndHalt(network, owner).finally(() => network.end());
+const stop = await upgradeAndHalt(network, owner, version).finally(() => network.end());
 await restart(
   network.nodes.map(({ home }) => home),
   stop,
