@@ -8,9 +8,11 @@ export const CHAIN_ERRORS = {
   TX_MALFORMED: 'The transaction cannot be decoded or has an invalid field.',
   TX_NOT_CANONICAL: 'The transaction is not canonically encoded (unknown, repeated or reordered fields).',
   TX_TOO_LARGE: 'The transaction exceeds the size limit.',
-  TX_UNKNOWN_MESSAGE: 'The message type is unknown, or is not enabled on this network.',
+  TX_UNKNOWN_MESSAGE: 'The message type is unknown, or it or a field of the transaction is not enabled on this network.',
   TX_NONCE_EMPTY: 'The transaction has no nonce.',
   TX_NONCE_INVALID: 'The nonce is not 1 to 64 printable ASCII characters.',
+  TX_MEMO_INVALID:
+    'The memo is not up to 256 bytes of UTF-8 without control characters, or is on a claim, report or proof.',
   TX_PUBLIC_KEY_EMPTY: 'The transaction has no public key.',
   TX_PUBLIC_KEY_LENGTH: 'The public key is not 32 bytes.',
   TX_SIGNATURE_EMPTY: 'The transaction is not signed.',

@@ -15,6 +15,8 @@ export const UTILITY_ERRORS = {
     "The balance does not cover the amount and fee in addition to the account's pending transactions.",
   STATE_FULL:
     'The message would grow the state beyond max_state_bytes. Its fee was paid. Retry after governance has raised the limit.',
+  MAX_FEE_EXCEEDED:
+    "The fee and the price of state growth exceed the transaction's max_fee. Sign it again with a higher one.",
   MEMPOOL_FULL: 'The mempool has reached its transaction or byte limit. Retry later.',
   SENDER_LIMIT:
     'The account has too many pending transactions, or the same claim, proof or offence is already pending. Retry later.',

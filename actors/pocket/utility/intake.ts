@@ -71,7 +71,7 @@ export class Intake {
     });
   }
 
-  /** Checks the whole mempool against the tip before admitting anything else. Call when events may have been lost. */
+  /** Checks the whole mempool against the tip before admitting anything else. Call when events may have been lost, or prices have risen. */
   reconcile(): void {
     this.#mustReconcile = true;
     this.wake();

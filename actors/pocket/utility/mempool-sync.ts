@@ -10,13 +10,15 @@ import type { HashList } from '../chain/encoding/hash-list.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../chain/encoding/sizes.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
+import { hasRule } from '../chain/governance/versions.ts';
 import { AMOUNT_BYTES, BALANCE_BYTES } from '../chain/state/balance-list.ts';
 import { PARTIES_BYTES } from '../chain/transactions/receipts.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { BlockLimits } from './core/block-space.ts';
-import { dropOutdated, type TipView } from './core/mempool/admission.ts';
+import { accountPrice } from './core/max-fee.ts';
+import { dropOutdated, maxFeeErrorAt, type TipView } from './core/mempool/admission.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
 import { GossipQueue } from './core/mempool/gossip-queue.ts';
 import { type Dropped, Mempool } from './core/mempool/mempool.ts';
@@ -120,6 +122,7 @@ export class MempoolSync {
     if (event.height <= this.#height) return false;
     const missed = event.height > this.#height + 1n;
     const { replayKeys, balances } = event;
+    const before = this.#rules;
     for (let index = 0; index < replayKeys.length / HASH_BYTES; index++)
       this.mempool.removeCommitted(replayKeys, index);
     this.gossip.committed(event.hashes);
@@ -135,10 +138,10 @@ export class MempoolSync {
     // A vote that was in the future when it was admitted may have turned out to be true.
     this.recheck(this.mempool.falseVotesUpTo(event.height));
     this.announce();
-    return missed || (staged === undefined && this.mempool.hasSlotted);
+    return missed || (staged === undefined && this.mempool.hasSlotted) || hasPriceRisen(before, this.#rules);
   }
 
-  /** Checks the whole mempool against the tip. Used when events may have been lost. */
+  /** Checks the whole mempool against the tip. Used when events may have been lost, and when prices have risen. */
   async reconcile(): Promise<void> {
     const { height, params, stateBytes } = await this.#context.peer(persistenceProtocol).ask('params', { at: null });
     if (height >= this.#height) this.#moveTo(height, new Map(params), stateBytes);
@@ -190,13 +193,20 @@ export class MempoolSync {
     const { mempool } = this;
     for (const index of tip.replayed) mempool.removeCommitted(batch.replayKeys, index);
     const superseded = batch.others.filter((index) => isSuperseded(batch.decode(index), tip, this.#rules.version));
-    const entries = superseded.map((index) => mempool.store.findExactly(batch, index));
-    this.#left('superseded', mempool.drop(entries.filter((entry) => entry !== ABSENT)));
+    this.#drop('superseded', batch, superseded);
     const amounts = viewOf(tip.balances);
+    const aboveMaxFee: number[] = [];
     for (let index = 0; index < batch.count; index++) {
       mempool.setBalance(batch.parties, index * PARTIES_BYTES, amounts, index * AMOUNT_BYTES);
+      if (maxFeeErrorAt(tip, batch, index, this.#rules) !== null) aboveMaxFee.push(index);
     }
+    this.#drop('max_fee', batch, aboveMaxFee);
     this.#dropUnpayable();
+  }
+
+  #drop(reason: DropReason, batch: TransactionBatch, indexes: readonly number[]): void {
+    const entries = indexes.map((index) => this.mempool.store.findExactly(batch, index));
+    this.#left(reason, this.mempool.drop(entries.filter((entry) => entry !== ABSENT)));
   }
 
   /**
@@ -247,4 +257,10 @@ export class MempoolSync {
     this.journal.forget(journaled);
     this.delivery.onDropped(reason, journaled);
   }
+}
+
+/** True if a pending transaction may now cost more than its maximum fee. */
+function hasPriceRisen(before: LedgerRules, after: LedgerRules): boolean {
+  if (!hasRule(before.version, 'memoAndMaxFee')) return false;
+  return accountPrice(after) > accountPrice(before) || [...after.fees].some(([name, fee]) => fee > (before.fees.get(name) ?? 0n));
 }

@@ -20,13 +20,13 @@ export function utilityMetrics(registry: Registry) {
     }),
     dropped: new Counter({
       name: 'potoroo_mempool_dropped_total',
-      help: 'Transactions dropped from the mempool without being committed, by reason (expired, unpayable, unfunded, superseded, outdated)',
+      help: 'Transactions dropped from the mempool without being committed, by reason (expired, unpayable, unfunded, superseded, outdated, max_fee)',
       labelNames: ['reason'],
       registers,
     }),
     acceptedDropped: new Counter({
       name: 'potoroo_mempool_accepted_dropped_total',
-      help: 'Transactions that this node accepted from clients and dropped without their being committed, by reason (expired, unpayable, unfunded, superseded, outdated)',
+      help: 'Transactions that this node accepted from clients and dropped without their being committed, by reason (expired, unpayable, unfunded, superseded, outdated, max_fee)',
       labelNames: ['reason'],
       registers,
     }),

@@ -42,7 +42,7 @@ export interface PendingTransaction {
 }
 
 /** Why a transaction leaves the mempool without being committed. */
-export const DROP_REASONS = ['expired', 'unpayable', 'unfunded', 'superseded', 'outdated'] as const;
+export const DROP_REASONS = ['expired', 'unpayable', 'unfunded', 'superseded', 'outdated', 'max_fee'] as const;
 export type DropReason = (typeof DROP_REASONS)[number];
 
 /** Why accepted transactions stay pending. With `not_proposed`, blocks have room for them. */

@@ -1,4 +1,5 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
+import { concatBytes } from '../../../wasm/slices.ts';
 import { decodeTokenAmount } from '../chain/ibc/values.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
 import { isGovernanceMessage } from '../chain/transactions/governance-messages.ts';
@@ -6,6 +7,7 @@ import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import { CheckpointRecord } from './core/checkpoints/record.ts';
 import { groupOverlay } from './core/groups/group-view.ts';
+import { accountPrice } from './core/max-fee.ts';
 import type { TipView } from './core/mempool/admission.ts';
 import { voucherSpending } from './core/mempool/pending-vouchers.ts';
 import { getFalseVote, getOffence, type PreparedTransaction } from './core/prepared-transaction.ts';
@@ -32,7 +34,9 @@ export async function readTip(
   const needsValidators = prepared.some((one) => getOffence(one) !== null);
   const claims = prepared.filter(({ claim }) => claim !== null);
   const governs = prepared.some(({ transaction }) => isGovernanceMessage(transaction.message));
-  const keys = { accounts: batch.payers(), pools: governs ? [POOL_DAO] : [], replayKeys: batch.replayKeys };
+  const readsRecipients = accountPrice(rules) > 0n;
+  const accounts = readsRecipients ? concatBytes([batch.payers(), batch.recipients()]) : batch.payers();
+  const keys = { accounts, pools: governs ? [POOL_DAO] : [], replayKeys: batch.replayKeys };
   const [read, { actors }, relays, vouchers, checkpoints, groups] = await Promise.all([
     persistence.ask('read', { at: null, ...keys }),
     needsValidators || governs ? persistence.ask('validators', { at: null }) : { actors: [] },
@@ -44,6 +48,7 @@ export async function readTip(
   return {
     height: read.height,
     balances: read.amounts,
+    hasRecipient: readsRecipients ? read.stored.subarray(batch.count) : undefined,
     replayed: new Set(read.replayed),
     validators: validatorsByAddress(actors),
     relays,

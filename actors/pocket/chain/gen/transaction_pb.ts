@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file transaction.proto.
  */
 export const file_transaction: GenFile = /*@__PURE__*/
-  fileDesc("ChF0cmFuc2FjdGlvbi5wcm90bxIEY29yZSKTAQoLVHJhbnNhY3Rpb24SIQoDbXNnGAEgASgLMhQuZ29vZ2xlLnByb3RvYnVmLkFueRINCgVub25jZRgCIAEoCRIiCglzaWduYXR1cmUYAyABKAsyDy5jb3JlLlNpZ25hdHVyZRISCgpuZXR3b3JrX2lkGAQgASgJEhoKEnZhbGlkX3VudGlsX2hlaWdodBgFIAEoBCIyCglTaWduYXR1cmUSEgoKcHVibGljX2tleRgBIAEoDBIRCglzaWduYXR1cmUYAiABKAxiBnByb3RvMw", [file_google_protobuf_any]);
+  fileDesc("ChF0cmFuc2FjdGlvbi5wcm90bxIEY29yZSKyAQoLVHJhbnNhY3Rpb24SIQoDbXNnGAEgASgLMhQuZ29vZ2xlLnByb3RvYnVmLkFueRINCgVub25jZRgCIAEoCRIiCglzaWduYXR1cmUYAyABKAsyDy5jb3JlLlNpZ25hdHVyZRISCgpuZXR3b3JrX2lkGAQgASgJEhoKEnZhbGlkX3VudGlsX2hlaWdodBgFIAEoBBIMCgRtZW1vGAYgASgJEg8KB21heF9mZWUYByABKAQiMgoJU2lnbmF0dXJlEhIKCnB1YmxpY19rZXkYASABKAwSEQoJc2lnbmF0dXJlGAIgASgMYgZwcm90bzM", [file_google_protobuf_any]);
 
 /**
  * Fields 1 to 3 are the published ones; 4 and 5 bind a transaction to a network and a time.
@@ -44,6 +44,20 @@ export type Transaction = Message<"core.Transaction"> & {
    * @generated from field: uint64 valid_until_height = 5;
    */
   validUntilHeight: bigint;
+
+  /**
+   * From protocol version 4 on. At most 256 bytes, without control characters.
+   *
+   * @generated from field: string memo = 6;
+   */
+  memo: string;
+
+  /**
+   * From protocol version 4 on. The most uPOKT that the signer pays, state growth included. 0 sets no limit.
+   *
+   * @generated from field: uint64 max_fee = 7;
+   */
+  maxFee: bigint;
 };
 
 /**

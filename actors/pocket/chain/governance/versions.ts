@@ -34,6 +34,8 @@ export const RULES_SINCE = {
   lateVotes: 4,
   /** Group accounts. No key can sign for an address with their prefix. */
   groups: 4,
+  /** A transaction may have a memo and a maximum fee. */
+  memoAndMaxFee: 4,
   /** The IBC escrow cannot become an owner, like every other pool. */
   noPoolOwners: 4,
   /** Growth of the state has a price and a limit. Large transactions and packets pay for their bytes, and claims and reports for their proofs. */

@@ -1,9 +1,10 @@
-/** The result codes of a submission that are not rejections. The ledger defines the others. */
+/** The result codes of a submission that clients act on. The ledger defines the others. */
 
 export const RESULT_OK = 0;
 /** The mempool already has the transaction. */
 export const RESULT_DUPLICATE = 35;
 export const RESULT_COMMITTED = 95;
+export const RESULT_MAX_FEE_EXCEEDED = 331;
 
 /** True if the node has stored the transaction, now or earlier. */
 export function isAccepted(code: number): boolean {

@@ -9,6 +9,7 @@ import type { ChainErrorCode } from '../errors.ts';
 import { TransactionSchema } from '../gen/transaction_pb.ts';
 import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { Evidence } from './evidence.ts';
+import { isValidMemo, MAX_MEMO_BYTES } from './memo.ts';
 import { checkMessage, decodeMessage, encodeMessage } from './message-codecs.ts';
 import { type Message, signerOf } from './messages.ts';
 import { maxTransactionBytes } from './size-limit.ts';
@@ -28,6 +29,10 @@ export interface UnsignedTransaction {
   networkId: string;
   /** Last height at which it may be committed. */
   validUntilHeight: bigint;
+  /** Text for the recipient: at most 256 bytes of UTF-8, without control characters. From protocol version 4 on. */
+  memo?: string;
+  /** The most uPOKT that the signer pays in fees, state growth included. At least 1. From protocol version 4 on. */
+  maxFee?: bigint;
 }
 
 /** The key and the signature are empty for evidence, and only for evidence. */
@@ -57,9 +62,9 @@ export function decodeTransaction(bytes: Uint8Array, inPlace = false): Transacti
 
 /** The reverse of `signedBytes`: shows a wallet what it is about to sign. @throws TX_* */
 export function decodeSignBytes(bytes: Uint8Array): UnsignedTransaction {
-  const { message, nonce, networkId, validUntilHeight } = decodeFields(bytes, false);
+  const { publicKey: _key, signature: _signature, ...unsigned } = decodeFields(bytes, false);
   check(signedPart(bytes).length === bytes.length, 'TX_MALFORMED', 'the bytes to sign must not contain a signature');
-  return { message, nonce, networkId, validUntilHeight };
+  return unsigned;
 }
 
 function decodeFields(bytes: Uint8Array, inPlace: boolean): Transaction {
@@ -83,6 +88,8 @@ function decodeFields(bytes: Uint8Array, inPlace: boolean): Transaction {
     publicKey: wire.signature?.publicKey ?? new Uint8Array(),
     signature: wire.signature?.signature ?? new Uint8Array(),
   };
+  if (wire.memo !== '') transaction.memo = wire.memo;
+  if (wire.maxFee !== 0n) transaction.maxFee = wire.maxFee;
   checkUnsigned(transaction);
   return transaction;
 }
@@ -162,9 +169,9 @@ export function signTransaction(
   return { bytes, hash: transactionHash(bytes) };
 }
 
-function unsignedFields({ message, nonce, networkId, validUntilHeight }: UnsignedTransaction) {
+function unsignedFields({ message, nonce, networkId, validUntilHeight, memo = '', maxFee = 0n }: UnsignedTransaction) {
   const msg = { typeUrl: TYPE_URL_PREFIX + message.type, value: encodeMessage(message) };
-  return { msg, nonce, networkId, validUntilHeight };
+  return { msg, nonce, networkId, validUntilHeight, memo, maxFee };
 }
 
 function checkUnsigned(transaction: UnsignedTransaction): void {
@@ -175,7 +182,10 @@ function checkUnsigned(transaction: UnsignedTransaction): void {
     length: nonce.length,
   });
   checkBinding(transaction);
+  checkMemo(transaction);
+  checkMaxFee(transaction);
   if (signerOf(message) !== null) return;
+  check(!transaction.memo && !transaction.maxFee, 'TX_EVIDENCE_INVALID', 'evidence has no memo and no maximum fee');
   check(networkId !== '', 'TX_BINDING_INVALID', 'evidence must have a network ID and a last valid height');
   check(
     nonce === evidenceNonce(message),
@@ -194,6 +204,23 @@ function checkBinding({ networkId, validUntilHeight }: UnsignedTransaction): voi
     'a transaction must have both a network ID (1 to 64 printable ASCII characters) and a last valid height (above 0)',
     { network_id: networkId.slice(0, 80), valid_until_height: validUntilHeight },
   );
+}
+
+function checkMemo({ message, memo = '' }: UnsignedTransaction): void {
+  if (memo === '') return;
+  check(
+    typeof memo === 'string' && isValidMemo(memo),
+    'TX_MEMO_INVALID',
+    `a memo must be at most ${MAX_MEMO_BYTES} bytes of UTF-8, without control characters`,
+  );
+  // They pay no fee for their size, and go first in a block.
+  check(!('sessionHeight' in message), 'TX_MEMO_INVALID', 'a claim, report or proof cannot have a memo');
+}
+
+/** The wire has 0 for no limit, so a caller's 0 must not be encoded. */
+function checkMaxFee({ maxFee }: UnsignedTransaction): void {
+  const isValid = maxFee === undefined || (typeof maxFee === 'bigint' && maxFee > 0n && isUint64(maxFee));
+  check(isValid, 'TX_AMOUNT_INVALID', 'a maximum fee must be a whole number from 1 to 2^64 - 1 uPOKT');
 }
 
 function checkSignatureForm({ message, publicKey, signature }: Transaction): void {

@@ -40,6 +40,7 @@ import { journaledAccounts, journaledPools } from './growth/journaled-funds.ts';
 import { WriteJournal } from './growth/write-journal.ts';
 import { applyIbcMessage } from './ibc/messages.ts';
 import { IbcOverlay } from './ibc/overlay.ts';
+import { accountPrice, maxFeeError } from './max-fee.ts';
 import { checkStatelessRules, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
@@ -74,6 +75,7 @@ export type LedgerChanges = Omit<ChangeSet, 'accounts'>;
  */
 export class BlockLedger {
   readonly budget: GrowthBudget;
+  readonly #accounts: Accounts;
   readonly #pools: Balances;
   readonly #state: BlockState;
   /** The validators in the parent's state, by hex address. Evidence was verified against their keys. */
@@ -88,6 +90,7 @@ export class BlockLedger {
     const relays = relaysAt(rules, height);
     const journal = new WriteJournal();
     this.budget = new GrowthBudget(rules.space);
+    this.#accounts = accounts;
     this.#pools = new Balances(view.pools);
     this.#state = {
       rules,
@@ -118,7 +121,7 @@ export class BlockLedger {
    * Checks that a transaction is valid at this point of the block. An error makes a block that contains it invalid.
    * @param isReplay its replay key is in the window, or was used earlier in the block
    * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, GROUP_UNKNOWN, NOT_MEMBER, INSUFFICIENT_FUNDS (for the fee), BLOCK_TOO_LARGE,
-   * STATE_FULL (for the replay key of an unbound transaction)
+   * MAX_FEE_EXCEEDED, STATE_FULL (for the replay key of an unbound transaction)
    */
   admit(prepared: PreparedTransaction, isReplay: boolean): void {
     const { rules, height, accounts, validators, relays } = this.#state;
@@ -145,6 +148,8 @@ export class BlockLedger {
         `Its IBC transactions exceed ibc_bytes_per_block (${rules.ibc.bytesPerBlock}).`,
       );
     }
+    const createsAccount = message.type === 'utility.MessageSend' && !this.#accounts.exists(toHex(message.to));
+    this.#requireMaxFee(prepared, createsAccount ? accountPrice(rules) : 0n);
     const fee = feeOf(rules, prepared);
     const balance = accounts.get(prepared.sender);
     if (balance < fee) {
@@ -197,17 +202,24 @@ export class BlockLedger {
     return '';
   }
 
-  /** Executes a message and charges its sender for the bytes that it adds, or undoes it. @throws STATE_FULL, INSUFFICIENT_FUNDS */
+  /** Executes a message and charges its sender for the bytes that it adds, or undoes it. @throws STATE_FULL, MAX_FEE_EXCEEDED, INSUFFICIENT_FUNDS */
   #executeMetered(prepared: PreparedTransaction): string {
     const { journal } = this.#state;
     return journal.atomically(() => {
       const text = this.#execute(prepared);
       const bytes = journal.growth;
       if (bytes <= 0) return text;
-      payIntoPool(this.#state, FEES, prepared.payer!, this.budget.quote(bytes));
+      const price = this.budget.quote(bytes);
+      this.#requireMaxFee(prepared, price);
+      payIntoPool(this.#state, FEES, prepared.payer!, price);
       this.budget.take(bytes);
       return text;
     });
+  }
+
+  #requireMaxFee(prepared: PreparedTransaction, growthPrice: bigint): void {
+    const error = maxFeeError(prepared, this.#state.rules, growthPrice);
+    if (error !== null) throw error;
   }
 
   /**

@@ -116,6 +116,8 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
       payer: prepared.sender,
     });
   }
+  if (transaction.memo !== undefined) requireRule(rules, 'memoAndMaxFee', 'A memo');
+  if (transaction.maxFee !== undefined) requireRule(rules, 'memoAndMaxFee', 'A maximum fee');
   if (hasRule(rules.version, 'strictUrls')) requirePrintableUrl(prepared);
   if (hasRule(rules.version, 'boundClaims')) requireBoundClaim(prepared);
   checkMessageTerms(transaction, rules, height);

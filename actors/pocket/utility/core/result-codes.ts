@@ -1,5 +1,5 @@
 import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
-import { RESULT_COMMITTED, RESULT_DUPLICATE, RESULT_OK } from '../../chain/transactions/submission-codes.ts';
+import { RESULT_COMMITTED, RESULT_DUPLICATE, RESULT_MAX_FEE_EXCEEDED, RESULT_OK } from '../../chain/transactions/submission-codes.ts';
 
 /**
  * The result code that clients see for each error. Codes below 200 come from the earlier implementation, and those from
@@ -106,6 +106,8 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   PROPOSAL_NOT_EXECUTABLE: 307,
   APPROVAL_EXISTS: 308,
   APPROVAL_MISSING: 309,
+  TX_MEMO_INVALID: 330,
+  MAX_FEE_EXCEEDED: RESULT_MAX_FEE_EXCEEDED,
   STATE_FULL: 420,
 };
 

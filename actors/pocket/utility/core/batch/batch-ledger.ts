@@ -107,6 +107,7 @@ export class BatchLedger {
   /** Applies a plain transfer that is valid and fully funded, unless its recipient's account has a price. Otherwise changes nothing and returns false. */
   #tryTransfer(index: number): boolean {
     if (!this.#transferRules.allows(this.#batch, index)) return false;
+    if (!this.#batch.allowsFee(index, this.#transferRules.fee)) return false;
     const accounts = this.#accounts;
     const amount = this.#batch.amountOf(index);
     const sender = accounts.senders[index]!;

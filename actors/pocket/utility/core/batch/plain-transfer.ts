@@ -1,6 +1,7 @@
 import { equalRanges } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../chain/encoding/sizes.ts';
+import { isEncodedMemo } from '../../../chain/transactions/memo.ts';
 
 /*
  * A plain transfer is a canonical Send for this network with exactly these bytes. `n` is a length of one byte.
@@ -9,7 +10,10 @@ import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../chain/encoding/sizes
  *   12 n <nonce>
  *   1a 64  0a 20 <public key>  12 40 <signature>
  *   22 n <network ID>  28 <last valid height: a varint of at most 7 bytes>
+ *   optionally 32 <length: a varint> <memo>
+ *   optionally 38 <maximum fee: a varint>
  *
+ * It has at most 620 bytes, so it never pays `message_byte_fee`.
  * Everything else, valid or not, is left to the general decoder: other messages, further fields, larger numbers.
  */
 
@@ -30,25 +34,33 @@ export const SIGNATURE_FIELD_BYTES = SIGNATURE_AT + SIGNATURE_BYTES;
 
 /** These limits keep the amount and the height exact as doubles. */
 const MAX_AMOUNT_DIGITS = 15;
-const MAX_HEIGHT_BYTES = 7;
+const HEIGHT_LIMIT = 2 ** 49;
 const MAX_NONCE_BYTES = 64;
 const ZERO_DIGIT = 0x30;
+const MEMO_TAG = 0x32;
+const MAX_FEE_TAG = 0x38;
+/** The last of these bytes holds one bit of a uint64. */
+const MAX_VARINT_BYTES = 10;
 
 /** Recognizes plain transfers without allocating. After a successful `read`, the fields describe that transfer. */
 export class PlainTransferReader {
   /** uPOKT. */
   amount = 0;
   lastHeight = 0;
+  /** uPOKT, rounded down to a safe integer. Infinity if it has only a memo, and 0 if it has neither field. */
+  maxFee = 0;
   /** The position of the signature field in the buffer. */
   signatureField = 0;
   /** The network ID field and the tag of the last height. */
   readonly #binding: Uint8Array;
+  /** The position of the next byte after the network ID. */
+  #at = 0;
 
   constructor(networkId: string) {
     this.#binding = Uint8Array.of(0x22, networkId.length, ...new TextEncoder().encode(networkId), 0x28);
   }
 
-  /** Only the last step compares with `end`: a transaction that is cut short fails there at the latest. */
+  /** A transaction that is cut short fails at its last height at the latest. */
   read(bytes: Uint8Array, start: number, end: number): boolean {
     const digits = bytes[start + AMOUNT_AT - 1] ?? 0;
     const nonceField = start + AMOUNT_AT + digits;
@@ -59,8 +71,36 @@ export class PlainTransferReader {
     const binding = this.signatureField + SIGNATURE_FIELD_BYTES;
     if (!isSignatureField(bytes, this.signatureField)) return false;
     if (!equalRanges(bytes, binding, this.#binding, 0, this.#binding.length)) return false;
-    this.lastHeight = readHeight(bytes, binding + this.#binding.length, end);
-    return this.lastHeight > 0;
+    this.#at = binding + this.#binding.length;
+    this.lastHeight = this.#readVarint(bytes, end);
+    this.maxFee = 0;
+    if (this.lastHeight === 0 || this.lastHeight >= HEIGHT_LIMIT) return false;
+    return this.#at === end || this.#readOptionalFields(bytes, end);
+  }
+
+  #readOptionalFields(bytes: Uint8Array, end: number): boolean {
+    if (bytes[this.#at] === MEMO_TAG) {
+      this.#at++;
+      const length = this.#readVarint(bytes, end);
+      if (length === 0 || this.#at + length > end || !isEncodedMemo(bytes, this.#at, this.#at + length)) return false;
+      this.#at += length;
+      this.maxFee = Number.POSITIVE_INFINITY;
+      if (this.#at === end) return true;
+    }
+    if (bytes[this.#at++] !== MAX_FEE_TAG) return false;
+    this.maxFee = Math.min(this.#readVarint(bytes, end), Number.MAX_SAFE_INTEGER);
+    return this.maxFee > 0 && this.#at === end;
+  }
+
+  /** 0 unless a uint64 in its shortest form comes next. */
+  #readVarint(bytes: Uint8Array, end: number): number {
+    for (let count = 1, value = 0, factor = 1; count <= MAX_VARINT_BYTES && this.#at < end; count++, factor *= 0x80) {
+      const byte = bytes[this.#at++]!;
+      if (byte === 0 || (count === MAX_VARINT_BYTES && byte > 1)) return 0;
+      value += (byte & 0x7f) * factor;
+      if (byte < 0x80) return value;
+    }
+    return 0;
   }
 }
 
@@ -108,16 +148,4 @@ function isSignatureField(bytes: Uint8Array, start: number): boolean {
     hasHead(bytes, start + KEY_AT - 2, 0x0a, PUBLIC_KEY_BYTES) &&
     hasHead(bytes, start + SIGNATURE_AT - 2, 0x12, SIGNATURE_BYTES)
   );
-}
-
-/** 0 unless the range is exactly one varint in its shortest form. */
-function readHeight(bytes: Uint8Array, start: number, end: number): number {
-  if (end <= start || end - start > MAX_HEIGHT_BYTES) return 0;
-  let height = bytes[end - 1]!;
-  if (height === 0 || height >= 0x80) return 0;
-  for (let at = end - 2; at >= start; at--) {
-    if (bytes[at]! < 0x80) return 0;
-    height = height * 0x80 + (bytes[at]! - 0x80);
-  }
-  return height;
 }

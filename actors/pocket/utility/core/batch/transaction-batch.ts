@@ -27,6 +27,8 @@ export class TransactionBatch {
   hashes: HashList = new Uint8Array();
   replayKeys: HashList = new Uint8Array();
   readonly #amounts: Float64Array;
+  /** As in PlainTransferReader. */
+  readonly #maxFees: Float64Array;
   /** The positions of the signature fields of plain transfers. 0 for other transactions. */
   readonly #signatureFields: Uint32Array;
   readonly #decoded = new Map<number, PreparedTransaction>();
@@ -39,6 +41,7 @@ export class TransactionBatch {
     this.parties = new Uint8Array(count * PARTIES_BYTES);
     this.lastHeights = new Float64Array(count);
     this.#amounts = new Float64Array(count);
+    this.#maxFees = new Float64Array(count);
     this.#signatureFields = new Uint32Array(count);
     this.#checkKeys(this.#readTransfers(new PlainTransferReader(networkId)));
   }
@@ -51,6 +54,16 @@ export class TransactionBatch {
   /** The amount of a plain transfer. */
   amountOf(index: number): bigint {
     return BigInt(this.#amounts[index]!);
+  }
+
+  /** True for a plain transfer with a memo or a maximum fee. */
+  hasOptionalFields(index: number): boolean {
+    return this.#maxFees[index] !== 0;
+  }
+
+  /** True only if a plain transfer allows this fee. Otherwise `maxFeeError` decides. */
+  allowsFee(index: number, fee: bigint): boolean {
+    return !this.hasOptionalFields(index) || Number(fee) <= this.#maxFees[index]!;
   }
 
   lengthOf(index: number): number {
@@ -89,11 +102,12 @@ export class TransactionBatch {
 
   /** The concatenated addresses of the payers. Evidence has zeros. */
   payers(): Uint8Array {
-    const payers = new Uint8Array(this.count * ADDRESS_BYTES);
-    for (let start = 0, at = 0; start < this.parties.length; start += PARTIES_BYTES) {
-      at = copyBytes(this.parties, start, start + ADDRESS_BYTES, payers, at);
-    }
-    return payers;
+    return this.#addressesAt(0);
+  }
+
+  /** The concatenated addresses of the recipients. A message without one has zeros. */
+  recipients(): Uint8Array {
+    return this.#addressesAt(ADDRESS_BYTES);
   }
 
   /** What the senders of plain transfers signed. The slices of other transactions are empty. */
@@ -124,6 +138,14 @@ export class TransactionBatch {
     return writer.packed;
   }
 
+  #addressesAt(offset: number): Uint8Array {
+    const addresses = new Uint8Array(this.count * ADDRESS_BYTES);
+    for (let start = offset, at = 0; start < this.parties.length; start += PARTIES_BYTES) {
+      at = copyBytes(this.parties, start, start + ADDRESS_BYTES, addresses, at);
+    }
+    return addresses;
+  }
+
   /** Returns the public keys, with an empty slice where there is no plain transfer. */
   #readTransfers(reader: PlainTransferReader): Slices {
     const { bytes, starts, ends } = this.transactions;
@@ -132,6 +154,7 @@ export class TransactionBatch {
       const start = starts[index]!;
       if (!reader.read(bytes, start, ends[index]!)) continue;
       this.#amounts[index] = reader.amount;
+      this.#maxFees[index] = reader.maxFee;
       this.lastHeights[index] = reader.lastHeight;
       this.#signatureFields[index] = reader.signatureField;
       keys.starts[index] = reader.signatureField + KEY_AT;

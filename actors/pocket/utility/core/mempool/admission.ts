@@ -15,6 +15,7 @@ import type { CheckpointRecord } from '../checkpoints/record.ts';
 import { checkGovernanceMessage } from '../governance/messages.ts';
 import { type GroupOverlay, requireMember } from '../groups/group-view.ts';
 import { costOf } from '../ledger.ts';
+import { accountPrice, maxFeeError } from '../max-fee.ts';
 import {
   checkStatelessRules,
   type PreparedTransaction,
@@ -37,6 +38,8 @@ export interface TipView extends Pick<StateView, 'validators'> {
   readonly height: bigint;
   /** The balance of each transaction's payer. */
   readonly balances: AmountList;
+  /** 1 for each transaction whose recipient has an account. Absent while a new account is free. */
+  readonly hasRecipient?: Uint8Array | undefined;
   /** The indexes of the transactions that are in the replay window. */
   readonly replayed: ReadonlySet<number>;
   /** The relay state at the start of the next block. Null if the batch has no claim, proof or governance message. */
@@ -119,6 +122,8 @@ export class Admission {
       try {
         if (tip.replayed.has(index)) throw COMMITTED;
         this.#checkDuplicate(index);
+        const feeError = maxFeeErrorAt(tip, this.batch, index, rules);
+        if (feeError !== null) throw feeError;
         const other = this.batch.other(index);
         if (other !== null) this.#checkMessage(index, other, tip, rules);
         const cost = other === null ? fee + this.batch.amountOf(index) : costOf(other, rules);
@@ -200,6 +205,16 @@ export class Admission {
     const message = `The account has ${balance} uPOKT; this transaction and its pending ones need ${needed}.`;
     throw new CodedError('INSUFFICIENT_FUNDS', message, { balance, needed });
   }
+}
+
+/** Null unless the next block cannot contain the transaction because of its maximum fee. */
+export function maxFeeErrorAt(tip: TipView, batch: TransactionBatch, index: number, rules: LedgerRules): CodedError | null {
+  const other = batch.other(index);
+  if (other === null && !batch.hasOptionalFields(index)) return null;
+  const isSend = other === null || other.transaction.message.type === 'utility.MessageSend';
+  const growthPrice = isSend && tip.hasRecipient?.[index] === 0 ? accountPrice(rules) : 0n;
+  if (other === null && batch.allowsFee(index, transferFee(rules) + growthPrice)) return null;
+  return maxFeeError(batch.decode(index), rules, growthPrice);
 }
 
 /**
