@@ -19,6 +19,11 @@ export function groupSender(address: string): Sender {
   };
 }
 
+/** The recipient of a group's payment would not see the memo of its proposal. */
+export function groupMemoError(): CodedError {
+  return usageError('a proposal cannot carry a memo to its recipient. Send the funds through an ordinary account');
+}
+
 /** @throws GROUP_UNKNOWN */
 export async function readGroup(client: NodeClient, address: string, height = 0): Promise<Group> {
   const group = await client.group(address, { height });

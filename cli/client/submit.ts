@@ -13,8 +13,9 @@ import { type SignedTransaction, signTransaction } from '../../sdk/client/transa
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
 import { slashWarning } from '../commands/staking/slash-warning.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
+import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
 import { NodeClient } from './node-client.ts';
-import { groupSender, proposalOutcome, toProposal } from './propose.ts';
+import { groupMemoError, groupSender, proposalOutcome, toProposal } from './propose.ts';
 import {
   openKey,
   parseAddressArgument,
@@ -39,7 +40,7 @@ export interface BroadcastFlags extends TargetFlags {
   json: boolean;
 }
 
-export interface SubmitFlags extends BroadcastFlags {
+export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {
   validFor: string;
   networkId?: string;
   generateOnly?: boolean;
@@ -61,10 +62,11 @@ export function withSubmit(command: Command): Command {
   );
 }
 
-/** Adds the options of a command that builds, signs and broadcasts a transaction. */
+/** Adds the options of a command that builds, signs and broadcasts a transaction. It may have a `--memo` of its own. */
 export function withSigning(command: Command): Command {
   const offline = `print the unsigned transaction for \`potoroo tx sign\`, valid for ${OFFLINE_VALID_BLOCKS} blocks by default; an address can replace the key`;
-  return withKeysDirectory(withBroadcast(command))
+  if (!command.options.some(({ long }) => long === '--memo')) command.addOption(memoOption());
+  return withKeysDirectory(withBroadcast(command.addOption(maxFeeOption())))
     .option('--password-file <file>', 'file with the key password on its first line')
     .option('--valid-for <blocks>', 'number of blocks until the transaction expires', String(VALID_BLOCKS))
     .option('--network-id <id>', 'network ID to sign for (default: the network of the node)')
@@ -97,15 +99,17 @@ export async function submitMessage(
   const sender = key ?? (await findSender(wanted, flags));
   await withReadyNode(node, flags, async (client) => {
     const made = await make(group === null ? sender : groupSender(group), client);
+    if (group !== null && flags.memo && 'to' in made.message) throw groupMemoError();
     const message = group === null ? made.message : await toProposal(client, group, made.message, sender.address);
     const shown = group === null ? made.shown : { ...made.shown, group };
     const params = await client.params();
     const warning = stakesValidator(made.message) ? slashWarning(made.message.amount, numericParams(params)) : null;
     if (warning !== null) note(warning);
-    const options = { validForBlocks: Number(flags.validFor), networkId: flags.networkId };
+    const options = { validForBlocks: Number(flags.validFor), networkId: flags.networkId, ...memoAndFeeOf(flags) };
     const transaction = await prepareTransaction(client, message, options);
     const fee = feeOf(transaction, params);
-    note(`the fee is ${fee} uPOKT`);
+    const { maxFee } = transaction;
+    note(`the fee is ${fee} uPOKT${maxFee === undefined ? '' : `; the transaction allows at most ${maxFee}`}`);
     if (key === null) return printUnsigned(transaction, flags.json);
     await broadcast(client, await signTransaction(transaction, signerOf(key)), { shown, fee, isNew: true }, flags);
   });
@@ -183,7 +187,9 @@ async function broadcast(
 ): Promise<void> {
   try {
     const pending = await broadcastTransaction(client, transaction, {}, isNew);
-    const committed = wait ? await awaitCommit(client, pending) : null;
+    const onMaxFeeExceeded = (reason: string): void =>
+      note([reason, `It is safe to send again after height ${pending.lastHeight}. Waiting …`]);
+    const committed = wait ? await awaitCommit(client, pending, { onMaxFeeExceeded }) : null;
     show({ hash: pending.hash, ...shown, fee: committed?.fee ?? fee, node: client.url }, committed, json);
     if (committed !== null) checkSucceeded(committed);
   } catch (error) {

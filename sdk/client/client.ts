@@ -54,7 +54,7 @@ export class Client extends QueryClient {
     return this.#networkId;
   }
 
-  /** The current fee of a message, in uPOKT. */
+  /** The current fee of a message in uPOKT, without the price of state growth. */
   async fee(message: Message, options?: RequestOptions): Promise<bigint> {
     const networkId = await this.networkId(options);
     return feeOf(await prepareTransaction(this, message, { ...options, networkId }), await this.params(options));
@@ -82,7 +82,7 @@ export class Client extends QueryClient {
     }
   }
 
-  /** Makes the transaction for a message, ready to be signed here or elsewhere. @throws NODE_SYNCING, NETWORK_UNKNOWN */
+  /** Makes the transaction for a message, ready to be signed here or elsewhere. @throws NODE_SYNCING, NETWORK_UNKNOWN, TX_UNKNOWN_MESSAGE */
   async prepare(message: Message, options: PrepareOptions = {}): Promise<UnsignedTransaction> {
     await this.waitUntilReady(options);
     const networkId = options.networkId ?? (await this.networkId(options));

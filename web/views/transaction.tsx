@@ -26,7 +26,7 @@ export function Transaction({ id }: Route) {
 
 function Contents({ transaction }: { transaction: TransactionAnswer }) {
   const { height, index, result_code, error, created, tx } = transaction;
-  const { fee, message, nonce, signature, valid_until_height } = tx.txMsg;
+  const { fee, max_fee, memo, message, nonce, signature, valid_until_height } = tx.txMsg;
   const shown = 'voucher' in message ? { ...message, ...message.voucher } : message;
   const denom = 'denom' in shown ? shown.denom : undefined;
   // An amount is shown with its unit, but the name of a voucher is shortened there.
@@ -61,8 +61,10 @@ function Contents({ transaction }: { transaction: TransactionAnswer }) {
                 <Height value={height} />, index {formatNumber(index)}
               </span>,
             ],
+            ...(memo ? [['Memo', <ChainText key="memo" value={memo} />] as const] : []),
             ...(created ? [['Created', <ChainText key="created" value={created.join(', ')} />] as const] : []),
             ['Fee', <Amount key="fee" value={fee.amount} />],
+            ...(max_fee ? [['Maximum fee', <Amount key="max" value={max_fee.amount} />] as const] : []),
             ['Valid until block', formatNumber(valid_until_height)],
             ['Nonce', <ChainText key="nonce" value={nonce} />],
             ['Public key', <Hex key="key" value={signature.public_key} what="public key" isWhole />],

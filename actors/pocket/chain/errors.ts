@@ -8,7 +8,8 @@ export const CHAIN_ERRORS = {
   TX_MALFORMED: 'The transaction cannot be decoded or has an invalid field.',
   TX_NOT_CANONICAL: 'The transaction is not canonically encoded (unknown, repeated or reordered fields).',
   TX_TOO_LARGE: 'The transaction exceeds the size limit.',
-  TX_UNKNOWN_MESSAGE: 'The message type is unknown, or it or a field of the transaction is not enabled on this network.',
+  TX_UNKNOWN_MESSAGE:
+    'The message type is unknown, or it or a field of the transaction is not enabled on this network.',
   TX_NONCE_EMPTY: 'The transaction has no nonce.',
   TX_NONCE_INVALID: 'The nonce is not 1 to 64 printable ASCII characters.',
   TX_MEMO_INVALID:

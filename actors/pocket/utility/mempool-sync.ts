@@ -262,5 +262,8 @@ export class MempoolSync {
 /** True if a pending transaction may now cost more than its maximum fee. */
 function hasPriceRisen(before: LedgerRules, after: LedgerRules): boolean {
   if (!hasRule(before.version, 'memoAndMaxFee')) return false;
-  return accountPrice(after) > accountPrice(before) || [...after.fees].some(([name, fee]) => fee > (before.fees.get(name) ?? 0n));
+  return (
+    accountPrice(after) > accountPrice(before) ||
+    [...after.fees].some(([name, fee]) => fee > (before.fees.get(name) ?? 0n))
+  );
 }

@@ -7,6 +7,7 @@ import type { Proposal } from '../../../sdk/client/queries/types.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { randomNonce } from '../../../sdk/client/transactions/prepare.ts';
 import { signTransaction } from '../../../sdk/client/transactions/sign.ts';
+import { memoAndFeeOf } from '../../client/memo-and-fee.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { openKey } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
@@ -139,7 +140,7 @@ async function waitForHeight(client: NodeClient, wanted: bigint): Promise<void> 
 }
 
 async function approveOffline(wanted: string, named: Named, file: string, flags: ApproveFlags): Promise<void> {
-  const { proposal, networkId, height } = readProposalFile(file);
+  const { proposal, networkId, height, maxFee: defaultMaxFee } = readProposalFile(file);
   requireNamed(proposal, named);
   if (networkId !== (flags.networkId ?? networkId)) {
     throw new CodedError('TX_FILE_INVALID', `${file} is for the network ${networkId}, not ${flags.networkId}`);
@@ -147,7 +148,15 @@ async function approveOffline(wanted: string, named: Named, file: string, flags:
   const validUntilHeight = height + parseWhole('--valid-for', flags.validFor);
   const key = await openKey(wanted, flags);
   const message = messages.approve({ proposal, signer: key.address });
-  const transaction = { message, nonce: randomNonce(), networkId, validUntilHeight };
+  const { memo, maxFee = defaultMaxFee } = memoAndFeeOf(flags);
+  const transaction = {
+    message,
+    nonce: randomNonce(),
+    networkId,
+    validUntilHeight,
+    ...(memo && { memo }),
+    ...(maxFee && { maxFee }),
+  };
   note(describeTransaction(transaction));
   await requireConfirmation(flags);
   printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);

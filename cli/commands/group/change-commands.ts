@@ -5,7 +5,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import type { Group } from '../../../sdk/client/queries/types.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { signerAddress } from '../../../sdk/client/transactions/sign.ts';
-import { readGroup } from '../../client/propose.ts';
+import { groupMemoError, readGroup } from '../../client/propose.ts';
 import { type SubmitFlags, submitMessage, withSigning } from '../../client/submit.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { describeMessage } from '../tx/describe.ts';
@@ -92,6 +92,7 @@ Examples:
           `the signer in ${file} is not the group. Generate the file with the group's address in place of the key`,
         );
       }
+      if (transaction?.memo !== undefined) throw groupMemoError();
       return submitMessage(wanted, { ...flags, group }, async (_, client) => {
         const message = transaction?.message ?? changeOf(await readGroup(client, group), flags);
         note(describeMessage(message));

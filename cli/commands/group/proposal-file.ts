@@ -17,9 +17,19 @@ interface ProposalFile {
   readonly networkId: string;
   /** The latest height when it was written. */
   readonly height: bigint;
+  /** The default maximum fee of an approval at that height. */
+  readonly maxFee: bigint | undefined;
 }
 
-const chainSchema = z.object({ network_id: z.string().min(1), height: z.int().min(0) });
+const chainSchema = z.object({
+  network_id: z.string().min(1),
+  height: z.int().min(0),
+  max_fee: z
+    .string()
+    .regex(/^[1-9]\d{0,19}$/)
+    .transform(BigInt)
+    .optional(),
+});
 
 /** @throws PROPOSAL_UNKNOWN */
 export async function readProposal(client: NodeClient, group: string, id: bigint, height = 0): Promise<Proposal> {
@@ -52,8 +62,8 @@ export function proposalJson({
   };
 }
 
-export function proposalFileJson({ proposal, networkId, height }: ProposalFile): object {
-  return { ...proposalJson(proposal), network_id: networkId, height };
+export function proposalFileJson({ proposal, networkId, height, maxFee }: ProposalFile): object {
+  return { ...proposalJson(proposal), network_id: networkId, height, max_fee: maxFee?.toString() };
 }
 
 /** It decodes `message_bytes`, and ignores the readable `message`. @throws TX_*, FILE_UNUSABLE */
@@ -62,7 +72,7 @@ export function readProposalFile(name: string): ProposalFile {
   const json = parseJson(readText(file), file);
   const [proposal, chain] = [schemas.proposal.safeParse(json).data, chainSchema.safeParse(json).data];
   if (proposal !== undefined && chain !== undefined) {
-    return { proposal, networkId: chain.network_id, height: BigInt(chain.height) };
+    return { proposal, networkId: chain.network_id, height: BigInt(chain.height), maxFee: chain.max_fee };
   }
   throw new CodedError(
     'TX_FILE_INVALID',

@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import type { Group, Proposal } from '../../../sdk/client/queries/types.ts';
-import { fetchNetworkId } from '../../../sdk/client/transactions/prepare.ts';
+import { approve } from '../../../sdk/client/transactions/messages.ts';
+import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
 import { readGroup } from '../../client/propose.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
@@ -63,10 +64,13 @@ async function showGroup(address: string, flags: QueryFlags): Promise<void> {
 }
 
 async function showProposal(group: string, id: bigint, flags: QueryFlags): Promise<void> {
-  const [proposal, networkId, height] = await queryNode(flags, (client, at) =>
-    Promise.all([readProposal(client, group, id, at), fetchNetworkId(client), client.height()]),
-  );
-  if (flags.json) return printJson(proposalFileJson({ proposal, networkId, height }));
+  const file = await queryNode(flags, async (client, at) => {
+    const proposal = await readProposal(client, group, id, at);
+    const { networkId, maxFee } = await prepareTransaction(client, approve({ proposal, signer: proposal.proposer }));
+    return { proposal, networkId, height: await client.height(), maxFee };
+  });
+  if (flags.json) return printJson(proposalFileJson(file));
+  const { proposal } = file;
   const rows = [
     ['proposal', String(id)],
     ['proposer', proposal.proposer],

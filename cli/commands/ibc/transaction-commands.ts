@@ -18,11 +18,10 @@ import { parseChannelId, parseClientId } from './options.ts';
 interface TransferFlags extends SubmitFlags {
   denom?: string;
   timeout?: number;
-  memo?: string;
 }
 
 export function transferCommand(): Command {
-  return withDenom(withSubmit(new Command('transfer')))
+  return withDenom(withSubmit(new Command('transfer').option('--memo <text>', 'text for the other chain')))
     .description('Send tokens to an account on another chain')
     .argument('<from>', 'key name, address, or path of a key file')
     .argument('<channel>', 'channel on this chain; `potoroo ibc status` lists them', parseChannelId)
@@ -33,7 +32,6 @@ export function transferCommand(): Command {
       'refund the tokens unless they arrive within this time (default: 10m)',
       parseDuration,
     )
-    .option('--memo <text>', 'text for the other chain')
     .addHelpText(
       'after',
       `
@@ -48,7 +46,8 @@ Examples:
     .action(async (from: string, channel: string, receiver: string, amountText: string, flags: TransferFlags) => {
       const { denom = NATIVE_DENOM, timeout = DEFAULT_TRANSFER_TIMEOUT_MS, memo = '' } = flags;
       const fields = { channel, receiver, denom, amount: parseAmount(amountText) };
-      await submitMessage(from, flags, ({ address }) => {
+      // The memo goes into the packet, and not into the transaction.
+      await submitMessage(from, { ...flags, memo: undefined }, ({ address }) => {
         const timeoutMs = Date.now() + timeout;
         return {
           message: messages.ibcTransfer({ from: address, ...fields, timeout: new Date(timeoutMs), memo }),

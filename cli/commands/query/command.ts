@@ -212,11 +212,17 @@ function showTransaction(answer: unknown): [string, string][] {
       message_type: z.string(),
       tx: z.object({
         hash: z.string(),
-        txMsg: z.object({ message: messageAmount, nonce: z.string() }),
+        txMsg: z.object({
+          message: messageAmount,
+          nonce: z.string(),
+          memo: z.string().optional(),
+          max_fee: z.object({ amount: z.string() }).optional(),
+        }),
       }),
     })
     .parse(answer);
-  return [
+  const { memo, max_fee } = tx.tx.txMsg;
+  const rows: [string, string][] = [
     ['hash', tx.tx.hash],
     ['height', String(tx.height)],
     ['index', String(tx.index)],
@@ -227,6 +233,10 @@ function showTransaction(answer: unknown): [string, string][] {
     ['amount', tx.tx.txMsg.message ?? ''],
     ['nonce', tx.tx.txMsg.nonce],
   ];
+  if (max_fee !== undefined) rows.push(['max_fee', max_fee.amount]);
+  // In quotes, so that its padding cannot imitate a row.
+  if (memo !== undefined) rows.push(['memo', JSON.stringify(memo)]);
+  return rows;
 }
 
 function showSupply(answer: unknown): [string, string][] {

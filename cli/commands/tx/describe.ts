@@ -14,10 +14,12 @@ type Fields = Readonly<Record<string, Json>>;
  * cannot scroll the recipient and the amount off the screen.
  */
 export function describeTransaction(transaction: UnsignedTransaction): string[] {
-  const { network_id, valid_until_height, nonce, signer, message } = toTransactionFile(transaction);
+  const { network_id, valid_until_height, nonce, signer, message, memo, max_fee } = toTransactionFile(transaction);
+  // An IBC transfer has a `memo` of its own.
+  const optional = { ...(memo && { transaction_memo: memo }), ...(max_fee && { max_fee }) };
   return [
-    ...formatFields({ network_id, valid_until_height, nonce, signer, ...message }),
-    `${UNITS} The signer also pays the network's fee.`,
+    ...formatFields({ network_id, valid_until_height, nonce, ...optional, signer, ...message }),
+    `${UNITS} The signer also pays the network's fee, ${max_fee ? 'up to max_fee' : 'without a limit'}.`,
   ];
 }
 

@@ -29,7 +29,14 @@ const coin = z.object({ amount }).transform((one) => one.amount);
 
 export const height: z.ZodType<bigint> = z.object({ height: z.int().min(0) }).transform((one) => BigInt(one.height));
 
-export const health: z.ZodType<types.Health> = object({ ready: z.boolean(), reasons: z.array(text), height: integer });
+const stateSize = object({ bytes: z.int(), max_bytes: z.int(), byte_price: amount }).optional();
+
+export const health: z.ZodType<types.Health> = object({
+  ready: z.boolean(),
+  reasons: z.array(text),
+  height: integer,
+  state_size: stateSize,
+});
 
 export const retention: z.ZodType<types.Retention> = object({
   pruned: z.boolean(),
@@ -81,7 +88,10 @@ export const transaction: z.ZodType<types.CommittedTransaction> = object({
   recipient_addr: hex,
   message_type: text,
   created: z.array(text).default([]),
-  tx: z.object({ hash: hex, txMsg: z.object({ fee: coin, message, nonce: text }) }),
+  tx: z.object({
+    hash: hex,
+    txMsg: object({ fee: coin, message, nonce: text, memo: text.exactOptional(), max_fee: coin.exactOptional() }),
+  }),
 }).transform(({ tx, ...rest }) => ({ hash: tx.hash, ...rest, ...tx.txMsg }));
 
 export const actor: z.ZodType<types.Actor> = object({
@@ -156,7 +166,7 @@ export const governance: z.ZodType<types.Governance> = object({
   protocol_version: z.int(),
   upgrade: object({ version: z.int(), height: integer }).nullable(),
   features: z.array(object({ name: text, enabled: z.boolean(), switch_height: integer.nullable() })),
-  state_size: object({ bytes: z.int(), max_bytes: z.int(), byte_price: amount }).optional(),
+  state_size: stateSize,
   parameters: z.array(object({ name: text, value: text, height: integer, owner: hex.nullable() })),
 });
 
@@ -182,6 +192,7 @@ export const event: z.ZodType<types.ChainEvent> = z.discriminatedUnion('event', 
     recipient: hex,
     amount: amount.nullable(),
     voucher: voucher.nullable().default(null),
+    memo: text.exactOptional(),
     code: z.int(),
     error: text,
   }),

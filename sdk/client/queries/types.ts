@@ -14,6 +14,15 @@ export interface Health {
   readonly reasons: readonly string[];
   /** -1 while the node's database is unavailable. */
   readonly height: bigint;
+  /** From protocol version 4 on. */
+  readonly stateSize?: StateSize | undefined;
+}
+
+/** The size of the state, its limit, and the uPOKT for each byte that a message adds. */
+export interface StateSize {
+  readonly bytes: number;
+  readonly maxBytes: number;
+  readonly bytePrice: bigint;
 }
 
 export interface Block {
@@ -39,8 +48,12 @@ export interface CommittedTransaction {
   readonly resultCode: number;
   /** Empty on success. */
   readonly error: string;
-  /** uPOKT. */
+  /** uPOKT, without the price of state growth. */
   readonly fee: bigint;
+  /** Absent if the signer has set no limit. */
+  readonly maxFee?: bigint;
+  /** Text from the signer, if any. */
+  readonly memo?: string;
   readonly signerAddr: string;
   /** Empty if the message has no recipient. */
   readonly recipientAddr: string;
@@ -179,8 +192,8 @@ export interface Governance {
     /** The height at which it switches to the other state. */
     readonly switchHeight: bigint | null;
   }[];
-  /** The size of the state, its limit, and the uPOKT for each byte that a message adds. From protocol version 4 on. */
-  readonly stateSize?: { readonly bytes: number; readonly maxBytes: number; readonly bytePrice: bigint } | undefined;
+  /** From protocol version 4 on. */
+  readonly stateSize?: StateSize | undefined;
   readonly parameters: readonly {
     readonly name: string;
     readonly value: string;
@@ -227,6 +240,8 @@ export interface TransactionEvent {
   readonly amount: bigint | null;
   /** The IBC voucher that a transfer moves. */
   readonly voucher: { readonly denom: string; readonly amount: bigint } | null;
+  /** Text from the signer, if any. */
+  readonly memo?: string;
   /** 0 on success. */
   readonly code: number;
   readonly error: string;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { RESULT_MAX_FEE_EXCEEDED } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { checkTimeout } from '../arguments.ts';
 import { errorWithFix, isOutage } from '../errors.ts';
@@ -6,9 +7,12 @@ import { sleep } from '../http/abort.ts';
 import type { Connection, RequestOptions } from '../http/connection.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
+import { submitOnce } from './submit-once.ts';
 
 const STALL_MS = 60_000;
 const POLL_MS = 200;
+/** Most transactions are committed sooner, and are never submitted again. */
+const RESUBMIT_BLOCKS = 5n;
 
 /** A submitted transaction, and the heights at which it can be committed. */
 export interface PendingTransaction {
@@ -17,11 +21,15 @@ export interface PendingTransaction {
   readonly lastHeight: bigint;
   /** True if the node has reported that an earlier block contains it. */
   readonly isCommitted?: boolean;
+  /** Set if it has a maximum fee. Nodes drop it while it costs more, so it is submitted again during the wait. */
+  readonly bytes?: Uint8Array;
 }
 
 export interface CommitOptions extends RequestOptions {
   /** The wait ends when the node commits no block, or does not respond, for this long. Default: 60 s. */
   readonly stallMs?: number | undefined;
+  /** Called with the node's reason when the cost has risen above the maximum fee. The wait goes on, because it may fall again. */
+  readonly onMaxFeeExceeded?: ((reason: string) => void) | undefined;
 }
 
 /**
@@ -36,6 +44,8 @@ export async function awaitCommit(
   const stallMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
   let deadline = performance.now() + stallMs;
   let highest = -1n;
+  let resubmitHeight = pending.firstHeight + RESUBMIT_BLOCKS;
+  let refusal: string | null = null;
   while (performance.now() < deadline) {
     try {
       // The height is read first: a transaction that is missing afterwards is in no block up to that height.
@@ -43,7 +53,13 @@ export async function awaitCommit(
       if (height > highest) [highest, deadline] = [height, performance.now() + stallMs];
       const committed = await node.transaction(pending.hash, options);
       if (committed !== null) return committed;
-      if (height >= pending.lastHeight) throw await expiryError(node, pending, options);
+      if (height >= pending.lastHeight) throw await expiryError(node, pending, refusal, options);
+      if (pending.bytes !== undefined && height >= resubmitHeight) {
+        resubmitHeight = height + RESUBMIT_BLOCKS;
+        const { code, message } = await submitOnce(node, pending.bytes, options);
+        if (code === RESULT_MAX_FEE_EXCEEDED && refusal === null) options.onMaxFeeExceeded?.(message);
+        if (code === RESULT_MAX_FEE_EXCEEDED) refusal = message;
+      }
     } catch (error) {
       if (!isOutage(error)) throw error;
     }
@@ -70,6 +86,7 @@ export async function hasBlock(node: Connection, height: bigint, options?: Reque
 async function expiryError(
   node: QueryClient,
   pending: PendingTransaction,
+  refusal: string | null,
   options: RequestOptions,
 ): Promise<CodedError> {
   const { hash, firstHeight, lastHeight } = pending;
@@ -82,7 +99,11 @@ async function expiryError(
   if (!(await hasBlock(node, firstHeight, options)))
     return unknownOutcome(pending, `${node.url} does not have block ${firstHeight}`);
   const message = `Transaction ${hash} expired at height ${lastHeight} and was not committed. No fee was charged. It is safe to send again.`;
-  return new CodedError('TX_EXPIRED', message, { hash });
+  if (refusal === null) return new CodedError('TX_EXPIRED', message, { hash });
+  return new CodedError('TX_EXPIRED', `${message} The node had dropped it: ${refusal}`, {
+    hash,
+    code: RESULT_MAX_FEE_EXCEEDED,
+  });
 }
 
 export function unknownOutcome({ hash, lastHeight }: PendingTransaction, cause: string): CodedError {

@@ -1,5 +1,3 @@
-import * as z from 'zod';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import {
   RESULT_COMMITTED,
   RESULT_DUPLICATE,
@@ -12,14 +10,13 @@ import type { RequestOptions } from '../http/connection.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import { hasBlock, type PendingTransaction, unknownOutcome } from './await-commit.ts';
 import type { SignedTransaction } from './sign.ts';
+import { type SubmitResult, submitOnce } from './submit-once.ts';
 
 /** Retries send the same bytes, so the node recognises duplicates. */
 const SUBMIT_TRIES = 5;
 const SUBMIT_PAUSE_MS = 500;
 
 const RESULT_EXPIRED = 202;
-
-const submitSchema = z.object({ code: z.int(), message: z.string(), hash: z.string().optional() });
 
 /**
  * Resolves once the node has stored the transaction. Sending one again is harmless, also after it was committed.
@@ -28,11 +25,12 @@ const submitSchema = z.object({ code: z.int(), message: z.string(), hash: z.stri
  */
 export async function broadcastTransaction(
   node: QueryClient,
-  { bytes, hash, validUntilHeight }: SignedTransaction,
+  { bytes, hash, validUntilHeight, maxFee }: SignedTransaction,
   options: RequestOptions = {},
   isNew = false,
 ): Promise<PendingTransaction> {
-  const pending = { hash, firstHeight: (await node.height(options)) + 1n, lastHeight: validUntilHeight };
+  const firstHeight = (await node.height(options)) + 1n;
+  const pending = { hash, firstHeight, lastHeight: validUntilHeight, ...(maxFee !== undefined && { bytes }) };
   const { answer, lostResponse } = await submit(node, bytes, options);
   const { code, message } = answer;
   if (code === RESULT_OK) return pending;
@@ -59,13 +57,11 @@ async function submit(
   node: QueryClient,
   bytes: Uint8Array,
   options: RequestOptions,
-): Promise<{ answer: z.infer<typeof submitSchema>; lostResponse: boolean }> {
-  const body = { raw_hex_bytes: toHex(bytes) };
+): Promise<{ answer: SubmitResult; lostResponse: boolean }> {
   let lostResponse = false;
   for (let tries = 1; ; tries++) {
     try {
-      const answer = await node.requestJson('/v1/client/broadcast_tx_sync', body, submitSchema, options);
-      return { answer, lostResponse };
+      return { answer: await submitOnce(node, bytes, options), lostResponse };
     } catch (error) {
       if (!isTransient(error) || tries === SUBMIT_TRIES) throw error;
       lostResponse ||= !hasCode(error, 'RPC_BUSY');

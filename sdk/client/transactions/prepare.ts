@@ -1,38 +1,83 @@
+import { minAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../actors/pocket/chain/encoding/sizes.ts';
 import { transactionFee } from '../../../actors/pocket/chain/transactions/fees.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { type Message, signerOf } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { encodeTransaction, type UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { orNull } from '../../../runtime/errors.ts';
+import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { checkArgument, errorWithFix } from '../errors.ts';
 import type { RequestOptions } from '../http/connection.ts';
 import type { QueryClient } from '../queries/query-client.ts';
+import { estimateGrowth } from './growth-estimate.ts';
 
 /** Default lifetime of a transaction: about a minute, which fits any reasonable `tx_window_blocks`. */
 export const VALID_BLOCKS = 100;
 const NONCE_BYTES = 12;
+/** The price of state growth rises by doubling, so the default maximum fee survives one step. */
+const FEE_MARGIN = 2n;
+const LARGEST_MAX_FEE = 2n ** 64n - 1n;
 
 export interface PrepareOptions extends RequestOptions {
   /** The number of blocks until the transaction expires. Default: 100. */
   readonly validForBlocks?: number | undefined;
   /** The network to sign for. Default: that of the client, else that of the node. */
   readonly networkId?: string | undefined;
+  /** Public text for the recipient: at most 256 bytes of UTF-8, without control characters. It needs protocol version 4. */
+  readonly memo?: string | undefined;
+  /** The most uPOKT to pay in fees, state growth included, or null for no limit. Default: twice the current cost, from protocol version 4 on. */
+  readonly maxFee?: bigint | null | undefined;
 }
 
-/** Binds a message to a network, a last valid height and a random nonce. @throws NETWORK_UNKNOWN, and the errors of Connection */
+/**
+ * Binds a message to a network, a last valid height, a random nonce and a maximum fee.
+ * @throws NETWORK_UNKNOWN, TX_UNKNOWN_MESSAGE, and the errors of Connection
+ */
 export async function prepareTransaction(
   node: QueryClient,
   message: Message,
   options: PrepareOptions = {},
 ): Promise<UnsignedTransaction> {
-  const { validForBlocks = VALID_BLOCKS } = options;
+  const { validForBlocks = VALID_BLOCKS, memo = '', maxFee } = options;
   checkArgument(Number.isSafeInteger(validForBlocks) && validForBlocks > 0, 'validForBlocks', 'a whole number above 0');
-  return {
+  checkArgument(typeof memo === 'string', 'memo', 'a string');
+  checkArgument(
+    (maxFee ?? null) === null || (typeof maxFee === 'bigint' && maxFee > 0n),
+    'maxFee',
+    'a bigint above 0, or null',
+  );
+  const transaction = {
     message,
     nonce: randomNonce(),
     networkId: options.networkId ?? (await fetchNetworkId(node, options)),
     validUntilHeight: (await node.height(options)) + BigInt(validForBlocks),
+    ...(memo !== '' && { memo }),
   };
+  // Both fields came with the protocol version that has a state size.
+  const { stateSize } = await node.health(options);
+  if (stateSize === undefined) {
+    if (memo === '' && !maxFee) return transaction;
+    const field = memo === '' ? 'A maximum fee' : 'A memo';
+    throw new CodedError(
+      'TX_UNKNOWN_MESSAGE',
+      `${field} needs protocol version 4, which this network does not have yet.`,
+    );
+  }
+  if (maxFee === null || signerOf(message) === null) return transaction;
+  return {
+    ...transaction,
+    maxFee: maxFee ?? defaultMaxFee(transaction, await node.params(options), stateSize.bytePrice),
+  };
+}
+
+function defaultMaxFee(
+  transaction: UnsignedTransaction,
+  params: ReadonlyMap<string, string>,
+  bytePrice: bigint,
+): bigint {
+  // The field adds to the size, which some fees depend on.
+  const fee = feeOf({ ...transaction, maxFee: LARGEST_MAX_FEE }, params);
+  const cost = fee + bytePrice * BigInt(estimateGrowth(transaction.message));
+  return minAmount(FEE_MARGIN * cost, LARGEST_MAX_FEE) || 1n;
 }
 
 export function randomNonce(): string {
@@ -47,7 +92,7 @@ export async function fetchNetworkId(node: QueryClient, { signal, timeoutMs }: R
   throw errorWithFix('NETWORK_UNKNOWN', problem, 'Set the option networkId.');
 }
 
-/** The fee in uPOKT. It is not signed: the chain charges by the parameters at the transaction's height. */
+/** The fee in uPOKT, without the price of state growth. The chain charges by the parameters at the transaction's height. */
 export function feeOf(transaction: UnsignedTransaction, params: ReadonlyMap<string, string>): bigint {
   const blank = { publicKey: new Uint8Array(PUBLIC_KEY_BYTES), signature: new Uint8Array(SIGNATURE_BYTES) };
   const { length } = encodeTransaction({ ...transaction, ...blank });

@@ -24,6 +24,9 @@ export interface TransactionFile {
   readonly network_id: string;
   readonly valid_until_height: string;
   readonly nonce: string;
+  readonly memo?: string;
+  /** uPOKT. Absent if there is no limit. */
+  readonly max_fee?: string;
   /** The address that signs and pays the fee. */
   readonly signer: string;
   /** Every field of the message. */
@@ -47,6 +50,8 @@ export function toTransactionFile(transaction: UnsignedTransaction | SignedTrans
     network_id: decoded.networkId,
     valid_until_height: String(decoded.validUntilHeight),
     nonce: decoded.nonce,
+    ...(decoded.memo !== undefined && { memo: decoded.memo }),
+    ...(decoded.maxFee !== undefined && { max_fee: String(decoded.maxFee) }),
     signer: signerAddress(decoded),
     message: messageFields(decoded.message),
     bytes: toHex(bytes),

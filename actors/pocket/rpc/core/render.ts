@@ -86,7 +86,7 @@ export function renderTransaction(
   fees: Fees,
 ): TransactionResponse {
   const transaction = decodeTransaction(bytes);
-  const { message } = transaction;
+  const { message, memo, maxFee } = transaction;
   const fee = transactionFee(message, bytes.length, fees);
   return {
     hash: place.hash,
@@ -99,6 +99,8 @@ export function renderTransaction(
       signature: { public_key: toHex(transaction.publicKey), signature: toHex(transaction.signature) },
       network_id: transaction.networkId,
       valid_until_height: transaction.validUntilHeight,
+      ...(memo !== undefined && { memo }),
+      ...(maxFee !== undefined && { max_fee: upokt(maxFee) }),
     },
   };
 }

@@ -369,6 +369,12 @@ const transaction = z.strictObject({
       signature: z.strictObject({ public_key: hex('32 bytes.'), signature: hex('64 bytes.') }),
       network_id: z.string().describe('Extension of V1.'),
       valid_until_height: integer('Last height at which it can be committed. Extension of V1.'),
+      memo: z.string().optional().describe('Text from the signer. Absent if there is none. Extension of V1.'),
+      max_fee: coin
+        .optional()
+        .describe(
+          'The most that the signer pays, state growth included. Absent if there is no limit. Extension of V1.',
+        ),
     })
     .describe('The decoded transaction.'),
 });

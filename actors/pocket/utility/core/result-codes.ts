@@ -1,5 +1,10 @@
 import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
-import { RESULT_COMMITTED, RESULT_DUPLICATE, RESULT_MAX_FEE_EXCEEDED, RESULT_OK } from '../../chain/transactions/submission-codes.ts';
+import {
+  RESULT_COMMITTED,
+  RESULT_DUPLICATE,
+  RESULT_MAX_FEE_EXCEEDED,
+  RESULT_OK,
+} from '../../chain/transactions/submission-codes.ts';
 
 /**
  * The result code that clients see for each error. Codes below 200 come from the earlier implementation, and those from

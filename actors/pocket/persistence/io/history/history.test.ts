@@ -45,15 +45,16 @@ function queriesOf(sample: { addresses: string[]; hashes: string[]; heights: num
   const addresses = `${each([...sample.addresses, 'ff'.repeat(20), '00'.repeat(20), 'ab', ''], 'text')} a`;
   const heights = `${each(sample.heights, 'bigint')} h`;
   const hashes = [...sample.hashes, sample.hashes[0]!.toUpperCase(), sample.hashes[0]!.slice(0, 20).padEnd(64, '0')];
+  const columns = 'height, index, hash, code, error, signer, recipient, message_type, valid_until_height, bytes';
   return [
-    'select * from @.v_transactions',
+    `select ${columns} from @.v_transactions`,
     'select * from @.v_accounts',
     `select * from ${heights}, @.accounts_at(h)`,
     `select * from ${addresses}, ${heights}, @.account_at(a, h)`,
     `select * from ${addresses}, @.balances_of(a)`,
-    `select * from ${addresses}, @.transactions_of(a)`,
+    `select a, ${columns} from ${addresses}, @.transactions_of(a)`,
     `select * from ${addresses}, unnest('{0,1,700}'::int[]) most, @.latest_of(a, most) with ordinality`,
-    `select * from ${each(hashes, 'text')} x, @.transaction_by_hash(x)`,
+    `select x, ${columns} from ${each(hashes, 'text')} x, @.transaction_by_hash(x)`,
   ];
 }
 

@@ -2,15 +2,15 @@ import { transactionsIn } from './016-page-views.ts';
 import type { Migration } from './migration.ts';
 
 /** The length of a transaction in a page. The value 32,767 stands for the 4 bytes before its content. */
-const SIZE = `case when n.place & 32767 < 32767 then n.place & 32767
+export const SIZE = `case when n.place & 32767 < 32767 then n.place & 32767
       else integer_at(d.data, (n.place >> 16)::integer - 4, 4) end`;
 
 /** The columns of `v_transactions`. In a page, a successful transaction has its created IDs in place of an error. */
-const COLUMNS = `p.height, t.index, t.hash, t.code, case when t.code = 0 then '' else t.error end as error, t.signer, t.recipient,
+export const COLUMNS = `p.height, t.index, t.hash, t.code, case when t.code = 0 then '' else t.error end as error, t.signer, t.recipient,
     t.message_type, t.valid_until_height, t.bytes`;
 
 /** The transaction `t` at the position that a function is given. */
-const AT_POSITION = `committed_page p cross join lateral (${transactionsIn('(select block_index % 128 as i) one', SIZE)}) t
+export const AT_POSITION = `committed_page p cross join lateral (${transactionsIn('(select block_index % 128 as i) one', SIZE)}) t
   where p.height = block_height and p.kind = 0 and p.page = block_index / 128 and block_index >= 0 and require_block(block_height)`;
 
 /** The condition that a key has a prefix, as a range of the index. No key has a character above `~`. */

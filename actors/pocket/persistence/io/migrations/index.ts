@@ -21,6 +21,7 @@ import { ibc } from './020-ibc.ts';
 import { validatorChanges } from './021-validator-changes.ts';
 import { stateSize } from './022-state-size.ts';
 import { groups } from './023-groups.ts';
+import { memos } from './024-memos.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -48,4 +49,5 @@ export const MIGRATIONS: readonly Migration[] = [
   validatorChanges,
   stateSize,
   groups,
+  memos,
 ];

@@ -42,6 +42,7 @@ const transaction = z
       .strictObject({ denom: z.string(), amount: z.string() })
       .optional()
       .describe('The IBC voucher that a transfer moves.'),
+    memo: z.string().optional().describe('The memo of the transaction, if it has one.'),
     code: z.int().describe('0 on success, otherwise the error code.'),
     error: z.string().describe('Error message. Empty on success.'),
     created: z.array(z.string()).optional().describe('The IBC IDs that it created, as in /v1/query/tx.'),

@@ -89,7 +89,7 @@ function* joined(frames: Iterable<Buffer>): Generator<Buffer> {
 }
 
 function transactionEvent(row: IndexedTransaction): TransactionEvent {
-  const { message } = decodeTransaction(row.bytes);
+  const { message, memo } = decodeTransaction(row.bytes);
   const voucher = voucherOf(message);
   return {
     event: 'transaction',
@@ -101,6 +101,7 @@ function transactionEvent(row: IndexedTransaction): TransactionEvent {
     recipient: toHex(row.recipient),
     amount: 'amount' in message && voucher === null ? message.amount.toString() : null,
     ...(voucher && { voucher: { denom: voucher.denom, amount: voucher.amount.toString() } }),
+    ...(memo !== undefined && { memo }),
     code: row.code,
     error: row.error,
     ...(row.created && { created: row.created }),

@@ -208,7 +208,12 @@ export class Admission {
 }
 
 /** Null unless the next block cannot contain the transaction because of its maximum fee. */
-export function maxFeeErrorAt(tip: TipView, batch: TransactionBatch, index: number, rules: LedgerRules): CodedError | null {
+export function maxFeeErrorAt(
+  tip: TipView,
+  batch: TransactionBatch,
+  index: number,
+  rules: LedgerRules,
+): CodedError | null {
   const other = batch.other(index);
   if (other === null && !batch.hasOptionalFields(index)) return null;
   const isSend = other === null || other.transaction.message.type === 'utility.MessageSend';

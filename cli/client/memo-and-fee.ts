@@ -1,0 +1,35 @@
+import { Option } from 'commander';
+import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/transactions/memo.ts';
+import { usageError } from '../terminal/terminal.ts';
+
+export interface MemoAndFeeFlags {
+  memo?: string | undefined;
+  maxFee?: bigint | 'none';
+}
+
+export function memoOption(): Option {
+  const description = `public text for the recipient, such as a deposit ID; at most ${MAX_MEMO_BYTES} bytes`;
+  return new Option('--memo <text>', description).argParser((text) => {
+    // Node.js puts U+FFFD in the place of an argument's bytes that are not UTF-8.
+    if (isValidMemo(text) && !text.includes('\ufffd')) return text;
+    throw usageError(`--memo must be at most ${MAX_MEMO_BYTES} bytes of UTF-8, without control characters`);
+  });
+}
+
+export function maxFeeOption(): Option {
+  const description =
+    'the most to pay in fees, state growth included, or `none` (default: twice the current cost, from protocol version 4 on)';
+  return new Option('--max-fee <upokt>', description).argParser((text) => {
+    if (text === 'none') return text;
+    if (/^[1-9]\d{0,18}$/.test(text)) return BigInt(text);
+    throw usageError('--max-fee must be a whole number of uPOKT above 0, or `none`');
+  });
+}
+
+/** The options as the client library takes them. */
+export function memoAndFeeOf({ memo, maxFee }: MemoAndFeeFlags): {
+  memo: string | undefined;
+  maxFee: bigint | null | undefined;
+} {
+  return { memo, maxFee: maxFee === 'none' ? null : maxFee };
+}

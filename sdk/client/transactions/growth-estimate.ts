@@ -1,0 +1,25 @@
+import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
+import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/governance-messages.ts';
+import { isMemberMessage } from '../../../actors/pocket/chain/transactions/group-messages.ts';
+import { encodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+
+/** The fixed sizes of the entries that one message adds, such as an actor with its terms. */
+const FIXED_BYTES = 4_096;
+/** The state counts this many bytes for each byte of a message, unless its type is listed below. */
+const USUAL_EXPANSION = 8;
+const EXPANSIONS: Partial<Record<Message['type'], number>> = {
+  'utility.MessageStake': 64,
+  'utility.MessageEditStake': 64,
+  'utility.MessageService': 64,
+  'utility.MessageRevenueShare': 128,
+};
+
+/** A generous estimate of the bytes of state that a message pays for. The real number depends on the state. */
+export function estimateGrowth(message: Message): number {
+  if (message.type === 'utility.MessageSend') return ENTRY_BYTES;
+  if (isGovernanceMessage(message) || 'sessionHeight' in message) return 0;
+  const own = FIXED_BYTES + (EXPANSIONS[message.type] ?? USUAL_EXPANSION) * encodeMessage(message).length;
+  // A member's message either stores something about the proposal or executes it.
+  return isMemberMessage(message) ? Math.max(own, estimateGrowth(message.message)) : own;
+}
