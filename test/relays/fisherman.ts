@@ -64,6 +64,16 @@ async function query<T>(path: string, body: object): Promise<T> {
   return (await (await fetch(`${network.node(1).rpc_url}/v1/query/${path}`, init)).json()) as T;
 }
 
+/** Undefined while the card has too few samples to count. */
+async function readScore(servicer: string): Promise<number | undefined> {
+  const { report_cards } = await query<{ report_cards: { service: string; samples: number; correct: number }[] }>(
+    'report_cards',
+    { servicer },
+  );
+  const card = report_cards.find(({ service }) => service === SERVICE);
+  return card && card.correct / card.samples;
+}
+
 /** Gives each servicer its own backend, and moves the fisherman from node 1 into a home of its own. */
 function rearrange(): void {
   for (const node of network.nodes) {
@@ -116,19 +126,11 @@ async function run(): Promise<string[]> {
   }
   // The claims of the built-in service, which node 1 sampled at first, must be settled before the pay is measured.
   await network.until('settled reports', () => readHistory(home.reports).totals.reports >= 9);
+  await network.until('the card of the liar counts', () => readScore(servicers[2]!.address));
   const before = await readBalances();
   await network.reaches((await network.height(1)) + 2 * SESSION_BLOCKS);
   const pay = (await readBalances()).map((balance, i) => balance - before[i]!);
-  const scores = await Promise.all(
-    servicers.map(async ({ address }) => {
-      const { report_cards } = await query<{ report_cards: { service: string; samples: number; correct: number }[] }>(
-        'report_cards',
-        { servicer: address },
-      );
-      const card = report_cards.find(({ service }) => service === SERVICE);
-      return card && card.correct / card.samples;
-    }),
-  );
+  const scores = await Promise.all(servicers.map(({ address }) => readScore(address)));
   const { totals, finished } = readHistory(home.reports);
   say((await potoroo('servicer', 'report-cards', '--node', network.node(1).rpc_url)).stdout);
   console.log(JSON.stringify({ scores, pay, totals }));
