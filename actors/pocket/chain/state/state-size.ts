@@ -16,6 +16,8 @@ export const ENTRY_BYTES = 256;
 const IBC_VALUE_STEP_BYTES = 64;
 /** Pruning cannot remove an open packet from the database and its snapshots, so a large one counts a quarter of its size. */
 const STORED_STEP_BYTES = 1_024;
+/** An open packet keeps this free for its refund, and for the client update that proves its acknowledgement or timeout. */
+const SETTLEMENT_BYTES = 1_024;
 /** A decoded actor without its lists, and its slots in the indexes by height. */
 const ACTOR_BYTES = 2_048;
 /** A byte array on the JavaScript heap, or a small object with its arrays. */
@@ -43,7 +45,8 @@ export function isIbcValueInMemory(key: string): boolean {
 export function ibcEntryBytes(key: string, value: Uint8Array | null | undefined): number {
   if (!value) return 0;
   if (!isIbcValueInMemory(key)) return ENTRY_BYTES * (1 + Math.floor(value.length / STORED_STEP_BYTES));
-  return ENTRY_BYTES + key.length + IBC_VALUE_STEP_BYTES * Math.ceil(value.length / IBC_VALUE_STEP_BYTES);
+  const reserve = key.startsWith('commitments/') ? SETTLEMENT_BYTES : 0;
+  return ENTRY_BYTES + key.length + IBC_VALUE_STEP_BYTES * Math.ceil(value.length / IBC_VALUE_STEP_BYTES) + reserve;
 }
 
 /** Amounts and heights do not count, so pausing, unstaking and adding to a stake are never growth. */

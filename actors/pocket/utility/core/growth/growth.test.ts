@@ -350,10 +350,35 @@ test('in a full state, client updates replace consensus states, and open packets
   // The keys of higher heights have more digits.
   assert.ok(a.chain.stateBytes - full < 10);
   a.chain.clock.nowMs += TRUSTING_MS / 2n;
+  const { seen } = a;
+  leaveFree(a.chain, 500, OWNER);
+  assert.equal(a.chain.relay(a.update(), a.connectionInit()), 'STATE_FULL', 'a replaced state leaves no room');
+  a.seen = seen;
   a.must(a.update(), a.acknowledge(sent, encodeAck(null)), a.acknowledge(refused, encodeAck('IBC_RECEIVER_INVALID')));
   a.must(a.timeOut(late));
   assert.equal(a.chain.vouchers(ALICE, denom), 100n);
   assert.ok(a.chain.stateBytes < full - 4 * ENTRY_BYTES);
+});
+
+test('in a full state, closing a packet makes room for the client update that proves it', () => {
+  const [a, b] = linked();
+  const denom = denomOf(`${pathPrefix(a)}upokt`);
+  const incoming = b.send({ receiver: ALICE.hex });
+  a.must(a.update(), a.receive(incoming));
+  // The last one empties a balance of vouchers, so its refund adds an entry.
+  const [sent, refused] = [a.send(), a.send({ denom, receiver: 'nobody' })];
+  b.must(b.update(), b.receive(sent), b.receive(refused));
+  a.sync();
+  for (const [packet, error] of [
+    [sent, null],
+    [refused, 'IBC_RECEIVER_INVALID'],
+  ] as const) {
+    leaveFree(a.chain, 0, OWNER);
+    const full = a.chain.stateBytes;
+    a.must(a.update(), a.acknowledge(packet, encodeAck(error)));
+    assert.ok(a.chain.stateBytes <= full);
+  }
+  assert.equal(a.chain.vouchers(ALICE, denom), 100n);
 });
 
 test('updates cannot flush the recent consensus states of a client, so they count as growth', () => {

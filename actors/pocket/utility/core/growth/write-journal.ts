@@ -34,11 +34,14 @@ export class WriteJournal {
     }
   }
 
-  /** The writes of `apply` do not count as growth. The caller must bound them by other means. */
+  /**
+   * The writes of `apply` do not count as growth. The caller must bound them by other means. If they shrink the state, the rest
+   * of the transaction may use that room.
+   */
   exempt<T>(apply: () => T): T {
     const growth = this.#growth;
     const result = apply();
-    this.#growth = growth;
+    this.#growth = Math.min(growth, this.#growth);
     return result;
   }
 

@@ -90,8 +90,13 @@ export function updateClient(context: IbcContext, { clientId, clientMessage }: M
     if (height <= client.state.latestHeight!.revisionHeight) return;
     saveClient(context, client, { latestHeight: create(HeightSchema, heightOf(client.state.chainId, height)) });
   };
-  if (context.journal.exempt(() => makeRoom(context, client, heights))) context.journal.exempt(add);
-  else add();
+  // One exemption covers both steps. Otherwise the room of the replaced state could be used twice.
+  const isReplacement = context.journal.exempt(() => {
+    const hasRoom = makeRoom(context, client, heights);
+    if (hasRoom) add();
+    return hasRoom;
+  });
+  if (!isReplacement) add();
   return 'updated';
 }
 
