@@ -351,7 +351,7 @@ test('in a full state, client updates replace consensus states, and open packets
   assert.ok(a.chain.stateBytes - full < 10);
   a.chain.clock.nowMs += TRUSTING_MS / 2n;
   const { seen } = a;
-  leaveFree(a.chain, 500, OWNER);
+  leaveFree(a.chain, 0, OWNER);
   assert.equal(a.chain.relay(a.update(), a.connectionInit()), 'STATE_FULL', 'a replaced state leaves no room');
   a.seen = seen;
   a.must(a.update(), a.acknowledge(sent, encodeAck(null)), a.acknowledge(refused, encodeAck('IBC_RECEIVER_INVALID')));
