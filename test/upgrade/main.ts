@@ -45,13 +45,21 @@ async function json(...parameters: string[]) {
   return JSON.parse(await run(BIN, ...parameters, '--json'));
 }
 
+function fundedAddress(): string {
+  const { accounts } = localnetLayout(directory);
+  return JSON.parse(readFileSync(join(accounts, readdirSync(accounts)[0]!), 'utf8')).address;
+}
+
+const pay = (to: string, amount: number) =>
+  json('account', 'send', fundedAddress(), to, String(amount), '--dir', directory, '--wait');
+
 function editConfigs(entries: NodeConfigInput): void {
   for (const { home } of readStatus(localnetLayout(directory)).nodes) {
     editConfig(homeLayout(home), (config) => ({ ...config, ...entries }));
   }
 }
 
-/** Lets the earlier release write the first blocks, and configures the switch from version 1. */
+/** Lets the earlier release write the first blocks, and configures the switch from version 1. `owner` is a key's address or file. */
 async function writeOlderChain(): Promise<{ owner: string; version: number }> {
   const quick = join(folder, 'quick.json');
   writeFileSync(quick, JSON.stringify({ block_interval_ms: 250, empty_block_interval_ms: 500 }));
@@ -60,18 +68,18 @@ async function writeOlderChain(): Promise<{ owner: string; version: number }> {
   const layout = localnetLayout(directory);
   const { params } = readGenesis(homeLayout(layout.home(1)).genesis).genesis;
   const version = protocolVersion(params);
-  if (version > 1) return { owner: params.get('acl_owner')!, version };
-  const { address } = JSON.parse(readFileSync(join(layout.accounts, readdirSync(layout.accounts)[0]!), 'utf8'));
+  if (version > 1) return { owner: layout.ownerKey, version };
+  const address = fundedAddress();
   editConfigs({ upgrade_v2: { height: UPGRADE_HEIGHT, owner: address } });
   return { owner: address, version };
 }
 
 /** Sends one transfer after the other while `work` runs, with the earlier release's `potoroo/client` if it has one. */
-async function withTransfers(network: LocalNetwork, owner: string, work: () => Promise<void>): Promise<void> {
+async function withTransfers(network: LocalNetwork, work: () => Promise<void>): Promise<void> {
   const module = [checkout, ROOT].map((root) => join(root, 'dist', 'threads', 'client.js')).find(existsSync)!;
   const { Client, messages, signerFromKey }: typeof Sdk = await import(pathToFileURL(module).href);
   const [client, signer, recipient] = [new Client(network.node(2).rpc_url), signerFromKey(testKey(2).seed), testKey(3)];
-  await json('account', 'send', owner, signer.address, '1000000000', '--dir', directory, '--wait');
+  await pay(signer.address, 1_000_000_000);
   const transfer = () => client.send(signer, messages.send({ from: signer.address, to: recipient.hex, amount: 1n }));
   let [sent, isDone] = [0n, false];
   const sendAll = async (): Promise<void> => {
@@ -135,7 +143,7 @@ async function switchTo(network: LocalNetwork, owner: string, version: number): 
     await network.until('the transfer is committed', async () => (await post('/v1/query/tx', { hash })).ok);
     return bytes;
   };
-  await json('account', 'send', owner, sender.hex, '1000000', '--dir', directory, '--wait');
+  await pay(sender.hex, 1_000_000);
   const before = await commit(`before ${version}`);
   const upgrade = await govern(owner, 'upgrade', String(version), 'next');
   await network.reaches(upgrade.activation_height);
@@ -158,7 +166,7 @@ async function crossVersions(network: LocalNetwork, owner: string, from: number)
   await network.reaches((await network.height(1)) + 8);
   const { protocol_version, features } = await json('query', 'params', '--dir', directory);
   assert.deepEqual([protocol_version, features[0].enabled], [LATEST_VERSION, true]);
-  assert.equal((await json('account', 'send', owner, owner, '1', '--dir', directory, '--wait')).fee, 20_000);
+  assert.equal((await pay(testKey(1).hex, 1)).fee, 20_000);
   console.log(`the network runs version ${LATEST_VERSION}, with another fee, session length and feature`);
 }
 
@@ -202,7 +210,7 @@ async function syncFromGenesis(network: LocalNetwork): Promise<void> {
 async function upgradeAndHalt(network: LocalNetwork, owner: string, version: number): Promise<number> {
   await network.allRunning();
   assert.ok((await network.height(1)) < UPGRADE_HEIGHT);
-  await withRelays(network, () => withTransfers(network, owner, () => crossVersions(network, owner, version)));
+  await withRelays(network, () => withTransfers(network, () => crossVersions(network, owner, version)));
   await skipMistypedFeature(network, owner);
   await syncFromGenesis(network);
   return halt(network, owner, `protocol version ${UNKNOWN_VERSION}`, 'upgrade', String(UNKNOWN_VERSION));
