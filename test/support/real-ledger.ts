@@ -11,7 +11,9 @@ import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { firstBeaconHeight } from '../../actors/pocket/chain/governance/activation.ts';
 import { POOL_VALIDATOR_STAKE } from '../../actors/pocket/chain/state/pools.ts';
+import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
 import { Database } from '../../actors/pocket/persistence/io/database.ts';
+import { prune } from '../../actors/pocket/persistence/io/pruning/prune.ts';
 import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
 import type { Tip } from '../../actors/pocket/persistence/protocol.ts';
@@ -192,6 +194,21 @@ export async function checkAndRollBack(url: string, schema: string, genesis: str
   } finally {
     await database.close();
   }
+}
+
+/** Prunes the chain of a stopped node as far as it can be, and returns its first block. */
+export async function pruneAll(url: string, schema: string, genesis: string): Promise<bigint> {
+  const settings = databaseConfigSchema.parse({ url, schema, snapshot_interval_blocks: 0 });
+  const snapshots = join(tmpdir(), 'potoroo-none');
+  const { blocksFrom } = await prune(
+    { settings, genesis: parseGenesis(genesis), snapshots, isEmbedded: false },
+    {
+      ...{ mode: 'once', keep: 1n, isRunning: false, clock: systemClock, log: silent },
+      signal: new AbortController().signal,
+      onProgress: () => undefined,
+    },
+  );
+  return blocksFrom;
 }
 
 function envelope(): Envelope {

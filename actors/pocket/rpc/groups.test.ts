@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
+import { checkAndRollBack, pruneAll, RealLedger } from '../../../test/support/real-ledger.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
 import { type Message, signerOf } from '../chain/transactions/messages.ts';
@@ -77,7 +77,7 @@ function signed(message: Message, index: number, height: number): Uint8Array {
     .bytes;
 }
 
-test('groups and proposals reach the API and SQL, and survive a restart, a snapshot and a rollback', async () => {
+test('groups and proposals reach the API and SQL, and survive a restart, a snapshot, a rollback and pruning', async () => {
   const blocks: Uint8Array[] = [];
   for (let height = 1; height <= 15; height++) {
     blocks.push(await ledger.advance((BLOCKS[height] ?? []).map((message, index) => signed(message, index, height))));
@@ -145,4 +145,14 @@ test('groups and proposals reach the API and SQL, and survive a restart, a snaps
   ledger = await start('potoroo');
   for (const block of blocks.slice(-11)) await ledger.follow(block);
   assert.equal(await hashOf(ledger), expected);
+
+  // Proposal 4 is older than the first block that is left, and expires after the rollback.
+  while (blocks.length < 36) blocks.push(await ledger.advance());
+  await ledger.stop();
+  assert.ok((await pruneAll(server.url, 'potoroo', GENESIS)) > 16n);
+  await checkAndRollBack(server.url, 'potoroo', GENESIS, 14n);
+  ledger = await start('potoroo');
+  assert.deepEqual(await open(WALLET, 22), [4]);
+  for (const block of blocks.slice(-14)) await ledger.follow(block);
+  assert.deepEqual([await open(WALLET, 36), (await post('query/groups', {})).total_groups], [[], 2]);
 });

@@ -51,10 +51,10 @@ let ledger: RealLedger;
 let node: TestNode;
 const running = new Set<RealLedger>();
 
-async function start(schema: string): Promise<RealLedger> {
+async function start(schema: string, genesis = GENESIS): Promise<RealLedger> {
   const started = await RealLedger.start(server.url, {
     schema,
-    genesis: GENESIS,
+    genesis,
     snapshots: join(directory, schema),
     interval: 6,
   });
@@ -227,6 +227,38 @@ test('services, reports and cards reach the API, and survive a restart, a snapsh
   ledger = await start('potoroo');
   for (const block of blocks.slice(-12)) await ledger.follow(block);
   assert.equal(await hashOf(ledger), expected);
+});
+
+test('the dated cards of version 4 are in snapshots and rollbacks, and SQL shows only the published ones', async () => {
+  const cards = [{ service: '0001', reports: [{ samples: 20, correct: 15 }] }];
+  const genesis = serviceGenesis({}, { protocol_version: 4, report_cards: [{ servicer: SERVICER.hex, cards }] });
+  const first = await start('dated', genesis);
+  const { id } = await first.persistence.ask.session({ application: APP.address, service: '0001', height: 0n });
+  const place = { application: APP.address, service: '0001', sessionHeight: 0n, sessionId: id };
+  const served = serve(place, { servicer: SERVICER, gateway: APP }, [100n]);
+  const blocks: Uint8Array[] = [];
+  for (let height = 1n; height <= 25n; height++) {
+    const { beacon } = await first.persistence.ask.tip({});
+    const messages =
+      height === 11n ? [claimOf(served, SERVICER)] : height === 17n ? [served.prove(beacon!, SERVICER)] : [];
+    const terms = { nonce: '1', networkId: NETWORK, validUntilHeight: height };
+    blocks.push(
+      await first.advance(messages.map((message) => signTransaction({ message, ...terms }, SERVICER.seed).bytes)),
+    );
+  }
+  const joined = await start('dated_joined', genesis);
+  await joined.restoreFrom(first, 24n);
+  await joined.follow(blocks.at(-1)!);
+  const sql = connect(server.url, 'dated_joined');
+  const [counts] = await sql`
+    select (select count(*)::int from state_value where tree = 'card') as stored, (select count(*)::int from v_report_cards) as shown`;
+  await sql.end();
+  assert.deepEqual({ ...counts }, { stored: 2, shown: 1 });
+
+  await stop(first);
+  await checkAndRollBack(server.url, 'dated', genesis, 6n);
+  const again = await start('dated', genesis);
+  for (const block of blocks.slice(-6)) await again.follow(block);
 });
 
 test('the commands of docs/relays/services.md do what the page says', async () => {

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { systemClock } from '../../../../../runtime/clock.ts';
-import { RealLedger } from '../../../../../test/support/real-ledger.ts';
+import { pruneAll, RealLedger } from '../../../../../test/support/real-ledger.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { decodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
@@ -19,10 +17,8 @@ import type { CheckpointVote } from '../../../chain/ibc/checkpoint-vote.ts';
 import { testVote } from '../../../chain/ibc/testing/checkpoints.ts';
 import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../../utility/testing/fixtures.ts';
-import { databaseConfigSchema } from '../../config.ts';
 import { silent, type TestServer, testServer } from '../../testing/harness.ts';
 import { Database } from '../database.ts';
-import { prune } from '../pruning/prune.ts';
 import { checkChain } from '../repair/check-chain.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { deleteIbcCheckpoints } from './write.ts';
@@ -145,21 +141,7 @@ describe('checkpoints on the real database', () => {
 
   it('a client can still follow after old checkpoints and blocks are deleted', async (t) => {
     await database.run(Infinity, (sql) => deleteIbcCheckpoints(sql, 20n));
-    const settings = databaseConfigSchema.parse({ url: server.url, snapshot_interval_blocks: 0 });
-    const target = {
-      settings,
-      genesis: parseGenesis(GENESIS),
-      snapshots: join(tmpdir(), 'potoroo-none'),
-      isEmbedded: false,
-    };
-    const options = {
-      mode: 'once',
-      clock: systemClock,
-      log: silent,
-      signal: t.signal,
-      onProgress: () => undefined,
-    } as const;
-    const { blocksFrom } = await prune(target, { ...options, keep: 16n, isRunning: false });
+    const blocksFrom = await pruneAll(server.url, 'potoroo', GENESIS);
     assert.ok(blocksFrom > CHANGE + 2n);
     assert.deepEqual(await stored(), [1n, CHANGE, TIP - 1n]);
     assert.deepEqual(await faults(), []);
