@@ -28,6 +28,7 @@ export const SLOW_FILES: readonly string[] = [
   'actors/pocket/rpc/services.test.ts',
   'actors/pocket/rpc/standbys.test.ts',
   'actors/pocket/utility/core/relays/model.test.ts',
+  'actors/pocket/utility/max-fee-on-persistence.test.ts',
   'actors/pocket/utility/on-persistence.test.ts',
   'actors/pocket/utility/relays-on-persistence.test.ts',
   'actors/pocket/utility/storable.test.ts',

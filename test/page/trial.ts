@@ -120,7 +120,7 @@ describe('the web page', { skip }, () => {
 
   test('user-supplied chain data is rendered as text', async () => {
     const markup = '<img src="x" onerror="document.title=1"><b>bold</b>';
-    const hash = await stakeApplication(accounts()[2]!, markup);
+    const hash = await stakeApplication(accounts()[2]!, markup, '<b>memo</b>\u200b');
     const { page, ...rest } = await open();
     const places = [`transaction/${hash}`, `account/${accounts()[2]}`, 'staked/apps'];
     for (const place of places) {
@@ -128,11 +128,13 @@ describe('the web page', { skip }, () => {
       await page.getByText(markup).waitFor();
       assert.equal(await page.locator('main img, main b').count(), 0, place);
     }
+    await page.goto(`${url}#/transaction/${hash}`);
+    await page.getByText('<b>memo</b>\\u{200b}').waitFor();
     await close(rest);
   });
 
   /** Nobody calls an application, so the chain takes any text as its URL. Resolves with the hash of the transaction. */
-  async function stakeApplication(account: string, serviceUrl: string): Promise<string> {
+  async function stakeApplication(account: string, serviceUrl: string, memo: string): Promise<string> {
     const key = await loadKey(join(network.directory, 'accounts', `${account}.json`));
     const [signer, publicKey] = [fromHex(key.address), fromHex(key.publicKey)];
     const message: Message = {
@@ -141,7 +143,7 @@ describe('the web page', { skip }, () => {
     };
     const { network_id: networkId } = network.status;
     const validUntilHeight = BigInt(await network.height(1)) + 20n;
-    const { bytes, hash } = signTransaction({ message, nonce: 'markup', networkId, validUntilHeight }, key.seed);
+    const { bytes, hash } = signTransaction({ message, nonce: 'markup', networkId, validUntilHeight, memo }, key.seed);
     const body = JSON.stringify({ raw_hex_bytes: toHex(bytes) });
     const headers = { 'content-type': 'application/json' };
     const answer = await fetch(`${url}v1/client/broadcast_tx_sync`, { method: 'POST', headers, body });

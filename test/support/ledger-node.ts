@@ -2,6 +2,7 @@ import { Registry } from 'prom-client';
 import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
+import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
 import persistence from '../../actors/pocket/persistence/index.ts';
@@ -9,7 +10,7 @@ import { type PersistenceProtocol, persistenceProtocol } from '../../actors/pock
 import { silent, type TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
-import type { SubmitResult, UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
+import type { DeliveryStatus, SubmitResult, UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
 import { submitResults } from '../../actors/pocket/utility/protocol.ts';
 import type { Behaviour, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -17,6 +18,7 @@ import type { Protocol } from '../../runtime/messaging/protocol.ts';
 import { type Frame, frameCodec } from '../../runtime/messaging/wire.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { keptText } from '../../runtime/testing/kept-text.ts';
+import { beaconAfter } from './real-ledger.ts';
 
 const codec = frameCodec([persistenceProtocol]);
 
@@ -25,10 +27,12 @@ export class LedgerNode {
   /** False drops `committed` events, as if they were still on their way. */
   deliversEvents = true;
   readonly persistence: Peer<PersistenceProtocol>;
+  readonly #genesis: Genesis;
   #store!: Behaviour<PersistenceProtocol>;
   #ledger!: Behaviour<UtilityProtocol>;
 
-  private constructor() {
+  private constructor(genesis: Genesis) {
+    this.#genesis = genesis;
     const ask = async (type: string, body: object) => {
       const handler = this.#store.ask[type as never] as (body: object, envelope: Envelope) => Promise<object>;
       return overWire(await handler(overWire(body), envelope()));
@@ -38,8 +42,8 @@ export class LedgerNode {
 
   /** @param config the `utility` section of the configuration */
   static async start(server: TestServer, schema: string, genesisText: string, config = {}): Promise<LedgerNode> {
-    const node = new LedgerNode();
     const genesis = parseGenesis(genesisText);
+    const node = new LedgerNode(genesis);
     const context = () => ({
       ...{
         name: schema,
@@ -98,6 +102,10 @@ export class LedgerNode {
     return (await this.#ledger.ask.load({}, envelope())).transactions;
   }
 
+  async delivery(): Promise<DeliveryStatus> {
+    return this.#ledger.ask.delivery({}, envelope());
+  }
+
   /** Builds the next block, and has this node and the others commit it. Returns its transactions. */
   async decide(...others: LedgerNode[]): Promise<Uint8Array[]> {
     const tip = await this.persistence.ask('tip', {});
@@ -105,6 +113,7 @@ export class LedgerNode {
     const terms = {
       ...{ parent: tip.blockHash, height, timestamp_ms: tip.timestamp_ms + 1n },
       ...{ proposer: tip.validators[0]!.address, quorumCertificate: tip.commitQc ?? new Uint8Array() },
+      ...beaconAfter(tip, { genesis: this.#genesis }),
     };
     const { block, blockHash } = await this.#ledger.ask.propose(terms, envelope());
     for (const other of others) await other.#ledger.ask.execute({ block }, envelope());

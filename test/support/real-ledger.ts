@@ -108,7 +108,7 @@ export class RealLedger {
         proposer: tip.validators[0]!.address,
         quorumCertificate: tip.commitQc ?? new Uint8Array(),
         lateVotes,
-        ...this.#beaconAfter(tip),
+        ...beaconAfter(tip, this.#start),
       },
       envelope(),
     );
@@ -120,16 +120,6 @@ export class RealLedger {
     await this.persistence.ask.commit({ blockHash, commitQc });
     await this.#utility.rebound?.('persistence');
     return block;
-  }
-
-  /** From protocol version 2 on, the proposer must be one of the first test keys. */
-  #beaconAfter(tip: Tip) {
-    const { genesis, upgradeV2 } = this.#start;
-    const [from, height] = [firstBeaconHeight(genesis.params, upgradeV2), tip.height + 1n];
-    if (from === null || height < from) return {};
-    const { seed } = KEYS.find(({ address }) => equalBytes(address, tip.validators[0]!.address))!;
-    const previous = tip.beacon ?? tip.blockHash;
-    return { beacon: { previous, proof: proveBeacon(seed, { networkId: genesis.networkId, height, previous }) } };
   }
 
   execute(block: Uint8Array): Promise<{ blockHash: Uint8Array }> {
@@ -213,4 +203,13 @@ export async function pruneAll(url: string, schema: string, genesis: string): Pr
 
 function envelope(): Envelope {
   return { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + 10_000 };
+}
+
+/** From protocol version 2 on, the proposer must be one of the first test keys. */
+export function beaconAfter(tip: Tip, { genesis, upgradeV2 }: Pick<UtilityStart, 'genesis' | 'upgradeV2'>) {
+  const [from, height] = [firstBeaconHeight(genesis.params, upgradeV2), tip.height + 1n];
+  if (from === null || height < from) return {};
+  const { seed } = KEYS.find(({ address }) => equalBytes(address, tip.validators[0]!.address))!;
+  const previous = tip.beacon ?? tip.blockHash;
+  return { beacon: { previous, proof: proveBeacon(seed, { networkId: genesis.networkId, height, previous }) } };
 }

@@ -128,6 +128,7 @@ test('every query of docs/operate/sql.md gives the right answer to the reader', 
     'Who proposed the last 1,000 blocks?': [`${VALIDATOR.hex} ${BLOCKS}`],
     'Did a transaction succeed?': ['4 2026-01-01T00:00:02.000Z utility.MessageSend 0'],
     'What did an account send and receive before a height?': [`2 0 ${FIRST} ${OWNER.hex} ${PAYEE.hex} 0`],
+    'Which deposits does a block contain?': [],
     'Which messages were sent in the last 100 blocks, and how many failed?': [
       'Send 2 0',
       'ChangeParameter 1 0',

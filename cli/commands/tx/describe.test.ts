@@ -12,3 +12,16 @@ test('a memo can neither imitate the rows of a transaction nor push them off the
   assert.doesNotMatch(shown, / {2}|[^ -~]/);
   assert.match(rest.join('\n'), /^receiver +thief$.*^amount +9$/ms);
 });
+
+test("a transaction's own memo and maximum fee are shown beside the memo of its packet", () => {
+  const message = ibcTransfer({
+    from: '01'.repeat(20),
+    channel: 'channel-0',
+    receiver: 'x',
+    amount: 9n,
+    memo: 'inner',
+  });
+  const fields = { nonce: 'n', networkId: 'test', validUntilHeight: 9n, memo: 'a\u200b  b', maxFee: 7n };
+  const shown = describeTransaction({ message, ...fields }).join('\n');
+  assert.match(shown, /^transaction_memo +"a\\u200b \\u0020b"$.*^max_fee +7$.*^memo +inner$/ms);
+});

@@ -16,7 +16,11 @@ import { ACTOR_VALIDATOR, type Actor, isActive } from '../../chain/state/actor.t
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { evidenceOf } from '../../chain/transactions/evidence.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
-import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
+import {
+  evidenceTransaction,
+  signTransaction,
+  type UnsignedTransaction,
+} from '../../chain/transactions/transaction.ts';
 import { sizeOfActors } from '../../persistence/core/state-size.ts';
 import type {
   ChangeSet,
@@ -37,6 +41,8 @@ import { type LedgerRules, ledgerRules, relaysAt, rulesAt } from '../core/rules.
 import { touchedPools, validatorsByAddress } from '../core/state-view.ts';
 import { NETWORK, type TestKey } from './fixtures.ts';
 import { applyBlock, type LedgerBlock, type MapState } from './ledger.ts';
+
+export type OptionalFields = Pick<UnsignedTransaction, 'memo' | 'maxFee'>;
 
 /** What a block of a test chain is made of. */
 export interface TestBlock {
@@ -120,12 +126,18 @@ export class TestChain {
     return [...this.view.accounts.values(), ...this.view.pools.values()].reduce((sum, n) => sum + n, 0n);
   }
 
-  sign(message: Message, by: TestKey, validUntilHeight = this.height + 5n): PreparedTransaction {
+  sign(
+    message: Message,
+    by: TestKey,
+    validUntilHeight = this.height + 5n,
+    fields: OptionalFields = {},
+  ): PreparedTransaction {
     const unsigned = {
       message,
       nonce: String(++this.#nonce),
       networkId: this.#genesisRules.networkId,
       validUntilHeight,
+      ...fields,
     };
     return prepareTransaction(signTransaction(unsigned, by.seed).bytes);
   }

@@ -10,7 +10,7 @@ import { amountsByAddress, encodeAccount } from '../../../chain/state/account.ts
 import { encodeActor } from '../../../chain/state/actor.ts';
 import { POOL_DAO, POOL_GATEWAY_STAKE } from '../../../chain/state/pools.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { encodeTransaction, signedPart } from '../../../chain/transactions/transaction.ts';
+import { decodeTransaction, encodeTransaction, signedPart } from '../../../chain/transactions/transaction.ts';
 import { actorMessageOf, editOf, stakeOf } from '../../testing/chain.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { applyBatch, applyGenerally, type BlockRows, hashedBatch, type MapState } from '../../testing/ledger.ts';
@@ -199,25 +199,36 @@ test('whatever is read as a plain transfer is decoded to the same fields by the 
   const [from, to] = KEYS as [TestKey, TestKey];
   const send = { type: 'utility.MessageSend', from: from.address, to: to.address, amount: 305n } as const;
   const sound = encode(send, from, 'n1', 300n);
-  const variants: Uint8Array[] = [sound];
-  for (const [at, byte] of sound.entries()) {
-    for (const other of [0, 0x30, 0x7f, byte ^ 0x80, byte + 1, byte - 1]) variants.push(sound.with(at, other));
-    variants.push(
-      sound.slice(0, at),
-      sound.slice(at),
-      Uint8Array.from([...sound.slice(0, at), ...sound.slice(at + 1)]),
-    );
-  }
+  const optional = [{ memo: 'aé🦘' }, { maxFee: 300n }, { memo: 'a', maxFee: 2n ** 64n - 1n }].map((fields) =>
+    encodeTransaction({ ...decodeTransaction(sound), ...fields }),
+  );
+  const variantsOf = (bytes: Uint8Array, from: number): Uint8Array[] =>
+    [...bytes.entries()]
+      .slice(from)
+      .flatMap(([at, byte]) => [
+        ...[0, 0x30, 0x7f, byte ^ 0x80, byte + 1, byte - 1].map((other) => bytes.with(at, other)),
+        bytes.slice(0, at),
+        bytes.slice(at),
+        Uint8Array.from([...bytes.slice(0, at), ...bytes.slice(at + 1)]),
+      ]);
+  const variants = [
+    sound,
+    ...optional,
+    ...variantsOf(sound, 0),
+    ...optional.flatMap((one) => variantsOf(one, sound.length - 2)),
+  ];
   const padded = Uint8Array.of(...sound.slice(0, -1), sound.at(-1)! | 0x80, 0);
   // One more field in the Send, with the lengths around it raised.
   const end = 2 + sound[1]!;
   const extended = Uint8Array.of(...sound.slice(0, end), 0x22, 1, 0x61, ...sound.slice(end));
   for (const length of [1, 44]) extended[length]! += 3;
-  const refused = [padded, extended, Uint8Array.of(...sound, 0x30, 1)];
-  assert.deepEqual(hashedBatch(refused).others, [0, 1, 2]);
+  // An unknown field, default values, a padded length, and fields that are repeated or out of order.
+  const tails = ['3001', '3200', '3800', '32810061', '38013801', '320161320161', '3801320161'];
+  const refused = [padded, extended, ...tails.map((tail) => Buffer.concat([sound, Buffer.from(tail, 'hex')]))];
+  assert.deepEqual(hashedBatch(refused).others, [...refused.keys()]);
 
   const batch = hashedBatch(variants);
-  assert.ok(batch.isPlain(0) && batch.count - batch.others.length > 400);
+  assert.ok(batch.others[0]! > optional.length && batch.count - batch.others.length > 400);
   for (const [index, bytes] of variants.entries()) {
     if (!batch.isPlain(index)) continue;
     const { transaction, replayKey, hash, isPayersKey } = prepareTransaction(bytes);
@@ -232,6 +243,10 @@ test('whatever is read as a plain transfer is decoded to the same fields by the 
       [transaction.networkId, transaction.validUntilHeight, isPayersKey],
       [NETWORK, BigInt(batch.lastHeights[index]!), true],
     );
+    const { memo, maxFee } = transaction;
+    assert.equal(batch.hasOptionalFields(index), memo !== undefined || maxFee !== undefined);
+    for (const fee of [299n, 300n, 301n]) assert.equal(batch.allowsFee(index, fee), fee <= (maxFee ?? fee));
+    assert.equal(batch.allowsFee(index, (maxFee ?? 0n) + 1n), maxFee === undefined);
     const digests = [batch.hashes, batch.replayKeys].map((list) => toHex(list.subarray(32 * index, 32 * index + 32)));
     assert.deepEqual(digests, [toHex(hash), toHex(replayKey)]);
     const packed = Buffer.concat([

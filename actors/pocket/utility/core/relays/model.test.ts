@@ -15,12 +15,13 @@ import { cardScore, completeCards } from '../../../chain/state/report-cards.ts';
 import { type Message, signerOf } from '../../../chain/transactions/messages.ts';
 import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { TestChain } from '../../testing/chain.ts';
+import { type OptionalFields, TestChain } from '../../testing/chain.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { policyOf, TestGroup } from '../../testing/groups.ts';
 import { PlainLedger, type Verdict } from '../../testing/model/plain-ledger.ts';
 import { scoreOf } from '../../testing/model/plain-relays.ts';
 import { STAKE_POOLS, TYPE_NAMES } from '../../testing/model/plain-state.ts';
+import { randomFields } from '../../testing/model/random-fields.ts';
 import { GROUP_OWNED_PARAM, RandomGroups } from '../../testing/model/random-groups.ts';
 import { type Action, RandomMessages, SERVICES } from '../../testing/model/random-messages.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
@@ -89,6 +90,7 @@ class Pair {
   readonly #source: RelaySource;
   readonly #chain: TestChain;
   readonly #supply: bigint;
+  readonly #random = seededRandom(7n);
   /** How often each outcome occurred. */
   readonly #seen: Map<string, number>;
 
@@ -108,8 +110,12 @@ class Pair {
     const expected: Verdict[] = [];
     for (let index = 0; index < count; index++) {
       const { message, isSound, onDone } = actionAt(index);
-      const transaction = this.#sign(message, height);
-      const verdict = this.plain.apply(message, isSound);
+      // The stakes of the first block must succeed.
+      const chance = height === 1n ? 0 : this.plain.state.isVersion4 ? 0.3 : 0.02;
+      const fields = randomFields(this.#random, message, chance);
+      const transaction = this.#sign(message, height, fields);
+      const verdict = this.plain.apply(message, isSound, fields);
+      for (const field of Object.keys(fields)) this.#count(`${field} ${verdict}`);
       this.#count(`${message.type.slice('utility.Message'.length)} ${verdict}`);
       if (verdict === 'invalid') {
         const transactions = [...chosen, transaction];
@@ -122,7 +128,7 @@ class Pair {
       if (verdict === 'done' && 'vrfProof' in message) this.#count('mined Proof done');
     }
     const receipts = this.#chain.next({ transactions: chosen });
-    if (receipts.some(({ error }) => error.startsWith('STATE_FULL'))) this.#count('STATE_FULL');
+    for (const { code, error } of receipts) if (code !== 0) this.#count(error.split(':')[0]!);
     const verdicts = receipts.map(({ code }) => (code === 0 ? 'done' : 'failed'));
     assert.deepEqual(
       verdicts,
@@ -134,10 +140,10 @@ class Pair {
     this.#checkSupply();
   }
 
-  #sign(message: Message, height: bigint): PreparedTransaction {
+  #sign(message: Message, height: bigint, fields: OptionalFields): PreparedTransaction {
     if (message.type === 'utility.MessageDoubleSign')
       return prepareTransaction(evidenceTransaction(message, NETWORK, 8n));
-    return this.#chain.sign(message, KEYS.find(({ hex }) => hex === toHex(signerOf(message)!))!, height);
+    return this.#chain.sign(message, KEYS.find(({ hex }) => hex === toHex(signerOf(message)!))!, height, fields);
   }
 
   #count(outcome: string): void {
@@ -317,6 +323,7 @@ test('the ledger equals a plain model under random orders of all messages and pa
   const others = ['Service', 'RevenueShare', 'ChangeParameter', 'DaoTreasury', 'Feature', 'Upgrade'];
   requireSeen(seen, [...staking, ...others], ['done', 'failed']);
   requireSeen(seen, ['Claim', 'Proof', 'Report', 'ReportProof', 'DoubleSign'], ['done', 'invalid']);
+  requireSeen(seen, ['memo', 'maxFee'], ['done', 'failed', 'invalid']);
   requireSeen(seen, ['mined Proof'], ['done']);
   requireSeen(seen, ['GroupCreate'], ['done', 'failed']);
   requireSeen(seen, ['GroupPropose', 'GroupApprove', 'GroupRevoke', 'GroupExecute'], ['done', 'failed', 'invalid']);
@@ -339,7 +346,8 @@ test('it equals the model while the state fills up, and claims settle meanwhile'
   }
   requireSeen(seen, ['Send', 'Stake'], ['done', 'failed']);
   requireSeen(seen, ['Claim', 'ChangeParameter'], ['done']);
-  assert.ok(seen.has('STATE_FULL'));
+  requireSeen(seen, ['Send'], ['invalid']);
+  assert.ok(seen.has('STATE_FULL') && seen.has('MAX_FEE_EXCEEDED'));
 });
 
 test('in protocol version 2 it equals the model too', () => {
@@ -349,5 +357,5 @@ test('in protocol version 2 it equals the model too', () => {
 test('in protocol version 1 it equals the model too, and the later messages make a block invalid', () => {
   const seen = compareWithModel(1, 2);
   requireSeen(seen, ['Stake', 'Claim', 'Proof'], ['done', 'invalid']);
-  requireSeen(seen, ['Service', 'RevenueShare', 'Report', 'ChangeParameter'], ['invalid']);
+  requireSeen(seen, ['Service', 'RevenueShare', 'Report', 'ChangeParameter', 'memo', 'maxFee'], ['invalid']);
 });

@@ -6,6 +6,8 @@ export class PlainGrowth {
   readonly #state: PlainState;
   #price = 0n;
   #free = Number.POSITIVE_INFINITY;
+  /** What the maximum fee of the current transaction leaves for growth. Null if it has none. */
+  allowance: bigint | null = null;
 
   constructor(state: PlainState) {
     this.#state = state;
@@ -17,6 +19,10 @@ export class PlainGrowth {
     this.#free = Math.max(0, limit - stateBytes);
     this.#price = stateBytes > limit / 2 ? this.#state.param('state_byte_price') : 0n;
     for (let step = 17; step < 32; step++) if (stateBytes >= (step * limit) / 32) this.#price *= 2n;
+  }
+
+  accountPrice(address: string): bigint {
+    return this.#state.balances.has(address) ? 0n : 256n * this.#price;
   }
 
   send(from: string, to: string, amount: bigint): boolean {
@@ -31,6 +37,7 @@ export class PlainGrowth {
     const state = this.#state;
     const charge = this.#price * BigInt(bytes);
     if (bytes > this.#free || state.balance(from) < amount + charge) return false;
+    if (this.allowance !== null && charge > this.allowance) return false;
     this.#free -= bytes;
     return state.move(from, to, amount) && state.move(from, 'FeeCollector', charge);
   }

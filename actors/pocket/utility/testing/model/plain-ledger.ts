@@ -18,6 +18,7 @@ import {
   needsIbc,
 } from '../../../chain/transactions/messages.ts';
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';
+import type { OptionalFields } from '../chain.ts';
 import type { TestKey } from '../fixtures.ts';
 import { PlainGovernance } from './plain-governance.ts';
 import { PlainGroups } from './plain-groups.ts';
@@ -73,11 +74,12 @@ export class PlainLedger {
   }
 
   /** @param isSound for a proof: true if its record was signed and priced as the session requires */
-  apply(message: Message, isSound: boolean): Verdict {
+  apply(message: Message, isSound: boolean, { memo, maxFee }: OptionalFields): Verdict {
     const { state } = this;
     if (message.type === 'utility.MessageDoubleSign') return this.#slash(message) ? 'done' : 'invalid';
     // The model has no feature `ibc`.
     if (message.type === 'utility.MessageFalseCheckpoint') return 'invalid';
+    if (!state.isVersion4 && (memo !== undefined || maxFee !== undefined)) return 'invalid';
     if (!state.isVersion2 && needsVersion2(message)) return 'invalid';
     if (isMemberMessage(message) && !this.groups.isMember(message)) return 'invalid';
     const effective = effectiveMessage(message);
@@ -89,6 +91,9 @@ export class PlainLedger {
     // No proposed message of the model has more than 256 bytes.
     const fee = feeIn(state, message) + (proposed === null ? 0n : feeIn(state, proposed));
     if (state.balance(signer) < fee) return 'invalid';
+    const accountPrice = message.type === 'utility.MessageSend' ? this.#growth.accountPrice(toHex(message.to)) : 0n;
+    if (maxFee !== undefined && fee + accountPrice > maxFee) return 'invalid';
+    this.#growth.allowance = maxFee === undefined ? null : maxFee - fee;
     if ('sessionHeight' in message && !this.#submit(message, isSound)) return 'invalid';
     state.move(signer, 'FeeCollector', fee);
     return 'sessionHeight' in message || this.#execute(message, signer) ? 'done' : 'failed';

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Client } from '../client.ts';
+import { signerFromKey } from '../signer.ts';
+import { scriptedNode } from '../testing/scripted-node.ts';
+import * as messages from './messages.ts';
+import type { PrepareOptions } from './prepare.ts';
+import { parseTransactionFile, toTransactionFile } from './transaction-file.ts';
+
+const signer = signerFromKey('01'.repeat(32));
+const message = messages.send({ from: signer.address, to: '02'.repeat(20), amount: 1n });
+
+/** A node that commits three blocks between requests for its height. It has protocol version 4 if it has a price of growth. */
+function nodeWith(fee: number, bytePrice: number | null, submissions: object[] = []): Client {
+  const size = bytePrice === null ? {} : { state_size: { bytes: 1, max_bytes: 2, byte_price: String(bytePrice) } };
+  let height = 0;
+  return scriptedNode((path) => {
+    if (path === '/v1/health') return { ready: true, reasons: [], height, ...size };
+    if (path === '/v1/query/height') height += 3;
+    if (path === '/v1/query/height') return { height };
+    if (path === '/v1/query/all_chain_params')
+      return [{ parameter_name: 'message_send_fee', parameter_value: `${fee}` }];
+    if (path === '/v1/query/tx') return { code: 'TX_NOT_FOUND', message: '' };
+    return path === '/v1/query/tx_hashes' ? [{}] : submissions.shift();
+  });
+}
+
+const prepare = (node: Client, options: PrepareOptions = {}) =>
+  node.prepare(message, { networkId: 'test', ...options });
+
+test('the default maximum fee is twice the cost, with growth, and is set only on protocol version 4', async () => {
+  assert.equal((await prepare(nodeWith(10_000, 0))).maxFee, 20_000n);
+  assert.equal((await prepare(nodeWith(10_000, 40))).maxFee, 2n * (10_000n + 256n * 40n));
+  assert.equal((await prepare(nodeWith(0, 0))).maxFee, 1n);
+  assert.equal((await prepare(nodeWith(10_000, 0), { maxFee: 5n })).maxFee, 5n);
+  assert.equal((await prepare(nodeWith(10_000, 0), { maxFee: null })).maxFee, undefined);
+  assert.equal((await prepare(nodeWith(10_000, null))).maxFee, undefined);
+});
+
+test('a field that cannot be honoured is refused and never left out', async () => {
+  for (const options of [{ memo: 'x' }, { maxFee: 5n }]) {
+    await assert.rejects(prepare(nodeWith(1, null), options), { code: 'TX_UNKNOWN_MESSAGE', message: /version 4/ });
+  }
+  for (const options of [{ maxFee: 0n }, { maxFee: 5 as never }, { memo: 17 as never }]) {
+    await assert.rejects(prepare(nodeWith(1, 0), options), { code: 'ARGUMENT_INVALID' });
+  }
+  await assert.rejects(prepare(nodeWith(1, 0), { memo: '\ud800' }), { code: 'TX_MEMO_INVALID' });
+});
+
+test('a transaction file shows both fields, and cannot hide or change them', async () => {
+  const transaction = await prepare(nodeWith(10, 0), { memo: 'user 17' });
+  const { memo, max_fee, ...rest } = toTransactionFile(transaction);
+  assert.deepEqual([memo, max_fee], ['user 17', '20']);
+  assert.deepEqual(parseTransactionFile({ ...rest, memo, max_fee }), transaction);
+  for (const edited of [{ max_fee }, { memo, max_fee: '2' }]) {
+    assert.throws(() => parseTransactionFile({ ...rest, ...edited }), { code: 'TX_FILE_INVALID' });
+  }
+});
+
+test('the sender learns that its transaction was dropped for its maximum fee', async () => {
+  const refusal = { code: 331, message: 'MAX_FEE_EXCEEDED: too much' };
+  const reasons: string[] = [];
+  const options = { networkId: 'test', validForBlocks: 12, onMaxFeeExceeded: (one: string) => void reasons.push(one) };
+  await assert.rejects(nodeWith(10, 0, [{ code: 0, message: '' }, refusal]).send(signer, message, options), {
+    code: 'TX_EXPIRED',
+    message: /safe to send again.*MAX_FEE_EXCEEDED/,
+  });
+  assert.deepEqual(reasons, [refusal.message]);
+});
