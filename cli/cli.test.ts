@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -96,6 +96,21 @@ describe('potoroo', () => {
     writeFileSync(file, '');
     assert.match(potoroo('keys', 'list', '--keys-dir', file).stderr, /^error FILE_UNUSABLE: .*file.*check the path/);
     assert.match(potoroo('query', 'height', '--node', 'http://127.0.0.1:1').stderr, /^error NODE_UNREACHABLE: /);
+  });
+
+  it('writes a genesis file from Bech32 addresses of its own prefix', () => {
+    const [hex, other] = ['ab'.repeat(20), 'cd'.repeat(20)];
+    const bech32 = potoroo('account', 'address', hex, '--address-prefix', 'test', '--field', 'bech32').stdout.trim();
+    const file = join(directory, 'bech32-genesis.json');
+    const words = [
+      ...['genesis', file, '--chain-id', 'a', '--validator', `${'11'.repeat(32)}@a.example:1`],
+      ...['--account', `${bech32}=5`, '--owner', `2/${bech32},${other}`, '--validator-allow-list', bech32],
+    ];
+    assert.match(potoroo(...words).stderr, /ADDRESS_INVALID: .* its prefix is test, not poto/);
+    assert.equal(potoroo(...words, '--address-prefix', 'test').status, 0);
+    const { address_prefix, accounts, groups, params } = JSON.parse(readFileSync(file, 'utf8'));
+    assert.deepEqual([address_prefix, accounts[0].address, groups[0].members], ['test', hex, [hex, other]]);
+    assert.match(params.validator_allow_list, new RegExp(hex));
   });
 
   it('creates, lists and shows keys', () => {

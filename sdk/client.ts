@@ -7,6 +7,7 @@ export type { Message } from '../actors/pocket/chain/transactions/messages.ts';
 export { decodeSignBytes, type UnsignedTransaction } from '../actors/pocket/chain/transactions/transaction.ts';
 export { createMnemonic, type MnemonicOptions } from '../actors/pocket/keys/mnemonic.ts';
 export { CodedError, hasCode } from '../runtime/errors.ts';
+export { addressToBech32, addressToHex } from './client/address.ts';
 export type { Hex } from './client/arguments.ts';
 export { Client, type ClientOptions, type SendOptions, type VerifyOptions } from './client/client.ts';
 export type { RequestOptions, ResponseSchema } from './client/http/connection.ts';

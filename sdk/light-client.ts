@@ -32,3 +32,4 @@ export {
 export type { StateProofJson } from '../actors/pocket/chain/state/proofs/state-proof-json.ts';
 export type { Param, StateValue } from '../actors/pocket/chain/state/state-values.ts';
 export { CodedError, hasCode } from '../runtime/errors.ts';
+export { addressToBech32, addressToHex } from './client/address.ts';

@@ -3,6 +3,7 @@ import type { ComponentType } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { connection, node } from './data/live.ts';
 import { HOME, parseRoute, type Route, toHref } from './data/route.ts';
+import { acceptingBech32 } from './parts/address-forms.tsx';
 import { copied } from './parts/copy.tsx';
 import { Problems } from './parts/problems.tsx';
 import { Search } from './parts/search.tsx';
@@ -35,8 +36,8 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   block: Block,
   transactions: LatestTransactions,
   transaction: Transaction,
-  account: Account,
-  balances: Balances,
+  account: acceptingBech32(Account),
+  balances: acceptingBech32(Balances),
   staked: Staked,
   services: Services,
   relays: Relays,

@@ -199,7 +199,7 @@ export function supervisionGroups(
     child<ConsensusStart>('pocket/consensus', { consensus, genesis, ...schedule, version }),
   ];
   const { crashes } = homeLayout(home);
-  const { networkId, txWindowBlocks } = genesis;
+  const { networkId, addressPrefix, txWindowBlocks } = genesis;
   const validatorLimit = maxValidators(genesis);
   const api = [
     child<RpcStart>('pocket/rpc', {
@@ -209,6 +209,7 @@ export function supervisionGroups(
       version,
       genesis: source,
       networkId,
+      addressPrefix,
       txWindowBlocks,
       validatorLimit,
       skipUpgrades: schedule.skipUpgrades,

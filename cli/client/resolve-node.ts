@@ -1,9 +1,15 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
-import type { Command } from 'commander';
-import { parseAddress } from '../../actors/pocket/chain/encoding/address.ts';
-import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { type Command, Option } from 'commander';
+import {
+  ADDRESS_PREFIX,
+  ADDRESS_PREFIX_FIX,
+  DEFAULT_ADDRESS_PREFIX,
+  looksLikeBech32,
+  normalizeAddress,
+} from '../../actors/pocket/chain/encoding/address-text.ts';
+import { fromHex, normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { type KeyInfo, type LoadedKey, listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
 import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
@@ -33,6 +39,7 @@ export interface TargetFlags {
   dir?: string;
   keysDir?: string;
   passwordFile?: string;
+  addressPrefix?: string;
 }
 
 /** Adds the options that select a node. */
@@ -185,9 +192,28 @@ function checkedUrl(node: string): string {
   );
 }
 
-/** Parses an address in any letter case, with or without 0x. @throws ADDRESS_INVALID */
-export function parseAddressArgument(text: string): Uint8Array {
-  return parseAddress(normalizeHex(text));
+/** Parses an address in hex or Bech32. @throws ADDRESS_INVALID */
+export function parseAddressArgument(text: string, prefix = DEFAULT_ADDRESS_PREFIX): Uint8Array {
+  return fromHex(normalizeAddress(text, prefix));
+}
+
+/** --address-prefix, for a command that asks no node. */
+export function addressPrefixOption(standard = `that of the home, else ${DEFAULT_ADDRESS_PREFIX}`): Option {
+  return new Option('--address-prefix <prefix>', `prefix of Bech32 addresses (default: ${standard})`).argParser(
+    (text) => {
+      if (ADDRESS_PREFIX.test(text)) return text;
+      throw usageError(`--address-prefix is invalid: ${ADDRESS_PREFIX_FIX}`);
+    },
+  );
+}
+
+/** The prefix of Bech32 addresses, without asking a node: from the option, else from the genesis file, else the default. */
+export async function localAddressPrefix({ addressPrefix, home, dir }: TargetFlags): Promise<string> {
+  if (addressPrefix !== undefined) return addressPrefix;
+  const { genesis } = homeLayout(home ?? (dir === undefined ? defaultHome() : localnetLayout(dir).home(1)));
+  if (!existsSync(genesis)) return DEFAULT_ADDRESS_PREFIX;
+  const { pinGenesis } = await import('../../config/genesis-file.ts');
+  return pinGenesis(genesis).genesis.addressPrefix;
 }
 
 /** Adds --height. */
@@ -203,7 +229,7 @@ export function parseHeightArgument(text = '0'): number {
 
 /** Adds the options that locate keys, for a command that needs no node. */
 export function withKeys(command: Command): Command {
-  return withKeysDirectory(withHome(command));
+  return withKeysDirectory(withHome(command)).addOption(addressPrefixOption());
 }
 
 export function withKeysDirectory(command: Command): Command {
@@ -216,11 +242,12 @@ export function keysDirectory({ keysDir, home, node, dir }: TargetFlags): string
   return homeLayout(home ?? defaultHome()).keys;
 }
 
-/** Finds a key by address or name. @throws KEY_UNKNOWN, or the error of the key file with that name */
+/** Finds a key by address or name. @throws KEY_UNKNOWN, ADDRESS_INVALID, or the error of the key file with that name */
 export async function findKey(wanted: string, flags: TargetFlags): Promise<KeyInfo> {
   const directory = keysDirectory(flags);
   const { keys, broken } = await listKeys(directory);
-  const key = keys.find(({ address, name }) => address === normalizeHex(wanted) || name === wanted);
+  const hex = normalizeHex(await keyWithoutBech32(wanted, flags));
+  const key = keys.find(({ address, name }) => address === hex || name === wanted);
   if (key !== undefined) return key;
   const damaged = broken.find(({ path }) => basename(path, '.json') === wanted);
   if (damaged !== undefined) throw fromErrorRecord(damaged.error);
@@ -229,6 +256,20 @@ export async function findKey(wanted: string, flags: TargetFlags): Promise<KeyIn
     `${directory} has no key ${wanted}. Run \`potoroo keys list\`, or pass another --keys-dir`,
     { directory, wanted },
   );
+}
+
+/**
+ * Converts a key's Bech32 address to hex. A name, a path or hex is returned unchanged.
+ * @throws ADDRESS_INVALID
+ */
+export async function keyWithoutBech32(
+  wanted: string,
+  flags: TargetFlags,
+  findPrefix: (flags: TargetFlags) => Promise<string> = localAddressPrefix,
+): Promise<string> {
+  // A name such as node1backup has the same shape, but is much shorter than an address or has a file.
+  const isName = wanted.length < 32 || existsSync(join(keysDirectory(flags), `${wanted}.json`));
+  return isName || !looksLikeBech32(wanted) ? wanted : normalizeAddress(wanted, await findPrefix(flags));
 }
 
 /** @param wanted a name, an address, or the path of a key file. @throws as findKey */

@@ -4,7 +4,7 @@ import { orNull } from '../../runtime/errors.ts';
 import { addressOfKey, type Signer } from '../../sdk/client/signer.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 import { usageError } from '../terminal/terminal.ts';
-import { findKeyPath, type TargetFlags } from './resolve-node.ts';
+import { findKeyPath, keyWithoutBech32, type TargetFlags } from './resolve-node.ts';
 
 /** The account that signs a transaction, here or on another machine. Both fields are hex. */
 export interface Sender {
@@ -24,7 +24,7 @@ export function signerOf({ publicKey, seed }: LoadedKey): Signer {
  * @throws KEY_UNKNOWN, KEY_FILE_*
  */
 export async function findSender(wanted: string, flags: TargetFlags): Promise<Sender> {
-  const hex = normalizeHex(wanted);
+  const hex = normalizeHex(await keyWithoutBech32(wanted, flags));
   if (!/^(?:[0-9a-f]{40}|[0-9a-f]{64})$/.test(hex)) return readKeyInfo(await findKeyPath(wanted, flags));
   const path = await orNull(findKeyPath(wanted, flags), 'KEY_UNKNOWN');
   if (path !== null) return readKeyInfo(path);

@@ -1,5 +1,4 @@
 import { type Command, Option } from 'commander';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import type { Message, MessageEditStake, MessageStake } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
@@ -13,12 +12,13 @@ import { type SignedTransaction, signTransaction } from '../../sdk/client/transa
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
 import { slashWarning } from '../commands/staking/slash-warning.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
+import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
 import { NodeClient } from './node-client.ts';
 import { groupMemoError, groupSender, proposalOutcome, toProposal } from './propose.ts';
 import {
+  keyWithoutBech32,
   openKey,
-  parseAddressArgument,
   resolveNode,
   type TargetFlags,
   withKeysDirectory,
@@ -83,17 +83,18 @@ interface Made {
 
 /**
  * Signs and submits a message, then prints its hash, state and fee. With --generate-only, it prints the unsigned transaction.
- * @param wanted the key, as for openKey
+ * @param given the key, as for openKey
  * @param make builds the message for its signer: the key, or the group of --group
  * @throws NODE_SYNCING, TX_REFUSED, TX_EXPIRED, TX_NOT_COMMITTED, and key and node errors
  */
 export async function submitMessage(
-  wanted: string,
+  given: string,
   flags: SubmitFlags,
   make: (key: Sender, client: NodeClient) => Made | Promise<Made>,
 ): Promise<void> {
   if (!/^[1-9]\d{0,5}$/.test(flags.validFor)) throw usageError('--valid-for must be a whole number of blocks');
-  const group = flags.group === undefined ? null : toHex(parseAddressArgument(flags.group));
+  const group = flags.group === undefined ? null : await resolveAddress(flags.group, flags);
+  const wanted = await keyWithoutBech32(given, flags, nodeAddressPrefix);
   const node = resolveNode(flags);
   const key = flags.generateOnly ? null : await openKey(wanted, flags);
   const sender = key ?? (await findSender(wanted, flags));

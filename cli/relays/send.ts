@@ -1,4 +1,3 @@
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { TargetPolicy } from '../../actors/pocket/gateway/io/target-policy.ts';
 import type { LoadedKey } from '../../actors/pocket/keys/keystore.ts';
 import type { NodeApi } from '../../actors/pocket/node-api/node-api.ts';
@@ -9,7 +8,6 @@ import { parseAddressRule } from '../../runtime/http/ip-address.ts';
 import type { Transport } from '../../sdk/client/http/transport.ts';
 import { buildRequest, MAX_ANSWER_BYTES, RELAY_TIMEOUT_MS, sendRelay } from '../../sdk/client/relay.ts';
 import { NodeClient } from '../client/node-client.ts';
-import { parseAddressArgument } from '../client/resolve-node.ts';
 import { signerOf } from '../client/sender.ts';
 import { usageError } from '../terminal/terminal.ts';
 import { checkServiceId } from './fetch-session.ts';
@@ -43,10 +41,9 @@ export interface SendRelayResult {
 export async function relayOnce(key: LoadedKey, service: string, options: SendRelayOptions): Promise<SendRelayResult> {
   const { url, method, path, data, allowPrivate = [] } = options;
   checkOptions(service, options);
-  const application = toHex(parseAddressArgument(options.application ?? key.address));
   const node = new NodeClient(url);
   try {
-    const session = await node.session(application, service);
+    const session = await node.session(options.application ?? key.address, service);
     const api: Pick<NodeApi, 'ask'> = { ask: (route, body, schema) => node.requestJson(route, body, schema) };
     const transport = guardedTransport(new TargetPolicy({ api, clock: systemClock, allowList: allowPrivate }));
     const servicer = options.servicer ?? session.servicers[0]?.address;

@@ -27,6 +27,7 @@ export async function openapiReference(built: string): Promise<string> {
     version,
     genesis: keptText(''),
     networkId: '',
+    addressPrefix: '',
     txWindowBlocks: 0,
     validatorLimit: 0,
     crashes: '',

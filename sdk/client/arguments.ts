@@ -1,10 +1,9 @@
-import { parseAddress } from '../../actors/pocket/chain/encoding/address.ts';
-import { fromHex, normalizeHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { checkArgument } from './errors.ts';
 
 /** Checks of arguments, which may come from JavaScript without types. All throw ARGUMENT_INVALID unless noted. */
 
-/** Bytes, or hex in any letter case with or without `0x`. */
+/** Bytes, or hex in any letter case with or without `0x`. An address may also be in Bech32. */
 export type Hex = string | Uint8Array;
 
 /** The longest delay that a timer accepts. */
@@ -14,16 +13,6 @@ export function toBytes(name: string, value: Hex): Uint8Array {
   if (value instanceof Uint8Array) return value;
   checkArgument(typeof value === 'string' && /^(?:0x)?(?:[0-9a-f]{2})*$/i.test(value), name, 'hex or a Uint8Array');
   return fromHex(value.replace(/^0x/i, '').toLowerCase());
-}
-
-/** @throws ADDRESS_INVALID */
-export function toAddressBytes(address: Hex): Uint8Array {
-  return parseAddress(address instanceof Uint8Array ? toHex(address) : normalizeHex(String(address)));
-}
-
-/** Returns 40 lower-case hex digits. @throws ADDRESS_INVALID */
-export function toAddress(address: Hex): string {
-  return toHex(toAddressBytes(address));
 }
 
 /** Converts a height to the JSON number that the API takes. */

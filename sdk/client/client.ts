@@ -6,7 +6,7 @@ import type { Message } from '../../actors/pocket/chain/transactions/messages.ts
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
-import { type Hex, toAddress, toBytes, toJsonHeight } from './arguments.ts';
+import { type Hex, toBytes, toJsonHeight } from './arguments.ts';
 import { checkArgument } from './errors.ts';
 import type { ConnectionOptions, RequestOptions } from './http/connection.ts';
 import type { QueryOptions } from './queries/options.ts';
@@ -21,6 +21,7 @@ import {
   type PendingTransaction,
 } from './transactions/await-commit.ts';
 import { broadcastTransaction } from './transactions/broadcast.ts';
+import { checkPrefixes } from './transactions/build.ts';
 import { feeOf, fetchNetworkId, type PrepareOptions, prepareTransaction } from './transactions/prepare.ts';
 import { type ReadinessOptions, waitUntilReady } from './transactions/readiness.ts';
 import { type SignedTransaction, signTransaction } from './transactions/sign.ts';
@@ -85,6 +86,7 @@ export class Client extends QueryClient {
   /** Makes the transaction for a message, ready to be signed here or elsewhere. @throws NODE_SYNCING, NETWORK_UNKNOWN, TX_UNKNOWN_MESSAGE */
   async prepare(message: Message, options: PrepareOptions = {}): Promise<UnsignedTransaction> {
     await this.waitUntilReady(options);
+    await checkPrefixes(message, () => this.addressPrefix(options));
     const networkId = options.networkId ?? (await this.networkId(options));
     return prepareTransaction(this, message, { ...options, networkId });
   }
@@ -116,7 +118,10 @@ export class Client extends QueryClient {
   /** The balance in uPOKT, proven against a root of trust. The node is not trusted. @throws PROOF_*, LIGHT_*, QC_* */
   async verifiedBalance(address: Hex, trust: Trust, options: VerifyOptions = {}): Promise<VerifiedBalance> {
     checkArgument(['validators', 'block', 'header'].includes(trust?.kind), 'trust', 'a Trust, as trustGenesis returns');
-    const body = { address: toAddress(address), height: toJsonHeight('height', options.height ?? 0) };
+    const body = {
+      address: await this.resolveAddress(address, options),
+      height: toJsonHeight('height', options.height ?? 0),
+    };
     const minHeight = toJsonHeight('minHeight', options.minHeight ?? 0);
     const proof = parseStateProof(await this.postJson('/v1/proof/account', body, options));
     const verified = verifyBalance(proof, body.address, trust);

@@ -20,7 +20,7 @@ import { parseServiceUrl } from '../../actors/pocket/gateway/core/service-url.ts
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { isPublicAddress } from '../../runtime/http/ip-address.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
-import { checkTimeout, type Hex, toAddress, toBytes } from './arguments.ts';
+import { checkTimeout, type Hex, toBytes } from './arguments.ts';
 import { type Abortable, Deadline } from './http/abort.ts';
 import { fetchTransport, readBody, type Transport } from './http/transport.ts';
 import type { QueryClient } from './queries/query-client.ts';
@@ -90,7 +90,8 @@ export async function sendRelay(
   const timeoutMs = checkTimeout('timeoutMs', options.timeoutMs ?? RELAY_TIMEOUT_MS);
   const application = options.application ?? addressOfKey(signer.publicKey);
   const session = options.session ?? (await node.session(application, service, { signal: options.signal }));
-  const servicer = chooseServicer(session, options.servicer);
+  const wanted = options.servicer === undefined ? null : await node.resolveAddress(options.servicer, options);
+  const servicer = chooseServicer(session, wanted);
   const computeUnits = priceOf(request, session, options.maxComputeUnits);
   const { batch, meta } = await signRelay(signer, { session, service, servicer }, request, computeUnits);
   try {
@@ -124,8 +125,7 @@ export function buildRequest({ method, path = '/', headers, body }: Omit<RelayRe
   return request;
 }
 
-function chooseServicer({ servicers }: Session, wanted: Hex | undefined): Actor {
-  const address = wanted === undefined ? null : toAddress(wanted);
+function chooseServicer({ servicers }: Session, address: string | null): Actor {
   const candidates = servicers.filter((one) => address === null || one.address === address);
   const servicer = candidates[Math.floor(Math.random() * candidates.length)];
   if (servicer !== undefined) return servicer;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
@@ -7,7 +7,7 @@ import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { orNull } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { Client, type Message, messages, signerFromKey } from '../../sdk/client.ts';
+import { addressToBech32, Client, type Message, messages, signerFromKey } from '../../sdk/client.ts';
 import { BIN, until } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
@@ -16,6 +16,7 @@ import { RunningCommand } from '../support/running-command.ts';
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-groups-'));
 const layout = homeLayout(join(directory, 'home'));
 let node: RunningCommand | undefined;
+let client: Client;
 
 after(async () => {
   await node?.end('SIGTERM');
@@ -53,9 +54,11 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
     string,
   ];
   await paste(setUp);
-  const client = await startNode();
+  const genesis = { ...JSON.parse(readFileSync(layout.genesis, 'utf8')), address_prefix: 'test' };
+  writeFileSync(layout.genesis, JSON.stringify(genesis));
+  client = await startNode();
   const [alice, bob, carol, dave] = await Promise.all([keyOf('alice'), keyOf('bob'), keyOf('carol'), keyOf('dave')]);
-  const group: string = JSON.parse(readFileSync(layout.genesis, 'utf8')).groups[0].address;
+  const group: string = genesis.groups[0].address;
   const owners = [...(await client.params())].filter(([name]) => name.endsWith('_owner'));
   assert.deepEqual(new Set(owners.map(([, owner]) => owner)), new Set([group]));
   const refuses = (key: typeof alice, message: Message, reason: RegExp) =>
@@ -89,4 +92,21 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
   const before = await client.balance(carol.address);
   assert.match(await paste(pay), /proposal 1 was executed/);
   assert.equal(await client.balance(carol.address), before + 3_000n);
+});
+
+test("commands take Bech32 with the network's prefix, online and offline, and send nothing to another prefix", async () => {
+  const [alice, carol] = await Promise.all([keyOf('alice'), keyOf('carol')]);
+  const group = (await client.params()).get('acl_owner')!;
+  const [from, to, owner] = [alice.address, carol.address, group].map((address) => addressToBech32(address, 'test'));
+  const before = await client.balance(to!);
+  const output = await paste(`
+potoroo account send alice ${addressToBech32(carol.address)} 1 2>&1 || echo "exit $?"
+potoroo account send ${from} ${to!.toUpperCase()} 5 --generate-only > bech32.json
+potoroo tx sign bech32.json ${from} --bech32 --yes 2>&1 > bech32-signed.json
+potoroo tx broadcast bech32-signed.json --wait
+potoroo governance change-parameter ${from} message_send_fee_owner ${to} --group ${owner} --wait --field value`);
+  assert.match(output, /^error ADDRESS_INVALID: .* its prefix is poto, not test\nexit 2$/m);
+  assert.match(output, new RegExp(`^to +${carol.address} +${to}$`, 'm'));
+  assert.match(output, new RegExp(`^${carol.address}$`, 'm'));
+  assert.equal(await client.balance(carol.address), before + 5n);
 });

@@ -31,6 +31,8 @@ test('search recognizes heights, addresses and hashes in any notation', () => {
   for (const text of [ADDRESS, `0x${ADDRESS}`, `0X${ADDRESS.toUpperCase()}`, ` ${ADDRESS}\n`]) {
     assert.equal(resolveSearch(text), `#/account/${ADDRESS}`);
   }
+  const bech32 = 'poto1dguq840stxgz58rd477fhfrjjgf00j4vczq2nl';
+  assert.equal(parseRoute(resolveSearch(` ${bech32} `)!).id, bech32);
   assert.equal(resolveSearch('1234567890'.repeat(4)), `#/account/${'1234567890'.repeat(4)}`);
   assert.equal(resolveSearch(`0x${HASH.toUpperCase()}`), `#/find/${HASH}`);
   assert.equal(resolveSearch('message_send_fee'), '#/parameters/message_send_fee');

@@ -1,3 +1,4 @@
+import { HEX_ADDRESS, looksLikeBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
 
 /**
@@ -41,7 +42,7 @@ export function resolveSearch(typed: string): string | null {
   const height = text.replace(/^#|[\s.,'’_]/g, '');
   if (/^\d{1,15}$/.test(height)) return toHref('block', BigInt(height));
   const hex = normalizeHex(text);
-  if (/^[0-9a-f]{40}$/.test(hex)) return toHref('account', hex);
+  if (HEX_ADDRESS.test(hex) || looksLikeBech32(text)) return toHref('account', hex);
   // A transaction or block hash. The view asks the node which.
   if (/^[0-9a-f]{64}$/.test(hex)) return toHref('find', hex);
   if (/^[a-z]+(?:_[a-z]+)+$/.test(text)) return toHref('parameters', text);

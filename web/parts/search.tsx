@@ -42,7 +42,7 @@ export function Search() {
         />
         {isUnknown && (
           <p id="search-hint" role="alert">
-            Enter a height (812), an address (40 hex digits), a hash (64 hex digits) or a parameter name.
+            Enter a height (812), an address (Bech32, or 40 hex digits), a hash (64 hex digits) or a parameter name.
           </p>
         )}
       </form>

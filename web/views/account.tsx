@@ -2,6 +2,7 @@ import { useQuery } from '../data/api.ts';
 import type { Actor, Balance, Transaction } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
+import { Bech32Address } from '../parts/address-forms.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { GroupAccount, isGroup } from '../parts/group.tsx';
 import { Vouchers } from '../parts/ibc/vouchers.tsx';
@@ -36,6 +37,7 @@ export function Account({ id: address, page }: Route) {
       <p class="lead">
         <Hex value={address} what="address" isWhole />
       </p>
+      <Bech32Address address={address} />
       <QueryResult answer={history} what="account">
         {({ balances, total_pages, pruned_below }) => (
           <>

@@ -133,6 +133,7 @@ export interface RpcStart {
   /** Maximum size of the validator set on this network. */
   readonly validatorLimit: number;
   readonly networkId: string;
+  readonly addressPrefix: string;
   /** How far ahead the last valid height of a transaction may be. */
   readonly txWindowBlocks: number;
   /** Heights whose activations the node cancels. */

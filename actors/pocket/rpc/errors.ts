@@ -2,6 +2,7 @@
 export const RPC_ERRORS = {
   BODY_NOT_JSON: 'The body is not valid JSON (400). Send one JSON object.',
   INVALID_REQUEST: 'The body or query string has an invalid field (400). The message names the field.',
+  ADDRESS_INVALID: 'A Bech32 address is mistyped, or belongs to another network (400).',
   HEX_INVALID: 'A hex string is malformed (400).',
   BAD_HTTP: 'The request is not valid HTTP, or its headers are too large (400, 431).',
   REQUEST_TIMEOUT: 'The request was not received in time (408).',
@@ -60,6 +61,7 @@ type RpcErrorCode = keyof typeof RPC_ERRORS;
 const STATUS: Readonly<Record<RpcErrorCode, number>> = {
   BODY_NOT_JSON: 400,
   INVALID_REQUEST: 400,
+  ADDRESS_INVALID: 400,
   HEX_INVALID: 400,
   BAD_HTTP: 400,
   REQUEST_TIMEOUT: 408,

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { checkAndRollBack, pruneAll, RealLedger } from '../../../test/support/real-ledger.ts';
+import { toBech32 } from '../chain/encoding/address-text.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
 import { type Message, signerOf } from '../chain/transactions/messages.ts';
@@ -155,4 +156,27 @@ test('groups and proposals reach the API and SQL, and survive a restart, a snaps
   assert.deepEqual(await open(WALLET, 22), [4]);
   for (const block of blocks.slice(-14)) await ledger.follow(block);
   assert.deepEqual([await open(WALLET, 36), (await post('query/groups', {})).total_groups], [[], 2]);
+});
+
+test("every address field takes Bech32 with the network's prefix, and responses stay hex", async () => {
+  const bech32 = toBech32(ALICE.hex, 'test');
+  assert.deepEqual(await post('query/address', { address: bech32.toUpperCase() }), { address: ALICE.hex, bech32 });
+  assert.equal((await node.get('/v1/health')).body.address_prefix, 'test');
+  for (const [path, field] of [
+    ['account', 'address'],
+    ['groups', 'member'],
+    ['claims', 'servicers'],
+  ] as const) {
+    const ask = (text: string) =>
+      node.post(`/v1/query/${path}`, { [field]: field === 'servicers' ? [BOB.hex, text] : text });
+    const [given, expected, foreign] = [
+      await ask(bech32),
+      await ask(ALICE.hex),
+      await ask(toBech32(ALICE.hex, 'poto')),
+    ];
+    assert.deepEqual([given.status, given.body], [200, expected.body]);
+    assert.deepEqual([foreign.status, foreign.body.code], [400, 'ADDRESS_INVALID']);
+  }
+  const { body } = await node.get(`/v1/subscribe?sender=${bech32}&recipient=${bech32.slice(0, -1)}`);
+  assert.match(body.message, /^recipient: the address has 42 characters/);
 });

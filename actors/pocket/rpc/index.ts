@@ -39,6 +39,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     version,
     genesis,
     networkId,
+    addressPrefix: context.config.addressPrefix,
     txWindowBlocks,
     validatorLimit,
     skipUpgrades: context.config.skipUpgrades,

@@ -452,6 +452,7 @@ test('health is ready while all actors respond and the node is not syncing', asy
         syncing: false,
         sync_state: 'pacemaker',
         network_id: 'test',
+        address_prefix: 'test',
       },
     ],
   );

@@ -331,6 +331,7 @@ test('without a database, queries report the outage and everything else works', 
         syncing: false,
         sync_state: 'pacemaker',
         network_id: 'test',
+        address_prefix: 'test',
       },
     ],
   );

@@ -1,17 +1,18 @@
 import { Command } from 'commander';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
+import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { withDenom } from '../../client/denom.ts';
-import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { addressCommand } from './address-command.ts';
 
 export function accountCommand(): Command {
   return new Command('account')
-    .description('Transfer funds between accounts')
+    .description('Transfer funds between accounts, and convert addresses')
     .addHelpText('after', '\nExample:\n  $ potoroo account send alice 00c7… 1000 --wait\n')
-    .addCommand(sendCommand());
+    .addCommand(sendCommand())
+    .addCommand(addressCommand());
 }
 
 function sendCommand(): Command {
@@ -20,7 +21,7 @@ function sendCommand(): Command {
       'Transfer uPOKT or an IBC voucher. Prints the transaction hash once the node has stored the transaction',
     )
     .argument('<from>', 'key name, address, or path of a key file')
-    .argument('<to>', 'recipient address, 40 hex digits')
+    .argument('<to>', `recipient address: ${ADDRESS_FORMS}`)
     .argument('<amount>', "amount in uPOKT, or in the voucher's smallest unit; a whole number")
     .addHelpText(
       'after',
@@ -34,11 +35,11 @@ Examples:
 }
 
 async function send(from: string, to: string, amount: string, flags: SubmitFlags & { denom?: string }): Promise<void> {
-  const recipient = parseAddressArgument(to);
+  const recipient = await resolveAddress(to, flags);
   const isVoucher = flags.denom !== undefined && flags.denom !== NATIVE_DENOM;
   const tokens = { amount: parseAmount(amount), ...(isVoucher && { denom: flags.denom }) };
   await submitMessage(from, flags, (key) => ({
     message: messages.send({ from: key.address, to: recipient, ...tokens }),
-    shown: { from: key.address, to: toHex(recipient), ...tokens },
+    shown: { from: key.address, to: recipient, ...tokens },
   }));
 }

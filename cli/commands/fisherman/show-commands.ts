@@ -1,10 +1,9 @@
 import { Command } from 'commander';
 import * as z from 'zod';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { reportSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
 import { readAllPages } from '../../../sdk/client/queries/paging.ts';
+import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
-import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
@@ -17,7 +16,7 @@ export function sessionsCommand(): Command {
     .argument('<address>', 'address of the fisherman')
     .addHelpText('after', `\nExample:\n  $ potoroo fisherman sessions ${EXAMPLE}\n`)
     .action(async (given: string, flags: QueryFlags) => {
-      const address = toHex(parseAddressArgument(given));
+      const address = await resolveAddress(given, flags);
       const sessions = await queryNode(flags, (client, height) =>
         readAllPages(client, {
           path: '/v1/client/get_fisherman_sessions',
@@ -41,9 +40,8 @@ export function reportsCommand(): Command {
     .option('--servicer <address>', 'only reports on this servicer')
     .addHelpText('after', '\nExample:\n  $ potoroo fisherman reports\n')
     .action(async (given: string | undefined, flags: QueryFlags & { servicer?: string }) => {
-      const [fisherman, servicer] = [given, flags.servicer].map((text) =>
-        text === undefined ? undefined : toHex(parseAddressArgument(text)),
-      );
+      const fisherman = await resolveOptionalAddress(given, flags);
+      const servicer = await resolveOptionalAddress(flags.servicer, flags);
       const reports = await queryNode(flags, (client, height) =>
         readAllPages(client, {
           path: '/v1/query/reports',

@@ -1,12 +1,14 @@
 import { Command, Option } from 'commander';
 import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
+import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { FEATURES, hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import { VALIDATOR_ALLOW_LIST } from '../../../actors/pocket/chain/governance/voting-rules.ts';
 import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
+import { addressPrefixOption } from '../../client/resolve-node.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { ownerParams, protocolVersionOption } from '../init/network-params.ts';
 import { slashWarning } from '../staking/slash-warning.ts';
@@ -16,6 +18,7 @@ import { writeGenesisFile } from './write-file.ts';
 
 interface Flags {
   chainId: string;
+  addressPrefix?: string;
   validator: string[];
   account: string[];
   stake: string;
@@ -35,6 +38,7 @@ export function genesisCommand(): Command {
     .description('Create the genesis file of a new network, with its first validators and funded accounts')
     .argument('<file>', 'output file; must not exist')
     .option('--chain-id <id>', 'unique ID of the network (required)')
+    .addOption(addressPrefixOption(DEFAULT_ADDRESS_PREFIX))
     .option('--validator <key@host:port>', 'public key and P2P address of a validator; repeatable (required)', collect)
     .option('--account <address=amount>', 'account and its balance in uPOKT; repeatable (required)', collect)
     .option('--stake <amount>', 'stake of each validator in uPOKT', RECOMMENDED_STAKE.toString())
@@ -99,10 +103,12 @@ function collect(one: string, before: string[] = []): string[] {
 function write(file: string, flags: Flags): void {
   const { chainId, validator, account, stake, protocolVersion, feature, json } = flags;
   const version = Number(protocolVersion);
-  const owner = parseGenesisOwner(flags, version);
+  const prefix = flags.addressPrefix ?? DEFAULT_ADDRESS_PREFIX;
+  const owner = parseGenesisOwner(flags, version, prefix);
   const entries = {
     genesis_time: new Date().toISOString(),
     chain_id: chainId,
+    address_prefix: prefix,
     relays_from_height: 0,
     protocol_version: version,
     features: feature,
@@ -110,14 +116,14 @@ function write(file: string, flags: Flags): void {
     params: {
       ...networkParams(version),
       ...ownerParams(owner.address),
-      ...allowListParam(flags),
+      ...allowListParam(flags, prefix),
     },
     groups: owner.groups,
     accounts: account.map((text) => {
       const [, address, amount] = /^([^=]+)=(\d+)$/.exec(text) ?? [];
       if (address === undefined)
         throw usageError(`--account must be address=amount, with the amount in uPOKT, not "${text}"`);
-      return { address, amount };
+      return { address: convertIfBech32(address, prefix), amount };
     }),
     validators: validator.map((text) => {
       const { publicKey, serviceUrl } = parseValidator(text);
@@ -139,12 +145,13 @@ function parseValidator(text: string): { publicKey: string; serviceUrl: string }
 }
 
 /** One vote per validator comes with an allow list wherever the protocol version has one. */
-function allowListParam({ validator, voteWeight, validatorAllowList, protocolVersion }: Flags): object {
+function allowListParam({ validator, voteWeight, validatorAllowList, protocolVersion }: Flags, prefix: string): object {
   if (!hasRule(Number(protocolVersion), 'governedVoting')) {
     if (validatorAllowList === undefined) return {};
     throw usageError('--validator-allow-list needs protocol version 4 or later');
   }
   if (voteWeight === 'stake' && validatorAllowList === undefined) return {};
   const first = validator.map((text) => toHex(addressOf(fromHex(parseValidator(text).publicKey))));
-  return { [VALIDATOR_ALLOW_LIST]: [...first, validatorAllowList ?? ''].join(',') };
+  const others = (validatorAllowList ?? '').split(',').map((one) => convertIfBech32(one.trim(), prefix));
+  return { [VALIDATOR_ALLOW_LIST]: [...first, ...others].join(',') };
 }

@@ -1,4 +1,4 @@
-import { compareBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { compareBytes, fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import {
   DEFAULT_VOTING_BLOCKS,
@@ -6,7 +6,6 @@ import {
   groupAddress,
 } from '../../../actors/pocket/chain/state/groups/group.ts';
 import { policyJson } from '../../../actors/pocket/chain/state/groups/group-json.ts';
-import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { parseWhole } from '../group/arguments.ts';
 import { parseOwner } from '../init/network-params.ts';
@@ -24,18 +23,19 @@ interface GenesisOwner {
 export function parseGenesisOwner(
   { owner, ownerDelay }: { owner?: string; ownerDelay?: string },
   version: number,
+  prefix: string,
 ): GenesisOwner {
   const [, threshold, members] = /^([^/]*)\/(.*)$/.exec(owner ?? '') ?? [];
   if (threshold === undefined || members === undefined) {
     if (ownerDelay !== undefined)
       throw usageError('--owner-delay needs a group as --owner, such as 2/ADDRESS1,ADDRESS2,ADDRESS3');
-    return { address: owner === undefined ? undefined : parseOwner(owner), groups: [] };
+    return { address: owner === undefined ? undefined : parseOwner(owner, prefix), groups: [] };
   }
   if (!hasRule(version, 'groups')) throw usageError('a group as --owner needs protocol version 4 or later');
   const policy = {
     members: members
       .split(',')
-      .map((member) => parseAddressArgument(parseOwner(member)))
+      .map((member) => fromHex(parseOwner(member, prefix)))
       .sort(compareBytes),
     threshold: Number(parseWhole('the threshold in --owner', threshold)),
     delayBlocks: parseWhole('--owner-delay', ownerDelay ?? DEFAULT_OWNER_DELAY),

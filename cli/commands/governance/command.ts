@@ -1,13 +1,14 @@
 import { Argument, Command } from 'commander';
 import * as z from 'zod';
+import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { sessionStartFrom } from '../../../actors/pocket/chain/governance/conditions.ts';
 import { normalizeParamValue } from '../../../actors/pocket/chain/governance/param-value.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
+import { ADDRESS_FORMS, prefixFor, resolveAddress } from '../../client/address.ts';
 import type { NodeClient } from '../../client/node-client.ts';
-import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { fetchGovernance } from './state.ts';
@@ -46,8 +47,9 @@ function changeParameterCommand(): Command {
   ])
     .argument('<name>', 'name of the parameter')
     .argument('<value>', 'a whole number, an address, or addresses separated by commas')
-    .action((wanted: string, name: string, text: string, flags: SubmitFlags) => {
-      const value = normalizeParamValue(name, text.trim());
+    .action(async (wanted: string, name: string, text: string, flags: SubmitFlags) => {
+      const prefix = await prefixFor([text], flags);
+      const value = normalizeParamValue(name, text.trim(), (one) => convertIfBech32(one, prefix));
       return submitMessage(wanted, flags, (key) => ({
         message: messages.changeParameter({ name, value, signer: key.address }),
         shown: { name, value },
@@ -136,10 +138,14 @@ function daoSendCommand(): Command {
   return signedCommand('dao-send', 'Transfer uPOKT from the DAO pool', [
     'owner 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1000 --wait',
   ])
-    .argument('<to>', 'recipient address, 40 hex digits')
+    .argument('<to>', `recipient address: ${ADDRESS_FORMS}`)
     .argument('<amount>', 'amount in uPOKT, a whole number')
-    .action((wanted: string, to: string, amount: string, flags: SubmitFlags) =>
-      spend(wanted, flags, { action: 'send', to: parseAddressArgument(to), amount: parseAmount(amount) }),
+    .action(async (wanted: string, to: string, amount: string, flags: SubmitFlags) =>
+      spend(wanted, flags, {
+        action: 'send',
+        to: fromHex(await resolveAddress(to, flags)),
+        amount: parseAmount(amount),
+      }),
     );
 }
 

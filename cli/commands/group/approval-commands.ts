@@ -1,5 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
 import { Command, Option } from 'commander';
+import {
+  DEFAULT_ADDRESS_PREFIX,
+  looksLikeBech32,
+  normalizeAddress,
+} from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { type Message, signerOf as messageSigner } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -7,9 +12,10 @@ import type { Proposal } from '../../../sdk/client/queries/types.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { randomNonce } from '../../../sdk/client/transactions/prepare.ts';
 import { signTransaction } from '../../../sdk/client/transactions/sign.ts';
+import { resolveAddress } from '../../client/address.ts';
 import { memoAndFeeOf } from '../../client/memo-and-fee.ts';
 import type { NodeClient } from '../../client/node-client.ts';
-import { openKey } from '../../client/resolve-node.ts';
+import { addressPrefixOption, localAddressPrefix, openKey } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
 import {
   OFFLINE_VALID_BLOCKS,
@@ -20,7 +26,7 @@ import {
 } from '../../client/submit.ts';
 import { confirm, note } from '../../terminal/terminal.ts';
 import { describeMessage, describeTransaction } from '../tx/describe.ts';
-import { hexAddress, MEMBER_KEY, parseProposalId, parseWhole } from './arguments.ts';
+import { MEMBER_KEY, parseProposalId, parseWhole } from './arguments.ts';
 import { readProposal, readProposalFile } from './proposal-file.ts';
 
 /** About one block. */
@@ -43,7 +49,7 @@ function proposalCommand(name: string, description: string): Command {
   return withSigning(new Command(name))
     .description(description)
     .argument('<key>', MEMBER_KEY)
-    .argument('<group>', 'address of the group', hexAddress)
+    .argument('<group>', 'address of the group')
     .argument('<id>', 'ID of the proposal', parseProposalId);
 }
 
@@ -54,6 +60,7 @@ export function approveCommand(): Command {
   );
   return proposalCommand('approve', 'Show the message of a proposal, and approve it after confirmation')
     .addOption(offline.conflicts(['wait', 'generateOnly']).implies({ validFor: String(OFFLINE_VALID_BLOCKS) }))
+    .addOption(addressPrefixOption(`with --offline, that of the home, else ${DEFAULT_ADDRESS_PREFIX}`))
     .option('--yes', 'do not ask for confirmation', false)
     .addHelpText(
       'after',
@@ -114,12 +121,13 @@ export function executeCommand(): Command {
     );
 }
 
-function submit(
+async function submit(
   wanted: string,
-  { group, id }: Named,
+  { group: given, id }: Named,
   flags: SubmitFlags,
   make: (proposal: Proposal, signer: string, client: NodeClient) => Message | Promise<Message>,
 ): Promise<void> {
+  const group = await resolveAddress(given, flags);
   return submitMessage(wanted, flags, async ({ address }, client) => {
     const proposal = await readProposal(client, group, id);
     requireNamed(proposal, { group, id });
@@ -141,7 +149,8 @@ async function waitForHeight(client: NodeClient, wanted: bigint): Promise<void> 
 
 async function approveOffline(wanted: string, named: Named, file: string, flags: ApproveFlags): Promise<void> {
   const { proposal, networkId, height, maxFee: defaultMaxFee } = readProposalFile(file);
-  requireNamed(proposal, named);
+  const prefix = looksLikeBech32(named.group) ? await localAddressPrefix(flags) : DEFAULT_ADDRESS_PREFIX;
+  requireNamed(proposal, { ...named, group: normalizeAddress(named.group, prefix) });
   if (networkId !== (flags.networkId ?? networkId)) {
     throw new CodedError('TX_FILE_INVALID', `${file} is for the network ${networkId}, not ${flags.networkId}`);
   }

@@ -1,16 +1,9 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 export const MEMBER_KEY = "a member's key: name, address, or path of a key file";
 export const DELAY = 'blocks for which a proposal must hold the threshold before it can be executed';
 export const VOTING_BLOCKS = 'a proposal expires this many blocks, plus the delay, after it was made';
-
-/** @throws ADDRESS_INVALID */
-export function hexAddress(text: string): string {
-  return toHex(parseAddressArgument(text));
-}
 
 /** @throws USAGE */
 export function parseWhole(what: string, text: string): bigint {

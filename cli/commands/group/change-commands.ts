@@ -5,12 +5,13 @@ import { CodedError } from '../../../runtime/errors.ts';
 import type { Group } from '../../../sdk/client/queries/types.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { signerAddress } from '../../../sdk/client/transactions/sign.ts';
+import { resolveAddress, resolveAddresses } from '../../client/address.ts';
 import { groupMemoError, readGroup } from '../../client/propose.ts';
 import { type SubmitFlags, submitMessage, withSigning } from '../../client/submit.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { describeMessage } from '../tx/describe.ts';
 import { readTransaction } from '../tx/read-file.ts';
-import { asUsage, DELAY, hexAddress, MEMBER_KEY, parseWhole, VOTING_BLOCKS } from './arguments.ts';
+import { asUsage, DELAY, MEMBER_KEY, parseWhole, VOTING_BLOCKS } from './arguments.ts';
 
 interface CreateFlags extends SubmitFlags {
   delay: string;
@@ -31,9 +32,9 @@ export function createCommand(): Command {
       'after',
       '\nExample:\n  $ potoroo group create alice 2 ADDRESS1 ADDRESS2 ADDRESS3 --delay 100 --wait\n',
     )
-    .action((wanted: string, threshold: string, members: string[], flags: CreateFlags) => {
+    .action(async (wanted: string, threshold: string, members: string[], flags: CreateFlags) => {
       const terms = {
-        members: members.map(hexAddress),
+        members: await resolveAddresses(members, flags),
         threshold: Number(parseWhole('the threshold', threshold)),
         delayBlocks: parseWhole('--delay', flags.delay),
         votingBlocks: parseWhole('--voting-blocks', flags.votingBlocks),
@@ -81,8 +82,8 @@ Examples:
   $ potoroo group propose alice GROUP unsigned.json --wait
 `,
     )
-    .action((wanted: string, given: string, file: string | undefined, flags: SubmitFlags & Change) => {
-      const group = hexAddress(given);
+    .action(async (wanted: string, given: string, file: string | undefined, flags: SubmitFlags & Change) => {
+      const group = await resolveAddress(given, flags);
       const { add, remove, threshold, delay, votingBlocks } = flags;
       const isChange = [add, remove, threshold, delay, votingBlocks].some((one) => one !== undefined);
       if (isChange === (file !== undefined)) throw usageError('give either a file or options that change the group');
@@ -93,8 +94,12 @@ Examples:
         );
       }
       if (transaction?.memo !== undefined) throw groupMemoError();
+      const members = {
+        add: await resolveAddresses(add ?? [], flags),
+        remove: await resolveAddresses(remove ?? [], flags),
+      };
       return submitMessage(wanted, { ...flags, group }, async (_, client) => {
-        const message = transaction?.message ?? changeOf(await readGroup(client, group), flags);
+        const message = transaction?.message ?? changeOf(await readGroup(client, group), { ...flags, ...members });
         note(describeMessage(message));
         return { message, shown: {} };
       });
@@ -103,11 +108,10 @@ Examples:
 
 /** @throws USAGE */
 function changeOf(group: Group, { add = [], remove = [], threshold, delay, votingBlocks }: Change): Message {
-  const removed = remove.map(hexAddress);
-  const unknown = removed.find((address) => !group.members.includes(address));
+  const unknown = remove.find((address) => !group.members.includes(address));
   if (unknown !== undefined) throw usageError(`${unknown} is not a member`);
   const policy = {
-    members: [...group.members.filter((address) => !removed.includes(address)), ...add.map(hexAddress)],
+    members: [...group.members.filter((address) => !remove.includes(address)), ...add],
     threshold: threshold === undefined ? group.threshold : Number(parseWhole('--threshold', threshold)),
     delayBlocks: delay === undefined ? group.delayBlocks : parseWhole('--delay', delay),
     votingBlocks: votingBlocks === undefined ? group.votingBlocks : parseWhole('--voting-blocks', votingBlocks),

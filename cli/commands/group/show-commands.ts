@@ -2,21 +2,23 @@ import { Command } from 'commander';
 import type { Group, Proposal } from '../../../sdk/client/queries/types.ts';
 import { approve } from '../../../sdk/client/transactions/messages.ts';
 import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
+import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { readGroup } from '../../client/propose.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { describeMessage } from '../tx/describe.ts';
-import { hexAddress, parseProposalId } from './arguments.ts';
+import { parseProposalId } from './arguments.ts';
 import { proposalFileJson, proposalJson, readProposal } from './proposal-file.ts';
 
 export function listCommand(): Command {
   return withQuery(new Command('list'))
     .description('List the groups')
-    .option('--member <address>', 'only the groups of this member', hexAddress)
+    .option('--member <address>', 'only the groups of this member')
     .addHelpText('after', '\nExample:\n  $ potoroo group list --member ADDRESS\n')
     .action(async (flags: QueryFlags & { member?: string }) => {
-      const groups = await queryNode(flags, (client, height) => client.groups({ member: flags.member, height }));
+      const member = await resolveOptionalAddress(flags.member, flags);
+      const groups = await queryNode(flags, (client, height) => client.groups({ member, height }));
       const rows = groups.map((one) => [
         one.address,
         `${one.threshold} of ${one.members.length}`,
@@ -30,12 +32,13 @@ export function listCommand(): Command {
 export function showCommand(): Command {
   return withQuery(new Command('show'))
     .description('Show a group with its balance and open proposals, or one proposal with its message')
-    .argument('<group>', 'address of the group', hexAddress)
+    .argument('<group>', 'address of the group')
     .argument('[id]', 'ID of a proposal', parseProposalId)
     .addHelpText('after', '\nExamples:\n  $ potoroo group show GROUP\n  $ potoroo group show GROUP 1\n')
-    .action((group: string, id: bigint | undefined, flags: QueryFlags) =>
-      id === undefined ? showGroup(group, flags) : showProposal(group, id, flags),
-    );
+    .action(async (given: string, id: bigint | undefined, flags: QueryFlags) => {
+      const group = await resolveAddress(given, flags);
+      await (id === undefined ? showGroup(group, flags) : showProposal(group, id, flags));
+    });
 }
 
 async function showGroup(address: string, flags: QueryFlags): Promise<void> {

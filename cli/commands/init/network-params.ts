@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { checkOwner } from '../../../actors/pocket/chain/governance/param-value.ts';
 import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
@@ -11,9 +12,9 @@ export function ownerParams(owner: string | undefined): Record<string, string> {
   return Object.fromEntries([...RELAY_PARAMS.keys()].filter(isOwnerParam).map((name) => [name, owner]));
 }
 
-/** @throws USAGE */
-export function parseOwner(text: string): string {
-  const address = normalizeHex(text);
+/** @throws USAGE, ADDRESS_INVALID */
+export function parseOwner(text: string, prefix = DEFAULT_ADDRESS_PREFIX): string {
+  const address = normalizeHex(convertIfBech32(text, prefix));
   const fix = checkOwner(address);
   if (fix !== null) throw usageError(`--owner is invalid: ${fix}`);
   return address;

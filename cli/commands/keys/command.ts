@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { createKey, listKeys } from '../../../actors/pocket/keys/keystore.ts';
-import { findKey, keysDirectory, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
+import { findKey, keysDirectory, localAddressPrefix, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
 import { checkNewKeyFlags, chooseProtection } from '../../terminal/password.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { deleteCommand, passwdCommand, renameCommand } from './change-commands.ts';
@@ -10,6 +10,9 @@ import { deriveCommand, exportCommand, importCommand } from './transfer-commands
 
 interface Flags extends TargetFlags {
   json: boolean;
+}
+interface ShowFlags extends Flags {
+  bech32: boolean;
 }
 interface CreateFlags extends Flags, MnemonicFlags {
   name?: string;
@@ -69,14 +72,19 @@ Examples:
 function listCommand(): Command {
   return withKeys(new Command('list'))
     .description('List the keys in the key directory')
+    .option('--bech32', 'show the addresses in Bech32', false)
     .option('--dir <directory>', 'use the account keys of this local network')
     .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo keys list --dir ./localnet\n')
-    .action(async (flags: Flags) => {
+    .action(async (flags: ShowFlags) => {
       const { keys, broken } = await listKeys(keysDirectory(flags));
       for (const { path, error } of broken) note(`warning ${error.code}: ${path}: ${error.message}`);
-      if (flags.json) printJson(keys.map(keyToJson));
-      else for (const key of keys) print(`${key.address}  ${key.encrypted ? 'encrypted' : 'clear    '}  ${key.name}`);
+      const prefix = await shownPrefix(flags);
+      const shown = keys.map((key) => keyToJson(key, prefix));
+      if (flags.json) printJson(shown);
+      else
+        for (const key of shown)
+          print(`${key.bech32 ?? key.address}  ${key.encrypted ? 'encrypted' : 'clear    '}  ${key.name}`);
     });
 }
 
@@ -84,8 +92,16 @@ function showCommand(): Command {
   return withKeys(new Command('show'))
     .description('Show the address and public key of a key')
     .argument('<key>', 'address or name')
+    .option('--bech32', 'also show the address in Bech32', false)
     .option('--dir <directory>', 'use the account keys of this local network')
     .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo keys show alice\n')
-    .action(async (wanted: string, flags: Flags) => showKey(await findKey(wanted, flags), flags.json));
+    .action(async (wanted: string, flags: ShowFlags) =>
+      showKey(await findKey(wanted, flags), flags.json, await shownPrefix(flags)),
+    );
+}
+
+/** Finding the prefix may read a large genesis file, so Bech32 is shown only on request. */
+async function shownPrefix(flags: ShowFlags): Promise<string | undefined> {
+  return flags.bech32 ? localAddressPrefix(flags) : undefined;
 }

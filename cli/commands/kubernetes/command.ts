@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Command, Option } from 'commander';
+import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { findEntriesProblem } from '../../../config/devnet.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
@@ -126,6 +127,8 @@ function parseDevnetFlags(flags: DevnetFlags): Omit<DevnetOptions, 'namespace'> 
     );
   }
   const validators = parseCount('--validators', flags.validators, 1);
+  const entries = parseEntries(flags.entries);
+  const prefix = String(entries.address_prefix ?? DEFAULT_ADDRESS_PREFIX);
   return {
     name,
     chainId: flags.chainId ?? `devnet-${randomBytes(4).toString('hex')}`,
@@ -133,8 +136,8 @@ function parseDevnetFlags(flags: DevnetFlags): Omit<DevnetOptions, 'namespace'> 
     hidden: hidden.map((number) => parseCount('--hidden', number, 1, validators)),
     servicers: parseCount('--servicers', flags.servicers, 0),
     services: service,
-    funded: account,
-    entries: parseEntries(flags.entries),
+    funded: account.map((address) => convertIfBech32(address, prefix)),
+    entries,
     labels: Object.fromEntries(label.map(parseLabel)),
   };
 }

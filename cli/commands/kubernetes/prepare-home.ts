@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { fromBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { createKey, listKeys, readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { applyEnvironment, type Environment } from '../../../config/environment.ts';
@@ -62,7 +63,7 @@ export async function prepareHome(
   const parsed = parseConfigText(configText, sources.config);
   checkConfig(nodeConfigSchema, parsed, sources.config, applyEnvironment(parsed.value, environment));
   const [validator, servicer, gateway] = [sources.validatorKey, sources.servicerKey, sources.gatewayKey].map(readKey);
-  if (sources.validatorAddress !== undefined) requireAddress(validator, sources.validatorAddress.toLowerCase());
+  if (sources.validatorAddress !== undefined) requireAddress(validator, sources.validatorAddress);
   const genesis = await loadGenesis(layout, sources);
   const hasValidatorKey = existsSync(layout.validatorKey);
   if (validator && hasValidatorKey) {
@@ -104,7 +105,8 @@ function requireFirstPod(pod: string): void {
 
 /** @throws HOME_MISMATCH */
 function requireAddress(key: MountedKey | undefined, wanted: string): void {
-  if (key?.address === wanted) return;
+  // The genesis file, which has the prefix, may not be here yet. This only compares the key.
+  if (key?.address === (fromBech32(wanted) ?? wanted.toLowerCase())) return;
   const found = key?.address ?? 'none';
   throw new CodedError(
     'HOME_MISMATCH',

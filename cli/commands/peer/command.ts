@@ -1,11 +1,12 @@
 import { Command } from 'commander';
+import { looksLikeBech32, normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import {
   DEFAULT_BAN_MS,
   type PeerChange,
   type PeerChangeResult,
 } from '../../../actors/pocket/p2p/core/peer-control.ts';
-import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { localAddressPrefix, resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { AdminClient } from '../../process/admin.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { parsePeerAddress } from '../init/peers.ts';
@@ -100,7 +101,7 @@ async function change(
   flags: Flags,
   describe: (result: PeerChangeResult) => string | string[],
 ): Promise<void> {
-  const peer = parsePeer(request.peer);
+  const peer = await parsePeer(request.peer, flags);
   const result = await new AdminClient(resolveHome(flags).home).changePeers({ ...request, peer });
   if (flags.json) printJson(result);
   else print(describe(result));
@@ -111,9 +112,10 @@ async function change(
 }
 
 /** Converts the forms that users type to those that the node accepts. The node validates them. @throws USAGE */
-function parsePeer(argument: string): string {
+async function parsePeer(argument: string, flags: Flags): Promise<string> {
   const text = argument.trim();
   if (!/^[!#-[\]-~]+$/.test(text) || text.length > MAX_PEER_CHARACTERS) throw usageError(`expected a ${PEER}`);
   if (/^(?:0x)?[0-9a-f]{40}$/i.test(text)) return normalizeHex(text);
+  if (looksLikeBech32(text)) return normalizeAddress(text, await localAddressPrefix({ home: resolveHome(flags).home }));
   return /[.:]/.test(text) ? parsePeerAddress(text) : text;
 }

@@ -1,8 +1,7 @@
 import { Command } from 'commander';
 import * as z from 'zod';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
-import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
@@ -20,10 +19,10 @@ const pageSchema = z.object({
 export function balancesCommand(): Command {
   return withQuery(new Command('balances'))
     .description("Show an account's uPOKT and its IBC vouchers")
-    .argument('<address>', '40 hex digits')
+    .argument('<address>', ADDRESS_FORMS)
     .addHelpText('after', '\nExample:\n  $ potoroo query balances 0554f492a74730076d738a63bf7a4a8e581dbc15\n')
     .action(async (text: string, flags: QueryFlags) => {
-      const address = toHex(parseAddressArgument(text));
+      const address = await resolveAddress(text, flags);
       const { height, balances } = await queryNode(flags, async (client, wanted) => {
         const read = (at: number, cursor?: string) =>
           client.requestJson('/v1/query/token_balances', { address, height: at, cursor, limit: PAGE }, pageSchema);

@@ -1,11 +1,10 @@
 import { Command } from 'commander';
 import * as z from 'zod';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { parseAnswer } from '../../../sdk/client/http/node-error.ts';
+import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { NodeClient } from '../../client/node-client.ts';
 import {
-  parseAddressArgument,
   parseHashArgument,
   parseHeightArgument,
   resolveNodeUrl,
@@ -28,7 +27,12 @@ interface Flags extends TargetFlags {
 interface Query {
   readonly name: string;
   readonly description: string;
-  readonly argument?: { name: string; description: string; optional?: boolean; read(text: string): string };
+  readonly argument?: {
+    name: string;
+    description: string;
+    optional?: boolean;
+    read(text: string, flags: Flags): string | Promise<string>;
+  };
   readonly atHeight?: boolean;
   readonly example: string;
   /** The POST body. If absent, the request is a GET. */
@@ -41,8 +45,8 @@ interface Query {
 
 const address = {
   name: 'address',
-  description: '40 hex digits',
-  read: (text: string) => toHex(parseAddressArgument(text)),
+  description: ADDRESS_FORMS,
+  read: resolveAddress,
 };
 const account = z.object({ address: z.string(), coins: z.array(z.object({ amount: z.string(), denom: z.string() })) });
 
@@ -159,7 +163,7 @@ function commandOf(query: Query): Command {
     .action(async (...given: unknown[]) => {
       const flags = given.at(-2) as Flags;
       const text = argument ? ((given[0] as string | undefined) ?? '') : '';
-      await run(query, text === '' ? '' : argument!.read(text), flags);
+      await run(query, text === '' ? '' : await argument!.read(text, flags), flags);
     });
 }
 

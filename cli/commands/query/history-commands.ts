@@ -1,10 +1,10 @@
 import { Command } from 'commander';
 import * as z from 'zod';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { readCursorPage } from '../../../sdk/client/queries/paging.ts';
+import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { NodeClient } from '../../client/node-client.ts';
-import { parseAddressArgument, resolveNodeUrl, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { resolveNodeUrl, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { messageAmount } from './message-amount.ts';
@@ -85,7 +85,7 @@ export function historyCommands(): Command[] {
   return HISTORIES.map((history) =>
     withNode(new Command(history.name))
       .description(history.description)
-      .argument('<address>', '40 hex digits')
+      .argument('<address>', ADDRESS_FORMS)
       .option(
         '--limit <n>',
         `items per page (default: ${DEFAULT_LIMIT}, or ${MAX_LIMIT} with --all)`,
@@ -102,7 +102,7 @@ Examples:
   $ potoroo query ${history.name} 0554f492a74730076d738a63bf7a4a8e581dbc15 --all --json
 `,
       )
-      .action((address: string, flags: Flags) => list(history, toHex(parseAddressArgument(address)), flags)),
+      .action(async (address: string, flags: Flags) => list(history, await resolveAddress(address, flags), flags)),
   );
 }
 

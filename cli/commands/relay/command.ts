@@ -1,5 +1,13 @@
 import { Command, Option } from 'commander';
-import { openKey, resolveNodeUrl, type TargetFlags, withKeysDirectory, withNode } from '../../client/resolve-node.ts';
+import { nodeAddressPrefix } from '../../client/address.ts';
+import {
+  keyWithoutBech32,
+  openKey,
+  resolveNodeUrl,
+  type TargetFlags,
+  withKeysDirectory,
+  withNode,
+} from '../../client/resolve-node.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface SendFlags extends TargetFlags {
@@ -45,7 +53,7 @@ Examples:
 `,
     )
     .action(async (wanted: string, service: string, flags: SendFlags) => {
-      const key = await openKey(wanted, flags);
+      const key = await openKey(await keyWithoutBech32(wanted, flags, nodeAddressPrefix), flags);
       // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
       const { relayOnce } = await import('../../relays/send.ts');
       const { body, ...about } = await relayOnce(key, service, { ...flags, url: resolveNodeUrl(flags) });

@@ -2,8 +2,8 @@ import { Command } from 'commander';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { serviceSettingsJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import type { Session } from '../../../actors/pocket/node-api/session-api.ts';
+import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import {
-  parseAddressArgument,
   parseHeightArgument,
   resolveNodeUrl,
   type TargetFlags,
@@ -25,7 +25,7 @@ export function sessionCommand(): Command {
 function showCommand(): Command {
   return withHeight(withNode(new Command('show')))
     .description('Show the session of an application and a service, now or at a given height')
-    .argument('<application>', 'application address (40 hex digits)')
+    .argument('<application>', `application address: ${ADDRESS_FORMS}`)
     .argument('<service>', 'service ID (four letters or digits)')
     .option('--json', 'print one line of JSON', false)
     .addHelpText('after', `\nExample:\n  $ potoroo session show ${EXAMPLE} 0021 --node 1\n`)
@@ -33,7 +33,7 @@ function showCommand(): Command {
       const height = BigInt(parseHeightArgument(flags.height));
       // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
       const { querySession } = await import('../../relays/fetch-session.ts');
-      const session = await querySession(resolveNodeUrl(flags), toHex(parseAddressArgument(given)), service, height);
+      const session = await querySession(resolveNodeUrl(flags), await resolveAddress(given, flags), service, height);
       if (flags.json) printJson(plainSession(session));
       else for (const line of linesOf(session)) print(line);
     });

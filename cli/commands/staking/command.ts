@@ -15,8 +15,9 @@ import {
   unpause,
   unstake,
 } from '../../../sdk/client/transactions/messages.ts';
+import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import type { NodeClient } from '../../client/node-client.ts';
-import { hasDefaultHome, parseAddressArgument } from '../../client/resolve-node.ts';
+import { hasDefaultHome } from '../../client/resolve-node.ts';
 import type { Sender } from '../../client/sender.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { earningsCommand } from '../../relays/earnings-command.ts';
@@ -173,7 +174,7 @@ async function stake(
   const staked = parseAmount(amount);
   if (url !== undefined) checkUrl(url);
   const geoZone = parseGeoZone(flags.geoZone);
-  const output = flags.output === undefined ? null : parseAddressArgument(flags.output);
+  const output = await resolveOptionalAddress(flags.output, flags);
   const operator = flags.operator === undefined ? null : normalizeHex(flags.operator);
   if (operator !== null && !/^[0-9a-f]{64}$/.test(operator)) {
     throw usageError('--operator must be a public key of 64 hex digits');
@@ -184,7 +185,7 @@ async function stake(
   await submitMessage(wanted, flags, (key) => {
     const signer = key.address;
     const publicKey = operator ?? (own ?? key).publicKey;
-    const fields = { signer, output: output === null ? signer : toHex(output), amount: staked };
+    const fields = { signer, output: output ?? signer, amount: staked };
     return {
       message: buildStake({ actorType: name, publicKey, chains, serviceUrl, geoZone, ...fields }),
       shown: { [name]: addressOfKey(publicKey), ...fields },
@@ -199,15 +200,13 @@ function withActor({ name }: ActorType, command: Command): Command {
   return withSubmit(command).option(`--${name} <address>`, `address of the ${name} (default: ${standard})`);
 }
 
-/** The actor that a transaction applies to: the named one, else the key itself, else the validator of the home. */
-async function actorMeant(
+/** The actor that a transaction applies to if none is named: the key itself, else the validator of the home. */
+async function defaultActor(
   { name }: ActorType,
   flags: OrderFlags,
   key: Sender,
   client: NodeClient,
 ): Promise<Uint8Array> {
-  const named = flags[name];
-  if (named !== undefined) return parseAddressArgument(named);
   const isOwn =
     flags.home === undefined && (!hasDefaultHome() || (await client.actor('validator', key.address)) !== null);
   const isKey = name !== VALIDATOR.name || isOwn;
@@ -276,8 +275,8 @@ function gatewayCommand(verb: 'delegate' | 'undelegate', description: string): C
     .argument('<key>', KEY)
     .argument('<gateway>', 'address of the gateway')
     .addHelpText('after', `\nExample:\n  $ potoroo application ${verb} alice ${EXAMPLE_ADDRESS} --wait\n`)
-    .action((wanted: string, given: string, flags: OrderFlags) => {
-      const gateway = parseAddressArgument(given);
+    .action(async (wanted: string, given: string, flags: OrderFlags) => {
+      const gateway = await resolveAddress(given, flags);
       return order(APPLICATION, wanted, flags, (application, signer) =>
         ({ delegate, undelegate })[verb]({ application, gateway, signer }),
       );
@@ -290,11 +289,10 @@ async function order(
   flags: OrderFlags,
   make: (address: Uint8Array, signer: Uint8Array, client: NodeClient) => Message | Promise<Message>,
 ): Promise<void> {
-  const named = flags[kind.name];
-  if (named !== undefined) parseAddressArgument(named);
+  const named = await resolveOptionalAddress(flags[kind.name], flags);
   await submitMessage(wanted, flags, async (key, client) => {
     const signer = fromHex(key.address);
-    const address = await actorMeant(kind, flags, key, client);
+    const address = named === undefined ? await defaultActor(kind, flags, key, client) : fromHex(named);
     return {
       message: await make(address, signer, client),
       shown: { [kind.name]: toHex(address), signer: key.address },

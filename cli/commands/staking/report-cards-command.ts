@@ -1,10 +1,9 @@
 import { Command } from 'commander';
 import * as z from 'zod';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { reportCardSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
 import { readAllPages } from '../../../sdk/client/queries/paging.ts';
+import { resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
-import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
@@ -20,7 +19,7 @@ export function reportCardsCommand(): Command {
       '\nA servicer without a card is paid in full.\n\nExample:\n  $ potoroo servicer report-cards\n',
     )
     .action(async (given: string | undefined, flags: QueryFlags) => {
-      const servicer = given === undefined ? undefined : toHex(parseAddressArgument(given));
+      const servicer = await resolveOptionalAddress(given, flags);
       const cards = await queryNode(flags, (client, height) =>
         readAllPages(client, {
           path: '/v1/query/report_cards',

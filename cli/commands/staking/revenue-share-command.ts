@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { findSharesProblem, type RevenueShare, sharesJson } from '../../../actors/pocket/chain/state/actor-options.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
-import { parseAddressArgument } from '../../client/resolve-node.ts';
+import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
@@ -32,13 +32,13 @@ Examples:
     )
     .action(async (wanted: string, given: string[], flags: Flags) => {
       if (flags.clear !== (given.length === 0)) throw usageError('give either a list of shares or --clear');
-      const shares = given.map(parseShare);
+      const shares = await Promise.all(given.map((text) => parseShare(text, flags)));
       const problem = findSharesProblem(shares);
       if (problem !== null) throw usageError(`invalid shares: ${problem}`);
-      const named = flags.servicer === undefined ? null : parseAddressArgument(flags.servicer);
+      const named = await resolveOptionalAddress(flags.servicer, flags);
       await submitMessage(wanted, flags, (key) => {
         const signer = fromHex(key.address);
-        const servicer = named ?? signer;
+        const servicer = fromHex(named ?? key.address);
         const shown = { servicer: toHex(servicer), signer: key.address, revenue_shares: sharesJson(shares) };
         return { message: messages.revenueShare({ servicer, shares, signer }), shown };
       });
@@ -46,8 +46,8 @@ Examples:
 }
 
 /** @throws USAGE, ADDRESS_INVALID */
-function parseShare(text: string): RevenueShare {
+async function parseShare(text: string, flags: Flags): Promise<RevenueShare> {
   const [, address, points] = /^([^=]+)=([0-9]{1,9})$/.exec(text) ?? [];
   if (address === undefined) throw usageError(`a share is ADDRESS=BASIS_POINTS, such as ${EXAMPLE}=2500`);
-  return { address: parseAddressArgument(address), basisPoints: Number(points) };
+  return { address: fromHex(await resolveAddress(address, flags)), basisPoints: Number(points) };
 }

@@ -1,10 +1,9 @@
 import { Command } from 'commander';
 import * as z from 'zod';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { actorOptionsSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
 import { readAllPages } from '../../../sdk/client/queries/paging.ts';
+import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
-import { parseAddressArgument } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { type ActorType, VALIDATOR } from './actor-types.ts';
@@ -78,7 +77,7 @@ export function statusCommand({ name, route }: ActorType): Command {
     .description(`Show ${name === 'application' ? 'an' : 'a'} ${name}`)
     .argument(
       isOfHome ? '[address]' : '<address>',
-      `40 hex digits${isOfHome ? ' (default: the validator of the home)' : ''}`,
+      `${ADDRESS_FORMS}${isOfHome ? ' (default: the validator of the home)' : ''}`,
     )
     .addHelpText(
       'after',
@@ -86,7 +85,7 @@ export function statusCommand({ name, route }: ActorType): Command {
     )
     .action(async (given: string | undefined, flags: QueryFlags) => {
       const address =
-        given === undefined ? (await readHomeValidatorKey(flags.home)).address : toHex(parseAddressArgument(given));
+        given === undefined ? (await readHomeValidatorKey(flags.home)).address : await resolveAddress(given, flags);
       const one = await queryNode(flags, (client, height) =>
         client.requestJson(`/v1/query/${route.one}`, { address, height }, actorSchema),
       );

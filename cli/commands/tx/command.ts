@@ -1,8 +1,9 @@
 import { Command } from 'commander';
+import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client/transactions/sign.ts';
 import { isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
-import { openKey, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
+import { localAddressPrefix, openKey, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
 import { type BroadcastFlags, printTransactionFile, submitSigned, withBroadcast } from '../../client/submit.ts';
 import { confirm, note } from '../../terminal/terminal.ts';
@@ -11,6 +12,7 @@ import { readTransaction } from './read-file.ts';
 
 interface SignFlags extends TargetFlags {
   networkId?: string;
+  bech32: boolean;
   yes: boolean;
   json: boolean;
 }
@@ -39,6 +41,7 @@ function signCommand(): Command {
     .option('--dir <directory>', 'use the account keys of this local network')
     .option('--password-file <file>', 'file with the key password on its first line')
     .option('--network-id <id>', 'refuse a transaction for any other network')
+    .option('--bech32', 'also show the addresses in Bech32', false)
     .option('--yes', 'do not ask for confirmation', false)
     .option('--json', 'print the signed file on one line', false)
     .addHelpText('after', '\nExample:\n  $ potoroo tx sign unsigned.json > signed.json\n')
@@ -69,11 +72,21 @@ async function sign(file: string, given: string | undefined, flags: SignFlags): 
     );
   const wanted = given ?? signerAddress(transaction);
   checkSigner(transaction, (await findSender(wanted, flags)).address);
-  note(describeTransaction(transaction));
+  const lines = describeTransaction(transaction);
+  note(flags.bech32 ? withBech32(lines, await localAddressPrefix(flags)) : lines);
   const key = await openKey(wanted, flags);
   if (!flags.yes && !(await confirm('Sign this transaction?')))
     throw new CodedError('INTERRUPTED', 'nothing was signed');
   printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);
+}
+
+/** Adds the Bech32 form to each row whose value is an address of this chain. */
+function withBech32(lines: readonly string[], prefix: string): string[] {
+  return lines.map((line) => {
+    const [, name, address] = /^(\S+) +([0-9a-f]{40})$/.exec(line) ?? [];
+    const isAddress = address !== undefined && !/(?:memo|nonce|receiver|name|_id)$/.test(name!);
+    return isAddress ? `${line}  ${toBech32(address, prefix)}` : line;
+  });
 }
 
 function invalidFile(message: string): CodedError {

@@ -1,6 +1,8 @@
+import { looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { orNull } from '../../../runtime/errors.ts';
-import { type Hex, toAddress, toBytes, toJsonHeight } from '../arguments.ts';
+import { addressToHex } from '../address.ts';
+import { type Hex, toBytes, toJsonHeight } from '../arguments.ts';
 import { checkArgument } from '../errors.ts';
 import { Connection, type RequestOptions } from '../http/connection.ts';
 import type { ClaimsOptions, GroupsOptions, HistoryOptions, QueryOptions } from './options.ts';
@@ -40,8 +42,22 @@ const ACTOR_ROUTES: Readonly<Record<ActorType, readonly [one: string, all: strin
 
 /** Typed queries and subscriptions. They trust the node. */
 export class QueryClient extends Connection {
+  #addressPrefix: string | undefined;
+
   health(options?: RequestOptions): Promise<Health> {
     return this.requestJson('/v1/health', null, schemas.health, options);
+  }
+
+  /** The prefix of the network's Bech32 addresses. */
+  async addressPrefix({ signal, timeoutMs }: RequestOptions = {}): Promise<string> {
+    this.#addressPrefix ??= await this.requestJson('/v1/health', null, schemas.addressPrefix, { signal, timeoutMs });
+    return this.#addressPrefix;
+  }
+
+  /** An address of this network as 40 lower-case hex digits. Only Bech32 may need a request. @throws ADDRESS_INVALID */
+  async resolveAddress(address: Hex, options?: RequestOptions): Promise<string> {
+    const isBech32 = typeof address === 'string' && looksLikeBech32(address);
+    return addressToHex(address, isBech32 ? await this.addressPrefix(options) : undefined);
   }
 
   /** The latest committed height. */
@@ -72,13 +88,13 @@ export class QueryClient extends Connection {
 
   /** The balance in uPOKT. It is 0 for an address that never received funds. */
   async balance(address: Hex, options?: QueryOptions): Promise<bigint> {
-    const body = { address: toAddress(address), ...atHeight(options) };
+    const body = { address: await this.resolveAddress(address, options), ...atHeight(options) };
     return this.requestJson('/v1/query/account', body, schemas.balance, options);
   }
 
   /** The balance in uPOKT, followed by those of the account's IBC vouchers. Anyone can send it any number of kinds. */
   async *tokenBalances(address: Hex, options?: QueryOptions): AsyncGenerator<TokenBalance, void> {
-    const body = { address: toAddress(address), height: await this.#fixedHeight(options) };
+    const body = { address: await this.resolveAddress(address, options), height: await this.#fixedHeight(options) };
     const route = { path: '/v1/query/token_balances', body, field: 'balances', item: schemas.tokenBalance };
     yield* followCursor(this, route, options);
   }
@@ -88,7 +104,7 @@ export class QueryClient extends Connection {
     const route = { path: '/v1/query/account_txs', field: 'txs', item: schemas.transaction };
     yield* followCursor(
       this,
-      { ...route, body: { address: toAddress(address), per_page: HISTORY_PAGE_ITEMS } },
+      { ...route, body: { address: await this.resolveAddress(address, options), per_page: HISTORY_PAGE_ITEMS } },
       options,
     );
   }
@@ -98,7 +114,7 @@ export class QueryClient extends Connection {
     const route = { path: '/v1/query/balances', field: 'balances', item: schemas.balanceChange };
     yield* followCursor(
       this,
-      { ...route, body: { address: toAddress(address), per_page: HISTORY_PAGE_ITEMS } },
+      { ...route, body: { address: await this.resolveAddress(address, options), per_page: HISTORY_PAGE_ITEMS } },
       options,
     );
   }
@@ -118,7 +134,7 @@ export class QueryClient extends Connection {
 
   /** Null if the address is not staked as this type of actor. */
   async actor(type: ActorType, address: Hex, options?: QueryOptions): Promise<Actor | null> {
-    const body = { address: toAddress(address), ...atHeight(options) };
+    const body = { address: await this.resolveAddress(address, options), ...atHeight(options) };
     return orNull(this.requestJson(`/v1/query/${routesOf(type)[0]}`, body, schemas.actor, options), 'ACTOR_NOT_FOUND');
   }
 
@@ -137,47 +153,57 @@ export class QueryClient extends Connection {
    * @throws SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY, SESSION_UNKNOWN
    */
   async session(application: Hex, service: string, options?: QueryOptions): Promise<Session> {
-    const body = { app_address: toAddress(application), chain: service, session_height: atHeight(options).height };
+    const body = {
+      app_address: await this.resolveAddress(application, options),
+      chain: service,
+      session_height: atHeight(options).height,
+    };
     return this.requestJson('/v1/client/get_session', body, schemas.session, options);
   }
 
   /** Null if no group has this address. */
   async group(address: Hex, options?: QueryOptions): Promise<Group | null> {
-    const body = { address: toAddress(address), ...atHeight(options) };
+    const body = { address: await this.resolveAddress(address, options), ...atHeight(options) };
     return orNull(this.requestJson('/v1/query/group', body, schemas.group, options), 'GROUP_UNKNOWN');
   }
 
   async groups(options: GroupsOptions = {}): Promise<Group[]> {
-    const body = { member: options.member === undefined ? undefined : toAddress(options.member) };
-    return this.#list({ path: '/v1/query/groups', body, field: 'groups', item: schemas.group }, options);
+    const [member] = await this.#filters([options.member], options);
+    return this.#list({ path: '/v1/query/groups', body: { member }, field: 'groups', item: schemas.group }, options);
   }
 
   /** Null if the proposal is not open. */
   async proposal(group: Hex, id: bigint | number, options?: QueryOptions): Promise<Proposal | null> {
-    const body = { group: toAddress(group), id: toJsonHeight('id', id), ...atHeight(options) };
+    const body = { group: await this.resolveAddress(group, options), id: toJsonHeight('id', id), ...atHeight(options) };
     return orNull(this.requestJson('/v1/query/proposal', body, schemas.proposal, options), 'PROPOSAL_UNKNOWN');
   }
 
   /** A group's open proposals, by ID. */
   async proposals(group: Hex, options?: QueryOptions): Promise<Proposal[]> {
     const route = { path: '/v1/query/proposals', field: 'proposals', item: schemas.proposal };
-    return this.#list({ ...route, body: { group: toAddress(group) } }, options);
+    return this.#list({ ...route, body: { group: await this.resolveAddress(group, options) } }, options);
   }
 
   /** The unsettled claims. */
   async claims(options: ClaimsOptions = {}): Promise<Claim[]> {
-    const [servicer, application] = [options.servicer, options.application].map((one) =>
-      one === undefined ? undefined : toAddress(one),
-    );
+    const [servicer, application] = await this.#filters([options.servicer, options.application], options);
     const route = { path: '/v1/query/claims', field: 'claims', item: schemas.claim };
     return this.#list({ ...route, body: { servicer, application } }, options);
   }
 
   /** Yields each event once and in order, and resumes after an outage. Leaving the loop closes the connection. */
-  subscribe<Name extends ChainEvent['event']>(
+  async *subscribe<Name extends ChainEvent['event']>(
     options: SubscribeOptions<Name>,
   ): AsyncGenerator<Extract<ChainEvent, { event: Name }>, void> {
-    return subscribe(this, options) as AsyncGenerator<Extract<ChainEvent, { event: Name }>, void>;
+    const [sender, recipient] = await this.#filters([options.sender, options.recipient], options);
+    yield* subscribe(this, { ...options, sender, recipient }) as AsyncGenerator<
+      Extract<ChainEvent, { event: Name }>,
+      void
+    >;
+  }
+
+  #filters(addresses: readonly (Hex | undefined)[], options: RequestOptions): Promise<(string | undefined)[]> {
+    return Promise.all(addresses.map((one) => (one === undefined ? one : this.resolveAddress(one, options))));
   }
 
   async #list<T>(route: PagedRoute<T>, options: QueryOptions | undefined): Promise<T[]> {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { ADDRESS_PREFIX, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type * as types from './types.ts';
@@ -37,6 +38,11 @@ export const health: z.ZodType<types.Health> = object({
   height: integer,
   state_size: stateSize,
 });
+
+/** A node that reports none predates the setting. */
+export const addressPrefix: z.ZodType<string> = z
+  .object({ address_prefix: z.string().regex(ADDRESS_PREFIX).default(DEFAULT_ADDRESS_PREFIX) })
+  .transform((health) => health.address_prefix);
 
 export const retention: z.ZodType<types.Retention> = object({
   pruned: z.boolean(),

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../runtime/errors.ts';
-import { checkTimeout, type Hex, toAddress, toJsonHeight } from '../arguments.ts';
+import { addressToHex } from '../address.ts';
+import { checkTimeout, type Hex, toJsonHeight } from '../arguments.ts';
 import { isOutage } from '../errors.ts';
 import { type Abortable, abortedError, sleep } from '../http/abort.ts';
 import type { Connection } from '../http/connection.ts';
@@ -99,8 +100,8 @@ export async function* subscribe(
 function queryOf({ events, sender, recipient, type }: SubscribeOptions<ChainEvent['event']>, from?: bigint): string {
   const query = new URLSearchParams({ events: String(events) });
   if (from !== undefined) query.set('from', String(from));
-  if (sender !== undefined) query.set('sender', toAddress(sender));
-  if (recipient !== undefined) query.set('recipient', toAddress(recipient));
+  if (sender !== undefined) query.set('sender', addressToHex(sender));
+  if (recipient !== undefined) query.set('recipient', addressToHex(recipient));
   if (type !== undefined) query.set('type', type);
   return query.toString();
 }

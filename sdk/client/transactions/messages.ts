@@ -1,4 +1,6 @@
+import { listsBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { compareBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { normalizeParamValue } from '../../../actors/pocket/chain/governance/param-value.ts';
 import { unpackIbcMessage } from '../../../actors/pocket/chain/ibc/messages.ts';
 import { NATIVE_DENOM, normalizeDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
@@ -7,24 +9,19 @@ import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
 import { DEFAULT_VOTING_BLOCKS, type GroupPolicy } from '../../../actors/pocket/chain/state/groups/group.ts';
 import type { ProposedMessage } from '../../../actors/pocket/chain/transactions/group-messages.ts';
 import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';
-import {
-  checkMessage,
-  decodeMessage,
-  encodeMessage,
-  recipientOf,
-} from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { recipientOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { toAddressBytes as address, type Hex, toBytes } from '../arguments.ts';
+import { type Hex, toBytes } from '../arguments.ts';
 import { checkArgument } from '../errors.ts';
 import type { ActorType } from '../queries/types.ts';
+import { build, type Prefixed, type ReadAddress } from './build.ts';
 
 /**
- * Builders of messages. They take addresses as hex or bytes, and amounts as bigint in uPOKT. They run the checks that need no state,
+ * Builders of messages. They take addresses as bytes, hex or Bech32, and amounts as bigint in uPOKT. They run the checks that need no state,
  * and throw ARGUMENT_INVALID, ADDRESS_INVALID or the TX_* code that a node would return.
  */
 
-interface Signed {
+interface Signed extends Prefixed {
   /** The address that signs the transaction and pays its fee. */
   readonly signer: Hex;
 }
@@ -80,29 +77,33 @@ interface OnProposal extends Signed {
 }
 
 /** Transfers funds between two accounts. `denom` is `upokt`, the default, or the name of an IBC voucher, which makes it a MessageVoucherSend. */
-export function send(fields: { from: Hex; to: Hex; amount: bigint; denom?: string }): Message {
+export function send(fields: Prefixed & { from: Hex; to: Hex; amount: bigint; denom?: string }): Message {
   const denom = normalizeDenom(String(fields.denom ?? NATIVE_DENOM));
-  const terms = { from: address(fields.from), to: address(fields.to), amount: big('amount', fields.amount) };
-  if (denom === NATIVE_DENOM) return checked({ type: 'utility.MessageSend', ...terms });
-  return checked({ type: 'utility.MessageVoucherSend', ...terms, denom });
+  return build(fields, (address) => {
+    const terms = { from: address(fields.from), to: address(fields.to), amount: big('amount', fields.amount) };
+    if (denom === NATIVE_DENOM) return { type: 'utility.MessageSend', ...terms };
+    return { type: 'utility.MessageVoucherSend', ...terms, denom };
+  });
 }
 
 /** Sends uPOKT or a voucher to another chain. They are refunded unless that chain receives them before the timeout. */
-export function ibcTransfer(fields: {
-  from: Hex;
-  /** The channel on this chain, such as `channel-0`. */
-  channel: string;
-  /** An address on the other chain. */
-  receiver: string;
-  amount: bigint;
-  denom?: string;
-  /** Default: in ten minutes. */
-  timeout?: Date;
-  memo?: string;
-}): Message {
+export function ibcTransfer(
+  fields: Prefixed & {
+    from: Hex;
+    /** The channel on this chain, such as `channel-0`. */
+    channel: string;
+    /** An address on the other chain. */
+    receiver: string;
+    amount: bigint;
+    denom?: string;
+    /** Default: in ten minutes. */
+    timeout?: Date;
+    memo?: string;
+  },
+): Message {
   const { channel, receiver, memo = '', timeout = new Date(Date.now() + DEFAULT_TRANSFER_TIMEOUT_MS) } = fields;
   checkArgument(timeout instanceof Date && timeout.getTime() > 0, 'timeout', 'a Date');
-  return checked({
+  return build(fields, (address) => ({
     type: 'utility.MessageTransfer',
     from: address(fields.from),
     channel,
@@ -111,49 +112,54 @@ export function ibcTransfer(fields: {
     denom: normalizeDenom(String(fields.denom ?? NATIVE_DENOM)),
     timeoutNs: BigInt(timeout.getTime()) * NS_PER_MS,
     memo,
-  });
+  }));
 }
 
 /** Carries ibc-go's client, connection and channel messages, each as a protobuf Any with an empty `signer`. Relayers send these. */
-export function ibc({ messages, signer }: Signed & { messages: readonly { typeUrl: string; value: Hex }[] }): Message {
+export function ibc(fields: Signed & { messages: readonly { typeUrl: string; value: Hex }[] }): Message {
+  const { messages, signer } = fields;
   const inner = messages.map(({ typeUrl, value }) => unpackIbcMessage({ typeUrl, value: toBytes('value', value) }));
-  return checked({ type: 'utility.MessageIbc', messages: inner, signer: address(signer) });
+  return build(fields, (address) => ({ type: 'utility.MessageIbc', messages: inner, signer: address(signer) }));
 }
 
 /** Stakes the actor that has this public key. `output` receives the stake after unstaking, and defaults to the signer. */
 export function stake(fields: Stake & { publicKey: Hex; output?: Hex }): Message {
-  return checked({
+  return build(fields, (address) => ({
     type: 'utility.MessageStake',
-    ...stakeFields(fields),
+    ...stakeFields(fields, address),
     publicKey: toBytes('publicKey', fields.publicKey),
     output: address(fields.output ?? fields.signer),
-  });
+  }));
 }
 
 /** Raises a stake, and replaces the actor's chains, service URL and geo zone. */
 export function editStake(fields: Stake & OnActor): Message {
-  return checked({ type: 'utility.MessageEditStake', ...stakeFields(fields), ...actorFields(fields) });
+  return build(fields, (address) => ({
+    type: 'utility.MessageEditStake',
+    ...stakeFields(fields, address),
+    ...actorFields(fields, address),
+  }));
 }
 
 export function unstake(fields: OnActor): Message {
-  return checked({ type: 'utility.MessageUnstake', ...actorFields(fields) });
+  return build(fields, (address) => ({ type: 'utility.MessageUnstake', ...actorFields(fields, address) }));
 }
 
 export function pause(fields: OnActor): Message {
-  return checked({ type: 'utility.MessagePause', ...actorFields(fields) });
+  return build(fields, (address) => ({ type: 'utility.MessagePause', ...actorFields(fields, address) }));
 }
 
 export function unpause(fields: OnActor): Message {
-  return checked({ type: 'utility.MessageUnpause', ...actorFields(fields) });
+  return build(fields, (address) => ({ type: 'utility.MessageUnpause', ...actorFields(fields, address) }));
 }
 
 /** Lets a gateway sign relays for an application, from the next session on. */
 export function delegate(fields: OnGateway): Message {
-  return checked({ type: 'utility.MessageDelegate', ...gatewayFields(fields) });
+  return build(fields, (address) => ({ type: 'utility.MessageDelegate', ...gatewayFields(fields, address) }));
 }
 
 export function undelegate(fields: OnGateway): Message {
-  return checked({ type: 'utility.MessageUndelegate', ...gatewayFields(fields) });
+  return build(fields, (address) => ({ type: 'utility.MessageUndelegate', ...gatewayFields(fields, address) }));
 }
 
 /** Adds a service, or changes one that the signer owns. */
@@ -161,24 +167,35 @@ export function service(
   fields: Signed & { id: string; name: string; computeUnits: bigint; methods?: readonly MethodUnits[] },
 ): Message {
   const { id, name, computeUnits, methods = [], signer } = fields;
-  return checked({ type: 'utility.MessageService', id, name, computeUnits, methods, signer: address(signer) });
+  return build(fields, (address) => ({
+    type: 'utility.MessageService',
+    id,
+    name,
+    computeUnits,
+    methods,
+    signer: address(signer),
+  }));
 }
 
 /** Replaces the revenue shares of a servicer, which defaults to the signer. */
 export function revenueShare(
   fields: Signed & { servicer?: Hex; shares: readonly { address: Hex; basisPoints: number }[] },
 ): Message {
-  return checked({
+  return build(fields, (address) => ({
     type: 'utility.MessageRevenueShare',
     servicer: address(fields.servicer ?? fields.signer),
     shares: fields.shares.map((share) => ({ address: address(share.address), basisPoints: share.basisPoints })),
     signer: address(fields.signer),
-  });
+  }));
 }
 
 /** Claims the relays of a session. A servicer's miner does this by itself. */
 export function claim(fields: OnSession & { root: Hex }): Message {
-  return checked({ type: 'utility.MessageClaim', ...sessionFields(fields), root: toBytes('root', fields.root) });
+  return build(fields, (address) => ({
+    type: 'utility.MessageClaim',
+    ...sessionFields(fields, address),
+    root: toBytes('root', fields.root),
+  }));
 }
 
 /** Proves the selected relay of a claim. */
@@ -190,9 +207,9 @@ export function proof(
   },
 ): Message {
   const { record, path, vrfProof } = fields;
-  return checked({
+  return build(fields, (address) => ({
     type: 'utility.MessageProof',
-    ...sessionFields(fields),
+    ...sessionFields(fields, address),
     ...(vrfProof === undefined ? {} : { vrfProof: toBytes('vrfProof', vrfProof) }),
     record: toBytes('record', record),
     path: {
@@ -200,7 +217,7 @@ export function proof(
       bitMask: toBytes('bitMask', path.bitMask),
       numSideNodes: path.numSideNodes,
     },
-  });
+  }));
 }
 
 /** Reports what a fisherman measured of a servicer. A fisherman does this by itself. */
@@ -215,79 +232,93 @@ export function report(
   },
 ): Message {
   const { samples, answered, correct, latencyP50Ms, latencyP90Ms } = fields;
-  return checked({
+  return build(fields, (address) => ({
     type: 'utility.MessageReport',
-    ...sessionFields(fields),
+    ...sessionFields(fields, address),
     ...{ samples, answered, correct, latencyP50Ms, latencyP90Ms },
     fisherman: address(fields.fisherman),
     root: toBytes('root', fields.root),
-  });
+  }));
 }
 
 /** Proves the selected sample of a report. */
 export function reportProof(fields: OnReport & { record: Hex; path: readonly Hex[] }): Message {
-  return checked({
+  return build(fields, (address) => ({
     type: 'utility.MessageReportProof',
-    ...sessionFields(fields),
+    ...sessionFields(fields, address),
     fisherman: address(fields.fisherman),
     record: toBytes('record', fields.record),
     path: fields.path.map((node) => toBytes('path', node)),
-  });
+  }));
 }
 
-/** Sets a parameter. Its owner signs. */
-export function changeParameter({ name, value, signer }: Signed & { name: string; value: string }): Message {
-  return checked({ type: 'utility.MessageChangeParameter', name, value, signer: address(signer) });
+/** Sets a parameter. Its owner signs. Bech32 addresses in the value become hex. */
+export function changeParameter(fields: Signed & { name: string; value: string }): Message {
+  const { name, value, signer } = fields;
+  return build(fields, (address) => ({
+    type: 'utility.MessageChangeParameter',
+    name,
+    value: paramValue(name, value, address),
+    signer: address(signer),
+  }));
 }
 
 /** Schedules a protocol version for a future session start. Height 0 cancels the pending upgrade. */
-export function upgrade({ version, height, signer }: Signed & { version: number; height: bigint }): Message {
-  return checked({ type: 'utility.MessageUpgrade', version, height: big('height', height), signer: address(signer) });
+export function upgrade(fields: Signed & { version: number; height: bigint }): Message {
+  const { version, height, signer } = fields;
+  return build(fields, (address) => ({
+    type: 'utility.MessageUpgrade',
+    version,
+    height: big('height', height),
+    signer: address(signer),
+  }));
 }
 
 /** Turns a feature on or off at a future session start. Height 0 cancels the pending switch. */
 export function feature(fields: Signed & { name: string; enabled: boolean; height: bigint }): Message {
   const { name, enabled, height, signer } = fields;
   checkArgument(typeof enabled === 'boolean', 'enabled', 'true or false');
-  return checked({
+  return build(fields, (address) => ({
     type: 'utility.MessageFeature',
     name,
     enabled,
     height: big('height', height),
     signer: address(signer),
-  });
+  }));
 }
 
 /** Transfers funds of the DAO pool. */
-export function daoSend({ to, amount, signer }: Signed & { to: Hex; amount: bigint }): Message {
-  return checked({
+export function daoSend(fields: Signed & { to: Hex; amount: bigint }): Message {
+  const { to, amount, signer } = fields;
+  return build(fields, (address) => ({
     type: 'utility.MessageDaoTreasury',
     action: 'send',
     to: address(to),
     amount: big('amount', amount),
     signer: address(signer),
-  });
+  }));
 }
 
 /** Burns funds of the DAO pool. */
-export function daoBurn({ amount, signer }: Signed & { amount: bigint }): Message {
-  return checked({
+export function daoBurn(fields: Signed & { amount: bigint }): Message {
+  const { amount, signer } = fields;
+  return build(fields, (address) => ({
     type: 'utility.MessageDaoTreasury',
     action: 'burn',
     to: new Uint8Array(),
     amount: big('amount', amount),
     signer: address(signer),
-  });
+  }));
 }
 
 /** Creates a group account. `salt` distinguishes groups with the same creator and policy. */
 export function createGroup(fields: Signed & Policy & { salt?: number }): Message {
-  return checked({
+  return build(fields, (address) => ({
     type: 'utility.MessageGroupCreate',
-    policy: policyOf(fields),
+    policy: policyOf(fields, address),
     salt: fields.salt ?? 0,
     signer: address(fields.signer),
-  });
+  }));
 }
 
 /** The hex address of the group that `createGroup` makes from these fields. */
@@ -296,30 +327,42 @@ export function groupAddress(fields: Signed & Policy & { salt?: number }): strin
 }
 
 /** Replaces a group's policy, and cancels its open proposals. Pass the result to `propose`. */
-export function updateGroup(fields: Policy & { group: Hex }): Message {
-  return checked({ type: 'utility.MessageGroupUpdate', policy: policyOf(fields), signer: address(fields.group) });
+export function updateGroup(fields: Prefixed & Policy & { group: Hex }): Message {
+  return build(fields, (address) => ({
+    type: 'utility.MessageGroupUpdate',
+    policy: policyOf(fields, address),
+    signer: address(fields.group),
+  }));
 }
 
 /** Proposes a message whose signer is a group, and approves it. `signer` is a member. */
-export function propose({ message, signer }: Signed & { message: Message }): Message {
-  return checked({ type: 'utility.MessageGroupPropose', message: message as ProposedMessage, signer: address(signer) });
+export function propose(fields: Signed & { message: Message }): Message {
+  const { message, signer } = fields;
+  return build(fields, (address) => ({
+    type: 'utility.MessageGroupPropose',
+    message: message as ProposedMessage,
+    signer: address(signer),
+  }));
 }
 
 export function approve(fields: OnProposal): Message {
-  return checked({ type: 'utility.MessageGroupApprove', ...proposalFields(fields) });
+  return build(fields, (address) => ({ type: 'utility.MessageGroupApprove', ...proposalFields(fields, address) }));
 }
 
 /** Withdraws an approval. A proposal that loses its last one is cancelled. */
 export function revoke(fields: OnProposal): Message {
-  return checked({ type: 'utility.MessageGroupRevoke', ...proposalFields(fields) });
+  return build(fields, (address) => ({ type: 'utility.MessageGroupRevoke', ...proposalFields(fields, address) }));
 }
 
 /** Executes a proposal that has held the threshold for the group's delay. */
 export function execute(fields: OnProposal): Message {
-  return checked({ type: 'utility.MessageGroupExecute', ...proposalFields(fields) });
+  return build(fields, (address) => ({ type: 'utility.MessageGroupExecute', ...proposalFields(fields, address) }));
 }
 
-function policyOf({ members, threshold, delayBlocks, votingBlocks = DEFAULT_VOTING_BLOCKS }: Policy): GroupPolicy {
+function policyOf(
+  { members, threshold, delayBlocks, votingBlocks = DEFAULT_VOTING_BLOCKS }: Policy,
+  address: ReadAddress,
+): GroupPolicy {
   return {
     members: members.map((member) => address(member)).sort(compareBytes),
     threshold,
@@ -328,11 +371,14 @@ function policyOf({ members, threshold, delayBlocks, votingBlocks = DEFAULT_VOTI
   };
 }
 
-function proposalFields({ proposal: { id, message }, signer }: OnProposal) {
+function proposalFields({ proposal: { id, message }, signer }: OnProposal, address: ReadAddress) {
   return { proposal: big('id', id), message: message as ProposedMessage, signer: address(signer) };
 }
 
-function stakeFields({ actorType, amount, chains = [], serviceUrl = '', geoZone = '', signer }: Stake) {
+function stakeFields(
+  { actorType, amount, chains = [], serviceUrl = '', geoZone = '', signer }: Stake,
+  address: ReadAddress,
+) {
   return {
     actorType: typeNumber(actorType),
     amount: big('amount', amount),
@@ -343,15 +389,15 @@ function stakeFields({ actorType, amount, chains = [], serviceUrl = '', geoZone 
   };
 }
 
-function actorFields({ actorType, signer, address: actor = signer }: OnActor) {
+function actorFields({ actorType, signer, address: actor = signer }: OnActor, address: ReadAddress) {
   return { actorType: typeNumber(actorType), address: address(actor), signer: address(signer) };
 }
 
-function gatewayFields({ gateway, signer, application = signer }: OnGateway) {
+function gatewayFields({ gateway, signer, application = signer }: OnGateway, address: ReadAddress) {
   return { application: address(application), gateway: address(gateway), signer: address(signer) };
 }
 
-function sessionFields({ servicer, application, service, sessionHeight, signer }: OnSession) {
+function sessionFields({ servicer, application, service, sessionHeight, signer }: OnSession, address: ReadAddress) {
   return {
     servicer: address(servicer),
     application: address(application),
@@ -359,6 +405,11 @@ function sessionFields({ servicer, application, service, sessionHeight, signer }
     service,
     sessionHeight: big('sessionHeight', sessionHeight),
   };
+}
+
+function paramValue(name: string, value: string, address: ReadAddress): string {
+  if (typeof name !== 'string' || typeof value !== 'string' || !listsBech32(value)) return value;
+  return normalizeParamValue(name, value, (one) => (one === '' ? one : toHex(address(one))));
 }
 
 function typeNumber(type: ActorType): number {
@@ -371,18 +422,4 @@ function typeNumber(type: ActorType): number {
 function big(name: string, value: bigint): bigint {
   checkArgument(typeof value === 'bigint', name, 'a bigint, such as 1000n');
   return value;
-}
-
-/** Returns the message as a node will decode it. */
-function checked(message: Message): Message {
-  try {
-    checkMessage(message);
-    const decoded = decodeMessage(message.type, Uint8Array.from(encodeMessage(message)));
-    checkMessage(decoded);
-    return decoded;
-  } catch (cause) {
-    if (cause instanceof CodedError) throw cause;
-    const text = `a field of ${message.type} is missing, out of range or of the wrong type: ${toErrorRecord(cause).message}`;
-    throw new CodedError('ARGUMENT_INVALID', text, {}, { cause });
-  }
 }

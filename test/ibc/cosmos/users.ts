@@ -1,6 +1,7 @@
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import type { CosmosPeer, CosmosTransfer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { addressToBech32 } from '../../../sdk/client.ts';
 import type { Network } from './network.ts';
 
 /** An account on either kind of chain. */
@@ -22,7 +23,7 @@ export function potorooUser(network: Network, { address, path }: KeyInfo): User 
   return {
     kind: 'potoroo',
     chain: 'potoroo',
-    address,
+    address: addressToBech32(address),
     token: NATIVE_DENOM,
     async balance(denom) {
       for await (const one of network.client.tokenBalances(address)) {

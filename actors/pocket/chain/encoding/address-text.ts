@@ -35,6 +35,11 @@ export function looksLikeBech32(text: string): boolean {
   return /^[a-z]{1,83}1[0-9a-z]{6,}$/i.test(text) && text.length !== 40 && !/^[0-9a-f]+$/i.test(text);
 }
 
+/** True if a list that commas separate has an item that is meant as Bech32. */
+export function listsBech32(list: string): boolean {
+  return list.split(',').some((item) => looksLikeBech32(item.trim()));
+}
+
 /**
  * Reads an address that a user gave: hex in any letter case with or without 0x, or Bech32 with the network's prefix.
  * @returns 40 lower-case hex digits
@@ -47,6 +52,11 @@ export function normalizeAddress(text: string, prefix: string): string {
     value: text.slice(0, 80),
     length: text.length,
   });
+}
+
+/** Converts Bech32 to hex, and leaves any other text to the caller. @throws ADDRESS_INVALID */
+export function convertIfBech32(text: string, prefix: string): string {
+  return looksLikeBech32(text) ? normalizeAddress(text, prefix) : text;
 }
 
 function explainInvalid(text: string, prefix: string): string {

@@ -1,10 +1,10 @@
+import { HEX_ADDRESS } from '../encoding/address-text.ts';
 import { normalizeHex, toHex } from '../encoding/hex.ts';
 import { DEFAULT_OWNER, isOwnerParam } from '../state/params.ts';
 import { isPoolAddress } from '../state/pools.ts';
 import { PARAM_SPECS } from './parameters.ts';
 import type { Params } from './protocol-state.ts';
 
-const ADDRESS = /^[0-9a-f]{40}$/;
 const INTEGER = /^(?:0|[1-9][0-9]{0,38})$/;
 
 /** Longer than any valid value. */
@@ -20,15 +20,18 @@ export function checkParamValue(name: string, value: string): string | null {
   }
   if (type.kind === 'choice') return type.values.includes(value) ? null : `expected ${type.values.join(' or ')}`;
   const list = splitAddresses(value);
-  const isValid = list.length <= type.max && list.every((one, i) => ADDRESS.test(one) && one > (list[i - 1] ?? ''));
+  const isValid = list.length <= type.max && list.every((one, i) => HEX_ADDRESS.test(one) && one > (list[i - 1] ?? ''));
   return isValid ? null : `expected at most ${type.max} different addresses, ascending and separated by commas`;
 }
 
-/** The state stores values as text, so each has one spelling: lower-case addresses without 0x, in ascending order. */
-export function normalizeParamValue(name: string, text: string): string {
-  if (isOwnerParam(name)) return normalizeHex(text);
+/**
+ * The state stores values as text, so each has one spelling: lower-case addresses without 0x, in ascending order.
+ * @param toHexText converts an address that may be in another form
+ */
+export function normalizeParamValue(name: string, text: string, toHexText = (one: string): string => one): string {
+  if (isOwnerParam(name)) return normalizeHex(toHexText(text));
   if (PARAM_SPECS.get(name)?.type.kind !== 'addresses') return text;
-  const addresses = text.split(',').map((one) => normalizeHex(one.trim()));
+  const addresses = text.split(',').map((one) => normalizeHex(toHexText(one.trim())));
   return [...new Set(addresses)]
     .filter((one) => one !== '')
     .sort()
@@ -37,7 +40,7 @@ export function normalizeParamValue(name: string, text: string): string {
 
 /** How to fix an address that could never govern; null if it can. */
 export function checkOwner(address: string): string | null {
-  if (!ADDRESS.test(address)) return 'expected an address: 40 hex digits';
+  if (!HEX_ADDRESS.test(address)) return 'expected an address: 40 hex digits';
   if (address === DEFAULT_OWNER)
     return 'expected another address: the private key of the built-in default owner is public';
   const hasNoKey = /^0+$/.test(address) || isPoolAddress(address);

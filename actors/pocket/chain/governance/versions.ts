@@ -48,6 +48,8 @@ export const RULES_SINCE = {
   expiringReports: 4,
   /** The difficulty counts each payment at the price of its own session. */
   sessionPricedDifficulty: 4,
+  /** IBC packets name their sender in Bech32, and a receiver may be in Bech32. */
+  bech32Packets: 4,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

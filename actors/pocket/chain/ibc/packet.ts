@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { concatBytes } from '../../../../wasm/slices.ts';
+import { fromBech32, HEX_ADDRESS } from '../encoding/address-text.ts';
 import { toHex } from '../encoding/hex.ts';
 import { hasControlCharacter } from '../encoding/text.ts';
 import type { Packet } from '../gen/ibc/channel_pb.ts';
@@ -82,6 +83,11 @@ export function parseTransferData(bytes: Uint8Array): TransferData | null {
   if (typeof amount !== 'string' || !AMOUNT.test(amount) || typeof denom !== 'string' || !isPath(denom)) return null;
   if (typeof memo !== 'string' || typeof receiver !== 'string' || typeof sender !== 'string') return null;
   return { amount: BigInt(amount), denom, memo, receiver, sender };
+}
+
+/** The hex address of the account that sent a packet of this chain. Packets from before protocol version 4 name it in hex. */
+export function senderAddress({ sender }: TransferData): string | null {
+  return HEX_ADDRESS.test(sender) ? sender : fromBech32(sender);
 }
 
 /** True for a token path that the state can hold. */

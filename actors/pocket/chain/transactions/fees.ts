@@ -1,3 +1,4 @@
+import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../encoding/address-text.ts';
 import { toHex } from '../encoding/hex.ts';
 import { encodeTransferData } from '../ibc/packet.ts';
 import { executableBy } from './group-messages.ts';
@@ -57,7 +58,9 @@ function messageFee(message: Message, bytes: number, params: FeeParams): bigint 
     const count = Math.max(message.messages.length, hasSizeRules ? Math.ceil(bytes / IBC_MESSAGE_BYTES) : 0);
     return fee * BigInt(count) + price(IBC_BYTE_FEE_PARAM) * BigInt(bytes);
   }
-  // JSON writes a control character as six bytes. The fee cannot depend on the state, so a voucher counts by its name.
-  const packetBytes = hasSizeRules ? encodeTransferData({ ...message, sender: toHex(message.from) }).length : 0;
+  // JSON writes a control character as six bytes. The fee cannot depend on the state, so a voucher counts by its name,
+  // and the sender with the default prefix.
+  const sender = toBech32(toHex(message.from), DEFAULT_ADDRESS_PREFIX);
+  const packetBytes = hasSizeRules ? encodeTransferData({ ...message, sender }).length : 0;
   return fee + price(IBC_BYTE_FEE_PARAM) * BigInt(bytes + packetBytes);
 }

@@ -1,4 +1,5 @@
 import { create } from '@bufbuild/protobuf';
+import { toBech32 } from '../../chain/encoding/address-text.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { PacketSchema } from '../../chain/gen/ibc/channel_pb.ts';
 import { ClientStateSchema, ConsensusStateSchema } from '../../chain/gen/ibc/tendermint_pb.ts';
@@ -56,7 +57,8 @@ function sent(sequence: bigint, path: string, value: bigint): IbcChange[] {
     amount: value,
     denom: path,
     memo: AWKWARD_TEXT,
-    sender: HOLDER,
+    // Views show both forms as hex.
+    sender: sequence % 2n === 0n ? HOLDER : toBech32(HOLDER, 'test'),
     receiver: 'cosmos1x',
   });
   const packet = {

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { normalizeHex } from '../../chain/encoding/hex.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
 import { cursorField } from './cursor.ts';
+import { addressField } from './parse-request.ts';
 
 /** Transactions per batch. With the largest allowed body, that leaves about 4 KB for each. */
 export const MAX_BATCH = 1_000;
@@ -67,8 +68,7 @@ const hexList = z
   });
 
 export const broadcastRequest = z.strictObject({
-  address: hexField(
-    20,
+  address: addressField(
     'Address of the sender. Accepted for V1 compatibility and ignored: the signature identifies the sender.',
   ).optional(),
   raw_hex_bytes: z
@@ -90,10 +90,11 @@ export const blocksRequest = z.strictObject({
   per_page: z.int().min(1).max(MAX_BLOCKS_PER_PAGE).default(30).describe('Items per page.'),
   sort,
 });
-export const addressHeightRequest = z.strictObject({ address: hexField(20, 'Address of the account.'), height });
+export const addressRequest = z.strictObject({ address: addressField('Any address.') });
+export const addressHeightRequest = z.strictObject({ address: addressField('Address of the account.'), height });
 export const actorHeightRequest = z.strictObject({
   actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)).describe('Actor type.'),
-  address: hexField(20, 'Address of the actor.'),
+  address: addressField('Address of the actor.'),
   height,
 });
 export const paramHeightRequest = z.strictObject({
@@ -109,7 +110,7 @@ const service = z
   .regex(/^[0-9A-Za-z]{4}$/, 'must be four letters or digits')
   .describe('Id of the relay chain.');
 export const sessionRequest = z.strictObject({
-  app_address: hexField(20, 'Address of the application.'),
+  app_address: addressField('Address of the application.'),
   chain: service,
   geozone: z
     .literal('', "must be empty: a session uses the geo zone of the application's stake")
@@ -125,8 +126,8 @@ const sessionHeight = z
   .meta({ type: 'integer', format: 'int64', minimum: 0 });
 export const sessionHeightRequest = z.strictObject({ session_height: sessionHeight, height });
 export const claimHeightRequest = z.strictObject({
-  servicer: hexField(20, 'Servicer address.'),
-  application: hexField(20, 'Application address.'),
+  servicer: addressField('Servicer address.'),
+  application: addressField('Application address.'),
   service,
   session_height: sessionHeight,
   height,
@@ -136,19 +137,19 @@ const servicerList = z
   .custom<string[]>((value) => Array.isArray(value) && value.length >= 1 && value.length <= MAX_SERVICERS, {
     error: `must be an array of 1 to ${MAX_SERVICERS} addresses`,
   })
-  .pipe(z.array(hexField(20, 'Servicer address.')))
+  .pipe(z.array(addressField('Servicer address.')))
   .meta({
     type: 'array',
     items: { type: 'string' },
     minItems: 1,
     maxItems: MAX_SERVICERS,
-    description: 'Only claims of these servicers, as hex addresses. Use instead of `servicer`.',
+    description: 'Only claims of these servicers. Use instead of `servicer`.',
   });
 export const claimsRequest = z
   .strictObject({
-    servicer: hexField(20, 'Only claims of this servicer.').optional(),
+    servicer: addressField('Only claims of this servicer.').optional(),
     servicers: servicerList.optional(),
-    application: hexField(20, 'Only claims against this application.').optional(),
+    application: addressField('Only claims against this application.').optional(),
     height,
     page,
     per_page: perPage,
@@ -159,21 +160,21 @@ export const claimsRequest = z
   });
 export const serviceRequest = z.strictObject({ id: service, height });
 export const servicesRequest = z.strictObject({ height, page, per_page: perPage });
-export const reportHeightRequest = claimHeightRequest.extend({ fisherman: hexField(20, 'Fisherman address.') });
-export const servicerHeightRequest = z.strictObject({ servicer: hexField(20, 'Servicer address.'), height });
-export const reportCardsRequest = servicesRequest.extend({ servicer: hexField(20, 'Only this servicer.').optional() });
-export const reportsRequest = reportCardsRequest.extend({ fisherman: hexField(20, 'Only this fisherman.').optional() });
+export const reportHeightRequest = claimHeightRequest.extend({ fisherman: addressField('Fisherman address.') });
+export const servicerHeightRequest = z.strictObject({ servicer: addressField('Servicer address.'), height });
+export const reportCardsRequest = servicesRequest.extend({ servicer: addressField('Only this servicer.').optional() });
+export const reportsRequest = reportCardsRequest.extend({ fisherman: addressField('Only this fisherman.').optional() });
 export const groupsRequest = servicesRequest.extend({
-  member: hexField(20, 'Only the groups of this member.').optional(),
+  member: addressField('Only the groups of this member.').optional(),
 });
-export const proposalsRequest = servicesRequest.extend({ group: hexField(20, 'Group address.') });
+export const proposalsRequest = servicesRequest.extend({ group: addressField('Group address.') });
 export const proposalRequest = z.strictObject({
-  group: hexField(20, 'Group address.'),
+  group: addressField('Group address.'),
   id: z.int().min(1).describe('Proposal ID.'),
   height,
 });
 export const fishermanSessionsRequest = z.strictObject({
-  address: hexField(20, 'Address of the fisherman.'),
+  address: addressField('Address of the fisherman.'),
   session_height: sessionRequest.shape.session_height,
   page,
   per_page: perPage,
@@ -190,7 +191,7 @@ const latestFirst = z
   .describe('Always newest first.');
 export const latestRequest = z.strictObject({ page, per_page: perPage, sort: latestFirst });
 export const historyRequest = latestRequest
-  .extend({ address: hexField(20, 'Address of the account.'), cursor: cursorField.optional() })
+  .extend({ address: addressField('Address of the account.'), cursor: cursorField.optional() })
   .refine(({ page, cursor }) => page === 1 || cursor === undefined, {
     error: 'set either page or cursor, not both',
     path: ['cursor'],

@@ -93,6 +93,7 @@ export const healthResponse = z
       .optional()
       .describe('Protocol version of the latest block; absent while persistence is busy.'),
     network_id: z.string().optional().describe('The ID of the network.'),
+    address_prefix: z.string().optional().describe('The prefix of its Bech32 addresses.'),
     params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
     state_size: stateSize,
     standbys: z.array(standbyStatus).optional().describe('The hosts of database.read_url; absent if it is not set.'),

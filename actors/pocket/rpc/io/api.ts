@@ -21,6 +21,7 @@ import { createNodeState } from './node-state.ts';
 import { createQueries } from './queries.ts';
 import { RequestGate } from './request-gate.ts';
 import { registerActorRoutes } from './routes/actor-routes.ts';
+import { registerAddressRoute } from './routes/address-route.ts';
 import { registerBroadcastRoutes } from './routes/broadcast-routes.ts';
 import { registerCheckpointRoutes } from './routes/checkpoint-routes.ts';
 import { registerClientRoutes } from './routes/client-routes.ts';
@@ -69,6 +70,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   const read = { ...sql, tip: async () => parts.tip.height ?? sql.tip() };
   const state = createNodeState({
     networkId: parts.networkId,
+    addressPrefix: parts.addressPrefix,
     skipUpgrades: parts.skipUpgrades,
     clock,
     consensus,
@@ -103,6 +105,7 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   registerGovernanceRoutes(app, parts.database, read, persistence);
   registerServiceRoutes(app, read, persistence);
   registerGroupRoutes(app, read);
+  registerAddressRoute(app, parts.addressPrefix);
   const proofGate = new Limiter(config.max_concurrent_proofs, 'rpc.max_concurrent_proofs');
   registerProofRoutes(app, persistence, proofGate);
   registerCheckpointRoutes(app, parts, proofGate);

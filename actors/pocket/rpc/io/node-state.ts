@@ -28,6 +28,7 @@ const WARNINGS_CACHE_MS = 5_000;
 
 export interface StateParts {
   readonly networkId: string;
+  readonly addressPrefix: string;
   readonly skipUpgrades?: readonly number[] | undefined;
   readonly clock: Clock;
   readonly consensus: Peer<ConsensusProtocol>;
@@ -53,7 +54,12 @@ export function createNodeState(parts: StateParts): NodeState {
   return {
     health: cached(clock, HEALTH_CACHE_MS, async () => {
       const [health, found] = await Promise.all([askHealth(parts, validator, delivery()), warnings().catch(() => [])]);
-      return { ...health, network_id: parts.networkId, ...(found.length > 0 && { warnings: found }) };
+      return {
+        ...health,
+        network_id: parts.networkId,
+        address_prefix: parts.addressPrefix,
+        ...(found.length > 0 && { warnings: found }),
+      };
     }),
     consensus: cached(clock, STATE_CACHE_MS, () => consensus.ask('state', {})),
   };

@@ -7,6 +7,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/http/listen.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
+import { parseRequest } from '../core/parse-request.ts';
 import type { RpcMetrics } from '../metrics.ts';
 import { sendError, sendMalformedHttpError } from './error-responses.ts';
 import { isWebSocketRequest } from './live/upgrades.ts';
@@ -24,6 +25,7 @@ export interface ServerParts {
   readonly config: RpcConfig;
   /** Version of this software. */
   readonly version: string;
+  readonly addressPrefix: string;
   readonly log: Logger;
   readonly clock: Clock;
   readonly metrics: RpcMetrics;
@@ -57,7 +59,7 @@ export async function createServer(parts: ServerParts, gate: RequestGate): Promi
   app.server.maxConnections = config.max_connections;
   app.server.on('drop', () => parts.metrics.connections.inc());
   app.removeContentTypeParser('text/plain');
-  app.setValidatorCompiler(({ schema }) => validator(schema as z.ZodType));
+  app.setValidatorCompiler(({ schema }) => validator(schema as z.ZodType, parts.addressPrefix));
   app.setSerializerCompiler(() => toJson);
   app.setReplySerializer(toJson);
   app.setErrorHandler((error, _request, reply) => sendError(parts, reply, error));
@@ -151,14 +153,12 @@ function bodyCost(request: FastifyRequest): number {
   return Number.isFinite(declared) ? Math.min(declared, limit) : limit;
 }
 
-function validator(schema: z.ZodType) {
+function validator(schema: z.ZodType, addressPrefix: string) {
   return (value: unknown) => {
-    const parsed = schema.safeParse(value ?? {});
-    if (parsed.success) return { value: parsed.data };
-    const issue = parsed.error.issues[0];
-    const field = issue !== undefined && issue.path.length > 0 ? `${issue.path.join('.')}: ` : '';
-    const text = `${field}${issue?.message ?? 'wrong shape'}`;
-    const code = issue?.message.startsWith('must be hex') ? 'HEX_INVALID' : 'INVALID_REQUEST';
-    return { error: new CodedError(code, text) };
+    try {
+      return { value: parseRequest(schema, value ?? {}, addressPrefix) };
+    } catch (error) {
+      return { error: error as Error };
+    }
   };
 }

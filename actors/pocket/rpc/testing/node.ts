@@ -132,6 +132,7 @@ export async function startNode(
       version: '1.2.3',
       genesis: keptText(GENESIS),
       networkId: 'test',
+      addressPrefix: 'test',
       txWindowBlocks: 100,
       validatorLimit: 100,
       crashes,

@@ -94,6 +94,7 @@ export interface LedgerRules {
   readonly activated: Params;
   readonly schedule: Schedule;
   readonly networkId: string;
+  readonly addressPrefix: string;
   readonly maxBlockBytes: number;
   readonly txWindowBlocks: bigint;
   readonly allowV1Transactions: boolean;
@@ -133,6 +134,7 @@ export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom:
   const relays = relayRulesOf(genesis, schedule.relaysFrom);
   return {
     networkId: genesis.networkId,
+    addressPrefix: genesis.addressPrefix,
     maxBlockBytes: genesis.maxBlockBytes,
     txWindowBlocks: BigInt(genesis.txWindowBlocks),
     allowV1Transactions: genesis.allowV1Transactions,

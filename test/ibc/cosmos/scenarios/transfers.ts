@@ -1,3 +1,4 @@
+import { addressToHex } from '../../../../sdk/client.ts';
 import { deliver, homebound, type Leg, outbound, SHORT_TIMEOUT_MS, send, watchBalances } from '../leg.ts';
 import { type Pair, stepWithEach, type World } from '../world.ts';
 
@@ -11,8 +12,11 @@ export async function testTransfers(world: World): Promise<void> {
   await stepWithEach(world, 'errors and timeouts refund tokens and vouchers, in both directions', async (pair) => {
     for (const leg of legsOf(pair)) await refund([leg, homebound(leg)]);
   });
-  await stepWithEach(world, 'the vouchers return as uPOKT and uatom', async (pair) => {
-    for (const leg of legsOf(pair)) await deliver(homebound(leg), 1_000n);
+  await stepWithEach(world, 'the vouchers return as uPOKT and uatom, also to a receiver in hex', async (pair) => {
+    for (const leg of legsOf(pair).map(homebound)) {
+      const { kind, address } = leg.to.user;
+      await deliver(leg, 1_000n, { receiver: kind === 'potoroo' ? addressToHex(address) : address });
+    }
   });
 }
 
@@ -26,7 +30,8 @@ async function refund(legs: readonly [Leg, Leg]): Promise<void> {
   // Each leg watches the same two balances, so one of them is enough.
   const assertChanges = await watchBalances(legs[0]);
   for (const leg of legs) {
-    await send(leg, 30n, { receiver: 'not an address' });
+    // A valid address, but with the prefix of the wrong chain.
+    await send(leg, 30n, { receiver: leg.from.user.address });
     await send(leg, 4n, { timeoutMs: SHORT_TIMEOUT_MS });
   }
   await assertChanges(-34n, -34n);

@@ -40,6 +40,7 @@ async function relayByHand(leg: Leg, other: Route): Promise<void> {
     return found.length === 2 && (found.sort((a, b) => Number(a.sequence - b.sequence)) as [Packet, Packet]);
   };
   const [packet, late] = await until('both packets are indexed', findPackets, PATIENCE_MS);
+  assert.equal(parseTransferData(packet.data)!.sender, from.user.address);
   const isLate = async () => (await to.client.host.head()).timeNs > late.timeoutTimestamp;
   await until('the timeout passes', isLate, PATIENCE_MS);
   const debit = -AMOUNT - LATE_AMOUNT;

@@ -1,4 +1,4 @@
-import { denomOf, parseTransferData } from '../../../chain/ibc/packet.ts';
+import { denomOf, parseTransferData, senderAddress } from '../../../chain/ibc/packet.ts';
 import { isZeroHeight } from '../../../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS, toNs } from '../../../chain/ibc/tendermint/time.ts';
 import {
@@ -83,6 +83,7 @@ function packetFacts(value: Uint8Array): Facts {
   const transfer = parseTransferData(data);
   return {
     ...transfer,
+    sender: (transfer && senderAddress(transfer)) ?? transfer?.sender,
     denom: transfer ? denomOf(transfer.denom) : undefined,
     path: transfer?.denom,
     timeout_ns: timeoutTimestamp,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { hexField, queryHeight } from '../requests.ts';
+import { addressField } from '../parse-request.ts';
+import { queryHeight } from '../requests.ts';
 import { EVENTS, type EventName } from './events.ts';
 import type { TransactionFilter } from './subscription.ts';
 
@@ -16,8 +17,8 @@ export const subscribeQuery = z
   .strictObject({
     events: events.optional(),
     from: queryHeight('First height to send events for. Defaults to the next height.').optional(),
-    sender: hexField(20, 'Only transactions from this signer.').optional(),
-    recipient: hexField(20, 'Only transactions to this address.').optional(),
+    sender: addressField('Only transactions from this signer.').optional(),
+    recipient: addressField('Only transactions to this address.').optional(),
     type: z
       .string()
       .regex(/^(?:[a-z]+\.)?[A-Za-z]{1,64}$/, 'must be the name of a message, such as MessageSend')

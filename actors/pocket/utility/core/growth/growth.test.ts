@@ -312,7 +312,8 @@ test('the switch to version 4 sets the limit to at least four times the state', 
 
 function linked() {
   const params = { ...SHORT_SESSIONS, acl_owner: OWNER.hex, state_byte_price: '1' };
-  return withChannel(withConnection(withClients(new IbcChain(ibcGenesis('a-1', { protocol_version: 4, params })))));
+  const first = new IbcChain(ibcGenesis('a-1', { protocol_version: 4, params }));
+  return withChannel(withConnection(withClients(first, new IbcChain(ibcGenesis('b'), first.clock))));
 }
 
 test('clients, connections, channels, packets, receipts and vouchers each fill the state, and no further', () => {

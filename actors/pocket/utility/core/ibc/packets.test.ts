@@ -60,7 +60,8 @@ function receiveForged(to: Endpoint, packet: Packet): string {
 }
 
 test('uPOKT goes to another chain, changes hands there and comes back', () => {
-  const [a, b] = withChannel();
+  // Protocol version 3, whose fees and packets must never change.
+  const [a, b] = withChannel(withConnection(withClients(new IbcChain(ibcGenesis('a-1')))));
   const voucher = voucherAt(b);
   const supply = a.chain.supply;
   const fee = 10_000n + BigInt(a.chain.signed(a.transferOf({ memo: 'é"' })).bytes.length);

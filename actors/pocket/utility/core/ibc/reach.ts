@@ -18,6 +18,7 @@ import {
 } from '../../../chain/ibc/paths.ts';
 import type { IbcHeight } from '../../../chain/ibc/tendermint/height.ts';
 import type { IbcTransactionMessage } from '../../../chain/transactions/ibc-messages.ts';
+import type { LedgerRules } from '../rules.ts';
 import { incomingMovement, type Movement, outgoingMovement } from './tokens.ts';
 
 /** The state that one message names. Its handler reads only this, and what a channel, connection or client leads to. */
@@ -38,9 +39,9 @@ export interface Reach {
 }
 
 /** @param canRecover whether the signer may recover clients */
-export function reachOf(message: IbcTransactionMessage, canRecover: boolean): Reach[] {
+export function reachOf(message: IbcTransactionMessage, rules: LedgerRules, canRecover: boolean): Reach[] {
   if (message.type === 'utility.MessageIbc')
-    return message.messages.flatMap((inner) => reachOfInner(inner, canRecover));
+    return message.messages.flatMap((inner) => reachOfInner(inner, rules, canRecover));
   const { denom } = message;
   const account = toHex(message.from);
   if (message.type === 'utility.MessageVoucherSend') {
@@ -51,7 +52,7 @@ export function reachOf(message: IbcTransactionMessage, canRecover: boolean): Re
   return [{ keys: [ibcKey(nextSequenceSendKey(own)), ...tokens], channelKey: channelKey(own) }];
 }
 
-function reachOfInner(message: IbcMessage, canRecover: boolean): Reach | Reach[] {
+function reachOfInner(message: IbcMessage, rules: LedgerRules, canRecover: boolean): Reach | Reach[] {
   const height = 'proofHeight' in message ? message.proofHeight : undefined;
   switch (message.$typeName) {
     case 'ibc.core.client.v1.MsgCreateClient':
@@ -77,17 +78,17 @@ function reachOfInner(message: IbcMessage, canRecover: boolean): Reach | Reach[]
     case 'ibc.core.channel.v1.MsgChannelOpenConfirm':
       return { channelKey: channelKey(message), height };
     default:
-      return reachOfPacket(message);
+      return reachOfPacket(message, rules);
   }
 }
 
-function reachOfPacket(message: MsgRecvPacket | MsgAcknowledgement | MsgTimeout): Reach {
+function reachOfPacket(message: MsgRecvPacket | MsgAcknowledgement | MsgTimeout, rules: LedgerRules): Reach {
   const packet = message.packet!;
   const isIncoming = message.$typeName === 'ibc.core.channel.v1.MsgRecvPacket';
   const own = isIncoming ? destinationOf(packet) : sourceOf(packet);
   const key = ibcKey((isIncoming ? receiptKey : commitmentKey)(own, packet.sequence));
   const reach = { keys: [key], channelKey: channelKey(own), height: message.proofHeight };
-  const movement = isIncoming ? incomingMovement(packet) : outgoingMovement(packet);
+  const movement = isIncoming ? incomingMovement(packet, rules) : outgoingMovement(packet);
   if (movement === null || typeof movement === 'string') return reach;
   const account = movement.denom === NATIVE_DENOM ? movement.account : undefined;
   return { ...reach, keys: [key, ...movementKeys(movement)], account };

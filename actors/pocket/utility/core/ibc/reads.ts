@@ -33,11 +33,13 @@ export class IbcReader {
   readonly #values = { ibc: new Map<string, Uint8Array | null>(), token: new Map<string, Uint8Array | null>() };
 
   /** Null if there is nothing to read: the block has no IBC transaction, or is invalid because IBC is off. */
-  static of(transactions: readonly PreparedTransaction[], { ibc, params }: LedgerRules): IbcReader | null {
-    if (ibc === null) return null;
+  static of(transactions: readonly PreparedTransaction[], rules: LedgerRules): IbcReader | null {
+    if (rules.ibc === null) return null;
     const messages = transactions.map(({ transaction }) => effectiveMessage(transaction.message)).filter(needsIbc);
     if (messages.length === 0) return null;
-    return new IbcReader(messages.flatMap((one) => reachOf(one, 'signer' in one && canRecover(params, one.signer))));
+    return new IbcReader(
+      messages.flatMap((one) => reachOf(one, rules, 'signer' in one && canRecover(rules.params, one.signer))),
+    );
   }
 
   private constructor(reaches: readonly Reach[]) {

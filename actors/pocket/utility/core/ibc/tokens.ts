@@ -1,7 +1,9 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { fromBech32, HEX_ADDRESS, toBech32 } from '../../../chain/encoding/address-text.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
 import {
   type AckError,
   denomOf,
@@ -10,6 +12,7 @@ import {
   NATIVE_DENOM,
   parseTransferData,
   pathPrefix,
+  senderAddress,
   sourceOf,
   type TransferData,
 } from '../../../chain/ibc/packet.ts';
@@ -17,13 +20,12 @@ import { balanceKey, type ChannelEnd, denomKey, escrowKey } from '../../../chain
 import { decodeDenom, decodeTokenAmount, encodeDenom, encodeTokenAmount } from '../../../chain/ibc/values.ts';
 import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
 import type { MessageTransfer, MessageVoucherSend } from '../../../chain/transactions/ibc-messages.ts';
-import { isPool } from '../rules.ts';
+import { isPool, type LedgerRules } from '../rules.ts';
 import type { IbcContext } from './context.ts';
 
 /** Token transfers (ICS-20). A voucher that goes back the way it came is burned. Any other token is escrowed. */
 
 const ESCROW_POOL = toHex(POOL_IBC_ESCROW);
-const ADDRESS = /^[0-9a-f]{40}$/;
 
 /** The tokens in a packet, as this chain sees them. */
 export interface Movement {
@@ -40,11 +42,12 @@ export interface Movement {
 /** The movement of a packet that this chain has sent. Null only for one that it cannot have sent. */
 export function outgoingMovement(packet: Packet): Movement | null {
   const data = parseTransferData(packet.data);
-  return data !== null && ADDRESS.test(data.sender) ? sentOn(sourceOf(packet), data) : null;
+  const account = data && senderAddress(data);
+  return data === null || account === null ? null : sentOn(sourceOf(packet), account, data);
 }
 
 /** The movement that a packet of another chain asks for, or why it is refused. */
-export function incomingMovement(packet: Packet): Movement | AckError {
+export function incomingMovement(packet: Packet, rules: LedgerRules): Movement | AckError {
   const data = parseTransferData(packet.data);
   if (data === null) return 'IBC_DATA_INVALID';
   const [own, theirPrefix] = [destinationOf(packet), pathPrefix(sourceOf(packet))];
@@ -52,26 +55,29 @@ export function incomingMovement(packet: Packet): Movement | AckError {
   const path = isEscrowed ? data.denom.slice(theirPrefix.length) : pathPrefix(own) + data.denom;
   // The limit also holds for the longer path, so that the voucher can always be sent back.
   if (!isPath(path)) return 'IBC_DATA_INVALID';
-  if (!ADDRESS.test(data.receiver)) return 'IBC_RECEIVER_INVALID';
-  const { amount, receiver: account } = data;
+  const { amount, receiver } = data;
+  const account = (hasRule(rules.version, 'bech32Packets') && fromBech32(receiver, rules.addressPrefix)) || receiver;
+  if (!HEX_ADDRESS.test(account)) return 'IBC_RECEIVER_INVALID';
   return { account, channelId: own.channelId, path, denom: denomOf(path), amount, isEscrowed };
 }
 
 /** Takes the tokens of a transfer from its sender. @throws INSUFFICIENT_FUNDS */
 export function sendTokens(context: IbcContext, own: ChannelEnd, transfer: MessageTransfer): TransferData {
   const { denom, amount, memo, receiver } = transfer;
-  const sender = toHex(transfer.from);
-  debit(context, sender, denom, amount);
+  const { version, addressPrefix } = context.rules;
+  const account = toHex(transfer.from);
+  const sender = hasRule(version, 'bech32Packets') ? toBech32(account, addressPrefix) : account;
+  debit(context, account, denom, amount);
   const path = denom === NATIVE_DENOM ? denom : decodeDenom(context.store.token.get(denomKey(denom))!).path;
   const data = { amount, denom: path, memo, receiver, sender };
-  const movement = sentOn(own, data);
+  const movement = sentOn(own, account, data);
   if (movement.isEscrowed) addEscrow(context, movement, amount);
   return data;
 }
 
 /** Credits the receiver of a packet. If it returns an error, nothing has moved. */
 export function receiveTokens(context: IbcContext, packet: Packet): AckError | null {
-  const movement = incomingMovement(packet);
+  const movement = incomingMovement(packet, context.rules);
   if (typeof movement === 'string') return movement;
   const { account, denom, amount, isEscrowed } = movement;
   if (isPool(context.rules, context.height, fromHex(account))) return 'IBC_RECEIVER_INVALID';
@@ -106,7 +112,7 @@ export function sendVoucher(context: IbcContext, { from, to, amount, denom }: Me
   addBalance(context, toHex(to), denom, amount);
 }
 
-function sentOn(own: ChannelEnd, { sender: account, denom: path, amount }: TransferData): Movement {
+function sentOn(own: ChannelEnd, account: string, { denom: path, amount }: TransferData): Movement {
   const isEscrowed = !path.startsWith(pathPrefix(own));
   return { account, channelId: own.channelId, path, denom: denomOf(path), amount, isEscrowed };
 }

@@ -20,6 +20,7 @@ import {
   MsgConnectionOpenTrySchema,
 } from '../../../chain/gen/ibc/connection_pb.ts';
 import { ClientStateSchema, ConsensusStateSchema, HeaderSchema } from '../../../chain/gen/ibc/tendermint_pb.ts';
+import { LATEST_VERSION } from '../../../chain/governance/versions.ts';
 import { ibcTrieKey } from '../../../chain/ibc/entries.ts';
 import { PROOF_SPECS } from '../../../chain/ibc/ics23/specs.ts';
 import { type IbcMessage, pack } from '../../../chain/ibc/messages.ts';
@@ -205,10 +206,12 @@ export class Endpoint {
 
 export type Link = readonly [Endpoint, Endpoint];
 
+const LATEST = { protocol_version: LATEST_VERSION };
+
 /** Gives each chain a client of the other. */
 export function withClients(
-  first = new IbcChain(ibcGenesis('a-1')),
-  second = new IbcChain(ibcGenesis('b'), first.clock),
+  first = new IbcChain(ibcGenesis('a-1', LATEST)),
+  second = new IbcChain(ibcGenesis('b', LATEST), first.clock),
 ): Link {
   const [a, b] = [new Endpoint(first), new Endpoint(second)];
   [a.other, b.other] = [b, a];

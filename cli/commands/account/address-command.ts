@@ -1,0 +1,21 @@
+import { Command } from 'commander';
+import { normalizeAddress, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { ADDRESS_FORMS, nodeAddressPrefix } from '../../client/address.ts';
+import { addressPrefixOption, localAddressPrefix, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { print, printJson } from '../../terminal/terminal.ts';
+
+export function addressCommand(): Command {
+  return withNode(new Command('address'))
+    .description('Check an address, and show it in hex and in Bech32. It asks a node only with --node')
+    .argument('<address>', ADDRESS_FORMS)
+    .addOption(addressPrefixOption().conflicts('node'))
+    .option('--json', 'print JSON', false)
+    .addHelpText('after', '\nExample:\n  $ potoroo account address 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa\n')
+    .action(async (text: string, flags: TargetFlags & { json: boolean }) => {
+      const prefix = await (flags.node === undefined ? localAddressPrefix(flags) : nodeAddressPrefix(flags));
+      const address = normalizeAddress(text, prefix);
+      const bech32 = toBech32(address, prefix);
+      if (flags.json) printJson({ address, bech32 });
+      else print([`address  ${address}`, `bech32   ${bech32}`]);
+    });
+}

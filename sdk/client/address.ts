@@ -1,0 +1,25 @@
+import {
+  ADDRESS_PREFIX,
+  DEFAULT_ADDRESS_PREFIX,
+  normalizeAddress,
+  toBech32,
+} from '../../actors/pocket/chain/encoding/address-text.ts';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import type { Hex } from './arguments.ts';
+import { checkArgument } from './errors.ts';
+
+/**
+ * An address as 40 lower-case hex digits, the form of all results.
+ * @param address bytes, hex, or Bech32
+ * @param prefix the network's `address_prefix`. Default: `poto`
+ * @throws ADDRESS_INVALID, ARGUMENT_INVALID
+ */
+export function addressToHex(address: Hex, prefix: string = DEFAULT_ADDRESS_PREFIX): string {
+  checkArgument(typeof prefix === 'string' && ADDRESS_PREFIX.test(prefix), 'prefix', '2 to 16 lower-case letters');
+  return normalizeAddress(address instanceof Uint8Array ? toHex(address) : String(address), prefix);
+}
+
+/** An address in Bech32, which has a checksum and names the network. It takes the arguments of `addressToHex`. */
+export function addressToBech32(address: Hex, prefix: string = DEFAULT_ADDRESS_PREFIX): string {
+  return toBech32(addressToHex(address, prefix), prefix);
+}

@@ -1,0 +1,56 @@
+import { looksLikeBech32, normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import {
+  checkMessage,
+  decodeMessage,
+  encodeMessage,
+} from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { addressToHex } from '../address.ts';
+import type { Hex } from '../arguments.ts';
+
+export interface Prefixed {
+  /** The prefix that Bech32 addresses must have, as `client.addressPrefix()` returns it. Default: `poto`. */
+  readonly addressPrefix?: string | undefined;
+}
+
+/** @throws ADDRESS_INVALID */
+export type ReadAddress = (address: Hex) => Uint8Array;
+
+/** A message holds only bytes, and its builder knows no node. These are the Bech32 addresses that it was built from. */
+const bech32Sources = new WeakMap<Message, readonly string[]>();
+
+/** Makes a message from a builder's fields, and returns it as a node will decode it. */
+export function build(
+  fields: Prefixed & { readonly message?: Message },
+  make: (address: ReadAddress) => Message,
+): Message {
+  const sources = [...((fields.message && bech32Sources.get(fields.message)) ?? [])];
+  const message = checked(
+    make((address) => {
+      if (typeof address === 'string' && looksLikeBech32(address)) sources.push(address);
+      return fromHex(addressToHex(address, fields.addressPrefix));
+    }),
+  );
+  if (sources.length > 0) bech32Sources.set(message, sources);
+  return message;
+}
+
+/** Refuses a message that was built from addresses of another network than the node's. @throws ADDRESS_INVALID */
+export async function checkPrefixes(message: Message, fetchPrefix: () => Promise<string>): Promise<void> {
+  for (const address of bech32Sources.get(message) ?? []) normalizeAddress(address, await fetchPrefix());
+}
+
+function checked(message: Message): Message {
+  try {
+    checkMessage(message);
+    const decoded = decodeMessage(message.type, Uint8Array.from(encodeMessage(message)));
+    checkMessage(decoded);
+    return decoded;
+  } catch (cause) {
+    if (cause instanceof CodedError) throw cause;
+    const text = `a field of ${message.type} is missing, out of range or of the wrong type: ${toErrorRecord(cause).message}`;
+    throw new CodedError('ARGUMENT_INVALID', text, {}, { cause });
+  }
+}
