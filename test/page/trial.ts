@@ -10,6 +10,7 @@ import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
+import { addressToBech32 } from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts';
@@ -159,6 +160,21 @@ describe('the web page', { skip }, () => {
     await page.getByRole('button', { name: 'Verify again' }).click();
     await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor();
     await close(rest);
+  });
+
+  test('an account is found and shown in Bech32, but not with the prefix of another network', async () => {
+    const [account] = accounts() as [string];
+    const { page, context } = await open();
+    const search = async (text: string): Promise<void> => {
+      await page.getByRole('searchbox').fill(text);
+      await page.keyboard.press('Enter');
+    };
+    await search(addressToBech32(account).toUpperCase());
+    await page.getByText(addressToBech32(account)).waitFor();
+    assert.equal(new URL(page.url()).hash, `#/account/${account}`);
+    await search(addressToBech32(account, 'cosmos'));
+    await page.getByText('its prefix is cosmos, not poto').waitFor();
+    await context.close();
   });
 
   test('everything is reachable by keyboard alone', async () => {
