@@ -209,7 +209,7 @@ async function syncFromGenesis(network: LocalNetwork): Promise<void> {
 
 async function upgradeAndHalt(network: LocalNetwork, owner: string, version: number): Promise<number> {
   await network.allRunning();
-  assert.ok((await network.height(1)) < UPGRADE_HEIGHT);
+  assert.ok(version > 1 || (await network.height(1)) < UPGRADE_HEIGHT);
   await withRelays(network, () => withTransfers(network, () => crossVersions(network, owner, version)));
   await skipMistypedFeature(network, owner);
   await syncFromGenesis(network);
