@@ -1,5 +1,5 @@
 import { CodedError } from '../../../runtime/errors.ts';
-import { heightOf } from '../chain/ibc/tendermint/height.ts';
+import { heightOf, revisionOf } from '../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS, toNs } from '../chain/ibc/tendermint/time.ts';
 import type { CommittedHeader, StoredState } from './core/chain.ts';
 import { type ClientView, clientStatus, contradicts, expiryNs, needsRefresh } from './core/client.ts';
@@ -27,7 +27,7 @@ export class ClientJob implements Job {
   readonly subject: Job['subject'];
   readonly #client: LightClient;
   readonly #parts: JobParts;
-  /** The client that the fields below describe. A recovery replaces it. */
+  /** The client and the chain that the fields below describe. A recovery replaces either. */
   #id = '';
   #cursor: string | null = null;
   #nextRefreshMs = 0;
@@ -49,7 +49,8 @@ export class ClientJob implements Job {
 
   async runRound(): Promise<Outcome> {
     const view = await this.#client.load();
-    if (view.id !== this.#id) this.#reset(view.id);
+    const id = `${view.id}/${view.state.chainId}`;
+    if (id !== this.#id) this.#reset(id);
     this.#publish(view);
     const newest = await this.#client.source.latestHeader();
     this.#client.requireSource(view, newest.header.chainId);
@@ -93,7 +94,12 @@ export class ClientJob implements Job {
   async #findConflict(view: ClientView, newest: CommittedHeader): Promise<Conflict | null> {
     const cursor = this.#cursor;
     this.#cursor = null;
-    const { items, next } = await this.#client.host.consensusStates(view.id, cursor, PAGE);
+    const { items, next } = await this.#client.host.consensusStates(
+      view.id,
+      revisionOf(view.state.chainId),
+      cursor,
+      PAGE,
+    );
     this.#cursor = next;
     let conflict: Conflict | null = null;
     for (const stored of [...items, view.latest].sort((a, b) => Number(a.height - b.height))) {

@@ -2,12 +2,13 @@ import { create, type MessageInitShape } from '@bufbuild/protobuf';
 import { MsgUpdateClientSchema } from '../../../actors/pocket/chain/gen/ibc/client_pb.ts';
 import { HeaderSchema } from '../../../actors/pocket/chain/gen/ibc/tendermint_pb.ts';
 import { pack } from '../../../actors/pocket/chain/ibc/messages.ts';
-import { heightOf } from '../../../actors/pocket/chain/ibc/tendermint/height.ts';
+import { heightOf, revisionOf } from '../../../actors/pocket/chain/ibc/tendermint/height.ts';
 import type { LightClient } from '../../../actors/pocket/ibc-relayer/light-client.ts';
 
 /** The heights that the client has stored, in ascending order. */
-export async function storedHeights({ host, id }: LightClient): Promise<bigint[]> {
-  const { items } = await host.consensusStates(id, null, 1_000);
+export async function storedHeights(client: LightClient): Promise<bigint[]> {
+  const { id, state } = await client.load();
+  const { items } = await client.host.consensusStates(id, revisionOf(state.chainId), null, 1_000);
   return items.map(({ height }) => height).sort((a, b) => Number(a - b));
 }
 

@@ -81,7 +81,8 @@ export interface Chain {
   prove(keys: readonly string[]): Promise<Proofs>;
   /** The client that does the work of this one. They differ after a recovery on Potoroo. */
   clientInUse(clientId: string): Promise<string>;
-  consensusStates(clientId: string, cursor: string | null, limit: number): Promise<Page<StoredState>>;
+  /** Those of one revision. ibc-go keeps the old chain's states in a client that was recovered to a new chain ID. */
+  consensusStates(clientId: string, revision: bigint, cursor: string | null, limit: number): Promise<Page<StoredState>>;
   /** The packets that were sent on the channel, and neither acknowledged nor timed out. */
   commitments(channel: string, cursor: string | null, limit: number): Promise<Page<Commitment>>;
   /** The sent packets that can be found. */

@@ -123,14 +123,22 @@ export class CosmosChain implements Chain {
     return clientId;
   }
 
-  async consensusStates(clientId: string, cursor: string | null, limit: number): Promise<Page<StoredState>> {
+  async consensusStates(
+    clientId: string,
+    revision: bigint,
+    cursor: string | null,
+    limit: number,
+  ): Promise<Page<StoredState>> {
     const { consensusStates, pagination } = await this.#grpc(
       'ibc.core.client.v1.Query/ConsensusStates',
       sdk.QueryConsensusStatesRequestSchema,
       { clientId, pagination: pageRequest(cursor, limit) },
       sdk.QueryConsensusStatesResponseSchema,
     );
-    const items = consensusStates.slice(0, limit).map(({ height, consensusState }) => ({
+    const ofRevision = consensusStates
+      .slice(0, limit)
+      .filter(({ height }) => (height?.revisionNumber ?? 0n) === revision);
+    const items = ofRevision.map(({ height, consensusState }) => ({
       height: height?.revisionHeight ?? 0n,
       state: decodeResponse(ConsensusStateSchema, consensusState?.value ?? new Uint8Array()),
     }));

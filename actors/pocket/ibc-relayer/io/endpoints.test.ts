@@ -4,10 +4,11 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { create } from '@bufbuild/protobuf';
+import { create, toBinary } from '@bufbuild/protobuf';
 import { QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query';
 import { SimulateRequest, SimulateResponse } from 'cosmjs-types/cosmos/tx/v1beta1/service';
 import { Tx } from 'cosmjs-types/cosmos/tx/v1beta1/tx';
+import { QueryConsensusStatesResponseSchema } from '../../chain/gen/cosmos/sdk_pb.ts';
 import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
 import { type CosmosChainConfig, ibcRelayerConfigSchema } from '../config.ts';
 import { LightClient } from '../light-client.ts';
@@ -82,6 +83,23 @@ test('an endless list of validators is cut off', async (context) => {
     answering(() => endless),
   );
   await assert.rejects(chain.validators(5n), { code: 'IBC_ENDPOINT_INVALID' });
+});
+
+test('the states that a recovered client keeps of the old chain are not taken for those of the new one', async (context) => {
+  const consensusStates = [1n, 2n].map((revisionNumber) => ({
+    height: { revisionNumber, revisionHeight: 9n - revisionNumber },
+  }));
+  const schema = QueryConsensusStatesResponseSchema;
+  const value = Buffer.from(toBinary(schema, create(schema, { consensusStates }))).toString('base64');
+  const chain = await cosmosAt(
+    context,
+    answering(() => ({ response: { code: 0, value, height: '1' } })),
+  );
+  const { items } = await chain.consensusStates('07-tendermint-0', 2n, null, 10);
+  assert.deepEqual(
+    items.map(({ height }) => height),
+    [7n],
+  );
 });
 
 test('a real proof is accepted, but not for another key or value', async (context) => {

@@ -17,6 +17,7 @@ import {
   clientStateKey,
   commitmentKey,
   consensusStateKey,
+  consensusStatePrefix,
   packetKey,
   receiptKey,
   substituteKey,
@@ -130,8 +131,13 @@ export class PotorooChain implements Chain {
     throw invalidResponse(`the substitutes of ${clientId} do not lead to a client`);
   }
 
-  async consensusStates(clientId: string, cursor: string | null, limit: number): Promise<Page<StoredState>> {
-    const { items, next } = await this.#list(`clients/${clientId}/consensusStates/`, cursor, limit);
+  async consensusStates(
+    clientId: string,
+    revision: bigint,
+    cursor: string | null,
+    limit: number,
+  ): Promise<Page<StoredState>> {
+    const { items, next } = await this.#list(consensusStatePrefix(clientId, revision), cursor, limit);
     const toState = ({ key, value }: json.Entry) => ({
       height: json.lastNumber(key),
       state: decodeStored(ConsensusStateSchema, value),

@@ -3,7 +3,7 @@ import type { Header as ClientUpdate } from '../../chain/gen/ibc/tendermint_pb.t
 import { PROOF_SPECS } from '../../chain/ibc/ics23/specs.ts';
 import { type IbcMessage, packIbcMessage } from '../../chain/ibc/messages.ts';
 import { ACK_ERRORS, encodeAck } from '../../chain/ibc/packet.ts';
-import { packetKey, receiptKey, substituteKey } from '../../chain/ibc/paths.ts';
+import { consensusStatePrefix, packetKey, receiptKey, substituteKey } from '../../chain/ibc/paths.ts';
 import { NS_PER_MS, NS_PER_SECOND } from '../../chain/ibc/tendermint/time.ts';
 import { decodeConsensusState, decodePacket } from '../../chain/ibc/values.ts';
 import { IbcChain, ibcGenesis, type Snapshot, type TestClock } from '../../utility/testing/ibc/ibc-chain.ts';
@@ -75,8 +75,8 @@ export class LedgerChain implements Chain {
     return substitute === null ? clientId : new TextDecoder().decode(substitute);
   }
 
-  async consensusStates(clientId: string, cursor: string | null, limit: number) {
-    const { entries, next } = this.#list(`clients/${clientId}/consensusStates/`, cursor, limit);
+  async consensusStates(clientId: string, revision: bigint, cursor: string | null, limit: number) {
+    const { entries, next } = this.#list(consensusStatePrefix(clientId, revision), cursor, limit);
     return {
       items: entries.map(([key, value]) => ({ height: lastNumber(key), state: decodeConsensusState(value) })),
       next,
