@@ -7,5 +7,5 @@ export const CONFIG_ERRORS = {
   HOME_MISSING: 'The directory is not a node home: it has no config.json.',
   HOME_EXISTS: 'The directory is already a node home and will not be overwritten.',
   IBC_CONFIG_MISSING: "The IBC relayer's ibc.json does not exist. Create it with `potoroo ibc add-chain`.",
-  GENESIS_UNREADABLE: 'The configured genesis file cannot be read.',
+  GENESIS_UNREADABLE: 'The configured genesis file or its state file cannot be read.',
 } as const;

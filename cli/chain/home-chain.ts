@@ -5,7 +5,7 @@ import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { scheduleOf } from '../../actors/pocket/chain/governance/activation.ts';
 import { type RelayRules, relayRulesOf } from '../../actors/pocket/chain/relays/relay-rules.ts';
 import type { DatabaseConfig } from '../../actors/pocket/persistence/config.ts';
-import { Database } from '../../actors/pocket/persistence/io/database.ts';
+import { Database, LONG_ATTEMPT_MS } from '../../actors/pocket/persistence/io/database.ts';
 import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { hasGenesis, requireGenesis } from '../../actors/pocket/persistence/io/open-chain.ts';
 import { startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
@@ -81,7 +81,7 @@ export async function withChain<T>(options: Options, work: (chain: HomeChain) =>
         if (!mayBeNew && !(await database.run(NO_DEADLINE, hasGenesis))) throw chainMissing(layout);
         // A node does the same at every start.
         if (release !== null) await migrate(database, { schema: config.schema, deadlineMs: NO_DEADLINE, log });
-        await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, source, log));
+        await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, source, log), LONG_ATTEMPT_MS);
         const settings = { ...config, url: server };
         const dataDirectory = config.url === '' ? findDataDirectory(layout.home) : undefined;
         const isRunning = release === null;

@@ -75,3 +75,8 @@ export function homeLayout(directory: string): HomeLayout {
     adminSocket: join(run, 'admin.sock'),
   };
 }
+
+/** The state file of a genesis file lies beside it: `genesis.state.jsonl` for `genesis.json`. */
+export function genesisStatePath(genesisFile: string): string {
+  return `${genesisFile.replace(/\.json$/, '')}.state.jsonl`;
+}

@@ -192,6 +192,14 @@ export const SCENARIOS: readonly Scenario[] = [
     full: { seconds: 240, args: [RELEASE_0_1] },
   },
   {
+    name: 'recovery',
+    summary: 'Two of four validators restart a chain as the manual says, and its IBC vouchers go home',
+    when: [...pocket('chain/genesis/', 'persistence/io/genesis/'), 'test/recovery/', 'docs/operate/restart.md'],
+    command: ['dist/test/recovery/main.js'],
+    short: { seconds: 200 },
+    full: { seconds: 200, args: ['--split'] },
+  },
+  {
     name: 'checkpoints',
     summary: 'IBC checkpoints through crashes, a change of validators and false votes',
     when: [...pocket('checkpointer/', 'utility/core/checkpoints/', 'persistence/io/checkpoints/'), 'test/checkpoints/'],

@@ -1,19 +1,20 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { type ExportedState, exportGenesis } from '../../actors/pocket/chain/genesis/export-genesis.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { scheduleOf } from '../../actors/pocket/chain/governance/activation.ts';
+import { sumAmounts } from '../../actors/pocket/chain/state/account.ts';
 import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
 import { DEFAULT_OWNER } from '../../actors/pocket/chain/state/params.ts';
 import { decodeSnapshotManifest } from '../../actors/pocket/chain/state/snapshots/snapshot.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { Database } from '../../actors/pocket/persistence/io/database.ts';
-import { exportState } from '../../actors/pocket/persistence/io/export-state.ts';
+import { exportChain } from '../../actors/pocket/persistence/io/genesis/export-chain.ts';
 import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.ts';
 import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
@@ -258,11 +259,12 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   await copy.close();
   // Height 57 is in version 1 and has no relays. Both have an unstaking actor.
   for (const height of [HEIGHT, 63n]) {
-    const { state } = await database.transaction(Number.POSITIVE_INFINITY, (tx) => exportState(tx, height));
-    const exported = exportGenesis(genesis, state, { networkId: 'test-2' });
-    const supply = ({ accounts, pools }: Pick<ExportedState, 'accounts' | 'pools'>) =>
-      [...accounts, ...pools].reduce((sum, { amount }) => sum + amount, 0n);
-    assert.equal(supply(exported), supply(state));
+    const options = { networkId: 'test-2', height, statePath: join(server.home, 'export.jsonl'), isSplit: false };
+    const { genesis: exported } = await database.transaction(Infinity, (tx) => exportChain(tx, genesis, options));
+    const supply = await rows(sql`
+      select sum(amount)::text from (
+        select amount from accounts_at(${Number(height)}) union all select amount from pools_at(${Number(height)})) held`);
+    assert.deepEqual([String(sumAmounts([...exported.accounts, ...exported.pools]))], supply);
     assert.equal(ledgerRules(exported).fees.get('message_send_fee'), height === HEIGHT ? 10_000n : 5n);
   }
   // Each rollback checks the state hash of its new tip: 120, 119 and 59.

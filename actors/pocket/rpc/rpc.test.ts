@@ -83,6 +83,7 @@ test('the genesis file is served unchanged, with its SHA-256', async () => {
   assert.deepEqual([status, text], [200, GENESIS]);
   assert.equal(headers.get('etag'), `"${createHash('sha256').update(GENESIS).digest('hex')}"`);
   assert.match(headers.get('content-type') ?? '', /^application\/json/);
+  refused(await node.get('/v1/genesis/state'), 404, 'STATE_FILE_NOT_FOUND');
 });
 
 test('invalid bodies get a status and a code, and the node keeps running', async () => {

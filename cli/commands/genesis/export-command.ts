@@ -1,9 +1,10 @@
+import { existsSync, renameSync, rmSync } from 'node:fs';
 import { Command } from 'commander';
-import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { type ExportedState, exportGenesis } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
 import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { IBC_PARAMS } from '../../../actors/pocket/chain/state/params.ts';
-import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
+import type { ExportedChain } from '../../../actors/pocket/persistence/io/genesis/export-chain.ts';
+import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
 import {
   parseAddressArgument,
   parseHeightArgument,
@@ -13,7 +14,7 @@ import {
 } from '../../client/resolve-node.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { parseOwner } from '../init/network-params.ts';
-import { writeGenesisFile } from './write-file.ts';
+import { fileExistsError, writeGenesisFile } from './write-file.ts';
 
 /** A million accounts take about a minute. */
 const LIMIT_MS = 3_600_000;
@@ -23,6 +24,7 @@ interface Flags extends TargetFlags {
   chainId?: string;
   owner?: string;
   validators?: string;
+  split: boolean;
   json: boolean;
 }
 
@@ -30,19 +32,24 @@ export function exportCommand(): Command {
   return withHeight(withNode(new Command('export')))
     .description("Create the genesis file of a new chain from a node's state; safe while the node runs")
     .argument('<file>', 'output file; must not exist')
-    .option('--chain-id <id>', 'ID of the new chain, different from the old one (required)')
+    .option(
+      '--chain-id <id>',
+      'ID of the new chain, different from the old one; with IBC, it ends in a higher number (required)',
+    )
     .option('--owner <address>', 'address that replaces all owners (default: keep them)')
     .option(
       '--validators <addresses>',
       'comma-separated validators that stay active; all others are paused (default: no change)',
     )
+    .option('--split', 'put the state into a second file even if it is small', false)
     .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
       `
 The supply of uPOKT stays the same. Open claims return to their applications, and unstaking actors are paid out.
-IBC channels and vouchers are dropped, and escrowed uPOKT goes to the DAO. Every node
-writes the same file for the same height. See docs/operate/upgrades.md.
+Groups, IBC channels and vouchers are kept, and the command lists what it drops. A state above 16 MiB goes into a
+second file, NAME.state.jsonl, which must stay beside NAME.json. Every node writes the same files for the same
+height. See docs/operate/restart.md.
 
 Examples:
   $ potoroo genesis export genesis-2.json --home ./node --height 1200000 --chain-id example-2
@@ -57,14 +64,16 @@ Examples:
 
 async function exportFile(
   file: string,
-  { height: wanted, chainId, owner: given, validators: named, json, ...place }: Flags,
+  { height: wanted, chainId, owner: given, validators: named, split, json, ...place }: Flags,
 ): Promise<void> {
   if (chainId === undefined) throw usageError('--chain-id is required: the ID of the new chain');
   const [at, owner] = [BigInt(parseHeightArgument(wanted)), given === undefined ? undefined : parseOwner(given)];
   const validators = named?.split(',').map((text) => toHex(parseAddressArgument(text.trim())));
-  const [{ withChain }, { exportState }] = await Promise.all([
+  const statePath = genesisStatePath(file);
+  for (const path of [file, statePath]) if (existsSync(path)) throw fileExistsError(path);
+  const [{ withChain }, { exportChain }] = await Promise.all([
     import('../../chain/home-chain.ts'),
-    import('../../../actors/pocket/persistence/io/export-state.ts'),
+    import('../../../actors/pocket/persistence/io/genesis/export-chain.ts'),
   ]);
   await withChain({ ...place, mayRun: true }, async ({ database, genesis }) => {
     if (chainId === genesis.networkId) {
@@ -73,33 +82,43 @@ async function exportFile(
       );
     }
     note('Reading the state…');
-    const { height, blockHash, state } = await database.transaction(
-      Number.POSITIVE_INFINITY,
-      (tx) => exportState(tx, at),
-      LIMIT_MS,
-    );
-    noteLosses(state);
-    const exported = exportGenesis(genesis, state, { networkId: chainId, owner, validators });
-    const { list } = genesisValidators(exported);
-    note('The new chain starts when more than two thirds of this voting power is online:');
-    for (const { address, power } of list) note(`  ${toHex(address)}  ${power}`);
-    const supply = [...exported.accounts, ...exported.pools].reduce((sum, { amount }) => sum + amount, 0n);
-    writeGenesisFile(file, exported, json, {
-      height: Number(height),
-      block_hash: toHex(blockHash),
-      supply: String(supply),
-      validators: list.map(({ address }) => toHex(address)),
-    });
+    const partial = `${statePath}.${process.pid}.partial`;
+    const options = { networkId: chainId, owner, validators, height: at, statePath: partial, isSplit: split };
+    try {
+      const exported = await database.transaction(
+        Number.POSITIVE_INFINITY,
+        (tx) => exportChain(tx, genesis, options),
+        LIMIT_MS,
+      );
+      if (exported.genesis.stateFile !== null) renameSync(partial, statePath);
+      writeAndReport(file, exported, json);
+    } finally {
+      rmSync(partial, { force: true });
+    }
   });
 }
 
-function noteLosses({ claims, pools, params }: ExportedState): void {
-  const refunded = claims.reduce((sum, { amount }) => sum + amount, 0n);
-  if (refunded > 0n) note(`Open claims of ${refunded} uPOKT return to their applications and are not paid.`);
-  if (![...IBC_PARAMS.keys()].some((name) => params.has(name))) return;
-  const escrowed = pools.find(({ address }) => equalBytes(address, POOL_IBC_ESCROW))?.amount ?? 0n;
-  note(
-    `warning: all IBC clients, channels, open packets and vouchers are dropped, and the escrow of ${escrowed} uPOKT goes to the DAO.`,
-  );
-  note('To compensate the holders of vouchers, keep the result of `select * from v_vouchers` on this node.');
+function writeAndReport(
+  file: string,
+  { genesis, height, blockHash, supply, dropped }: ExportedChain,
+  json: boolean,
+): void {
+  note('The new chain does not have:');
+  for (const line of dropped) note(`  ${line}`);
+  if (hasHadIbc(genesis.params)) {
+    note(
+      'IBC channels, open packets, escrows and vouchers are kept. Each other chain must recover its client of this one.',
+    );
+  }
+  const { list } = genesisValidators(genesis);
+  note('The new chain starts when more than two thirds of this voting power is online:');
+  for (const { address, power } of list) note(`  ${toHex(address)}  ${power}`);
+  writeGenesisFile(file, genesis, json, {
+    ...(genesis.stateFile && { state_file: genesisStatePath(file) }),
+    height: Number(height),
+    block_hash: toHex(blockHash),
+    supply: String(supply),
+    validators: list.map(({ address }) => toHex(address)),
+    ...(json && { dropped }),
+  });
 }

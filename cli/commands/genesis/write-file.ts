@@ -15,9 +15,7 @@ export function writeGenesisFile(file: string, genesis: FullGenesis, json: boole
   try {
     writeFileSync(file, text, { flag: 'wx' });
   } catch (error) {
-    if (hasCode(error, 'EEXIST'))
-      throw usageError(`${file} already exists. The genesis file of a network must not change`);
-    throw error;
+    throw hasCode(error, 'EEXIST') ? fileExistsError(file) : error;
   }
   if (genesis.params.get(ACL_OWNER) === DEFAULT_OWNER) note(NO_OWNER);
   const { length } = genesisValidators(genesis).list;
@@ -26,4 +24,8 @@ export function writeGenesisFile(file: string, genesis: FullGenesis, json: boole
   const made = { file, genesis_sha256: hashGenesisText(text), ...facts };
   if (json) printJson(made);
   else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);
+}
+
+export function fileExistsError(file: string): Error {
+  return usageError(`${file} already exists. The genesis file of a network must not change`);
 }

@@ -112,6 +112,23 @@ describe('potoroo init', () => {
     for (const [message, ...parameters] of wrong) assert.match(init(home, ...parameters).stderr, message);
     assert.equal(existsSync(home), false);
   });
+
+  it('copies the state file of a genesis file, but not a missing or different one', () => {
+    const [home, file] = [join(directory, 'four'), join(directory, 'large.json')];
+    const state = `["accounts",{"address":"${'ab'.repeat(20)}","amount":"1"}]\n`;
+    const state_file = { sha256: createHash('sha256').update(state).digest('hex'), bytes: state.length };
+    writeFileSync(
+      file,
+      JSON.stringify({ ...JSON.parse(testGenesis(testValidators(1))), protocol_version: 4, state_file }),
+    );
+    const initLarge = () => init(home, '--unencrypted', '--genesis', file);
+    assert.match(initLarge().stderr, /^error GENESIS_UNREADABLE: .*large\.state\.jsonl is missing/m);
+    writeFileSync(join(directory, 'large.state.jsonl'), state.replace('"1"', '"2"'));
+    assert.match(initLarge().stderr, /^error GENESIS_HASH: /m);
+    writeFileSync(join(directory, 'large.state.jsonl'), state);
+    assert.equal(initLarge().status, 0);
+    assert.equal(readFileSync(join(home, 'genesis.state.jsonl'), 'utf8'), state);
+  });
 });
 
 describe('the address of a node', () => {

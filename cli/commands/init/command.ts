@@ -1,4 +1,5 @@
 import { Command, Option } from 'commander';
+import { requireNoHome } from '../../../config/home.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
@@ -7,6 +8,7 @@ import { defaultHome, resolveNodeUrl, withHome } from '../../client/resolve-node
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
 import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
 import { fetchGenesis, genesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from './genesis.ts';
+import { type GenesisOrigin, installStateFile } from './genesis-state.ts';
 import { type HomeOptions, initializeHome } from './home.ts';
 import { fetchPeerAddresses, parsePeerAddress } from './peers.ts';
 import { parseKeyProtection } from './validator-key.ts';
@@ -66,7 +68,7 @@ async function init(flags: InitFlags): Promise<void> {
   const layout = homeLayout(flags.home ?? defaultHome());
   const protection = parseKeyProtection(flags);
   const given = flags.peer.map(parsePeerAddress);
-  const { text, genesis, hash, peers, heights } = await networkOf(flags);
+  const { text, genesis, hash, peers, heights, origin } = await networkOf(flags);
   if (flags.genesisHash !== undefined) requireHash(hash, flags.genesisHash);
   if (flags.join !== undefined && given.length + peers.length === 0) {
     const fix = 'Add one with --peer host:port';
@@ -75,6 +77,8 @@ async function init(flags: InitFlags): Promise<void> {
       `no node of the network announces an address that this machine can reach. ${fix}`,
     );
   }
+  requireNoHome(layout, text);
+  await installStateFile(layout, genesis, origin);
   const key = await initializeHome(layout, {
     genesis: text,
     heights,
@@ -112,6 +116,7 @@ async function init(flags: InitFlags): Promise<void> {
 interface Network extends LoadedGenesis {
   readonly peers: string[];
   readonly heights: ActivationHeights;
+  readonly origin: GenesisOrigin;
 }
 
 /** Loads the genesis and the peer addresses of the network. @throws USAGE, GENESIS_*, and the node's errors */
@@ -119,7 +124,7 @@ async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Netwo
   if ((join === undefined) === (file === undefined)) {
     throw usageError('specify which network to join with either --join <url of a running node> or --genesis <file>');
   }
-  if (join === undefined) return { ...loadGenesisFile(file!), peers: [], heights: {} };
+  if (join === undefined) return { ...loadGenesisFile(file!), peers: [], heights: {}, origin: { file: file! } };
   const url = resolveNodeUrl({ node: join, dir });
   const client = genesisClient(url);
   try {
@@ -127,6 +132,7 @@ async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Netwo
     const found = await fetchGenesis(client);
     return {
       ...found,
+      origin: { url },
       peers: await fetchPeerAddresses(client),
       heights: await fetchActivationHeights(client, found.genesis),
     };

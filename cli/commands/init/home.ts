@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import type { DatabaseConfig } from '../../../actors/pocket/persistence/config.ts';
-import { createHome, requireNoHome } from '../../../config/home.ts';
+import { createHome } from '../../../config/home.ts';
 import { parseConfig } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
@@ -26,9 +26,8 @@ export interface HomeOptions {
   readonly protection: KeyProtection;
 }
 
-/** Creates the home and returns its validator key. @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_* */
+/** Creates a home that `requireNoHome` has accepted, and returns its validator key. @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_* */
 export async function initializeHome(layout: HomeLayout, parts: HomeOptions): Promise<KeyInfo> {
-  requireNoHome(layout, parts.genesis);
   // More nodes may join a network that runs on one machine, so each gets its own ports.
   const isLocal = parts.peers.length > 0 && parts.peers.every(isLocalAddress);
   const [ports] = await choosePorts(1, isLocal ? [] : [STANDARD_PORTS]);

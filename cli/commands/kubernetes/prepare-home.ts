@@ -13,6 +13,7 @@ import { readText } from '../../../runtime/files/file.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { resolveNodeUrl } from '../../client/resolve-node.ts';
 import { fetchGenesis, genesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from '../init/genesis.ts';
+import { installStateFile } from '../init/genesis-state.ts';
 
 /** A key file is about 500 bytes. */
 const MAX_KEY_BYTES = 16 * 1024;
@@ -75,7 +76,7 @@ export async function prepareHome(
   // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
   mkdirSync(layout.home, { recursive: true });
   if (genesis) {
-    if (!existsSync(layout.genesis)) writeFileAtomically(layout.genesis, genesis.text);
+    if (!existsSync(layout.genesis)) await installGenesis(layout, genesis, sources);
     mkdirSync(layout.signer, { recursive: true, mode: 0o700 });
     // A full node also needs a key, which is never staked.
     if (!validator && !hasValidatorKey) await createKey(layout.keys, { name: 'validator', unencrypted: true });
@@ -124,6 +125,20 @@ async function loadGenesis(layout: HomeLayout, sources: HomeSources): Promise<Lo
   if (genesisHash !== undefined) requireHash(wanted.hash, genesisHash);
   if (kept) requireSame(layout, 'genesis file with the SHA-256', kept.hash, wanted.hash);
   return wanted;
+}
+
+async function installGenesis(
+  layout: HomeLayout,
+  { genesis, text }: LoadedGenesis,
+  sources: HomeSources,
+): Promise<void> {
+  const file = sources.genesis;
+  await installStateFile(
+    layout,
+    genesis,
+    file === undefined ? { url: resolveNodeUrl({ node: sources.genesisFrom! }) } : { file },
+  );
+  writeFileAtomically(layout.genesis, text);
 }
 
 function downloadGenesis(url: string): Promise<LoadedGenesis> {

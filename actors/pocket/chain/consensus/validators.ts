@@ -8,6 +8,8 @@ import { ACTOR_VALIDATOR, type Actor, isActive } from '../state/actor.ts';
 
 /** Bounds a QC: about 110 bytes for each signer. */
 export const MAX_VALIDATORS = 1_000;
+/** The most staked validators, so that half can be paused or unstaking. The ledger reads all of them in every block. */
+export const MAX_STAKED_VALIDATORS = 2 * MAX_VALIDATORS;
 
 /** The encoded size of one validator: hex address and key, power, and framing. */
 const MAX_ENCODED_BYTES = 160;

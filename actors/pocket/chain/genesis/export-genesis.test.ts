@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { genesisText, stakedEntry, type TestKey, testKey } from '../../utility/testing/fixtures.ts';
+import { MAX_STAKED_VALIDATORS } from '../consensus/validators.ts';
+import { addressOf } from '../encoding/address.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';
 import { listFeatures, pendingUpgrade } from '../governance/protocol-state.ts';
 import type { Account } from '../state/account.ts';
 import { groupAddress, newGroup } from '../state/groups/group.ts';
-import { POOL_APP_STAKE, POOL_SERVICER_STAKE } from '../state/pools.ts';
+import { POOL_APP_STAKE, POOL_SERVICER_STAKE, POOL_VALIDATOR_STAKE } from '../state/pools.ts';
 import { defaultService } from '../state/service.ts';
 import { exportGenesis } from './export-genesis.ts';
-import { genesisValidators } from './genesis.ts';
+import { ExportLosses } from './export-losses.ts';
+import { genesisValidators, maxValidators } from './genesis.ts';
 import { parseGenesis } from './parse-genesis.ts';
 
 const [active, paused, app, leaver, servicer, owner] = [1, 2, 3, 4, 5, 6].map(testKey) as [
@@ -108,4 +111,30 @@ test('an export leaves only the named validators active', () => {
   const { list } = genesisValidators(exportWith(active, paused));
   assert.deepEqual(list.map(({ address }) => toHex(address)).sort(), [active.hex, paused.hex].sort());
   assert.throws(() => exportWith(active, owner), { code: 'GENESIS_INVALID' });
+});
+
+test('an export has all staked validators, also if they do not fit into the set', () => {
+  for (const max_block_bytes of [20_000, 4_000_000]) {
+    const previous = parseGenesis(genesisText([active], [], { protocol_version: 3, max_block_bytes }));
+    const actors = Array.from({ length: MAX_STAKED_VALIDATORS }, (_, n) => {
+      const publicKey = Uint8Array.of(n >> 8, n, ...new Uint8Array(30));
+      return { ...previous.validators[0]!, publicKey, address: addressOf(publicKey), stakedAmount: 1n };
+    });
+    const pools = [{ address: POOL_VALIDATOR_STAKE, amount: BigInt(actors.length) }];
+    const state = { ...previous, timestamp_ms: 1n, actors, pools, claims: [] };
+    const exported = exportGenesis(previous, state, { networkId: 'again' });
+    assert.equal(exported.validators.length, MAX_STAKED_VALIDATORS);
+    assert.equal(genesisValidators(exported).list.length, maxValidators(previous));
+  }
+});
+
+test('the list of losses counts every item, and names the first ones', () => {
+  const previous = parseGenesis(genesisText([active], [], { protocol_version: 4 }));
+  const params = new Map([...previous.params, ['feature.burn_fees', 'on@600'], ['validator_allow_list', active.hex]]);
+  const losses = new ExportLosses({ ...previous, timestamp_ms: 1n, params, actors: [], claims: [] }, null);
+  const proposals = [1n, 2n, 3n].map((id) => ({ id, proposer: active.address, lastHeight: 9n }));
+  for (let slice = 0; slice < 10; slice++) losses.addGroups([{ ...GROUP, proposals }]);
+  const [pending, open] = losses.describe();
+  assert.match(pending!, /\(2\): feature burn_fees on, vote_weight or validator_allow_list\.$/);
+  assert.match(open!, new RegExp(`^Proposals of groups \\(30\\): (\\d of ${toHex(GROUP.address)}, ){20}…`));
 });

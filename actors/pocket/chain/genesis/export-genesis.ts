@@ -2,7 +2,6 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
 import {
   featureEntry,
-  hasFeature,
   isProtocolState,
   listFeatures,
   type Params,
@@ -11,6 +10,7 @@ import {
 } from '../governance/protocol-state.ts';
 import { LATEST_VERSION } from '../governance/versions.ts';
 import { allowListInForce, VALIDATOR_ALLOW_LIST, voteWeightInForce } from '../governance/voting-rules.ts';
+import { revisionOf } from '../ibc/tendermint/height.ts';
 import { type Account, amountsByAddress } from '../state/account.ts';
 import {
   ACTOR_APP,
@@ -24,19 +24,11 @@ import {
 import type { Claim } from '../state/claim.ts';
 import type { Group } from '../state/groups/group.ts';
 import { addedByRelays, IBC_PARAMS, isOwnerParam } from '../state/params.ts';
-import {
-  POOL_APP_STAKE,
-  POOL_DAO,
-  POOL_FISHERMAN_STAKE,
-  POOL_GATEWAY_STAKE,
-  POOL_IBC_ESCROW,
-  POOL_SERVICER_STAKE,
-  POOL_VALIDATOR_STAKE,
-} from '../state/pools.ts';
+import { POOL_IBC_ESCROW } from '../state/pools.ts';
 import type { ReportCards } from '../state/report-cards.ts';
 import type { Service } from '../state/service.ts';
-import { type FullGenesis, type Genesis, genesisJson } from './genesis.ts';
-import { parseGenesis } from './parse-genesis.ts';
+import { type FullGenesis, type Genesis, STAKE_POOLS } from './genesis.ts';
+import { normalizeGenesis } from './parse-genesis.ts';
 
 /** The part of a state that a new chain can start from. */
 export interface ExportedState {
@@ -48,7 +40,8 @@ export interface ExportedState {
   readonly claims: readonly Claim[];
   readonly services: readonly Service[];
   readonly reportCards: readonly ReportCards[];
-  readonly groups: readonly Group[];
+  /** Absent before protocol version 4. */
+  readonly groups?: readonly Group[];
 }
 
 export interface ExportOptions {
@@ -59,18 +52,10 @@ export interface ExportOptions {
   readonly validators?: readonly string[] | undefined;
 }
 
-const STAKE_POOLS: ReadonlyMap<number, Uint8Array> = new Map([
-  [ACTOR_APP, POOL_APP_STAKE],
-  [ACTOR_SERVICER, POOL_SERVICER_STAKE],
-  [ACTOR_FISHERMAN, POOL_FISHERMAN_STAKE],
-  [ACTOR_VALIDATOR, POOL_VALIDATOR_STAKE],
-  [ACTOR_GATEWAY, POOL_GATEWAY_STAKE],
-]);
-
 /**
  * The genesis of a new chain with the same supply, at the latest protocol version. Its heights start again, so nothing may stay
- * pending: open claims return to their applications, and unstaking actors are paid out. IBC channels and vouchers do not
- * carry over, so the DAO gets the escrowed uPOKT and can compensate their holders.
+ * pending: open claims return to their applications, and unstaking actors are paid out. The caller adds the IBC state,
+ * and any accounts, services and groups that it streams.
  * @param previous supplies the settings that are not state, such as the block interval
  * @throws GENESIS_INVALID, RELAY_PARAMS_INVALID
  */
@@ -79,9 +64,11 @@ export function exportGenesis(
   state: ExportedState,
   { networkId, owner, validators }: ExportOptions,
 ): FullGenesis {
-  const [accounts, pools] = [new Map(amountsByAddress(state.accounts)), new Map(amountsByAddress(state.pools))];
-  add(pools, POOL_DAO, pools.get(toHex(POOL_IBC_ESCROW)) ?? 0n);
-  pools.delete(toHex(POOL_IBC_ESCROW));
+  const [accounts, pools] = [amountsByAddress(state.accounts), amountsByAddress(state.pools)];
+  if (hasHadIbc(state.params)) {
+    requireHigherRevision(previous.networkId, networkId);
+    add(pools, POOL_IBC_ESCROW, 0n);
+  }
   const staying: Actor[] = [];
   for (const actor of refundClaims(state)) {
     if (actor.unstakingHeight === NO_HEIGHT) {
@@ -94,11 +81,11 @@ export function exportGenesis(
   const ofType = (type: number): Actor[] => staying.filter((actor) => actor.type === type);
   const servicers = new Set(ofType(ACTOR_SERVICER).map(({ address }) => toHex(address)));
   const draft: FullGenesis = {
-    ...{ ...previous, networkId, genesisTime_ms: state.timestamp_ms, hasRelays: true },
+    ...{ ...previous, networkId, genesisTime_ms: state.timestamp_ms, hasRelays: true, stateFile: null, ibcState: [] },
     // These transactions name no network, so all that the old chain committed could be replayed on the new one.
     allowV1Transactions: false,
     voteWeight: voteWeightInForce(state.params, previous.voteWeight),
-    accounts: toAccounts(accounts),
+    accounts: toAccounts(accounts).filter(({ amount }) => amount > 0n),
     pools: toAccounts(pools),
     validators: validators ? activateOnly(ofType(ACTOR_VALIDATOR), validators) : ofType(ACTOR_VALIDATOR),
     applications: ofType(ACTOR_APP),
@@ -108,11 +95,28 @@ export function exportGenesis(
     services: [...state.services],
     reportCards: state.reportCards.filter(({ servicer }) => servicers.has(toHex(servicer))),
     // The file holds no proposals.
-    groups: [...state.groups],
+    groups: [...(state.groups ?? [])],
     params: exportParams(state.params, owner),
   };
-  // Parsing validates the result, sorts it, and adds the parameters of later versions.
-  return parseGenesis(genesisJson(draft));
+  return normalizeGenesis(draft);
+}
+
+/** The parameters of IBC stay when the feature is turned off, and so does its state. */
+export function hasHadIbc(params: Params): boolean {
+  return [...IBC_PARAMS.keys()].some((name) => params.has(name));
+}
+
+/**
+ * Heights start again, so only a higher revision keeps IBC heights rising. Otherwise a packet that has timed out by its height,
+ * and was refunded, could still be received.
+ * @throws GENESIS_INVALID
+ */
+function requireHigherRevision(oldId: string, newId: string): void {
+  const revision = revisionOf(oldId);
+  if (revisionOf(newId) > revision) return;
+  const example = `${revision === 0n ? oldId : oldId.replace(/-\d+$/, '')}-${revision + 1n}`;
+  const message = `To keep its IBC channels and vouchers, the new chain ID must end in a number above ${revision}, such as ${example}.`;
+  throw new CodedError('GENESIS_INVALID', message, { chain_id: newId });
 }
 
 /** @throws GENESIS_INVALID */
@@ -137,9 +141,7 @@ function refundClaims({ actors, claims }: ExportedState): Actor[] {
 }
 
 function exportParams(params: Params, owner: string | undefined): Params {
-  const isKept = (name: string): boolean =>
-    !isProtocolState(name) && (!IBC_PARAMS.has(name) || hasFeature(params, 'ibc'));
-  const values = [...params, ...addedByRelays(params)].filter(([name]) => isKept(name));
+  const values = [...params, ...addedByRelays(params)].filter(([name]) => !isProtocolState(name));
   const enabled = listFeatures(params).filter(({ isEnabled }) => isEnabled);
   return new Map([
     ...values.map(([name, value]): [string, string] => [name, isOwnerParam(name) ? (owner ?? value) : value]),
@@ -156,7 +158,5 @@ function add(balances: Map<string, bigint>, address: Uint8Array, amount: bigint)
 }
 
 function toAccounts(balances: ReadonlyMap<string, bigint>): Account[] {
-  return [...balances]
-    .filter(([, amount]) => amount > 0n)
-    .map(([address, amount]) => ({ address: fromHex(address), amount }));
+  return [...balances].map(([address, amount]) => ({ address: fromHex(address), amount }));
 }

@@ -1,5 +1,7 @@
 import * as z from 'zod';
 import { compareBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
+import { IBC_KEY, IBC_TREES, type IbcKey } from '../ibc/entries.ts';
+import { CHECKPOINTS_PREFIX } from '../ibc/paths.ts';
 import { findPricesProblem } from '../relays/price.ts';
 import { MAX_COMPUTE_UNITS } from '../relays/relay.ts';
 import { findSharesProblem, GEO_ZONE_FIX, isGeoZone } from '../state/actor-options.ts';
@@ -22,6 +24,8 @@ import { address, amount, whole } from './genesis-fields.ts';
 
 /** The upper bound of `app_max_gateways`. */
 const MAX_DELEGATIONS = 1_000;
+/** The largest packet has 62 KB. A value must fit into a snapshot together with its key. */
+const MAX_IBC_VALUE_BYTES = 262_144;
 
 /** Turns a function that names a broken rule into a check. */
 function obeying<T>(findProblem: (value: T) => string | null) {
@@ -128,3 +132,26 @@ export const groups = z
   .array(group)
   .refine((list) => isUnique(list.map((one) => toHex(one.address))), 'list each group only once')
   .transform((list) => list.sort((a, b) => compareBytes(a.address, b.address)));
+
+const IBC_VALUE_FIX = `expected 1 to ${MAX_IBC_VALUE_BYTES} bytes in lower-case hex`;
+
+const ibcEntry = z.strictObject({
+  tree: z.enum(IBC_TREES, `expected one of: ${IBC_TREES.join(', ')}`),
+  key: z
+    .string()
+    .regex(IBC_KEY, 'expected 1 to 512 printable ASCII characters')
+    .refine((key) => !key.startsWith(CHECKPOINTS_PREFIX), 'remove it: a new chain has no checkpoints'),
+  value: z
+    .string(IBC_VALUE_FIX)
+    .max(2 * MAX_IBC_VALUE_BYTES, IBC_VALUE_FIX)
+    .regex(/^(?:[0-9a-f]{2})+$/, IBC_VALUE_FIX)
+    .transform(fromHex),
+});
+
+const pathOf = ({ tree, key }: IbcKey): string => `${tree} ${key}`;
+
+/** From protocol version 4. */
+export const ibcState = z
+  .array(ibcEntry)
+  .refine((list) => isUnique(list.map(pathOf)), 'list each key only once')
+  .transform((list) => list.sort((a, b) => (pathOf(a) < pathOf(b) ? -1 : 1)));

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { MAX_VALIDATORS } from '../consensus/validators.ts';
+import { MAX_STAKED_VALIDATORS } from '../consensus/validators.ts';
 import { addressOf } from '../encoding/address.ts';
 import { ADDRESS_PREFIX, ADDRESS_PREFIX_FIX, DEFAULT_ADDRESS_PREFIX } from '../encoding/address-text.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
@@ -20,10 +20,10 @@ import {
 } from '../state/actor.ts';
 import { actorOptions } from '../state/actor-options.ts';
 import { IBC_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS, V4_PARAMS } from '../state/params.ts';
-import { ALL_POOLS } from '../state/pools.ts';
+import { IBC_POOLS } from '../state/pools.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
 import { ADDRESS, AMOUNT, address, amount, whole } from './genesis-fields.ts';
-import { delegations, geoZone, groups, reportCards, revenueShares, services } from './genesis-records.ts';
+import { delegations, geoZone, groups, ibcState, reportCards, revenueShares, services } from './genesis-records.ts';
 
 /** Each message says how to fix the entry. It is printed after the entry's path and value. */
 
@@ -42,8 +42,8 @@ const genesisTime = z.union([isoTime, protoTime], TIME_FIX);
 
 const account = z.strictObject({ address, amount });
 
-const pool = account.refine((entry) => ALL_POOLS.some((known) => equalBytes(known.address, entry.address)), {
-  error: `expected the address of one of the pools ${ALL_POOLS.map(({ name }) => name).join(', ')}: the name in ASCII, padded with zero bytes`,
+const pool = account.refine((entry) => IBC_POOLS.some((known) => equalBytes(known.address, entry.address)), {
+  error: `expected the address of one of the pools ${IBC_POOLS.map(({ name }) => name).join(', ')}: the name in ASCII, padded with zero bytes`,
   path: ['address'],
 });
 
@@ -151,6 +151,24 @@ function paramFix(name: string, value: string): string | null {
 
 const CHAIN_ID_FIX = 'expected the id of the network: 1 to 64 printable ASCII characters without spaces';
 
+/** The lists that a state file can continue. */
+export const listsSchema = z.strictObject({
+  accounts: z.array(account).default([]),
+  applications: z.array(actor(ACTOR_APP)).default([]),
+  servicers: z.array(actor(ACTOR_SERVICER)).default([]),
+  fishermen: z.array(actor(ACTOR_FISHERMAN)).default([]),
+  gateways: z.array(actor(ACTOR_GATEWAY)).default([]),
+  services: services.default([]),
+  report_cards: reportCards.default([]),
+  groups: groups.default([]),
+  ibc_state: ibcState.default([]),
+});
+
+const stateFile = z.strictObject({
+  sha256: z.string().regex(/^[0-9a-f]{64}$/, 'expected 64 lower-case hex digits'),
+  bytes: whole(0, Number.MAX_SAFE_INTEGER),
+});
+
 /** The file. Unknown keys are refused: a misspelt key would otherwise make a different network. */
 export const genesisSchema = z.strictObject({
   genesis_time: genesisTime,
@@ -182,18 +200,12 @@ export const genesisSchema = z.strictObject({
   /** The features that are on from the start. */
   features: z.array(z.enum(Object.keys(FEATURES), `expected one of: ${Object.keys(FEATURES).join(', ')}`)).default([]),
   pools: z.array(pool).default([]),
-  accounts: z.array(account).default([]),
-  applications: z.array(actor(ACTOR_APP)).default([]),
   validators: z
     .array(validator, 'expected the list of validators')
     .min(1, 'expected at least one validator')
-    .max(MAX_VALIDATORS, `expected at most ${MAX_VALIDATORS} validators`),
-  servicers: z.array(actor(ACTOR_SERVICER)).default([]),
-  fishermen: z.array(actor(ACTOR_FISHERMAN)).default([]),
-  gateways: z.array(actor(ACTOR_GATEWAY)).default([]),
-  services: services.default([]),
-  report_cards: reportCards.default([]),
-  groups: groups.default([]),
+    .max(MAX_STAKED_VALIDATORS, `expected at most ${MAX_STAKED_VALIDATORS} validators`),
+  ...listsSchema.shape,
+  state_file: stateFile.optional(),
   params: params.default({}),
 });
 

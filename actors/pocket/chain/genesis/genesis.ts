@@ -11,11 +11,26 @@ import { toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { isProtocolState, listFeatures, protocolVersion } from '../governance/protocol-state.ts';
 import { VOTE_WEIGHT } from '../governance/voting-rules.ts';
+import type { IbcEntry } from '../ibc/entries.ts';
 import type { Account } from '../state/account.ts';
-import type { Actor } from '../state/actor.ts';
+import {
+  ACTOR_APP,
+  ACTOR_FISHERMAN,
+  ACTOR_GATEWAY,
+  ACTOR_SERVICER,
+  ACTOR_VALIDATOR,
+  type Actor,
+} from '../state/actor.ts';
 import { actorOptionsJson } from '../state/actor-options.ts';
 import type { Group } from '../state/groups/group.ts';
 import { policyJson } from '../state/groups/group-json.ts';
+import {
+  POOL_APP_STAKE,
+  POOL_FISHERMAN_STAKE,
+  POOL_GATEWAY_STAKE,
+  POOL_SERVICER_STAKE,
+  POOL_VALIDATOR_STAKE,
+} from '../state/pools.ts';
 import { pricesJson } from '../state/record-json.ts';
 import { type ReportCards, withoutExpiries } from '../state/report-cards.ts';
 import type { Service } from '../state/service.ts';
@@ -24,11 +39,41 @@ import type { Service } from '../state/service.ts';
 export const HEADER_BYTES = 2_048;
 export const HEADER_BYTES_PER_VALIDATOR = 120;
 
+/** The pool that holds the stakes of each actor type. */
+export const STAKE_POOLS: ReadonlyMap<number, Uint8Array> = new Map([
+  [ACTOR_APP, POOL_APP_STAKE],
+  [ACTOR_SERVICER, POOL_SERVICER_STAKE],
+  [ACTOR_FISHERMAN, POOL_FISHERMAN_STAKE],
+  [ACTOR_VALIDATOR, POOL_VALIDATOR_STAKE],
+  [ACTOR_GATEWAY, POOL_GATEWAY_STAKE],
+]);
+
 /** How the leader of a round is found. */
 export type LeaderElection = 'round_robin' | 'sortition';
 
-/** What every node of a network agrees on before block 1, except for the accounts, of which there can be millions. */
-export interface Genesis {
+/** The lists of a genesis file that its state file can continue. */
+export interface GenesisLists {
+  /** By ascending address. */
+  accounts: Account[];
+  applications: Actor[];
+  servicers: Actor[];
+  fishermen: Actor[];
+  /** This list and the next two are empty in protocol version 1. */
+  gateways: Actor[];
+  /** By ascending ID. The file holds neither their terms nor `paid`. */
+  services: Service[];
+  /** By ascending address. */
+  reportCards: ReportCards[];
+  /** By ascending address, and without proposals. This list and the next are empty before protocol version 4. */
+  groups: Group[];
+  /** By ascending trie and key. */
+  ibcState: IbcEntry[];
+}
+
+export const NO_LISTS: GenesisLists = joinLists([]);
+
+/** What every actor of a node gets of the genesis file. It lacks the two lists that can be longest. */
+export interface Genesis extends Omit<GenesisLists, 'accounts' | 'ibcState'> {
   /** `chain_id` in the file. */
   networkId: string;
   /** The prefix of the network's Bech32 addresses. */
@@ -51,25 +96,27 @@ export interface Genesis {
   /** Every pool of such a network, in the order of pools.ts. */
   pools: Account[];
   validators: Actor[];
-  applications: Actor[];
-  servicers: Actor[];
-  fishermen: Actor[];
-  /** This list and the next two are empty in protocol version 1. */
-  gateways: Actor[];
-  /** By ascending ID. The file holds neither their terms nor `paid`. */
-  services: Service[];
-  /** By ascending address. */
-  reportCards: ReportCards[];
-  /** By ascending address, and without proposals. Empty before protocol version 4. */
-  groups: Group[];
+  /** Identifies the file that continues the lists; null if there is none. The hash is in hex. */
+  stateFile: { readonly sha256: string; readonly bytes: number } | null;
   /** Every parameter, sorted by name, followed by the protocol version and features if the version is above 1. */
   params: ReadonlyMap<string, string>;
 }
 
 /** Everything in a genesis file. */
-export interface FullGenesis extends Genesis {
-  /** By ascending address. */
-  accounts: Account[];
+export interface FullGenesis extends Genesis, GenesisLists {}
+
+export function joinLists(parts: readonly GenesisLists[]): GenesisLists {
+  return {
+    accounts: parts.flatMap((part) => part.accounts),
+    applications: parts.flatMap((part) => part.applications),
+    servicers: parts.flatMap((part) => part.servicers),
+    fishermen: parts.flatMap((part) => part.fishermen),
+    gateways: parts.flatMap((part) => part.gateways),
+    services: parts.flatMap((part) => part.services),
+    reportCards: parts.flatMap((part) => part.reportCards),
+    groups: parts.flatMap((part) => part.groups),
+    ibcState: parts.flatMap((part) => part.ibcState),
+  };
 }
 
 /** The largest validator set whose certificate fits into a block of this network. */
@@ -85,9 +132,15 @@ export function genesisValidators(genesis: Genesis): ValidatorSet {
 
 /** The canonical genesis file: all defaults written out, a fixed order, and the time in ISO 8601. */
 export function genesisJson(genesis: FullGenesis): string {
+  return `${JSON.stringify(genesisObject(genesis), null, 2)}\n`;
+}
+
+/** The content of `genesisJson`. */
+export function genesisObject(genesis: FullGenesis): object {
   const version = protocolVersion(genesis.params);
   const features = listFeatures(genesis.params).map(({ name }) => name);
-  const file = {
+  const { accounts, applications, ...otherLists } = listsJson(genesis);
+  return {
     genesis_time: new Date(Number(genesis.genesisTime_ms)).toISOString(),
     chain_id: genesis.networkId,
     max_block_bytes: genesis.maxBlockBytes,
@@ -103,16 +156,28 @@ export function genesisJson(genesis: FullGenesis): string {
     ...(version === 1 ? {} : { protocol_version: version }),
     ...(features.length === 0 ? {} : { features }),
     pools: genesis.pools.map(accountJson),
-    accounts: genesis.accounts.map(accountJson),
-    applications: genesis.applications.map(actorJson),
+    accounts,
+    applications,
     validators: genesis.validators.map(actorJson),
-    servicers: genesis.servicers.map(actorJson),
-    fishermen: genesis.fishermen.map(actorJson),
-    ...unlessEmpty('gateways', genesis.gateways.map(actorJson)),
-    ...unlessEmpty('services', genesis.services.map(serviceEntry)),
+    ...otherLists,
+    ...(genesis.stateFile && { state_file: { sha256: genesis.stateFile.sha256, bytes: genesis.stateFile.bytes } }),
+    // The vote weight has its own key in every protocol version.
+    params: Object.fromEntries([...genesis.params].filter(([name]) => !isProtocolState(name) && name !== VOTE_WEIGHT)),
+  };
+}
+
+/** The lists under their keys in the file. */
+export function listsJson(lists: GenesisLists): Record<string, readonly unknown[]> {
+  return {
+    accounts: lists.accounts.map(accountJson),
+    applications: lists.applications.map(actorJson),
+    servicers: lists.servicers.map(actorJson),
+    fishermen: lists.fishermen.map(actorJson),
+    ...unlessEmpty('gateways', lists.gateways.map(actorJson)),
+    ...unlessEmpty('services', lists.services.map(serviceEntry)),
     ...unlessEmpty(
       'report_cards',
-      genesis.reportCards.map(({ servicer, cards }) => ({
+      lists.reportCards.map(({ servicer, cards }) => ({
         servicer: toHex(servicer),
         // Sessions are numbered from 0 again, so reports get a new expiry.
         cards: cards.map(withoutExpiries),
@@ -120,12 +185,13 @@ export function genesisJson(genesis: FullGenesis): string {
     ),
     ...unlessEmpty(
       'groups',
-      genesis.groups.map(({ address, policy }) => ({ address: toHex(address), ...policyJson(policy) })),
+      lists.groups.map(({ address, policy }) => ({ address: toHex(address), ...policyJson(policy) })),
     ),
-    // The vote weight has its own key in every protocol version.
-    params: Object.fromEntries([...genesis.params].filter(([name]) => !isProtocolState(name) && name !== VOTE_WEIGHT)),
+    ...unlessEmpty(
+      'ibc_state',
+      lists.ibcState.map(({ tree, key, value }) => ({ tree, key, value: toHex(value) })),
+    ),
   };
-  return `${JSON.stringify(file, null, 2)}\n`;
 }
 
 /** Lists that version 1 lacks are omitted while empty, so that its genesis hashes do not change. */

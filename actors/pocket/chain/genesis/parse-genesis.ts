@@ -1,5 +1,6 @@
+import type * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { VoteWeight } from '../consensus/validators.ts';
+import { MAX_VALIDATORS, type VoteWeight } from '../consensus/validators.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
@@ -21,7 +22,7 @@ import {
   VOTE_WEIGHT,
 } from '../governance/voting-rules.ts';
 import { relayRules } from '../relays/relay-rules.ts';
-import type { Account } from '../state/account.ts';
+import { type Account, sumAmounts } from '../state/account.ts';
 import { type Actor, isActive } from '../state/actor.ts';
 import { actorOptionsJson } from '../state/actor-options.ts';
 import { isGroupAddress } from '../state/groups/group.ts';
@@ -35,29 +36,56 @@ import {
   V2_PARAMS,
   V4_PARAMS,
 } from '../state/params.ts';
-import { ALL_POOLS, isAnyPoolAddress, POOLS, RELAY_POOLS } from '../state/pools.ts';
-import { type FullGenesis, type Genesis, HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from './genesis.ts';
-import { type GenesisFile, genesisSchema } from './genesis-schema.ts';
+import {
+  ALL_POOLS,
+  IBC_POOLS,
+  isAnyPoolAddress,
+  POOL_IBC_ESCROW,
+  POOLS,
+  type Pool,
+  RELAY_POOLS,
+} from '../state/pools.ts';
+import {
+  type FullGenesis,
+  type Genesis,
+  type GenesisLists,
+  genesisObject,
+  HEADER_BYTES,
+  HEADER_BYTES_PER_VALIDATOR,
+} from './genesis.ts';
+import { type GenesisFile, genesisSchema, listsSchema } from './genesis-schema.ts';
 
-/** A genesis of a million accounts has about 100 MB. */
+/** A genesis of a million accounts has about 100 MB. Larger states go into a state file. */
 const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;
 
 /** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, RELAY_PARAMS_INVALID: the message names the entry and the fix. */
 export function parseGenesis(text: string): FullGenesis {
-  return toGenesis(checkFile(parseJson(text)));
+  return toGenesis(check(genesisSchema, parseJson(text)));
 }
 
-/** Like `parseGenesis`, but neither checks nor returns the accounts. That takes seconds for a million of them. */
+/** What `parseGenesis` makes of its file: checked, sorted, and with the parameters that it lacks. @throws as `parseGenesis` */
+export function normalizeGenesis(genesis: FullGenesis): FullGenesis {
+  return toGenesis(check(genesisSchema, genesisObject(genesis)));
+}
+
+/** Checks each entry of a part of a state file. @throws GENESIS_INVALID */
+export function parseGenesisLists(json: object): GenesisLists {
+  return listsOf(check(listsSchema, json));
+}
+
+/** Like `parseGenesis`, but without the accounts and the IBC state. Checking a million accounts takes seconds. */
 export function parseGenesisWithoutAccounts(text: string): Genesis {
   const json = parseJson(text);
   const hasAccounts = Array.isArray(valueAt(json, ['accounts']));
-  const { accounts: _, ...genesis } = toGenesis(checkFile(hasAccounts ? { ...(json as object), accounts: [] } : json));
+  const file = check(genesisSchema, hasAccounts ? { ...(json as object), accounts: [] } : json);
+  const { accounts: _accounts, ibcState: _ibcState, ...genesis } = toGenesis(file);
   return genesis;
 }
 
 function toGenesis(file: GenesisFile): FullGenesis {
   const hasRelays = file.relays_from_height !== undefined || file.protocol_version > 1;
   if (file.protocol_version === 1) requireV1State(file);
+  if (!hasRule(file.protocol_version, 'exportedGenesis')) requireV3State(file);
   const genesis: FullGenesis = {
     networkId: file.chain_id,
     addressPrefix: file.address_prefix,
@@ -70,20 +98,21 @@ function toGenesis(file: GenesisFile): FullGenesis {
     voteWeight: voteWeightOf(file),
     leaderElection: file.leader_election,
     hasRelays,
+    ...listsOf(file),
     accounts: sortedAccounts(file.accounts),
     pools: allPools(file, hasRelays),
     validators: file.validators,
-    applications: file.applications,
-    servicers: file.servicers,
-    fishermen: file.fishermen,
-    gateways: file.gateways,
-    services: file.services,
-    reportCards: file.report_cards,
-    groups: file.groups,
+    stateFile: file.state_file ?? null,
     params: file.protocol_version === 1 ? v1Params(file, hasRelays ? RELAY_PARAMS : DEFAULT_PARAMS) : v2Params(file),
   };
   checkWhole(genesis);
   return genesis;
+}
+
+function listsOf(file: z.output<typeof listsSchema>): GenesisLists {
+  const { accounts, applications, servicers, fishermen, gateways, services, groups } = file;
+  const [reportCards, ibcState] = [file.report_cards, file.ibc_state];
+  return { accounts, applications, servicers, fishermen, gateways, services, reportCards, groups, ibcState };
 }
 
 function parseJson(text: string): unknown {
@@ -97,8 +126,8 @@ function parseJson(text: string): unknown {
   }
 }
 
-function checkFile(json: unknown): GenesisFile {
-  const result = genesisSchema.safeParse(json);
+function check<T>(schema: z.ZodType<T>, json: unknown): T {
+  const result = schema.safeParse(json);
   if (result.success) return result.data;
   const issue = result.error.issues[0]!;
   if (issue.code === 'unrecognized_keys') {
@@ -116,7 +145,9 @@ function checkWhole(genesis: FullGenesis): void {
     checkDuplicates(name, genesis[name]);
   }
   const { maxBlockBytes, validators } = genesis;
-  const needed = MAX_TRANSACTION_BYTES + HEADER_BYTES + HEADER_BYTES_PER_VALIDATOR * validators.length;
+  // An export has all staked validators. As on its old chain, the set holds the largest stakes that fit.
+  const signers = hasRule(protocolVersion(genesis.params), 'exportedGenesis') ? 1 : validators.length;
+  const needed = MAX_TRANSACTION_BYTES + HEADER_BYTES + HEADER_BYTES_PER_VALIDATOR * signers;
   if (maxBlockBytes < needed) {
     throw invalid(
       'max_block_bytes',
@@ -171,7 +202,7 @@ function checkRelayParams(params: Params): void {
 
 /** Bounding the supply bounds every balance. Stakes are counted in the pools. */
 function checkSupply(genesis: FullGenesis): void {
-  const supply = [...genesis.accounts, ...genesis.pools].reduce((sum, { amount }) => sum + amount, 0n);
+  const supply = sumAmounts(genesis.accounts) + sumAmounts(genesis.pools);
   if (supply <= MAX_AMOUNT) return;
   throw invalid('(file)', String(supply), `expected amounts and stakes whose sum is at most ${MAX_AMOUNT}`);
 }
@@ -222,6 +253,20 @@ function requireV1State(file: GenesisFile): void {
   }
 }
 
+function requireV3State(file: GenesisFile): void {
+  const { length } = file.validators;
+  if (length > MAX_VALIDATORS)
+    throw invalid('validators', `${length} entries`, `expected at most ${MAX_VALIDATORS} validators`);
+  if (file.ibc_state.length > 0) throw invalid('ibc_state', `${file.ibc_state.length} entries`, NOT_V4);
+  if (file.state_file !== undefined) throw invalid('state_file', file.state_file, NOT_V4);
+  if (hasEscrow(file)) throw invalid('pools', 'IbcEscrow', NOT_V4);
+}
+
+/** The pool marks a network that has had IBC. Its parameters and state stay while the feature is off. */
+function hasEscrow({ pools }: GenesisFile): boolean {
+  return pools.some(({ address }) => equalBytes(address, POOL_IBC_ESCROW));
+}
+
 function v1Params({ params, features }: GenesisFile, defaults: Params): Params {
   if (features.length > 0) throw invalid('features', features, NOT_V2);
   const foreign = Object.keys(params).find((name) => !defaults.has(name));
@@ -245,7 +290,7 @@ function v2Params(file: GenesisFile): Params {
   const defaults = new Map([
     ...V2_PARAMS,
     ...(hasRule(version, 'publicParams') ? V4_PARAMS : []),
-    ...(features.includes('ibc') ? IBC_PARAMS : []),
+    ...(features.includes('ibc') || hasEscrow(file) ? IBC_PARAMS : []),
   ]);
   const foreign = Object.keys(params).find((name) => !defaults.has(name));
   if (foreign !== undefined)
@@ -270,7 +315,7 @@ function allPools(file: GenesisFile, hasRelays: boolean): Account[] {
     ['GatewayStakePool', file.gateways],
     ['ValidatorStakePool', file.validators],
   ]);
-  const pools = file.protocol_version > 1 ? ALL_POOLS : hasRelays ? RELAY_POOLS : POOLS;
+  const pools = poolsOf(file, hasRelays);
   const foreign = file.pools.findIndex((entry) => !pools.some(({ address }) => equalBytes(entry.address, address)));
   if (foreign >= 0)
     throw invalid(`pools[${foreign}].address`, toHex(file.pools[foreign]!.address), hasRelays ? NOT_V2 : NO_RELAYS);
@@ -282,6 +327,11 @@ function allPools(file: GenesisFile, hasRelays: boolean): Account[] {
     const fix = `expected at least ${staked}, the total staked, or omit ${name}`;
     throw invalid(`pools[${at}].amount`, String(pool.amount), fix);
   });
+}
+
+function poolsOf(file: GenesisFile, hasRelays: boolean): readonly Pool[] {
+  if (file.protocol_version === 1) return hasRelays ? RELAY_POOLS : POOLS;
+  return hasEscrow(file) ? IBC_POOLS : ALL_POOLS;
 }
 
 function invalid(path: string, value: unknown, fix: string, options?: ErrorOptions): CodedError {

@@ -48,6 +48,8 @@ export const RULES_SINCE = {
   expiringReports: 4,
   /** The difficulty counts each payment at the price of its own session. */
   sessionPricedDifficulty: 4,
+  /** A genesis file can have IBC state, a state file, and more validators than fit into the set. */
+  exportedGenesis: 4,
   /** IBC packets name their sender in Bech32, and a receiver may be in Bech32. */
   bech32Packets: 4,
 } as const;

@@ -7,6 +7,9 @@ export const COMMITMENT_PREFIX = 'ibc';
 /** The only port on Potoroo. */
 export const TRANSFER_PORT = 'transfer';
 
+/** Begins the keys of the trie `ibc` that record this chain's own checkpoints. */
+export const CHECKPOINTS_PREFIX = 'checkpoints/';
+
 /** What comes before the number in an ID, and the key of the next number. */
 export const ID_KINDS = {
   client: { prefix: '07-tendermint-', counterKey: 'nextClientSequence' },

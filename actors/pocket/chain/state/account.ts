@@ -38,3 +38,7 @@ export function amountsByAddress(accounts: readonly Account[]): Map<string, bigi
   for (const { address, amount } of accounts) amounts.set(toHex(address), amount);
   return amounts;
 }
+
+export function sumAmounts(items: readonly { readonly amount: bigint }[]): bigint {
+  return items.reduce((sum, { amount }) => sum + amount, 0n);
+}

@@ -35,7 +35,7 @@ export const POOL_GATEWAY_STAKE = poolAddress('GatewayStakePool');
 /** The proposers' share of relay payments. Each block pays a part of it to its proposer. */
 export const POOL_PROPOSER_REWARD = poolAddress('ProposerReward');
 
-/** The uPOKT that IBC channels have sent to other chains. No genesis file has this pool. */
+/** The uPOKT that IBC channels have sent to other chains. Only an exported genesis file has this pool. */
 export const POOL_IBC_ESCROW = poolAddress('IbcEscrow');
 
 /** The pools of every network. */
@@ -54,7 +54,10 @@ export const RELAY_POOLS: readonly Pool[] = [...POOLS, { name: 'ProposerReward',
 /** The pools of a network with staked gateways. */
 export const ALL_POOLS: readonly Pool[] = [...RELAY_POOLS, { name: 'GatewayStakePool', address: POOL_GATEWAY_STAKE }];
 
-/** True for the hex address of any pool that a genesis file can have. */
+/** The pools of a network that has had IBC. */
+export const IBC_POOLS: readonly Pool[] = [...ALL_POOLS, { name: 'IbcEscrow', address: POOL_IBC_ESCROW }];
+
+/** True for the hex address of any pool but the IBC escrow. */
 export function isPoolAddress(hex: string): boolean {
   return ALL_POOLS.some(({ address }) => toHex(address) === hex);
 }

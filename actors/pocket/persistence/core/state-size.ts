@@ -1,5 +1,6 @@
 import { fromHex } from '../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
+import type { GenesisLists } from '../../chain/genesis/genesis.ts';
 import type { IbcChange } from '../../chain/ibc/entries.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { RECORD_TREES, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
@@ -32,6 +33,17 @@ export function sizeOfRecords(records: RecordMaps<null>): number {
 
 export function sizeOfIbc(entries: readonly IbcChange[]): number {
   return sum(entries, ({ key, value }) => ibcEntryBytes(key, value));
+}
+
+export function sizeOfLists(lists: GenesisLists): number {
+  return (
+    ENTRY_BYTES * lists.accounts.length +
+    sum([lists.applications, lists.servicers, lists.fishermen, lists.gateways], sizeOfActors) +
+    sum(lists.services, (service) => recordBytes('service', service)) +
+    sum(lists.reportCards, (cards) => recordBytes('card', cards)) +
+    sum(lists.groups, (group) => recordBytes('group', group)) +
+    sizeOfIbc(lists.ibcState)
+  );
 }
 
 /** Only the keys that never expire count. */

@@ -10,14 +10,15 @@ import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { type Schedule, storedUpgradeV2 } from '../../chain/governance/activation.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { ChainState } from '../core/chain-state.ts';
-import { genesisActors, genesisBlock, genesisHash, genesisRecords } from '../core/genesis.ts';
+import { genesisHash } from '../core/genesis/genesis-block.ts';
 import type { ProofLimits } from '../core/recent-states.ts';
 import { validatorRules } from '../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts';
+import { writeGenesis } from './genesis/write-genesis.ts';
 import { type LoadedState, loadState, readGenesisHash } from './load-state.ts';
 import type { Sql } from './pool.ts';
 import { decodeProposal, deleteProposals, type ProposalRow, readProposalPages, readProposals } from './proposals.ts';
-import { recordStateSize, writeGenesis } from './write-block.ts';
+import { recordStateSize } from './write-block.ts';
 
 interface ChainOptions {
   readonly relays: RelayRules | null;
@@ -115,11 +116,9 @@ export async function requireGenesis(tx: Transaction, source: PinnedText, log: L
   if (stored !== null && toHex(stored) === source.sha256) return;
   const genesis = parseGenesis(readPinnedText(source));
   if (stored !== null) return requireSameGenesis(stored, genesis);
-  log.info({ network: genesis.networkId, accounts: genesis.accounts.length }, 'writing the genesis state');
-  const block = genesisBlock(genesis);
-  // Release these tries, or they would count against the memory limit of the states kept for proofs.
-  block.tries.release();
-  await writeGenesis(tx, block, { ...genesis, actors: genesisActors(genesis), records: genesisRecords(genesis) });
+  const size = { accounts: genesis.accounts.length, state_file_bytes: genesis.stateFile?.bytes };
+  log.info({ network: genesis.networkId, ...size }, 'writing the genesis state');
+  await writeGenesis(tx, genesis, source.file.name);
 }
 
 function requireSameGenesis(stored: Uint8Array, genesis: FullGenesis): void {

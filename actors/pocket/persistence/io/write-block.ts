@@ -6,7 +6,6 @@ import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { sharesJson } from '../../chain/state/actor-options.ts';
-import { packBalances } from '../../chain/state/balance-list.ts';
 import { decodeParam } from '../../chain/state/params.ts';
 import { stateValueJson } from '../../chain/state/proofs/state-proof-json.ts';
 import { isDated } from '../../chain/state/report-cards.ts';
@@ -14,14 +13,12 @@ import { stateSpaceOf } from '../../chain/state/state-size.ts';
 import { decodeStateValue } from '../../chain/state/state-values.ts';
 import type { TipState } from '../core/chain-state.ts';
 import type { ParamRow } from '../core/entries.ts';
-import type { GenesisBlock, GenesisRecord } from '../core/genesis.ts';
-import { LatestBalances, withHeight } from '../core/history/balance-pages.ts';
-import { recordRow, removalRows, type ValueRow } from '../core/relays/value-rows.ts';
+import type { GenesisBlock } from '../core/genesis/genesis-block.ts';
+import { removalRows, type ValueRow } from '../core/relays/value-rows.ts';
 import type { ReplayWindowRow, SnapshotRows } from '../core/snapshot-rows.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
 import type { Transaction } from './database.ts';
-import { writeBaseCheckpoint } from './history/checkpoints.ts';
 import { IBC_VALUES, ibcRows } from './ibc/ibc-rows.ts';
 import type { ColumnValue, CopyTarget } from './sql/copy.ts';
 import { insertRows, type TableRows } from './sql/insert.ts';
@@ -126,37 +123,11 @@ export function tablesOf(decided: readonly { block: StagedBlock; commitQc: Uint8
   ];
 }
 
-/** Writes block 0 and the state of the genesis file. */
-export async function writeGenesis(
-  tx: Transaction,
-  genesis: GenesisBlock,
-  state: {
-    accounts: AccountRow[];
-    pools: AccountRow[];
-    actors: Actor[];
-    records: GenesisRecord[];
-    params: ReadonlyMap<string, string>;
-  },
-): Promise<void> {
-  const { header, hash } = genesis;
-  await tx()`insert into genesis (hash, json) values (${header.parentHash}, ${genesis.json})`;
-  const params = [...state.params].map(([name, value]) => ({ name, value, height: 0n }));
-  await insertRows(tx, [
-    { target: BLOCKS, rows: [blockRow({ header, hash, commitQc: null, body: { count: 0, bytes: 0 } })] },
-    { target: POOLS, rows: balanceRows(0n, state.pools) },
-    { target: ACTORS, rows: state.actors.map((actor) => actorRow(0n, actor)) },
-    {
-      target: VALUES,
-      rows: valueRows(
-        0n,
-        state.records.map(({ tree, value }) => recordRow(tree, value)),
-      ),
-    },
-    { target: PARAMS, rows: paramRows(params) },
-  ]);
-  const balances = new LatestBalances();
-  balances.add(withHeight(packBalances(state.accounts), 0n));
-  await writeBaseCheckpoint(tx, 0n, balances);
+/** Writes block 0 and the genesis file. */
+export async function writeGenesisBlock(tx: Transaction, { header, hash, json }: GenesisBlock): Promise<void> {
+  await tx()`insert into genesis (hash, json) values (${header.parentHash}, ${json})`;
+  const row = blockRow({ header, hash, commitQc: null, body: { count: 0, bytes: 0 } });
+  await insertRows(tx, [{ target: BLOCKS, rows: [row] }]);
 }
 
 /** Writes the base header of a chain that starts from a snapshot, and the validator set that decided it. */

@@ -1,6 +1,6 @@
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { relayRulesOf } from '../../chain/relays/relay-rules.ts';
-import { genesisRecords } from '../core/genesis.ts';
+import { genesisRecords, listedActors } from '../core/genesis/genesis-state.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { RelayView } from '../core/relays/relay-view.ts';
@@ -23,7 +23,7 @@ export class RelaySource {
   constructor(genesis: string, relaysFrom: number | null = null) {
     const parsed = parseGenesis(genesis);
     this.#rules = relayRulesOf(parsed, relaysFrom)!;
-    const actors = [...parsed.applications, ...parsed.servicers, ...parsed.fishermen, ...parsed.gateways];
+    const actors = listedActors(parsed);
     this.#state.apply(buildRelayLayer({ actors, removedActors: [], values: genesisRecords(parsed) }));
   }
 

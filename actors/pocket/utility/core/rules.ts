@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { MAX_VALIDATORS, type VoteWeight } from '../../chain/consensus/validators.ts';
+import { MAX_STAKED_VALIDATORS, type VoteWeight } from '../../chain/consensus/validators.ts';
 import { minAmount } from '../../chain/encoding/amounts.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
@@ -37,11 +37,6 @@ import { type Message, SEND_FEE_PARAM } from '../../chain/transactions/messages.
  * one core, well within a round's timeout.
  */
 export const MAX_BLOCK_TRANSACTIONS = 10_000;
-
-/**
- * The most staked validators, so that half can be paused or unstaking. The ledger reads all of them in every block.
- */
-const MAX_STAKED_VALIDATORS = 2 * MAX_VALIDATORS;
 
 /**
  * The most staked actors of each other type. Persistence keeps them in memory. At the default minimum stake,

@@ -13,6 +13,9 @@ import {
 /** The states of a connection or channel, by their number. */
 const STATES = ['UNINITIALIZED', 'INIT', 'TRYOPEN', 'OPEN', 'CLOSED'];
 
+/** Of a sequence, or of the number of the next ID. */
+const COUNTER_BYTES = 8;
+
 type Facts = Record<string, string | bigint | boolean | undefined>;
 
 /** The keys whose values the SQL views show, and how to decode them. Amounts and IDs are text already. */
@@ -27,7 +30,7 @@ const DECODERS: readonly (readonly [RegExp, (value: Uint8Array) => Facts])[] = [
 
 /** The column `facts` of a row in table `ibc_value`: a JSON object, or null if no view decodes this value. */
 export function ibcFacts(key: string, value: Uint8Array): string | null {
-  const decode = DECODERS.find(([pattern]) => pattern.test(key))?.[1];
+  const decode = decoderOf(key);
   if (decode === undefined) return null;
   try {
     return JSON.stringify(decode(value), (_name, field: unknown) => storable(field));
@@ -35,6 +38,16 @@ export function ibcFacts(key: string, value: Uint8Array): string | null {
     // Only a forged snapshot has such a value. The comparison with the state hash refuses it after its rows are written.
     return null;
   }
+}
+
+/** False for a value that the ledger could not read. */
+export function isDecodable(key: string, value: Uint8Array): boolean {
+  if (key.startsWith('next')) return value.length === COUNTER_BYTES;
+  return decoderOf(key) === undefined || ibcFacts(key, value) !== null;
+}
+
+function decoderOf(key: string): ((value: Uint8Array) => Facts) | undefined {
+  return DECODERS.find(([pattern]) => pattern.test(key))?.[1];
 }
 
 /** PostgreSQL cannot read any field of a JSON document that has a NUL character or half a surrogate pair. */

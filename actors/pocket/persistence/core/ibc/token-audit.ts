@@ -26,6 +26,12 @@ export class TokenAudit {
     this.#set(key, value && holdingOf(key, value));
   }
 
+  /** Like `setEntry`, for a key that is set only once. It takes no memory. */
+  addLastingEntry(key: string, value: Uint8Array): void {
+    const holding = holdingOf(key, value);
+    if (holding !== null) this.#add(holding.denom, holding.amount);
+  }
+
   setPool(amount: bigint): void {
     this.#set(POOL_KEY, { denom: NATIVE_DENOM, amount: -amount });
   }

@@ -29,7 +29,7 @@ import {
 } from '../../testing/harness.ts';
 import { HOLDER, IBC_HISTORY } from '../../testing/ibc-history.ts';
 import { Database } from '../database.ts';
-import { exportState } from '../export-state.ts';
+import { exportChain } from '../genesis/export-chain.ts';
 import type { Sql } from '../pool.ts';
 import { readBlocks } from '../read-chain.ts';
 import { checkChain } from '../repair/check-chain.ts';
@@ -107,12 +107,17 @@ describe('a pruned chain', () => {
     await server.stop();
   });
 
+  const exportAt = (height: bigint) => {
+    const options = { networkId: 'next-2', height, statePath: join(home, 'export.jsonl'), isSplit: false };
+    return database.transaction(Infinity, (tx) => exportChain(tx, genesis, options));
+  };
+
   it('shrinks while blocks go on, and answers for the kept heights as before', async () => {
     const answers = async (folder: string) => {
       await createSnapshot(database, join(home, folder), { height: 80n, genesis });
       return {
         snapshot: readFileSync(join(home, folder, 'manifest')),
-        exported: await database.transaction(Infinity, (tx) => exportState(tx, 80n)),
+        exported: await exportAt(80n),
         accounts: [...(await sql`select * from accounts_at(80) order by 1`)],
         pools: [...(await sql`select * from pools_at(80) order by 1`)],
         ibc: [...(await sql`select * from v_ibc_state order by 1, 2`)],
@@ -233,10 +238,7 @@ describe('a pruned chain', () => {
     const latest = await tip();
     await actor.stop();
     await assert.rejects(rollBack(database, { blocks: latest - 79n, genesis }), { code: 'ROLLBACK_BEFORE_STATE' });
-    await assert.rejects(
-      database.transaction(Infinity, (tx) => exportState(tx, 79n)),
-      { code: 'HEIGHT_PRUNED' },
-    );
+    await assert.rejects(exportAt(79n), { code: 'HEIGHT_PRUNED' });
     await rollBack(database, { blocks: latest - 80n, genesis });
     actor = await start();
     await grow(60);

@@ -3,11 +3,12 @@ import * as z from 'zod';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { buildCommit } from '../../../../../runtime/build-commit.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { type PinnedText, readPinnedText } from '../../../../../runtime/files/pinned-text.ts';
+import type { PinnedText } from '../../../../../runtime/files/pinned-text.ts';
 import type { P2pProtocol, PeerInfo } from '../../../p2p/protocol.ts';
 import { cached } from '../../core/cached.ts';
 import { consensusStateResponse, errorResponse, healthResponse, peersResponse } from '../../core/responses.ts';
 import type { NodeState } from '../node-state.ts';
+import { registerGenesisRoutes } from './genesis-routes.ts';
 
 /** How long a response is cached. */
 const PEERS_CACHE_MS = 250;
@@ -85,7 +86,7 @@ export function registerNodeRoutes(app: FastifyInstance, parts: NodeParts): void
     },
     () => build,
   );
-  genesisRoute(app, parts.genesis);
+  registerGenesisRoutes(app, parts.genesis);
   app.get(
     '/v1/consensus/state',
     {
@@ -112,35 +113,6 @@ export function registerNodeRoutes(app: FastifyInstance, parts: NodeParts): void
     async () => {
       const answer = await peers();
       return { self: renderPeer(answer.self), peers: answer.peers.map(renderPeer) };
-    },
-  );
-}
-
-function genesisRoute(app: FastifyInstance, genesis: PinnedText): void {
-  const etag = `"${genesis.sha256}"`;
-  // Concurrent readers share one buffer, and it takes no memory once they are done.
-  let shared: WeakRef<Buffer> | undefined;
-  const read = (): Buffer => {
-    const bytes = shared?.deref() ?? Buffer.from(readPinnedText(genesis));
-    shared = new WeakRef(bytes);
-    return bytes;
-  };
-  app.get(
-    '/v1/genesis',
-    {
-      schema: {
-        tags: ['node'],
-        summary: 'Get the genesis file, byte for byte. The ETag is its SHA-256. Extension of V1.',
-        response: {
-          200: { description: 'Genesis file.', content: { 'application/json': { schema: { type: 'object' } } } },
-        },
-      },
-    },
-    (_request, reply) => {
-      const bytes = read();
-      return reply
-        .headers({ etag, 'cache-control': 'public, max-age=3600', 'content-type': 'application/json; charset=utf-8' })
-        .send(bytes);
     },
   );
 }

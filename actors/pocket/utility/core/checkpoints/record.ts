@@ -8,20 +8,21 @@ import {
   checkpointSignBytes,
 } from '../../../chain/ibc/checkpoint-vote.ts';
 import type { IbcChange, IbcEntry, IbcKey } from '../../../chain/ibc/entries.ts';
+import { CHECKPOINTS_PREFIX } from '../../../chain/ibc/paths.ts';
 import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { type LedgerRules, stakingRules } from '../rules.ts';
 
 /** Heights per value. Larger groups would save trie leaves, but each block rewrites its group. */
 const GROUP_HEIGHTS = 64n;
 /** The number of the oldest group that is not deleted, in decimal. */
-const OLDEST_KEY = 'checkpoints/oldest';
+const OLDEST_KEY = `${CHECKPOINTS_PREFIX}oldest`;
 /** A validator with more offences than this can be slashed again for the earliest. By then it has lost nearly all its stake. */
 const MAX_OFFENCES = 64;
 /** Stands for a height at which the feature was off. */
 const NO_DIGEST = new Uint8Array(CHECKPOINT_DIGEST_BYTES);
 
-const groupKey = (group: bigint): string => `checkpoints/digests/${group}`;
-const offencesKey = (address: Uint8Array): string => `checkpoints/offences/${toHex(address)}`;
+const groupKey = (group: bigint): string => `${CHECKPOINTS_PREFIX}digests/${group}`;
+const offencesKey = (address: Uint8Array): string => `${CHECKPOINTS_PREFIX}offences/${toHex(address)}`;
 const offsetOf = (height: bigint): number => Number(height % GROUP_HEIGHTS) * CHECKPOINT_DIGEST_BYTES;
 
 /** What a block reads of the record. */

@@ -10,7 +10,7 @@ import { hasFeature } from '../../../chain/governance/protocol-state.ts';
 import { denomOf } from '../../../chain/ibc/packet.ts';
 import { balanceKey } from '../../../chain/ibc/paths.ts';
 import { packAmounts } from '../../../chain/state/balance-list.ts';
-import { POOL_DAO, POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
+import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { SHORT_SESSIONS } from '../../testing/fixtures.ts';
 import { createClientOf, withChannel } from '../../testing/ibc/endpoint.ts';
@@ -139,7 +139,7 @@ test('a network with a long ID or small blocks cannot have IBC', () => {
   }
 });
 
-test('a genesis file has the IBC parameters only with the feature, and an export gives the escrow to the DAO', () => {
+test('a genesis file has the IBC parameters only with the feature or its pool, which an export keeps', () => {
   assert.doesNotMatch(genesisJson(parseGenesis(ibcGenesis('n', WITHOUT_IBC))), /ibc|transfer/i);
   assert.throws(() => parseGenesis(ibcGenesis('n', { features: [] })), { message: /add "ibc" to "features"/ });
   const genesis = parseGenesis(a.chain.genesis);
@@ -149,8 +149,9 @@ test('a genesis file has the IBC parameters only with the feature, and an export
     const params = new Map(genesis.params).set('feature.ibc', feature);
     const state = { ...genesis, pools, params, timestamp_ms: 1n, actors: genesis.validators, claims: [] };
     const exported = exportGenesis(genesis, state, { networkId: 'a-2' });
-    assert.equal(exported.pools.find(({ address }) => toHex(address) === toHex(POOL_DAO))!.amount, 7n);
-    assert.equal(exported.params.has('ibc_fee_per_byte'), feature === 'on');
+    assert.equal(exported.pools.find(({ address }) => toHex(address) === toHex(POOL_IBC_ESCROW))!.amount, 7n);
+    assert.equal(exported.params.get('ibc_recovery_address'), OWNER.hex);
+    assert.equal(exported.params.has('feature.ibc'), feature === 'on');
   }
 });
 

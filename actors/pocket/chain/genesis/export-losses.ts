@@ -1,0 +1,84 @@
+import { toHex } from '../encoding/hex.ts';
+import { listFeatures, type Params, pendingUpgrade } from '../governance/protocol-state.ts';
+import { pendingVotingEntries, VOTE_WEIGHT } from '../governance/voting-rules.ts';
+import { type Account, sumAmounts } from '../state/account.ts';
+import { ACTOR_TYPE_NAMES, NO_HEIGHT } from '../state/actor.ts';
+import type { Group } from '../state/groups/group.ts';
+import type { Report } from '../state/report.ts';
+import { type ExportedState, hasHadIbc } from './export-genesis.ts';
+
+/** The items of one kind that are named. The old node's SQL views have the rest. */
+const NAMED_ITEMS = 20;
+
+/** Collects what an export drops or settles early. */
+export class ExportLosses {
+  readonly #kinds = new Map<string, { count: number; named: string[] }>();
+  readonly #params: Params;
+  readonly #laterIbcHeight: bigint | null;
+
+  /** @param laterIbcHeight the last height after the exported one that changed a packet or a channel, if there is one */
+  constructor({ claims, actors, params }: ExportedState, laterIbcHeight: bigint | null) {
+    this.#params = params;
+    this.#laterIbcHeight = laterIbcHeight;
+    this.#add(
+      `Open claims, whose ${sumAmounts(claims)} uPOKT return to the applications`,
+      claims,
+      ({ servicer, amount }) => `${amount} for ${toHex(servicer)}`,
+    );
+    this.#add(
+      'Unstaking actors, which are paid out at once',
+      actors.filter(({ unstakingHeight }) => unstakingHeight !== NO_HEIGHT),
+      ({ type, address }) => `${ACTOR_TYPE_NAMES[type]} ${toHex(address)}`,
+    );
+    this.#add('Pending changes by governance', pendingChanges(params), String);
+  }
+
+  addAccounts(accounts: readonly Account[]): void {
+    const empty = accounts.filter(({ amount }) => amount === 0n);
+    this.#add('Empty accounts', empty, ({ address }) => toHex(address));
+  }
+
+  addGroups(groups: readonly Group[]): void {
+    for (const { address, proposals } of groups) {
+      this.#add('Proposals of groups', proposals, ({ id }) => `${id} of ${toHex(address)}`);
+    }
+  }
+
+  addReports(reports: readonly Report[]): void {
+    this.#add('Open reports of fishermen', reports, ({ servicer }) => `on ${toHex(servicer)}`);
+  }
+
+  /** One sentence for each kind of loss. */
+  describe(): string[] {
+    const lines = [...this.#kinds].map(
+      ([kind, { count, named }]) => `${kind} (${count}): ${named.join(', ')}${count > named.length ? ', …' : ''}.`,
+    );
+    lines.push('Open sessions with their unclaimed relays, counts of missed blocks, and the replay window.');
+    if (hasHadIbc(this.#params))
+      lines.push('The record of checkpoints. A false one of the old chain cannot be slashed.');
+    if (this.#laterIbcHeight !== null) {
+      lines.push(
+        `IBC packets or handshakes of later blocks, up to ${this.#laterIbcHeight}. If another chain has seen them, tokens are duplicated or lost. Export the last height.`,
+      );
+    }
+    return lines;
+  }
+
+  #add<T>(kind: string, items: readonly T[], name: (item: T) => string): void {
+    if (items.length === 0) return;
+    const { count, named } = this.#kinds.get(kind) ?? { count: 0, named: [] };
+    const added = items.slice(0, NAMED_ITEMS - named.length).map(name);
+    this.#kinds.set(kind, { count: count + items.length, named: [...named, ...added] });
+  }
+}
+
+function pendingChanges(params: Params): string[] {
+  const upgrade = pendingUpgrade(params);
+  const switches = listFeatures(params).filter(({ switchHeight }) => switchHeight !== null);
+  const hasVotingChange = params.has(VOTE_WEIGHT) && pendingVotingEntries(params).length > 0;
+  return [
+    ...(upgrade === null ? [] : [`protocol version ${upgrade.version}`]),
+    ...switches.map(({ name, isEnabled }) => `feature ${name} ${isEnabled ? 'off' : 'on'}`),
+    ...(hasVotingChange ? ['vote_weight or validator_allow_list'] : []),
+  ];
+}

@@ -1,0 +1,115 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
+import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { type Genesis, type GenesisLists, STAKE_POOLS } from '../../../chain/genesis/genesis.ts';
+import { sumAmounts } from '../../../chain/state/account.ts';
+import { ACTOR_TYPE_NAMES, type Actor } from '../../../chain/state/actor.ts';
+import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
+import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
+import { accountEntries, actorEntries, ibcEntries, type ParamRow, paramEntries, valueEntries } from '../entries.ts';
+import { isDecodable } from '../ibc/facts.ts';
+import { TokenAudit } from '../ibc/token-audit.ts';
+import { StateTries, TREE_NAMES, type TreeChanges } from '../tries.ts';
+
+interface GenesisRecord {
+  readonly tree: RecordTree;
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+/** Builds the state of block 0 from the lists of a genesis file and its state file, and checks what spans their parts. */
+export class GenesisState {
+  readonly #genesis: Genesis;
+  readonly #staked = new Map<number, bigint>();
+  readonly #tokens = new TokenAudit();
+  #supply: bigint;
+  /** Null after an update has failed, which consumes them. */
+  #tries: StateTries | null = StateTries.empty();
+
+  constructor(genesis: Genesis) {
+    this.#genesis = genesis;
+    this.#supply = sumAmounts(genesis.pools);
+    this.#insert({
+      pool: accountEntries(genesis.pools),
+      params: paramEntries(genesisParams(genesis)),
+      ...actorEntries({ actors: genesis.validators, removedActors: [] }),
+    });
+  }
+
+  /** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS */
+  add(lists: GenesisLists): void {
+    const actors = listedActors(lists);
+    this.#supply += sumAmounts(lists.accounts);
+    require(this.#supply <= MAX_AMOUNT, `the amounts add up to more than ${MAX_AMOUNT}`);
+    for (const { type, stakedAmount } of actors) this.#staked.set(type, (this.#staked.get(type) ?? 0n) + stakedAmount);
+    for (const { tree, key, value } of lists.ibcState) {
+      require(this.#pool(POOL_IBC_ESCROW) !== undefined, 'ibc_state needs the pool IbcEscrow');
+      require(isDecodable(key, value), `the value of ${key} in ibc_state cannot be decoded`);
+      if (tree === 'token') this.#tokens.addLastingEntry(key, value);
+    }
+    this.#insert({
+      account: accountEntries(lists.accounts),
+      ...actorEntries({ actors, removedActors: [] }),
+      ...valueEntries(genesisRecords(lists)),
+      ...ibcEntries(lists.ibcState),
+    });
+  }
+
+  /** The tries are valid until `release`. @throws GENESIS_INVALID */
+  finish(): StateTries {
+    for (const [type, staked] of this.#staked) {
+      const problem = `the ${ACTOR_TYPE_NAMES[type]} stakes add up to ${staked}, which is more than their pool holds`;
+      require(staked <= this.#pool(STAKE_POOLS.get(type)!)!, problem);
+    }
+    this.#tokens.setPool(this.#pool(POOL_IBC_ESCROW) ?? 0n);
+    const [fault] = this.#tokens.faults;
+    require(fault === undefined, fault!);
+    return this.#tries!;
+  }
+
+  release(): void {
+    this.#tries?.release();
+  }
+
+  #insert(changes: TreeChanges): void {
+    const before = this.#tries!;
+    const sizes = TREE_NAMES.map((name) => before.size(name) + (changes[name]?.length ?? 0));
+    this.#tries = null;
+    const tries = before.advance(changes);
+    this.#tries = tries;
+    const list = TREE_NAMES.find((name, index) => tries.size(name) !== sizes[index]);
+    if (list === undefined) return;
+    throw new CodedError('GENESIS_DUPLICATE_ADDRESS', `genesis: a key of the trie ${list} is listed twice`, { list });
+  }
+
+  #pool(address: Uint8Array): bigint | undefined {
+    return this.#genesis.pools.find((pool) => equalBytes(pool.address, address))?.amount;
+  }
+}
+
+export function genesisParams({ params }: Genesis): ParamRow[] {
+  return [...params].map(([name, value]) => ({ name, value, height: 0n }));
+}
+
+/** All actors but the validators. */
+export function listedActors({ applications, servicers, fishermen, gateways }: GenesisLists): Actor[] {
+  return [...applications, ...servicers, ...fishermen, ...gateways];
+}
+
+/** The services, report cards and groups, as trie values. */
+export function genesisRecords({ services, reportCards, groups }: GenesisLists): GenesisRecord[] {
+  return [
+    ...encodeRecords('service', services),
+    ...encodeRecords('card', reportCards),
+    ...encodeRecords('group', groups),
+  ];
+}
+
+function encodeRecords<T extends RecordTree>(tree: T, records: readonly RecordTypes[T][]): GenesisRecord[] {
+  const { key, encode } = RECORD_KINDS[tree];
+  return records.map((record) => ({ tree, key: key(record), value: encode(record) }));
+}
+
+function require(ok: boolean, problem: string): void {
+  if (!ok) throw new CodedError('GENESIS_INVALID', `genesis: ${problem}. Export the state again.`, { problem });
+}

@@ -1,0 +1,31 @@
+import { createReadStream } from 'node:fs';
+import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
+import { type ContentDigest, checkStream } from '../../../../../runtime/files/checked-stream.ts';
+import type { GenesisLists } from '../../../chain/genesis/genesis.ts';
+import { decodeStateLines, MAX_STATE_LINE_BYTES } from '../../../chain/genesis/state-file.ts';
+
+const NEWLINE = 0x0a;
+
+/**
+ * Reads the state file of a genesis file in parts. Its hash is verified after the last one, so keep nothing before that.
+ * @throws GENESIS_UNREADABLE, GENESIS_INVALID
+ */
+export async function* readStateFile(name: string, expected: ContentDigest): AsyncGenerator<GenesisLists> {
+  const file = createReadStream(name, { highWaterMark: MAX_STATE_LINE_BYTES });
+  let rest: Buffer = Buffer.alloc(0);
+  try {
+    for await (const chunk of checkStream(file, expected, { name, code: 'GENESIS_UNREADABLE' })) {
+      const bytes = Buffer.concat([rest, chunk]);
+      const end = bytes.lastIndexOf(NEWLINE) + 1;
+      rest = bytes.subarray(end);
+      if (rest.length > MAX_STATE_LINE_BYTES) throw new Error(`a line has more than ${MAX_STATE_LINE_BYTES} bytes`);
+      yield decodeStateLines(bytes.toString('utf8', 0, end));
+    }
+    yield decodeStateLines(rest.toString());
+  } catch (cause) {
+    if (hasCode(cause, 'GENESIS_UNREADABLE')) throw cause;
+    const code = cause instanceof CodedError ? cause.code : 'GENESIS_UNREADABLE';
+    const message = `${name} must be the state file that was exported with the genesis file: ${toErrorRecord(cause).message}`;
+    throw new CodedError(code, message, { file: name }, { cause });
+  }
+}

@@ -1,0 +1,44 @@
+import { genesisStatePath } from '../../../../../runtime/files/home-layout.ts';
+import type { FullGenesis, GenesisLists } from '../../../chain/genesis/genesis.ts';
+import { packBalances } from '../../../chain/state/balance-list.ts';
+import { genesisBlock } from '../../core/genesis/genesis-block.ts';
+import { GenesisState, genesisParams, genesisRecords, listedActors } from '../../core/genesis/genesis-state.ts';
+import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
+import { recordRow } from '../../core/relays/value-rows.ts';
+import type { Transaction } from '../database.ts';
+import { writeBaseCheckpoint } from '../history/checkpoints.ts';
+import { writeGenesisBlock, writeRows } from '../write-block.ts';
+import { readStateFile } from './read-state-file.ts';
+
+/**
+ * Writes block 0 and its state.
+ * @param file the path of the genesis file. Its state file is beside it.
+ * @throws GENESIS_UNREADABLE, GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS
+ */
+export async function writeGenesis(tx: Transaction, genesis: FullGenesis, file: string): Promise<void> {
+  const state = new GenesisState(genesis);
+  const balances = new LatestBalances();
+  try {
+    await writeRows(tx, 0n, { table: 'pool', rows: genesis.pools });
+    await writeRows(tx, 0n, { table: 'param', rows: genesisParams(genesis) });
+    await writeRows(tx, 0n, { table: 'actor', rows: genesis.validators });
+    for await (const lists of partsOf(genesis, file)) {
+      state.add(lists);
+      balances.add(withHeight(packBalances(lists.accounts), 0n));
+      const records = genesisRecords(lists).map(({ tree, value }) => recordRow(tree, value));
+      await writeRows(tx, 0n, { table: 'actor', rows: listedActors(lists) });
+      await writeRows(tx, 0n, { table: 'state_value', rows: records });
+      await writeRows(tx, 0n, { table: 'ibc_value', rows: lists.ibcState });
+    }
+    await writeGenesisBlock(tx, genesisBlock(genesis, state.finish()));
+  } finally {
+    // These tries would count against the memory limit of the states kept for proofs.
+    state.release();
+  }
+  await writeBaseCheckpoint(tx, 0n, balances);
+}
+
+async function* partsOf(genesis: FullGenesis, file: string): AsyncGenerator<GenesisLists> {
+  yield genesis;
+  if (genesis.stateFile !== null) yield* readStateFile(genesisStatePath(file), genesis.stateFile);
+}

@@ -1,0 +1,72 @@
+import { createReadStream, statSync } from 'node:fs';
+import type { FastifyInstance } from 'fastify';
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { genesisStatePath } from '../../../../../runtime/files/home-layout.ts';
+import { type PinnedText, readPinnedText } from '../../../../../runtime/files/pinned-text.ts';
+import { Limiter } from '../../core/limiter.ts';
+import { errorResponse } from '../../core/responses.ts';
+import { RPC_ERRORS } from '../../errors.ts';
+
+/** A state file can have gigabytes, and each new node downloads it once. */
+const MAX_STATE_DOWNLOADS = 8;
+
+/** The files from which a new node starts. */
+export function registerGenesisRoutes(app: FastifyInstance, genesis: PinnedText): void {
+  genesisRoute(app, genesis);
+  stateRoute(app, genesisStatePath(genesis.file.name));
+}
+
+function genesisRoute(app: FastifyInstance, genesis: PinnedText): void {
+  const etag = `"${genesis.sha256}"`;
+  // Concurrent readers share one buffer, and it takes no memory once they are done.
+  let shared: WeakRef<Buffer> | undefined;
+  const read = (): Buffer => {
+    const bytes = shared?.deref() ?? Buffer.from(readPinnedText(genesis));
+    shared = new WeakRef(bytes);
+    return bytes;
+  };
+  app.get(
+    '/v1/genesis',
+    {
+      schema: {
+        tags: ['node'],
+        summary: 'Get the genesis file, byte for byte. The ETag is its SHA-256. Extension of V1.',
+        response: {
+          200: { description: 'Genesis file.', content: { 'application/json': { schema: { type: 'object' } } } },
+        },
+      },
+    },
+    (_request, reply) => {
+      const bytes = read();
+      return reply
+        .headers({ etag, 'cache-control': 'public, max-age=3600', 'content-type': 'application/json; charset=utf-8' })
+        .send(bytes);
+    },
+  );
+}
+
+function stateRoute(app: FastifyInstance, file: string): void {
+  const downloads = new Limiter(MAX_STATE_DOWNLOADS, 'downloads of the state file');
+  app.get(
+    '/v1/genesis/state',
+    {
+      schema: {
+        tags: ['node'],
+        summary: 'Get the state file that the genesis file names in `state_file`. Extension of V1.',
+        response: {
+          200: { description: 'State file.', content: { 'application/jsonl': { schema: { type: 'string' } } } },
+          404: errorResponse,
+          503: errorResponse,
+        },
+      },
+    },
+    (_request, reply) => {
+      const size = statSync(file, { throwIfNoEntry: false })?.size;
+      if (size === undefined) throw new CodedError('STATE_FILE_NOT_FOUND', RPC_ERRORS.STATE_FILE_NOT_FOUND);
+      reply.raw.on('close', downloads.acquire());
+      return reply
+        .headers({ 'content-length': size, 'content-type': 'application/jsonl' })
+        .send(createReadStream(file));
+    },
+  );
+}

@@ -1,0 +1,44 @@
+import { createReadStream, createWriteStream, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { pipeline } from 'node:stream/promises';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { checkStream } from '../../../runtime/files/checked-stream.ts';
+import { genesisStatePath, type HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { genesisClient } from './genesis.ts';
+
+/** The longest pause in a download. */
+const SILENCE_MS = 60_000;
+
+/** Where a genesis file came from. */
+export type GenesisOrigin = { readonly file: string } | { readonly url: string };
+
+/**
+ * Puts the state file of a genesis file into a home, if it has one.
+ * @throws GENESIS_UNREADABLE, GENESIS_HASH, and the node's errors
+ */
+export async function installStateFile(layout: HomeLayout, genesis: Genesis, origin: GenesisOrigin): Promise<void> {
+  const expected = genesis.stateFile;
+  if (expected === null) return;
+  const target = genesisStatePath(layout.genesis);
+  const partial = `${target}.partial`;
+  const install = async (name: string, chunks: AsyncIterable<Buffer | string>): Promise<void> => {
+    mkdirSync(layout.home, { recursive: true });
+    rmSync(partial, { force: true });
+    try {
+      const checked = checkStream(chunks, expected, { name, code: 'GENESIS_HASH' });
+      await pipeline(checked, createWriteStream(partial, { flags: 'wx', flush: true }));
+      renameSync(partial, target);
+    } finally {
+      rmSync(partial, { force: true });
+    }
+  };
+  if ('url' in origin) {
+    const client = genesisClient(origin.url);
+    const download = client.stream('/v1/genesis/state', SILENCE_MS);
+    return install(`The state file of ${client.url}`, download).finally(() => client.close());
+  }
+  const name = genesisStatePath(origin.file);
+  if (existsSync(name)) return install(name, createReadStream(name));
+  const message = `${origin.file} has a state file, but ${name} is missing. Copy it there from the export.`;
+  throw new CodedError('GENESIS_UNREADABLE', message, { file: name });
+}
