@@ -129,7 +129,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
 
   unchanging('is rejected for malformed bytes', async () => {
     const valid = encodeRaw(await payment());
-    const other = Uint8Array.of(0x32, 0x01, 0x41);
+    const other = Uint8Array.of(0x7a, 0x01, 0x41);
     const nonce = (text: string): Uint8Array => Buffer.concat([Uint8Array.of(0x12, text.length), Buffer.from(text)]);
     const cut = valid.subarray(0, valid.length - 1);
     await refused(cut, 205, 'TX_MALFORMED');
