@@ -9,7 +9,7 @@ import {
   looksLikeBech32,
   normalizeAddress,
 } from '../../actors/pocket/chain/encoding/address-text.ts';
-import { fromHex, normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { type KeyInfo, type LoadedKey, listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
 import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
@@ -190,11 +190,6 @@ function checkedUrl(node: string): string {
   throw usageError(
     `expected a URL like ${DEFAULT_NODE} or the number of a node in a local network, not "${withoutPassword(node)}"`,
   );
-}
-
-/** Parses an address in hex or Bech32. @throws ADDRESS_INVALID */
-export function parseAddressArgument(text: string, prefix = DEFAULT_ADDRESS_PREFIX): Uint8Array {
-  return fromHex(normalizeAddress(text, prefix));
 }
 
 /** --address-prefix, for a command that asks no node. */

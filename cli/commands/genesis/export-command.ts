@@ -1,17 +1,12 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { Command } from 'commander';
+import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
 import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import type { ExportedChain } from '../../../actors/pocket/persistence/io/genesis/export-chain.ts';
 import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
-import {
-  parseAddressArgument,
-  parseHeightArgument,
-  type TargetFlags,
-  withHeight,
-  withNode,
-} from '../../client/resolve-node.ts';
+import { parseHeightArgument, type TargetFlags, withHeight, withNode } from '../../client/resolve-node.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { parseOwner } from '../init/network-params.ts';
 import { fileExistsError, writeGenesisFile } from './write-file.ts';
@@ -67,8 +62,8 @@ async function exportFile(
   { height: wanted, chainId, owner: given, validators: named, split, json, ...place }: Flags,
 ): Promise<void> {
   if (chainId === undefined) throw usageError('--chain-id is required: the ID of the new chain');
-  const [at, owner] = [BigInt(parseHeightArgument(wanted)), given === undefined ? undefined : parseOwner(given)];
-  const validators = named?.split(',').map((text) => toHex(parseAddressArgument(text.trim())));
+  if (place.addressPrefix !== undefined) throw usageError('an export keeps the address prefix. Omit --address-prefix');
+  const at = BigInt(parseHeightArgument(wanted));
   const statePath = genesisStatePath(file);
   for (const path of [file, statePath]) if (existsSync(path)) throw fileExistsError(path);
   const [{ withChain }, { exportChain }] = await Promise.all([
@@ -81,6 +76,8 @@ async function exportFile(
         `--chain-id must differ from ${chainId}, or transactions and votes of the old chain could be replayed`,
       );
     }
+    const owner = given === undefined ? undefined : parseOwner(given, genesis.addressPrefix);
+    const validators = named?.split(',').map((text) => normalizeAddress(text.trim(), genesis.addressPrefix));
     note('Reading the state…');
     const partial = `${statePath}.${process.pid}.partial`;
     const options = { networkId: chainId, owner, validators, height: at, statePath: partial, isSplit: split };

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { checkOwner } from '../../../actors/pocket/chain/governance/param-value.ts';
 import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
@@ -13,7 +13,7 @@ export function ownerParams(owner: string | undefined): Record<string, string> {
 }
 
 /** @throws USAGE, ADDRESS_INVALID */
-export function parseOwner(text: string, prefix = DEFAULT_ADDRESS_PREFIX): string {
+export function parseOwner(text: string, prefix: string): string {
   const address = normalizeHex(convertIfBech32(text, prefix));
   const fix = checkOwner(address);
   if (fix !== null) throw usageError(`--owner is invalid: ${fix}`);
