@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
+import { isIbcEnabled } from '../governance/ibc-feature.ts';
 import {
   featureEntry,
   isProtocolState,
@@ -96,7 +97,7 @@ export function exportGenesis(
     reportCards: state.reportCards.filter(({ servicer }) => servicers.has(toHex(servicer))),
     // The file holds no proposals.
     groups: [...(state.groups ?? [])],
-    params: exportParams(state.params, owner),
+    params: exportParams(previous, state.params, owner),
   };
   return normalizeGenesis(draft);
 }
@@ -140,9 +141,12 @@ function refundClaims({ actors, claims }: ExportedState): Actor[] {
   });
 }
 
-function exportParams(params: Params, owner: string | undefined): Params {
+function exportParams(previous: Genesis, params: Params, owner: string | undefined): Params {
   const values = [...params, ...addedByRelays(params)].filter(([name]) => !isProtocolState(name));
-  const enabled = listFeatures(params).filter(({ isEnabled }) => isEnabled);
+  // On an unsuitable network, IBC can be on without effect. A genesis file refuses that.
+  const enabled = listFeatures(params).filter(({ name, isEnabled }) =>
+    name === 'ibc' ? isIbcEnabled(params, previous) : isEnabled,
+  );
   return new Map([
     ...values.map(([name, value]): [string, string] => [name, isOwnerParam(name) ? (owner ?? value) : value]),
     // A pending list could exclude the validators that the new chain starts with.

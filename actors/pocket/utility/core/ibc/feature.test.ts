@@ -152,6 +152,8 @@ test('a genesis file has the IBC parameters only with the feature or its pool, w
     assert.equal(exported.pools.find(({ address }) => toHex(address) === toHex(POOL_IBC_ESCROW))!.amount, 7n);
     assert.equal(exported.params.get('ibc_recovery_address'), OWNER.hex);
     assert.equal(exported.params.has('feature.ibc'), feature === 'on');
+    const unfit = exportGenesis({ ...genesis, maxBlockBytes: 100_000 }, state, { networkId: 'a-2' });
+    assert.equal(unfit.params.has('feature.ibc'), false);
   }
 });
 
