@@ -104,9 +104,12 @@ potoroo account send alice ${addressToBech32(carol.address)} 1 2>&1 || echo "exi
 potoroo account send ${from} ${to!.toUpperCase()} 5 --generate-only > bech32.json
 potoroo tx sign bech32.json ${from} --bech32 --yes 2>&1 > bech32-signed.json
 potoroo tx broadcast bech32-signed.json --wait
+potoroo genesis export exported.json --chain-id again --owner ${to}
 potoroo governance change-parameter ${from} message_send_fee_owner ${to} --group ${owner} --wait --field value`);
   assert.match(output, /^error ADDRESS_INVALID: .* its prefix is poto, not test\nexit 2$/m);
   assert.match(output, new RegExp(`^to +${carol.address} +${to}$`, 'm'));
   assert.match(output, new RegExp(`^${carol.address}$`, 'm'));
   assert.equal(await client.balance(carol.address), before + 5n);
+  const exported = JSON.parse(readFileSync(join(directory, 'exported.json'), 'utf8'));
+  assert.deepEqual([exported.address_prefix, exported.params.acl_owner], ['test', carol.address]);
 });

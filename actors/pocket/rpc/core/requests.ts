@@ -19,7 +19,7 @@ const MAX_SERVICERS = 1_000;
 const HEX = /^(?:[0-9a-fA-F]{2})+$/;
 
 /** Accepts any letter case and an optional 0x. The parsed value is lower case without the prefix. */
-export const hexField = (bytes: number, what: string) =>
+const hexField = (bytes: number, what: string) =>
   z
     .string()
     .regex(new RegExp(`^(?:0[xX])?[0-9a-fA-F]{${bytes * 2}}$`), `must be hex, ${bytes * 2} digits`)
