@@ -459,7 +459,7 @@ describe('an invalid command line', { timeout: 120_000 }, () => {
       [['start', '--hmoe', 'x'], 'USAGE', /--home/],
       [['localnet', '--validators', '0'], 'USAGE', /from 1 to 32/],
       [['query', 'block', '1e3'], 'USAGE', /whole number/],
-      [['query', 'account', '1234'], 'ADDRESS_INVALID', /40 lower-case hex/],
+      [['query', 'account', '1234'], 'ADDRESS_INVALID', /40 hex digits, or Bech32/],
       [['account', 'send', 'a', '00'.repeat(20), '1.5'], 'AMOUNT_INVALID', /whole number/],
     ];
     for (const [parameters, code, advice] of lines) failed(await potoroo(...parameters), code, advice, 2);

@@ -123,6 +123,7 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['account_txs', { address: addressOf(7) }, 4 * LOOKUP],
   ['account_txs', { address: addressOf(7), cursor: '5000-0' }, 4 * LOOKUP],
   ['account_txs', { address: NOBODY }, LOOKUP],
+  ['address', { address: addressOf(7) }, LOOKUP],
   ['account', { address: addressOf(7) }, LOOKUP],
   ['balance', { address: addressOf(7), height: 3 }, LOOKUP],
   ['balances', { address: addressOf(7) }, 4 * LOOKUP],
