@@ -262,6 +262,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
         height: bigint;
         timestamp_ms: bigint;
         stateHash: Uint8Array;
+        stateBytes: number;
         /** One for each requested address; 0 if it has no account. */
         amounts: AmountList;
         /** For each requested address, 1 if it has an account. */
@@ -275,7 +276,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'consensus',
       10_000,
       ['at', 'accounts', 'pools', 'replayKeys'],
-      ['height', 'timestamp_ms', 'stateHash', 'amounts', 'stored', 'pools', 'replayed'],
+      ['height', 'timestamp_ms', 'stateHash', 'stateBytes', 'amounts', 'stored', 'pools', 'replayed'],
     ),
     /**
      * All validators at the tip (`at` is null) or a staged block, in address order, and the addresses of those that decide that block.

@@ -4,7 +4,9 @@ import { ABSENT } from '../../../wasm/key-table.ts';
 import { bodyRootOf, encodeHeader, HASH_BYTES, locateBlock, requireBodyRoot } from '../chain/blocks/block.ts';
 import { joinBlock } from '../chain/blocks/body.ts';
 import { hexHashes } from '../chain/encoding/hash-list.ts';
+import { paramsAfter } from '../chain/governance/activation.ts';
 import { findHaltReason } from '../chain/governance/halt.ts';
+import type { Params } from '../chain/governance/protocol-state.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
@@ -33,7 +35,8 @@ import type { BlockTerms } from './core/ledger.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
 import { RelayOverlay, type RelayView } from './core/relays/relay-overlay.ts';
 import { relayPayees, relayRequest, relayView } from './core/relays/relay-view.ts';
-import { type LedgerRules, relaysAt, rulesAt } from './core/rules.ts';
+import { type LedgerRules, relaysAt } from './core/rules.ts';
+import { RulesCache } from './core/rules-cache.ts';
 import { dueActors } from './core/staking.ts';
 import { stateView, touchedPools } from './core/state-view.ts';
 import type { GossipIntake } from './gossip-intake.ts';
@@ -46,12 +49,19 @@ import type { Verifier } from './verifier.ts';
 /** Ends the search for includable transactions after 17 reads, even if new ones keep arriving. */
 const MAX_LOOKAHEAD_BLOCKS = 65_536;
 
+/** What is known of a block before its parent's state is read. */
+interface Basis {
+  /** The parameters in that state. */
+  readonly params: Params;
+  /** They assume an empty state, so they only decide what to read and how large a block may be. The ledger must not get them. */
+  readonly rules: LedgerRules;
+}
+
 /** Proposes and executes blocks: reads all touched keys, runs the pure ledger, and stages the result durably. */
 export class BlockExecutor {
   readonly #context: UtilityContext;
   readonly #persistence: Peer<PersistenceProtocol>;
-  /** The rules at genesis. */
-  readonly #rules: LedgerRules;
+  readonly #rules: RulesCache;
   readonly #keeper: MempoolSync;
   readonly #verifier: Verifier;
   readonly #checker: BlockChecker;
@@ -74,7 +84,7 @@ export class BlockExecutor {
   ) {
     this.#context = context;
     this.#persistence = persistence;
-    this.#rules = rules;
+    this.#rules = new RulesCache(rules);
     this.#keeper = keeper;
     this.#verifier = verifier;
     this.#checker = new BlockChecker(keeper.mempool, verifier, metrics);
@@ -125,12 +135,13 @@ export class BlockExecutor {
     const stop = this.#metrics.propose_seconds.startTimer();
     const sinceNs = this.#context.clock.monotonicNs();
     const ledgerTerms = { ...terms, parentSigners: signersFor(terms) };
-    const rules = await this.#rulesAfter(terms.parent, terms.height, trace);
+    const basis = await this.#basisOf(terms.parent, terms.height, trace);
+    const { rules } = basis;
     const limits = this.#limits(terms, rules);
     await this.#gossip.admitForProposal(limits.transactions);
-    const { batch, parent, outcome } = await this.#select(ledgerTerms, rules, limits, trace);
+    const { batch, parent, outcome } = await this.#select(ledgerTerms, basis, limits, trace);
     const draft = draftHeader(terms, parent.stateHash, bodyRootOf(batch.transactions), rules);
-    const staged = await this.#stage(encodeHeader(draft), batch, outcome, { isDecided: false, trace });
+    const staged = await this.#stage(encodeHeader(draft), batch, outcome, { basis, isDecided: false, trace });
     this.#room.note(batch.count, 1_000 * stop());
     this.#note('proposed', batch, { sinceNs, height: terms.height, trace });
     return { block: joinBlock(staged.header, batch.transactions.bytes), blockHash: staged.blockHash };
@@ -145,13 +156,13 @@ export class BlockExecutor {
     const sinceNs = this.#context.clock.monotonicNs();
     const block = judged(() => locateBlock(bytes));
     const { header } = block;
-    checkBlock(block, bytes.length, this.#rules);
+    checkBlock(block, bytes.length, this.#rules.genesis);
     if (!isBodyVerified) judged(() => requireBodyRoot(block));
     const { parentHash, proposerAddress: proposer, height, timestamp_ms } = header;
     // First, because a block of an unknown version may hold messages that look invalid.
-    const rules = await this.#rulesAfter(parentHash, height, trace);
+    const basis = await this.#basisOf(parentHash, height, trace);
     const batch = await this.#checker.check(block.transactions);
-    const { parent, view } = await this.#read(parentHash, batch, { proposer, height }, rules, trace);
+    const { parent, view, rules } = await this.#read(parentHash, batch, { proposer, height }, basis, trace);
     checkSuccession(header, parent, rules);
     await this.#verifier.verifyEvidence(batch, batch.others, view.validators, (_, error) => {
       throw asBlockInvalid(error);
@@ -162,7 +173,7 @@ export class BlockExecutor {
     const parentSigners = judged(() => signersOf(header));
     const terms = { height, timestamp_ms, proposer, parentSigners };
     const outcome = judged(() => new BatchLedger(batch, view, rules, terms).applyAll());
-    const { blockHash } = await this.#stage(block.headerBytes, batch, outcome, { isDecided, trace }).catch(
+    const { blockHash } = await this.#stage(block.headerBytes, batch, outcome, { basis, isDecided, trace }).catch(
       (error: unknown) => {
         const invalid = hasCode(error, 'STATE_HASH_MISMATCH') || hasCode(error, 'HEADER_INVALID');
         throw invalid ? asBlockInvalid(error) : error;
@@ -173,13 +184,13 @@ export class BlockExecutor {
     return { blockHash };
   }
 
-  /** The rules of the block at `height` on this parent. @throws UPGRADE_NEEDED, HALT_HEIGHT_REACHED */
-  async #rulesAfter(parent: Uint8Array, height: bigint, trace: string): Promise<LedgerRules> {
-    const { params, stateBytes } = await this.#persistence.ask('params', { at: parent }, { trace });
-    const before = new Map(params);
-    const halt = findHaltReason(before, height, this.#context.config);
+  /** @throws UPGRADE_NEEDED, HALT_HEIGHT_REACHED */
+  async #basisOf(at: Uint8Array, height: bigint, trace: string): Promise<Basis> {
+    const params =
+      this.#rules.paramsAfter(at) ?? new Map((await this.#persistence.ask('params', { at }, { trace })).params);
+    const halt = findHaltReason(params, height, this.#context.config);
     if (halt !== null) throw halt;
-    return rulesAt(this.#rules, before, height, stateBytes);
+    return { params, rules: this.#rules.rulesAt(params, height, 0) };
   }
 
   /** Counts the block, and records a span for each transaction if tracing is enabled. */
@@ -202,7 +213,7 @@ export class BlockExecutor {
    */
   async #select(
     terms: ProposalTerms & BlockTerms,
-    rules: LedgerRules,
+    basis: Basis,
     limits: BlockLimits,
     trace: string,
   ): Promise<{ batch: TransactionBatch; parent: Parent; outcome: BlockOutcome }> {
@@ -211,7 +222,7 @@ export class BlockExecutor {
     let candidates = mempool.candidates(limits);
     for (let blocks = 2; ; blocks *= 2) {
       const batch = mempool.store.toBatch(candidates);
-      const { parent, view } = await this.#read(terms.parent, batch, terms, rules, trace);
+      const { parent, view, rules } = await this.#read(terms.parent, batch, terms, basis, trace);
       checkProposal(terms, parent, rules);
       const ledger = new BatchLedger(batch, view, rules, terms);
       const { chosen, rejected } = ledger.select(limits);
@@ -250,9 +261,9 @@ export class BlockExecutor {
     at: Uint8Array,
     batch: TransactionBatch,
     { proposer, height }: { proposer: Uint8Array; height: bigint },
-    rules: LedgerRules,
+    { params, rules }: Basis,
     trace: string,
-  ): Promise<{ parent: Parent; view: BatchView }> {
+  ): Promise<{ parent: Parent; view: BatchView; rules: LedgerRules }> {
     const persistence = this.#persistence;
     const withRelays = relaysAt(rules, height) !== null;
     const accounts = new BlockBalances(batch, proposer);
@@ -282,7 +293,8 @@ export class BlockExecutor {
       accounts,
       replayed: read.replayed,
     };
-    return { parent: { ...read, validators: view.validators }, view };
+    const parent = { ...read, validators: view.validators };
+    return { parent, view, rules: this.#rules.rulesAt(params, height, read.stateBytes) };
   }
 
   async #readRelays(at: Uint8Array, request: RelayRequest, rules: LedgerRules, trace: string): Promise<RelayView> {
@@ -304,10 +316,11 @@ export class BlockExecutor {
     header: Uint8Array,
     batch: TransactionBatch,
     outcome: BlockOutcome,
-    { isDecided, trace }: { isDecided: boolean; trace: string },
+    { basis, isDecided, trace }: { basis: Basis; isDecided: boolean; trace: string },
   ) {
     const block = { header, body: batch.transactions.bytes, ...outcome, isDecided };
     const staged = await this.#persistence.ask('stage', block, { trace });
+    this.#rules.remember(staged.blockHash, paramsAfter(basis.params, outcome.changes.values));
     this.#keeper.staged(staged.blockHash, batch, this.#maxTransactions);
     return staged;
   }

@@ -233,13 +233,13 @@ export class MempoolSync {
   }
 
   #moveTo(height: bigint, params: Params, stateBytes: number): void {
-    const rules = rulesAt(this.#genesisRules, params, height + 1n, stateBytes);
+    const rules = rulesAt(this.#genesisRules, params, height + 1n, stateBytes, this.#rules);
     const isChanged = params !== this.#params || rules.allowV1Transactions !== this.#rules.allowV1Transactions;
     this.#height = height;
     this.journal.moveTo(height);
     this.#params = params;
+    if (rules.params !== this.#rules.params) this.mempool.governance.setOwners(rules.params);
     this.#rules = rules;
-    this.mempool.governance.setOwners(rules.params);
     this.#left('expired', this.mempool.expire(height + 1n));
     if (isChanged) this.#left('outdated', dropOutdated(this.mempool, this.#rules, height + 1n));
   }

@@ -2,7 +2,6 @@ import type { Peer } from '../../../runtime/actor/actor.ts';
 import { hasCode, isTrap } from '../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/messaging/protocol.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
-import { equalBytes } from '../chain/encoding/hex.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { BlockExecutor } from './block-executor.ts';
 
@@ -11,7 +10,7 @@ type Requests = PersistenceProtocol['ask'];
 type Options = Parameters<Persistence['ask']>[2];
 
 /**
- * Executes a run of decided blocks on top of each other, with one round trip to persistence per block instead of three.
+ * Executes a run of decided blocks on top of each other, with one round trip to persistence per block instead of two.
  * @param executorFor creates an executor that reads and stages through the given peer
  * @returns how many blocks succeeded before the first failure
  */
@@ -35,14 +34,12 @@ export async function executeRun(
 
 /**
  * Persistence as the executor of a run sees it. The hash of a decided block is known in advance, so `stage` is not
- * awaited, and the reads for the next block follow it at once. Parameters are requested again only after a change.
+ * awaited, and the reads for the next block follow it at once.
  */
 class RunPipeline implements Persistence {
   readonly #persistence: Persistence;
   /** Whether each block so far was staged. */
   readonly #staged: Promise<boolean>[] = [];
-  /** The parameters after the block `at`. */
-  #known: { readonly at: Uint8Array; readonly reply: ReplyOf<Requests['params']> } | null = null;
 
   constructor(persistence: Persistence) {
     this.#persistence = persistence;
@@ -56,7 +53,7 @@ class RunPipeline implements Persistence {
 
   readonly ask = ((type: keyof Requests, body: never, options: Options) => {
     if (type === 'stage') return Promise.resolve(this.#stage(body, options));
-    return type === 'params' ? this.#params(body, options) : this.#read(type, body, options);
+    return this.#read(type, body, options);
   }) as Persistence['ask'];
 
   /** Waits for the blocks that were sent. A block whose parent failed fails too. */
@@ -73,18 +70,7 @@ class RunPipeline implements Persistence {
         () => false,
       ),
     );
-    const blockHash = sha256(block.header);
-    const before = block.changes.values.some(({ tree }) => tree === 'params') ? null : this.#known?.reply;
-    this.#known = before ? { at: blockHash, reply: { ...before, height: before.height + 1n } } : null;
-    return { header: block.header, blockHash };
-  }
-
-  async #params(request: RequestOf<Requests['params']>, options: Options): Promise<ReplyOf<Requests['params']>> {
-    const { at } = request;
-    if (at && this.#known && equalBytes(at, this.#known.at)) return this.#known.reply;
-    const reply = await this.#read('params', request, options);
-    this.#known = at && { at, reply };
-    return reply;
+    return { header: block.header, blockHash: sha256(block.header) };
   }
 
   /** Requests are handled concurrently, so a read can overtake the staging of its block. It is then repeated. */

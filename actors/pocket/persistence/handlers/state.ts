@@ -61,5 +61,5 @@ export function readState({ chain, metrics }: Store, request: Request<'read'>): 
   metrics.cacheLookups.inc({ result: 'hit' }, request.accounts.length / ADDRESS_BYTES);
   done();
   const { height, timestamp_ms, stateHash } = view.header;
-  return { height, timestamp_ms, stateHash, ...found };
+  return { height, timestamp_ms, stateHash, stateBytes: view.stateBytes, ...found };
 }

@@ -149,18 +149,32 @@ export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom:
  * @param rules the network's rules at genesis
  * @param parent the parameters in the state before the block
  * @param stateBytes the size of that state
+ * @param earlier any earlier result for these `rules`. If it has the same parameters in force, they are not parsed again
  */
-export function rulesAt(rules: LedgerRules, parent: Params, height: bigint, stateBytes = 0): LedgerRules {
+export function rulesAt(
+  rules: LedgerRules,
+  parent: Params,
+  height: bigint,
+  stateBytes = 0,
+  earlier?: LedgerRules,
+): LedgerRules {
   const scheduled = activatedAt(parent, height, rules.schedule);
   const voting = scheduled.has(VOTE_WEIGHT) ? initialVotingEntries(rules.genesisVoteWeight) : [];
   const activated = withInitialLimit(withChanges(scheduled, new Map(voting)), stateBytes);
   const params = withChanges(parent, activated);
   if (!hasRule(protocolVersion(params), 'governance')) return { ...rules, activated };
-  const governed = governedRules(params, readRelayRules(params, rules.relays!.from));
+  const parsed =
+    earlier?.params === params
+      ? earlier
+      : {
+          ...rules,
+          ...governedRules(params, readRelayRules(params, rules.relays!.from)),
+          ibc: ibcRules(params, rules),
+        };
   const space = stateSpaceOf(params, stateBytes);
   // The replay key of an unbound transaction stays for ever, even if its message fails or is exempt.
   const allowV1Transactions = rules.allowV1Transactions && !space?.isScarce;
-  return { ...rules, activated, ...governed, space, allowV1Transactions, ibc: ibcRules(params, rules) };
+  return { ...parsed, activated, space, allowV1Transactions };
 }
 
 function ibcRules(params: Params, network: Pick<Genesis, 'networkId' | 'maxBlockBytes'>): LedgerRules['ibc'] {

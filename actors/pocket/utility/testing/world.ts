@@ -79,6 +79,7 @@ export class Store {
       height: state.height,
       timestamp_ms: state.timestamp_ms,
       stateHash: stateHash(state),
+      stateBytes: 0,
       amounts: packAmounts(addresses.map((hex) => state.accounts.get(hex) ?? 0n)),
       stored: Uint8Array.from(addresses, (hex) => Number(state.accounts.has(hex))),
       pools: rows(pools, state.pools),

@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { RealLedger } from '../../../test/support/real-ledger.ts';
+import type { Message } from '../chain/transactions/messages.ts';
+import { signTransaction } from '../chain/transactions/transaction.ts';
+import { testServer } from '../persistence/testing/harness.ts';
+import { genesisText, NETWORK, SHORT_SESSIONS, send, testKey } from './testing/fixtures.ts';
+
+const [VALIDATOR, OWNER] = [testKey(1), testKey(2)];
+const UPGRADE_HEIGHT = 10n;
+const genesis = genesisText([VALIDATOR], [[OWNER, 10n ** 15n]], {
+  protocol_version: 3,
+  params: { ...SHORT_SESSIONS, acl_owner: OWNER.hex },
+});
+
+const signed = (message: Message): Uint8Array =>
+  signTransaction({ message, nonce: 'n', networkId: NETWORK, validUntilHeight: 15n }, OWNER.seed).bytes;
+const change = (name: string, value: number): Uint8Array =>
+  signed({ type: 'utility.MessageChangeParameter', name, value: String(value), signer: OWNER.address });
+const toNewAccount = (n: number): Uint8Array =>
+  send(OWNER, testKey(10 + n).address, 1n, String(n), { validUntilHeight: 15n });
+
+test('kept rules equal fresh ones across forks, parameter changes, an upgrade and a rising price of growth', async (t) => {
+  const server = await testServer();
+  const start = (schema: string) => RealLedger.start(server.url, { schema, genesis });
+  const [proposer, rival, follower, syncing] = [await start('a'), await start('b'), await start('c'), await start('d')];
+  t.after(async () => {
+    for (const ledger of [proposer, rival, follower, syncing]) await ledger.stop();
+    await server.stop();
+  });
+  const state = () => proposer.persistence.ask.params({ at: null });
+  const upgrade = signed({ type: 'utility.MessageUpgrade', signer: OWNER.address, version: 4, height: UPGRADE_HEIGHT });
+  const blocks = [await proposer.advance([change('message_send_fee', 7), upgrade])];
+  const fork = [await rival.advance([change('message_send_fee', 9)])];
+  while (blocks.length < UPGRADE_HEIGHT) {
+    blocks.push(await proposer.advance([toNewAccount(blocks.length)]));
+    fork.push(await rival.advance([toNewAccount(fork.length)]));
+  }
+  assert.deepEqual(await proposer.balances(OWNER).then(([left]) => (10n ** 15n - left!) % 1_000n), 9n * (7n + 1n));
+  assert.equal(new Map((await state()).params).get('protocol_version'), '4');
+  blocks.push(await proposer.advance([change('max_state_bytes', (await state()).stateBytes + 4_000)]));
+  const costs = new Set<bigint>();
+  for (let n = 0; n < 3; n++) {
+    const [before] = await proposer.balances(OWNER);
+    blocks.push(await proposer.advance([1, 2, 3, 4].map((index) => toNewAccount(10 * (n + 1) + index))));
+    costs.add(before! - (await proposer.balances(OWNER))[0]!);
+  }
+  assert.ok(costs.size > 1, 'the price rises while no parameter changes');
+
+  // Persistence refuses a block whose state differs from the proposer's.
+  for (const [index, block] of fork.entries()) for (const one of [block, blocks[index]!]) await follower.execute(one);
+  for (const block of blocks.slice(fork.length)) await follower.execute(block);
+  assert.equal(await syncing.executeRun(blocks), blocks.length);
+  // The first block of a run requests its parameters.
+  for (const block of blocks) assert.equal(await syncing.executeRun([block]), 1);
+});
