@@ -66,6 +66,7 @@ async function write(store: Store, decided: readonly DecidedBlock[], { deadlineM
     throw error;
   });
   done();
+  monitor.onCommit();
   if (!chain.isRestoring) store.sharedTip.show(decided.at(-1)!.block.header.height);
   for (const block of decided) applyCommitted(store, block, sinceNs, trace);
   emitDecided(store);

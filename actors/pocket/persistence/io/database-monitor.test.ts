@@ -1,10 +1,25 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { hasCode } from '../../../../runtime/errors.ts';
+import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
 import { until } from '../../../../test/support/command.ts';
+import { SharedTip } from '../../chain/blocks/shared-tip.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
-import { advance, draft, qcOf, startActor, type TestActor, type TestServer, testServer } from '../testing/harness.ts';
+import type { ChainState } from '../core/chain-state.ts';
+import {
+  advance,
+  draft,
+  qcOf,
+  silent,
+  startActor,
+  type TestActor,
+  type TestServer,
+  testServer,
+} from '../testing/harness.ts';
 import { queryValue, startReplicaPair } from '../testing/replica.ts';
+import type { Database } from './database.ts';
+import { DatabaseMonitor } from './database-monitor.ts';
 
 let server: TestServer;
 before(async () => {
@@ -46,6 +61,28 @@ test('an idle node reloads from a database that is ahead, and reports one that i
   await until('the actor reloads', () => idle.failures.some(isDiverged));
   await until('the fault is reported', async () => (await emptied.ask.health({})).fault.startsWith('CHAIN_MISSING'));
   assert.deepEqual(emptied.failures, []);
+});
+
+test('commits postpone the check, but not for ever', async () => {
+  const clock = new VirtualClock();
+  const checkedS: number[] = [];
+  const run = async () => {
+    checkedS.push(clock.monotonicMs() / 1_000);
+    return 'started';
+  };
+  const monitor = new DatabaseMonitor({
+    ...{ clock, log: silent, database: { run } as unknown as Database, chain: () => ({}) as ChainState },
+    sharedTip: new SharedTip(SharedTip.createMemory()),
+    reload: () => assert.fail('reloaded'),
+  });
+  await monitor.start();
+  for (let second = 1; second <= 34; second++) {
+    clock.moveTo(1_000 * second);
+    if (clock.next() === clock.monotonicMs()) clock.step();
+    await setImmediate();
+    if (second <= 30) monitor.onCommit();
+  }
+  assert.deepEqual(checkedS, [0, 21, 32, 34]);
 });
 
 test('a standby that has every block takes over without a reload, and gets the proposals it lacks', async (t) => {

@@ -11,6 +11,8 @@ import { type BlockId, chainMissing, requireStoredChain } from './stored-tip.ts'
 
 /** The longest time for which a node without new blocks misses that its database has changed. */
 const CHECK_INTERVAL_MS = 2_000;
+/** A commit checks the stored tip too, but not the server's settings. Commits put off a check for at most this long. */
+const MAX_POSTPONED_MS = 20_000;
 const UNDEFINED_TABLE = '42P01';
 /** Conditions that need the operator. Reloading would not help, and could disturb a restore in progress. */
 const FAULTS = ['CHAIN_MISSING', 'DATABASE_SETTING'];
@@ -33,6 +35,7 @@ export class DatabaseMonitor {
   #fault = '';
   /** The start time of the server at the last check. */
   #serverStart: string | null = null;
+  #checkedMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
   #cancelTimer = (): void => undefined;
 
@@ -48,6 +51,17 @@ export class DatabaseMonitor {
   /** Checks now, and then periodically. */
   async start(): Promise<void> {
     await this.#check();
+    this.#schedule();
+  }
+
+  /** Postpones the next check: the commit has just found its parent at the stored tip. */
+  onCommit(): void {
+    const isFresh = this.#options.clock.monotonicMs() - this.#checkedMs < MAX_POSTPONED_MS;
+    if (isFresh && this.#fault === '') this.#schedule();
+  }
+
+  #schedule(): void {
+    this.#cancelTimer();
     if (!this.#isStopped) this.#cancelTimer = this.#options.clock.after(CHECK_INTERVAL_MS, () => void this.start());
   }
 
@@ -92,6 +106,7 @@ export class DatabaseMonitor {
         for (const block of chain.stagedList) await insertProposal(database, block, clock.monotonicMs());
       }
       this.#serverStart = serverStart;
+      this.#checkedMs = clock.monotonicMs();
       this.#fault = '';
     } catch (error) {
       this.onError(error, chain);
