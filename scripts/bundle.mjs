@@ -6,6 +6,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { binaryBytea } from './binary-bytea.mjs';
 import { leanPackages } from './lean-packages.mjs';
 import { bundleClient } from './portable.mjs';
 
@@ -111,7 +112,7 @@ runCompiled(new URL('./${basename(script)}', import.meta.url));
 
 /** Returns esbuild's metafile. */
 async function bundle(options) {
-  const plugins = [actorEntries, leanPackages];
+  const plugins = [actorEntries, leanPackages, binaryBytea];
   const { metafile } = await build({
     ...options,
     plugins,

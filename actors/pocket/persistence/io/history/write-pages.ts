@@ -51,7 +51,7 @@ function pagesOf({ transactions, receipts, balances }: BlockContent): (Page & { 
   ];
 }
 
-/** Writes the pages of a block by binary COPY, unless they are stored. A statement's values travel as hex, which is slower. */
+/** Writes the pages of a block by binary COPY, unless they are stored. */
 export async function copyBlockPages(tx: Transaction, block: BlockContent): Promise<void> {
   const { height, hash } = block;
   const stored = await tx()`select from block_page where height = ${height} and block = ${hash} limit 1`;

@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { connect, testServer } from '../../testing/harness.ts';
+
+test('bytea values survive the binary format, which a prepared statement uses for its results', async (t) => {
+  const server = await testServer();
+  const sql = connect(server.url, 'public');
+  t.after(() => sql.end().then(() => server.stop()));
+  const echo = async (value: Uint8Array | null) => {
+    const [row] = await sql`select ${value}::bytea as value, ${'é'}::text as text, length(${value}::bytea) as length`;
+    assert.deepEqual({ ...row }, { value: value && Buffer.from(value), text: 'é', length: value?.length ?? null });
+  };
+  const large = Uint8Array.from({ length: 300_000 }, (_, index) => index);
+  for (const value of [large, large.subarray(7, 300), new Uint8Array(), Buffer.from('\\x00'), null, null])
+    await echo(value);
+  // The driver cannot parse this text format.
+  await sql`set bytea_output = 'escape'`;
+  await echo(large);
+});

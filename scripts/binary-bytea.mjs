@@ -1,0 +1,54 @@
+/**
+ * Makes postgres.js send `bytea` parameters in binary, and request `bytea` results in binary once a statement is prepared.
+ * It has no option for that, and hex costs several copies of every page on both sides. Callers see the same values.
+ */
+import { readFileSync } from 'node:fs';
+
+/** Texts in the driver's connection.js, each with its replacement. */
+export const BYTEA_EDITS = [
+  ['Bind(q.parameters, q.statement.types,', 'Bind(q, q.parameters, q.statement.types,'],
+  ['function Bind(parameters,', 'function Bind(q, parameters,'],
+  [
+    'b().B().str(portal + b.N).str(statement + b.N).i16(0).i16(parameters.length)',
+    `const isBytes = (x, i) => types[i] === 17 && x instanceof Uint8Array
+    b().B().str(portal + b.N).str(statement + b.N).i16(parameters.length)
+    parameters.forEach((x, i) => b.i16(isBytes(x, i) ? 1 : 0))
+    b.i16(parameters.length)`,
+  ],
+  [
+    'return b.i32(0xFFFFFFFF)',
+    `return b.i32(0xFFFFFFFF)
+      if (isBytes(x, i))
+        return b.i32(x.length).raw(x)`,
+  ],
+  [
+    'b.i16(0)\n\n    return b.end()',
+    `const columns = q.prepared && q.isRaw !== true && q.statement.columns || []
+    q.hasBinaryBytea = columns.length > 0
+    b.i16(columns.length)
+    columns.forEach(x => b.i16(x.type === 17 ? 1 : 0))
+    return b.end()`,
+  ],
+  // A copy, so that a value does not keep the socket's buffer in memory.
+  [
+    '? null\n        : query.isRaw === true',
+    `? null
+        : query.hasBinaryBytea && column.type === 17 ? Buffer.from(x.subarray(index, index += length))
+        : query.isRaw === true`,
+  ],
+];
+
+export const binaryBytea = {
+  name: 'binary-bytea',
+  setup({ onLoad }) {
+    onLoad({ filter: /[\\/]postgres[\\/]src[\\/]connection\.js$/ }, ({ path }) => {
+      let contents = readFileSync(path, 'utf8');
+      for (const [text, replacement] of BYTEA_EDITS) {
+        const parts = contents.split(text);
+        if (parts.length !== 2) throw new Error(`${path} has changed. Update scripts/binary-bytea.mjs for: ${text}`);
+        contents = parts.join(replacement);
+      }
+      return { contents };
+    });
+  },
+};
