@@ -98,7 +98,11 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const volumes = { home: dirname(config.snapshots), database: config.dataDirectory };
     const disk = new DiskGauges({ database, clock, metrics, volumes });
     void disk.start();
-    const indexer = new Indexer({ database, clock, log, metrics, tip: () => chain.state.tip.header.height });
+    const indexer = new Indexer({
+      ...{ database, clock, log, metrics },
+      tip: () => chain.state.tip.header.height,
+      copyBalances: () => chain.state.copyBalances(),
+    });
     indexer.start();
     const saved = new WeakSet<StagedBlock>();
     const target = { settings, genesis, snapshots: config.snapshots, isEmbedded: config.dataDirectory !== undefined };

@@ -1,35 +1,57 @@
 import { hashSlices } from '../../../../wasm/hash/hash-slices.ts';
 import { ABSENT, fitted, KeyTable } from '../../../../wasm/key-table.ts';
-import { copyBytes } from '../../../../wasm/slices.ts';
+import { copyBytes, viewOf } from '../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
 import type { HashList } from '../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { AMOUNT_BYTES, type AmountList, BALANCE_BYTES, type BalanceList } from '../../chain/state/balance-list.ts';
+import { HEIGHT_BYTES } from '../../chain/transactions/receipts.ts';
+import { DATED_BYTES, type DatedBalances } from './history/balance-pages.ts';
+import { copyWords, sortRowsInSteps } from './history/sort-rows.ts';
 
 /** About 50 ms of hashing. */
 const SLICE_ACCOUNTS = 32_768;
+/** An amount and the height of its last change, as in a row of `DatedBalances`. */
+const VALUE_BYTES = AMOUNT_BYTES + HEIGHT_BYTES;
 
-/** Balances by address, at about 50 bytes each and without an object for any. An account is never removed. */
+/** Balances by address, at about 60 bytes each and without an object for any. An account is never removed. */
 export class BalanceTable {
   readonly #addresses = new KeyTable(ADDRESS_BYTES);
   /** By entry number. */
-  #amounts: AmountList = new Uint8Array();
+  #values: Uint8Array = new Uint8Array();
+  #view = viewOf(this.#values);
 
-  /** Sets the balances of the list. */
-  apply(list: BalanceList): void {
-    const addresses = this.#addresses;
+  /** Sets the balances that the block at `height` changed. */
+  apply(list: BalanceList, height: bigint): void {
+    const source = viewOf(list);
+    const [high, low] = [Number(height >> 32n), Number(height & 0xffff_ffffn)];
     for (let at = 0; at < list.length; at += BALANCE_BYTES) {
-      const target = addresses.add(list, at) * AMOUNT_BYTES;
-      if (target === this.#amounts.length) this.#amounts = fitted(this.#amounts, addresses.capacity * AMOUNT_BYTES);
-      copyBytes(list, at + ADDRESS_BYTES, at + BALANCE_BYTES, this.#amounts, target);
+      const place = this.#placeOf(list, at);
+      copyWords(source, at + ADDRESS_BYTES, this.#view, place, AMOUNT_BYTES);
+      this.#view.setUint32(place + AMOUNT_BYTES, high);
+      this.#view.setUint32(place + AMOUNT_BYTES + 4, low);
     }
+  }
+
+  /** Sets stored balances. */
+  load(rows: DatedBalances): void {
+    const source = viewOf(rows);
+    for (let at = 0; at < rows.length; at += DATED_BYTES) {
+      const place = this.#placeOf(rows, at);
+      copyWords(source, at + ADDRESS_BYTES, this.#view, place, VALUE_BYTES);
+    }
+  }
+
+  /** Returns the balances as they are at this call, ordered by address, and yields meanwhile. The table may change between the steps. */
+  sorting(): Generator<void, DatedBalances> {
+    return this.#sortingRows(this.#values.slice(0, this.#addresses.size * VALUE_BYTES));
   }
 
   /** Copies the amount of the address at `index` to the same index of `amounts`. False if the table lacks it. */
   read(addresses: Uint8Array, index: number, amounts: AmountList): boolean {
     const entry = this.#addresses.find(addresses, index * ADDRESS_BYTES);
     if (entry === ABSENT) return false;
-    copyBytes(this.#amounts, entry * AMOUNT_BYTES, (entry + 1) * AMOUNT_BYTES, amounts, index * AMOUNT_BYTES);
+    copyBytes(this.#values, entry * VALUE_BYTES, entry * VALUE_BYTES + AMOUNT_BYTES, amounts, index * AMOUNT_BYTES);
     return true;
   }
 
@@ -56,10 +78,33 @@ export class BalanceTable {
       for (let at = 0, entry = -1; at < list.length; at += BALANCE_BYTES) {
         entry = sliceOf.indexOf(slice, entry + 1);
         this.#addresses.copyKey(entry, list, at);
-        copyBytes(this.#amounts, entry * AMOUNT_BYTES, (entry + 1) * AMOUNT_BYTES, list, at + ADDRESS_BYTES);
+        copyBytes(this.#values, entry * VALUE_BYTES, entry * VALUE_BYTES + AMOUNT_BYTES, list, at + ADDRESS_BYTES);
       }
       yield list;
     }
+  }
+
+  /** Where the value of an address goes. It may replace `#values`. */
+  #placeOf(rows: Uint8Array, at: number): number {
+    const place = this.#addresses.add(rows, at) * VALUE_BYTES;
+    if (place === this.#values.length) {
+      this.#values = fitted(this.#values, this.#addresses.capacity * VALUE_BYTES);
+      this.#view = viewOf(this.#values);
+    }
+    return place;
+  }
+
+  /** Entries keep their numbers, so the addresses need no copy. */
+  *#sortingRows(values: Uint8Array): Generator<void, DatedBalances> {
+    const count = values.length / VALUE_BYTES;
+    const rows = new Uint8Array(count * DATED_BYTES);
+    const [source, target] = [viewOf(values), viewOf(rows)];
+    for (let entry = 0; entry < count; entry++) {
+      this.#addresses.copyKey(entry, rows, entry * DATED_BYTES);
+      copyWords(source, entry * VALUE_BYTES, target, entry * DATED_BYTES + ADDRESS_BYTES, VALUE_BYTES);
+      if ((entry + 1) % SLICE_ACCOUNTS === 0) yield;
+    }
+    return yield* sortRowsInSteps(rows, DATED_BYTES);
   }
 
   #pathsOf(first: number, count: number): HashList {

@@ -16,6 +16,7 @@ import type { IbcRequest } from '../protocol.ts';
 import { BalanceEntries } from './balance-entries.ts';
 import { accountEntries, actorEntries, ibcEntries, valueEntries } from './entries.ts';
 import { completeHeader, requireBeacon } from './header.ts';
+import type { CommittedBalances } from './history/balance-pages.ts';
 import { type CommittedState, type ProofLimits, RecentStates } from './recent-states.ts';
 import { BranchState } from './relays/branch-state.ts';
 import { buildRelayLayer } from './relays/layer.ts';
@@ -85,6 +86,11 @@ export class ChainState {
   /** The number of keys in the replay window at the tip. */
   get replayKeys(): number {
     return this.#index.window.size;
+  }
+
+  /** All balances at the tip. Later commits do not change the result. */
+  copyBalances(): CommittedBalances {
+    return { height: this.#tip.header.height, hash: this.#tip.hash, sorting: this.#index.accounts.sorting() };
   }
 
   /** Heights that can be proven now. */

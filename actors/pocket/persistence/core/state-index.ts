@@ -43,8 +43,8 @@ export class StateIndex {
 
   /** Applies the next block. */
   apply({ header, balances, changes, replayGroups }: StagedBlock): void {
-    this.accounts.apply(balances);
-    this.pools.apply(packBalances(changes.pools));
+    this.accounts.apply(balances, header.height);
+    this.pools.apply(packBalances(changes.pools), header.height);
     if (changes.ibc !== undefined) this.ibc.apply(changes.ibc);
     this.window.advance(header.height);
     for (const group of replayGroups) this.window.add(group);

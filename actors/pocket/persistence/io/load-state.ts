@@ -23,7 +23,7 @@ import { StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators } from '../core/validators.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
 import type { Transaction } from './database.ts';
-import { committedInWindow, readBalanceLists } from './history/read-pages.ts';
+import { committedInWindow, findCheckpoint, readBalances } from './history/read-pages.ts';
 import { readLatestIbcEntries } from './ibc/ibc-rows.ts';
 import type { Sql } from './pool.ts';
 import { firstCompactHeight, readReplayGroups } from './replay-rows.ts';
@@ -121,7 +121,8 @@ async function rebuild(
   await tx()`set local idle_in_transaction_session_timeout = 0`;
   let tries = StateTries.empty();
   try {
-    for await (const list of readBalanceLists(tx(), height)) index.accounts.apply(list);
+    const checkpoint = (await findCheckpoint(tx(), height)) ?? -1n;
+    for await (const rows of readBalances((work) => work(tx()), checkpoint, height)) index.accounts.load(rows);
     for (const list of index.accounts.slicesByPath()) {
       tries = tries.advance({ account: new BalanceEntries(list) });
       // A restore runs while the supervisor expects heartbeats.
@@ -129,7 +130,7 @@ async function rebuild(
     }
     let bytes = ENTRY_BYTES * tries.size('account');
     const pools = packBalances(await tx()<AccountRow[]>`select address, amount from pool_latest`);
-    index.pools.apply(pools);
+    index.pools.apply(pools, height);
     tries = tries.advance({
       pool: new BalanceEntries(pools),
       ...actorEntries({ actors, removedActors: [] }),

@@ -16,6 +16,14 @@ const PAGE_BALANCES = 1_024;
 export type DatedBalances = Uint8Array;
 export const DATED_BYTES = BALANCE_BYTES + HEIGHT_BYTES;
 
+/** All balances after a committed block. */
+export interface CommittedBalances {
+  readonly height: bigint;
+  readonly hash: Uint8Array;
+  /** Returns the rows, ordered by address, and yields meanwhile. */
+  readonly sorting: Generator<void, DatedBalances>;
+}
+
 export function encodeBalancePages(balances: BalanceList): Page[] {
   const pages: Page[] = [];
   for (let at = 0; at < balances.length; at += PAGE_BALANCES * BALANCE_BYTES) {

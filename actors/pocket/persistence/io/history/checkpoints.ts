@@ -2,17 +2,16 @@ import { setImmediate } from 'node:timers/promises';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import {
+  type CommittedBalances,
   DATED_BYTES,
   type DatedBalances,
-  decodeBalancePages,
   LatestBalances,
-  withHeight,
 } from '../../core/history/balance-pages.ts';
 import type { SortedPage } from '../../core/history/index-pages.ts';
 import type { Database, Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
 import { type Runner, Statement } from '../sql/statement.ts';
-import { findCheckpoint, readCheckpoint, readPages } from './read-pages.ts';
+import { findCheckpoint, readBalances } from './read-pages.ts';
 import { vacuumIfSmall } from './vacuum.ts';
 import { addSortedPages, BALANCE_PAGE } from './write-pages.ts';
 
@@ -29,7 +28,7 @@ const KEPT_EVERY = 8;
 
 /** Writes the balances with which a chain begins. */
 export async function writeBaseCheckpoint(tx: Transaction, height: bigint, balances: LatestBalances): Promise<void> {
-  const rows = await sortBalances(balances);
+  const rows = await inSteps(balances.sorting());
   await tx()`insert into checkpoint values (${height}, ${rows.length / DATED_BYTES}, true, 0)`;
   for (const statement of pageStatements(height, rows)) await statement.run(tx());
 }
@@ -42,16 +41,26 @@ export function writeCheckpoint(database: Database, height: bigint): Promise<voi
   return writeNumbered((work) => database.run(Number.POSITIVE_INFINITY, work), height, 0);
 }
 
-/** Writes a checkpoint of the tip if one is due. @returns the number of changes until the next one is due */
-export async function checkpointIfDue(run: Runner, tip: bigint): Promise<number> {
+/**
+ * Writes a checkpoint if one is due at `tip`.
+ * @param copyBalances returns the balances in memory, at that height or a later one. Without it, the history is read back
+ * @returns the number of changes until the next one is due
+ */
+export async function checkpointIfDue(
+  run: Runner,
+  tip: bigint,
+  copyBalances?: () => CommittedBalances,
+): Promise<number> {
   const last = await run((sql) => readLatest(sql, tip));
   if (last === undefined) return MIN_CHANGES;
   const left = Math.max(MIN_CHANGES, CHANGES_PER_ACCOUNT * last.accounts) - last.changes;
   if (left > 0) return left;
-  await writeNumbered(run, tip, (last.ordinal + 1) % KEPT_EVERY);
+  const known = copyBalances?.();
+  const height = known?.height ?? tip;
+  await writeNumbered(run, height, (last.ordinal + 1) % KEPT_EVERY, known);
   const statement = new Statement();
   const gone = statement.add(
-    `delete from checkpoint where ordinal > 0 and height < ${statement.value(tip, 'bigint')} returning height`,
+    `delete from checkpoint where ordinal > 0 and height < ${statement.value(height, 'bigint')} returning height`,
   );
   statement.add(`delete from checkpoint_page where height = any(array(select height from ${gone}))`);
   await run((sql) => statement.run(sql, 'lazy'));
@@ -71,19 +80,16 @@ async function readLatest(sql: Sql, tip: bigint) {
 /** The balances at `height`, from the checkpoint of an earlier height and the changes since. */
 export async function collectBalances(run: Runner, checkpoint: bigint, height: bigint): Promise<DatedBalances> {
   const latest = new LatestBalances();
-  for await (const rows of readCheckpoint(run, checkpoint)) latest.add(rows);
-  for await (const pages of readPages(run, BALANCE_PAGE, checkpoint + 1n, height)) {
-    for (const page of pages) latest.add(withHeight(decodeBalancePages([page]), page.height));
-  }
-  return sortBalances(latest);
+  for await (const rows of readBalances(run, checkpoint, height)) latest.add(rows);
+  return inSteps(latest.sorting());
 }
 
 /** Every statement can be repeated. The last one makes the checkpoint visible, if all that it was made from still stands. */
-async function writeNumbered(run: Runner, height: bigint, ordinal: number): Promise<void> {
+async function writeNumbered(run: Runner, height: bigint, ordinal: number, known?: CommittedBalances): Promise<void> {
   const [block] = await run((sql) => sql<{ hash: Uint8Array }[]>`select hash from block where height = ${height}`);
   const source = await run((sql) => findCheckpoint(sql, height));
   if (block === undefined || source === null) throw historyRemoved(height);
-  const rows = await collectBalances(run, source, height);
+  const rows = await (known ? inSteps(known.sorting) : collectBalances(run, source, height));
   await run(
     (sql) => sql`
       insert into checkpoint values (${height}, ${rows.length / DATED_BYTES}, false, ${ordinal})
@@ -95,7 +101,7 @@ async function writeNumbered(run: Runner, height: bigint, ordinal: number): Prom
     (sql) => sql`
       update checkpoint set is_ready = true where height = ${height}
         and exists (select from checkpoint where height = ${source} and is_ready)
-        and exists (select from block where height = ${height} and hash = ${block.hash})
+        and exists (select from block where height = ${height} and hash = ${(known ?? block).hash})
         and (select coalesce(sum(length(data)), 0) from checkpoint_page where height = ${height}) = ${BigInt(rows.length)}`,
   );
   if (count > 0) return;
@@ -108,8 +114,7 @@ async function writeNumbered(run: Runner, height: bigint, ordinal: number): Prom
 }
 
 /** Sorting a full state at once would block the thread for seconds, and the supervisor would restart it. */
-async function sortBalances(balances: LatestBalances): Promise<DatedBalances> {
-  const steps = balances.sorting();
+async function inSteps(steps: Generator<void, DatedBalances>): Promise<DatedBalances> {
   for (let step = steps.next(); ; step = steps.next()) {
     if (step.done) return step.value;
     await setImmediate();

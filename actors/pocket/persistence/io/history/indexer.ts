@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { BALANCE_BYTES } from '../../../chain/state/balance-list.ts';
+import type { CommittedBalances } from '../../core/history/balance-pages.ts';
 import type { IndexedBlock } from '../../core/history/index-pages.ts';
 import { planMerge, type Segment, tailOf } from '../../core/history/merge-plan.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
@@ -26,6 +27,7 @@ export interface IndexerOptions {
   readonly metrics: Pick<PersistenceMetrics, 'indexedHeight' | 'unindexed' | 'indexSegments'>;
   /** The height of the last committed block. */
   tip(): bigint;
+  copyBalances(): CommittedBalances;
 }
 
 /** A commit whose segment is not merged yet. */
@@ -136,7 +138,7 @@ export class Indexer {
     const isUrgent = task !== null && (task.kind === 'continue' ? task.target.level <= 1 : true);
     if (this.#changesUntilCheckpoint <= 0 && !isUrgent) {
       this.#changesUntilCheckpoint = 0;
-      const changes = await checkpointIfDue(run, tip);
+      const changes = await checkpointIfDue(run, tip, this.#options.copyBalances);
       this.#changesUntilCheckpoint += changes;
       return true;
     }

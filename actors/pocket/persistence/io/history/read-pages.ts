@@ -1,5 +1,4 @@
-import type { BalanceList } from '../../../chain/state/balance-list.ts';
-import { type DatedBalances, decodeBalancePages, withoutHeights } from '../../core/history/balance-pages.ts';
+import { type DatedBalances, decodeBalancePages, withHeight } from '../../core/history/balance-pages.ts';
 import type { SortedPage } from '../../core/history/index-pages.ts';
 import {
   decodeTransactionPage,
@@ -70,12 +69,12 @@ export async function* readCheckpoint(run: Runner, height: bigint): AsyncGenerat
   }
 }
 
-/** The balances at a height: a checkpoint, then the changes above it. An address may repeat, and its last row counts. */
-export async function* readBalanceLists(sql: Sql, height: bigint): AsyncGenerator<BalanceList> {
-  const run: Runner = (work) => work(sql);
-  const checkpoint = (await findCheckpoint(sql, height)) ?? -1n;
-  for await (const rows of readCheckpoint(run, checkpoint)) yield withoutHeights(rows);
-  for await (const pages of readPages(run, BALANCE_PAGE, checkpoint + 1n, height)) yield decodeBalancePages(pages);
+/** The balances at a height: an earlier checkpoint, then the changes above it. An address may repeat, and its last row counts. */
+export async function* readBalances(run: Runner, checkpoint: bigint, height: bigint): AsyncGenerator<DatedBalances> {
+  yield* readCheckpoint(run, checkpoint);
+  for await (const pages of readPages(run, BALANCE_PAGE, checkpoint + 1n, height)) {
+    for (const page of pages) yield withHeight(decodeBalancePages([page]), page.height);
+  }
 }
 
 export interface WindowRange {
