@@ -1,12 +1,13 @@
 /** Measures the CPU time that IBC checkpoints add to a block on four real validators, beside that of a full block. */
 import { parseArgs } from 'node:util';
-import { withNetwork } from './cluster/network.ts';
+import { VALIDATORS, withNetwork } from './cluster/network.ts';
+import { findBuild } from './cluster/systems.ts';
 import { type LoadMetrics, measureUnderLoad } from './cluster/under-load.ts';
 import { potoroo } from './cluster/validator.ts';
 import { prepareWorkload } from './cluster/workload.ts';
-import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
+import { describeMachine, machine, RESULTS, ROOT, today, writeResult } from './measure.ts';
+import { wholeNumber } from './options.ts';
 
-const VALIDATORS = 4;
 const LIMIT_PERCENT = 5;
 /** Empty blocks come as often as blocks under load. */
 const INTERVALS = { block_interval_ms: 500, empty_block_interval_ms: 500 };
@@ -24,8 +25,7 @@ const { values: flags } = parseArgs({
 });
 
 function count(name: 'seconds' | 'warm-up' | 'accounts' | 'pending' | 'most'): number {
-  if (/^[1-9]\d{0,7}$/.test(flags[name])) return Number(flags[name]);
-  throw new Error(`--${name} takes a whole number above 0; not ${flags[name]}`);
+  return wholeNumber(name, flags[name]);
 }
 
 interface Row extends LoadMetrics {
@@ -40,23 +40,16 @@ interface Row extends LoadMetrics {
 /** Runs a new chain. */
 async function measure(blocks: Row['blocks'], ibc: Row['ibc']): Promise<Row> {
   process.stderr.write(`${blocks} blocks, ibc ${ibc}\n`);
-  let row!: Row;
-  await withNetwork(workload, { ...INTERVALS, features: ibc === 'on' ? ['ibc'] : [] }, async (network, signer) => {
-    const validators = potoroo(network);
-    try {
-      const load = { rate: blocks === 'full' ? 'max' : 0, others: 0 } as const;
-      const windows = [{ from: warmUp, to: warmUp + seconds }];
-      const metrics = (
-        await measureUnderLoad(validators, load, { signer, workload, pending: count('pending'), windows })
-      )[0]!;
-      const lag = await readLag(validators[0]!.url);
-      if ((lag === null) !== (ibc === 'off')) throw new Error(`with ibc ${ibc}, the checkpoint lag is ${lag}`);
-      row = { blocks, ibc, ...metrics, cpu_ms_per_block: perBlockMs(metrics.cores, metrics), lag };
-    } finally {
-      await Promise.all(validators.map((validator) => validator.stop()));
-    }
+  const system = potoroo([findBuild(ROOT, process.execPath)]);
+  const entries = { ...INTERVALS, features: ibc === 'on' ? ['ibc'] : [] };
+  return withNetwork({ system, workload, entries }, async (network) => {
+    const load = { rate: blocks === 'full' ? 'max' : 0, others: 0 } as const;
+    const windows = [{ from: warmUp, to: warmUp + seconds }];
+    const metrics = (await measureUnderLoad(network, load, { workload, pending: count('pending'), windows }))[0]!;
+    const lag = await readLag(network.validators[0]!.url);
+    if ((lag === null) !== (ibc === 'off')) throw new Error(`with ibc ${ibc}, the checkpoint lag is ${lag}`);
+    return { blocks, ibc, ...metrics, cpu_ms_per_block: perBlockMs(metrics.cores, metrics), lag };
   });
-  return row;
 }
 
 async function readLag(url: string): Promise<number | null> {

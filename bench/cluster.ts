@@ -4,12 +4,22 @@
  */
 import { parseArgs } from 'node:util';
 import { catchUp } from './cluster/catch-up.ts';
-import { type LoadSigner, withNetwork } from './cluster/network.ts';
-import { computeCpuShares, formatProfile, formatTable, type Row } from './cluster/table.ts';
+import { medianRows } from './cluster/median.ts';
+import { type Network, withNetwork } from './cluster/network.ts';
+import { BASELINE, chooseSystems, SYSTEM_OPTIONS } from './cluster/systems.ts';
+import {
+  computeCpuShares,
+  formatProfile,
+  formatRatios,
+  formatTable,
+  formatValidators,
+  type Headline,
+  type Row,
+} from './cluster/table.ts';
 import { type Load, measureUnderLoad } from './cluster/under-load.ts';
-import { cometBft, potoroo, type System, type Validator } from './cluster/validator.ts';
 import { prepareWorkload } from './cluster/workload.ts';
 import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
+import { choices, wholeNumber } from './options.ts';
 
 const LOADS: Readonly<Record<string, Load>> = {
   idle: { rate: 0, others: 0 },
@@ -17,6 +27,15 @@ const LOADS: Readonly<Record<string, Load>> = {
   saturated: { rate: 'max', others: 0 },
   busy: { rate: 'max', others: 8 },
 };
+/** The workloads that are measured `--runs` times. */
+const REPEATED = ['light', 'saturated'];
+const HEADLINES: readonly Headline<Row>[] = [
+  ['saturated, transfers/s', 'saturated', (row) => row.payments_per_s],
+  ['saturated, memory', 'saturated', (row) => row.largest_node_mb],
+  ['light, CPU time', 'light', (row) => row.cores],
+  ['light, median latency', 'light', (row) => row.latency_ms?.p50],
+  ['idle, memory', 'idle', (row) => row.largest_node_mb],
+];
 const FIRST_MINUTE_SECONDS = 60;
 const CATCH_UP = 'catch-up';
 const EVERYTHING = [...Object.keys(LOADS), CATCH_UP];
@@ -27,12 +46,13 @@ const { values: flags } = parseArgs({
   options: {
     /** Comma-separated workloads. */
     only: { type: 'string', default: EVERYTHING.join() },
-    /** Comma-separated systems. */
-    systems: { type: 'string', default: 'potoroo,cometbft' },
+    ...SYSTEM_OPTIONS,
+    /** How often `light` and `saturated` are measured: 3 in a complete run, otherwise 1. */
+    runs: { type: 'string' },
     /** Length of each measurement window. */
-    seconds: { type: 'string', default: '60' },
-    /** Time for caches to fill and for V8 to optimize hot code. On two cores that takes two minutes under light load. */
-    'warm-up': { type: 'string', default: '120' },
+    seconds: { type: 'string', default: '30' },
+    /** Time for caches to fill and for V8 to optimize hot code. */
+    'warm-up': { type: 'string', default: '60' },
     /** The accounts that send and receive the transfers. */
     accounts: { type: 'string', default: '100000' },
     /** The uncommitted transfers that an unthrottled load maintains. */
@@ -50,49 +70,37 @@ const { values: flags } = parseArgs({
 });
 const seconds = count('seconds');
 const warmUp = count('warm-up');
-const wanted = flags.only.split(',');
-const unknown = wanted.find((name) => !EVERYTHING.includes(name));
-if (unknown !== undefined) throw new Error(`--only takes ${EVERYTHING.join()}; not ${unknown}`);
+const wanted = choices('only', flags.only, EVERYTHING);
+const systems = chooseSystems(flags);
+// Only a complete run writes a result. Partial runs are for development.
+const isComplete =
+  wanted.length === EVERYTHING.length && systems.has(BASELINE) && systems.size > 1 && flags.builds === undefined;
+const runCount = wholeNumber('runs', flags.runs ?? (isComplete ? '3' : '1'));
 
 function count(name: 'seconds' | 'warm-up' | 'accounts' | 'pending' | 'most' | 'blocks'): number {
-  if (/^[1-9]\d{0,7}$/.test(flags[name])) return Number(flags[name]);
-  throw new Error(`--${name} takes a whole number above 0; not ${flags[name]}`);
-}
-
-/** The requested systems that are available. */
-function systems(): Map<string, System> {
-  const found = new Map<string, System>();
-  if (flags.systems.includes('potoroo')) found.set('Potoroo', potoroo);
-  const other = flags.systems.includes('cometbft') ? cometBft() : null;
-  if (other !== null) found.set('CometBFT', other);
-  return found;
+  return wholeNumber(name, flags[name]);
 }
 
 /** Runs one workload on one system. `saturated` also measures the start of its warm-up. */
-async function run(measurement: string, validators: Validator[], signer: LoadSigner): Promise<Omit<Row, 'system'>[]> {
+async function run(measurement: string, network: Network): Promise<Omit<Row, 'system'>[]> {
   const load = LOADS[measurement];
-  if (load === undefined) return [{ measurement, ...(await catchUp(validators, signer, count('blocks'))) }];
+  if (load === undefined) return [{ measurement, ...(await catchUp(network, count('blocks'))) }];
   const steady = { measurement, from: warmUp, to: warmUp + seconds };
   const first = { measurement: 'first minute', from: 0, to: FIRST_MINUTE_SECONDS };
   const windows = measurement === 'saturated' && warmUp >= first.to ? [first, steady] : [steady];
-  const results = await measureUnderLoad(validators, load, { signer, workload, pending: count('pending'), windows });
+  const results = await measureUnderLoad(network, load, { workload, pending: count('pending'), windows });
   return results.map((result, index) => ({ measurement: windows[index]!.measurement, ...result }));
 }
 
 /** Runs the workload on each system, with a new chain for each. */
 async function measure(measurement: string): Promise<void> {
-  await withNetwork(workload, measurement === CATCH_UP ? QUICK : {}, async (network, signer) => {
-    for (const [system, validatorsOf] of measured) {
-      const validators = validatorsOf(network);
-      try {
-        const results = (await run(measurement, validators, signer)).map((result) => ({ ...result, system }));
-        rows.push(...results);
-        process.stderr.write(`${formatTable(results)}${flags.profile ? formatProfile(results.at(-1)!) : ''}\n`);
-      } finally {
-        await Promise.all(validators.map((validator) => validator.stop()));
-      }
-    }
-  });
+  for (const [name, system] of systems) {
+    const plan = { system, workload, entries: measurement === CATCH_UP ? QUICK : {} };
+    const measured = await withNetwork(plan, (network) => run(measurement, network));
+    const results = measured.map((result) => ({ ...result, system: name }));
+    runs.push(...results);
+    process.stderr.write(`${formatTable(results)}${flags.profile ? formatProfile(results.at(-1)!) : ''}\n`);
+  }
 }
 
 /** The transfers per second to presign for a workload. */
@@ -101,24 +109,31 @@ function presignedRate(measurement: string): number {
   return rate === 'max' ? count('most') : 2 * rate;
 }
 
-const measured = systems();
 const transfers = Math.max(...wanted.map(presignedRate)) * (warmUp + seconds);
 const workload = await prepareWorkload(count('accounts'), transfers, flags.cache);
 const began = machine();
-const rows: Row[] = [];
-for (const measurement of wanted) await measure(measurement);
-// The two systems' rows of each measurement go together.
-const order = [...new Set(rows.map(({ measurement }) => measurement))];
-rows.sort((a, b) => order.indexOf(a.measurement) - order.indexOf(b.measurement));
+const runs: Row[] = [];
+for (const measurement of wanted) {
+  for (let left = REPEATED.includes(measurement) ? runCount : 1; left > 0; left--) await measure(measurement);
+}
+const rows = medianRows(runs);
+const profiled = rows.filter(({ system, threads }) => system !== BASELINE && threads !== undefined);
+const repeated = runs.filter(({ measurement }) => REPEATED.includes(measurement));
+const medians = `
+The rows \`light\`, \`first minute\` and \`saturated\` hold the median of each figure over ${runCount} alternating runs:
+
+${formatTable(repeated)}`;
+const shares = `
+The next table shows the CPU time of Potoroo by thread, in percent. The helpers compile code and collect garbage for all actors.
+
+${computeCpuShares(profiled)}`;
+const builds = profiled.map(
+  ({ measurement, validators = [] }) => `\n## ${measurement}\n\n${formatValidators(validators)}`,
+);
 const text = `# Cluster
 
 Four validators and ${workload.accounts.toLocaleString('en')} accounts on one machine: ${describeMachine(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${warmUp} s of warm-up; \`first minute\` is the start of \`saturated\`.
 
-${formatTable(rows)}
-The next table shows the CPU time of Potoroo by thread, in percent. The V8 workers (helpers in Node 20) compile code and collect garbage for all actors.
-
-${computeCpuShares(rows.filter(({ system }) => system === 'Potoroo'))}`;
-// Only a complete run writes a result. Partial runs are for development.
-if (wanted.length === EVERYTHING.length && measured.size === 2)
-  writeResult(flags.out, 'cluster', { date: today(), machine: began, rows }, text);
+${formatTable(rows)}${formatRatios(rows, HEADLINES)}${runCount > 1 ? medians : ''}${flags.builds === undefined ? shares : builds.join('')}`;
+if (isComplete) writeResult(flags.out, 'cluster', { date: today(), machine: began, rows, runs }, text);
 else process.stdout.write(text);

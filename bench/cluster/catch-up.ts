@@ -1,10 +1,7 @@
-import { latestHeight } from '../../cli/client/block-hashes.ts';
-import { NodeClient } from '../../cli/client/node-client.ts';
 import { LoadDriver } from '../../cli/load/driver.ts';
 import { until } from '../../test/support/command.ts';
-import type { LoadSigner } from './network.ts';
-import { type LoadMetrics, startCluster } from './under-load.ts';
-import type { Validator } from './validator.ts';
+import { type Network, reachHeight } from './network.ts';
+import type { LoadMetrics } from './under-load.ts';
 
 /** Transfers per second while the chain is built. */
 const RATE = 50;
@@ -15,35 +12,23 @@ const CHAIN_MS = 600_000;
  * from its first block until it has all that it missed.
  */
 export async function catchUp(
-  validators: readonly Validator[],
-  signer: LoadSigner,
+  { validators, processes, signer }: Network,
   blocks: number,
 ): Promise<Pick<LoadMetrics, 'blocks_per_s'>> {
-  await startCluster(validators);
   const [late, others] = [validators.at(-1)!, validators.slice(0, -1)];
   const driver = new LoadDriver({ ...signer, urls: others.map(({ url }) => url), rate: RATE, remember: false });
-  const client = new NodeClient(late.url);
   try {
     await driver.start();
     await until(`${blocks} blocks`, () => driver.height >= blocks, CHAIN_MS);
-    await late.stop();
+    await processes.at(-1)!.stop();
     late.wipe();
     const missed = Number(driver.height);
-    // Time from its first block, because it may sync many before it reports that it is up.
-    const [first] = await Promise.all([heightFrom(client, 1), late.start()]);
-    const last = await heightFrom(client, missed);
-    return { blocks_per_s: (1_000 * (last.height - first.height)) / (last.atMs - first.atMs) };
+    processes[others.length] = late.start();
+    const first = await reachHeight(late.url, 1, processes, CHAIN_MS);
+    const startMs = performance.now();
+    const last = await reachHeight(late.url, missed, processes, CHAIN_MS);
+    return { blocks_per_s: (1_000 * (last - first)) / (performance.now() - startMs) };
   } finally {
     driver.close();
-    client.close();
   }
-}
-
-/** The first observed height of a validator that is at least the given one. */
-function heightFrom(client: NodeClient, least: number): Promise<{ height: number; atMs: number }> {
-  const look = async (): Promise<{ height: number; atMs: number } | undefined> => {
-    const height = await latestHeight(client).catch(() => 0);
-    return height >= least ? { height, atMs: performance.now() } : undefined;
-  };
-  return until(`height ${least}`, look, CHAIN_MS);
 }

@@ -1,47 +1,140 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { genesisJson } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { type LocalnetStatus, localnetLayout } from '../../cli/commands/localnet/files.ts';
+import { latestHeight } from '../../cli/client/block-hashes.ts';
+import { NodeClient } from '../../cli/client/node-client.ts';
+import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../cli/commands/localnet/files.ts';
 import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
 import type { LoadOptions } from '../../cli/load/driver.ts';
 import { parseGenesisFile } from '../../config/genesis-file.ts';
+import { writeConfig } from '../../config/home.ts';
+import type { NodeConfigInput } from '../../config/schema.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { until } from '../../test/support/command.ts';
+import type { BackgroundProcess } from './process.ts';
+import type { System, Validator } from './validator.ts';
 import { NETWORK_ID, type Workload } from './workload.ts';
 
+export const VALIDATORS = 4;
 /** In uPOKT. Enough for the fees of any run. */
 const BALANCE = '100000000000';
+const START_MS = 120_000;
 
-/** What the load generator needs to sign transfers itself. */
-export type LoadSigner = Pick<LoadOptions, 'seed' | 'networkId' | 'txWindowBlocks'>;
+/** The machine, or the network namespace, of one validator. */
+export interface Host {
+  /** The IP address that its peers dial. */
+  readonly peerAddress: string;
+  /** The IP address that the benchmark calls. */
+  readonly apiAddress: string;
+  /** The words that run the command after them on this host. */
+  readonly enter: readonly string[];
+}
+const LOOPBACK: Host = { peerAddress: '127.0.0.1', apiAddress: '127.0.0.1', enter: [] };
 
-/**
- * Creates the keys, ports and genesis file of a network that has the workload's accounts, and cleans up afterwards.
- * @param entries other genesis entries
- */
-export async function withNetwork(
-  workload: Workload,
-  entries: object,
-  use: (network: LocalnetStatus, signer: LoadSigner) => Promise<void>,
-): Promise<void> {
+/** The files and addresses (`host:port`) of one validator. */
+export interface Site extends Pick<NodeStatus, 'number' | 'home' | 'log'>, Pick<Host, 'enter'> {
+  readonly p2p: string;
+  readonly rpc: string;
+  readonly metrics: string;
+}
+
+export interface NetworkPlan {
+  readonly system: System;
+  /** Its accounts are funded. */
+  readonly workload: Workload;
+  /** Other genesis entries. */
+  readonly entries?: object;
+  /** Additional configuration of Potoroo's nodes. */
+  readonly config?: Pick<NodeConfigInput, 'database' | 'consensus'>;
+  readonly hosts?: readonly Host[];
+  /** Receives the logs, instead of the temporary directory. */
+  readonly logs?: string | undefined;
+}
+
+/** Running validators. */
+export interface Network {
+  readonly validators: readonly Validator[];
+  readonly sites: readonly Site[];
+  /** The process of each validator. Whoever restarts a validator replaces its entry. */
+  readonly processes: BackgroundProcess[];
+  /** What the load generator needs to sign transfers itself. */
+  readonly signer: Pick<LoadOptions, 'seed' | 'networkId' | 'txWindowBlocks'>;
+}
+
+/** Starts a new chain, calls `use` once every validator has a block, and removes the network afterwards or on a signal. */
+export async function withNetwork<T>(plan: NetworkPlan, use: (network: Network) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
+  // Under root the databases run as another user. If that user cannot enter the directory, they are stored outside it.
+  chmodSync(directory, 0o711);
+  const processes: BackgroundProcess[] = [];
+  const remove = async (): Promise<void> => {
+    await Promise.all(processes.map((one) => one.stop()));
+    rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+  };
+  const interrupt = (): void => void remove().finally(() => process.exit(1));
+  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   try {
-    const layout = localnetLayout(directory);
-    // CometBFT has no equivalent of relays.
-    const network = await prepareNetwork(layout, { validators: 4, databaseUrl: undefined, relays: false });
-    const files = network.nodes.map(({ home }) => homeLayout(home).genesis);
-    const local = JSON.parse(readFileSync(files[0]!, 'utf8')) as { accounts: object[] };
-    const funded = Array.from({ length: workload.accounts }, (_, account) => ({
-      address: workload.address(account).toString('hex'),
-      amount: BALANCE,
-    }));
-    const file = { ...local, ...entries, chain_id: NETWORK_ID, accounts: [...local.accounts, ...funded] };
-    const genesis = parseGenesisFile(JSON.stringify(file), 'genesis');
-    const text = genesisJson(genesis);
-    for (const name of files) writeFileSync(name, text);
-    const seed = Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex');
-    await use(network, { seed, networkId: NETWORK_ID, txWindowBlocks: genesis.txWindowBlocks });
+    const { sites, signer } = await createHomes(localnetLayout(directory), plan);
+    const validators = sites.map((site) => plan.system(site, sites));
+    for (const validator of validators) processes.push(validator.start());
+    await Promise.all(validators.map(({ url }) => reachHeight(url, 1, processes, START_MS)));
+    const result = await use({ validators, sites, processes, signer });
+    for (const one of processes) one.assertRunning();
+    return result;
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    await remove();
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
   }
+}
+
+/** Resolves to the first observed height of a validator that is at least the given one. Fails if a process exits. */
+export function reachHeight(
+  url: string,
+  least: number,
+  processes: readonly BackgroundProcess[],
+  limitMs: number,
+): Promise<number> {
+  const client = new NodeClient(url);
+  const look = async (): Promise<number | false> => {
+    for (const one of processes) one.assertRunning();
+    const height = await latestHeight(client).catch(() => 0);
+    return height >= least && height;
+  };
+  return until(`height ${least} at ${url}`, look, limitMs).finally(() => client.close());
+}
+
+async function createHomes(layout: LocalnetLayout, plan: NetworkPlan): Promise<Pick<Network, 'sites' | 'signer'>> {
+  // CometBFT has no equivalent of relays.
+  const { nodes } = await prepareNetwork(layout, { validators: VALIDATORS, databaseUrl: undefined, relays: false });
+  const hostOf = (number: number): Host => plan.hosts?.[number - 1] ?? LOOPBACK;
+  // A local network is on loopback, where the port identifies the validator. This covers `host:port` and multiaddrs.
+  const readRelocated = (file: string): unknown => {
+    const text = readFileSync(file, 'utf8').replace(/127\.0\.0\.1(?=(?::|\/tcp\/)(\d+))/g, (loopback, port) => {
+      const owner = nodes.find(({ ports }) => ports.p2p === Number(port));
+      return owner === undefined ? loopback : hostOf(owner.number).peerAddress;
+    });
+    return JSON.parse(text);
+  };
+  const local = readRelocated(homeLayout(nodes[0]!.home).genesis) as { accounts: object[] };
+  const funded = Array.from({ length: plan.workload.accounts }, (_, account) => ({
+    address: plan.workload.address(account).toString('hex'),
+    amount: BALANCE,
+  }));
+  const file = { ...local, ...plan.entries, chain_id: NETWORK_ID, accounts: [...local.accounts, ...funded] };
+  const genesis = parseGenesisFile(JSON.stringify(file), 'genesis');
+  const text = genesisJson(genesis);
+  const sites = nodes.map(({ number, home, ports }): Site => {
+    const { peerAddress, apiAddress: host, enter } = hostOf(number);
+    const files = homeLayout(home);
+    const config = readRelocated(files.config) as NodeConfigInput;
+    const servers = { rpc: { ...config.rpc, host }, telemetry: { ...config.telemetry, host } };
+    writeConfig(files, { ...config, ...plan.config, ...servers });
+    writeFileSync(files.genesis, text);
+    const log = join(plan.logs ?? layout.directory, `node-${number}.log`);
+    const p2p = `${peerAddress}:${ports.p2p}`;
+    return { number, home, log, enter, p2p, rpc: `${host}:${ports.rpc}`, metrics: `${host}:${ports.metrics}` };
+  });
+  const seed = Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex');
+  return { sites, signer: { seed, networkId: NETWORK_ID, txWindowBlocks: genesis.txWindowBlocks } };
 }

@@ -1,4 +1,5 @@
-import type { LoadMetrics } from './under-load.ts';
+import { BASELINE } from './systems.ts';
+import type { LoadMetrics, ValidatorUsage } from './under-load.ts';
 
 /** The result of one workload on one system. Figures that the workload does not measure are absent. */
 export interface Row extends Partial<LoadMetrics> {
@@ -27,20 +28,80 @@ export function formatTable(rows: readonly Row[]): string {
   return markdown(titles, body);
 }
 
-/** CPU time by actor, in percent. Helper threads form one group, and PostgreSQL processes another. */
-export function computeCpuShares(rows: readonly Row[]): string {
-  const partOf = (thread: string): string => thread.split(' ')[0]!;
-  const profiled = rows.filter(({ threads }) => threads !== undefined);
-  const parts = [...new Set(profiled.flatMap(({ threads = {} }) => Object.keys(threads).map(partOf)))].sort();
-  const body = profiled.map(({ measurement, threads = {}, cores = 0 }) => {
-    const coresOf = (part: string): number =>
-      Object.entries(threads).reduce((sum, [thread, used]) => sum + (partOf(thread) === part ? used : 0), 0);
-    return [measurement, ...parts.map((part) => ((100 * coresOf(part)) / cores).toFixed(0))];
+/** A figure to compare between systems, from the rows of one measurement. */
+export type Headline<R> = readonly [title: string, measurement: string, value: (row: R) => number | undefined];
+
+/** Each runtime's figures divided by CometBFT's, and the first runtime's divided by those of the others. */
+export function formatRatios<R extends Pick<Row, 'measurement' | 'system'>>(
+  rows: readonly R[],
+  headlines: readonly Headline<R>[],
+): string {
+  const systems = [...new Set(rows.map(({ system }) => system))];
+  const runtimes = systems.filter((system) => system !== BASELINE);
+  const pairs = [
+    ...(systems.includes(BASELINE) ? runtimes : []).map((one) => [one, BASELINE, `${one} ÷ ${BASELINE}`] as const),
+    ...runtimes.slice(1).map((one) => [runtimes[0]!, one, `The runtime alone: ${runtimes[0]} ÷ ${one}`] as const),
+  ];
+  const measured = headlines.filter(([, name]) => rows.some(({ measurement }) => measurement === name));
+  const body = measured.map(([title, measurement, value]) => {
+    const figureOf = (system: string): number =>
+      value(rows.find((row) => row.measurement === measurement && row.system === system)!) ?? Number.NaN;
+    return [title, ...pairs.map(([one, other]) => (figureOf(one) / figureOf(other)).toFixed(2))];
   });
+  return pairs.length === 0 || body.length === 0
+    ? ''
+    : `\n${markdown(['', ...pairs.map(([, , title]) => title)], body)}`;
+}
+
+/** The resources of each validator, and how the mean of each build differs from that of the first build. */
+export function formatValidators(validators: readonly ValidatorUsage[]): string {
+  const [first = '', ...others] = new Set(validators.map(({ name }) => name));
+  const line = (title: string, value: (validator: ValidatorUsage) => number): string[] => {
+    const meanOf = (build: string): number => {
+      const values = validators.filter(({ name }) => name === build).map(value);
+      return values.reduce((sum, one) => sum + one) / values.length;
+    };
+    const changes = others.map((build) => 100 * (meanOf(build) / meanOf(first) - 1));
+    const texts = changes.map((change) =>
+      Number.isFinite(change) ? `${change > 0 ? '+' : ''}${change.toFixed(1)} %` : '',
+    );
+    return [title, ...validators.map((validator) => value(validator).toFixed(1)), ...texts];
+  };
+  return markdown(
+    ['', ...validators.map(({ name }, index) => `${index + 1}: ${name}`), ...others.map((build) => `${build}, change`)],
+    [
+      line('CPU time, ms/s', ({ cores }) => 1_000 * cores),
+      ...partsOf(validators).map((part) => line(part, (validator) => 1_000 * coresOf(validator, part))),
+      line('mean memory, MB', ({ memory_mb }) => memory_mb),
+      line('peak memory, MB', ({ peak_mb }) => peak_mb),
+    ],
+  );
+}
+
+/** CPU time by actor, in percent. */
+export function computeCpuShares(rows: readonly Row[]): string {
+  const parts = partsOf(rows);
+  const body = rows.map((row) => [
+    `${row.measurement}, ${row.system}`,
+    ...parts.map((part) => ((100 * coresOf(row, part)) / (row.cores ?? 0)).toFixed(0)),
+  ]);
   return markdown(['', ...parts], body);
 }
 
-function markdown(titles: readonly string[], body: readonly string[][]): string {
+/** Helper threads form one group, whether or not the runtime names them, and PostgreSQL processes another. */
+function partOf(thread: string): string {
+  return /^(node-)?(V8Worker|libuv-worker|DelayedTask|SignalInspect)/.test(thread) ? 'helper' : thread.split(' ')[0]!;
+}
+
+function partsOf(profiles: readonly Pick<Row, 'threads'>[]): string[] {
+  return [...new Set(profiles.flatMap(({ threads = {} }) => Object.keys(threads).map(partOf)))].sort();
+}
+
+function coresOf({ threads = {} }: Pick<Row, 'threads'>, part: string): number {
+  return Object.entries(threads).reduce((sum, [thread, used]) => sum + (partOf(thread) === part ? used : 0), 0);
+}
+
+export function markdown(titles: readonly string[], body: readonly string[][]): string {
   return [titles, titles.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 

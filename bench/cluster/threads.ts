@@ -1,57 +1,72 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { ProcessTable, TICKS_PER_SECOND } from '../processes.ts';
+import { ProcessTable } from '../processes.ts';
 
-/** CPU time of the threads of some nodes and of the processes of their databases. */
-export type ThreadTimes = ReadonlyMap<string, { readonly name: string; readonly cpuSeconds: number }>;
+interface Thread {
+  readonly id: number;
+  readonly name: string;
+  readonly cpuSeconds: number;
+}
 
-export function threadTimes(nodes: readonly number[]): ThreadTimes {
+/** CPU time of a node and its child processes. */
+export interface CpuTimes {
+  /** Includes threads and processes that have exited. */
+  readonly totalSeconds: number;
+  readonly threads: readonly Thread[];
+}
+
+export function readCpuTimes(nodes: readonly number[]): CpuTimes[] {
   const table = new ProcessTable();
-  const times = new Map<string, { name: string; cpuSeconds: number }>();
-  for (const node of nodes) {
-    for (const thread of threadsOf(node)) times.set(`${node} ${thread.id}`, thread);
-    for (const pid of table.descendants(node))
-      times.set(`${pid}`, { name: titleOf(pid), cpuSeconds: table.cpuOf(pid) });
-  }
-  return times;
+  return nodes.map((node) => ({
+    totalSeconds: table.cpuOf(node) + table.cpuOfDescendants(node),
+    threads: [node, ...table.descendants(node)].flatMap(threadsOf),
+  }));
 }
 
-/** Cores by thread name, summed over all nodes, busiest first. */
-export function coresBetween(before: ThreadTimes, after: ThreadTimes, seconds: number): Record<string, number> {
-  const cores = new Map<string, number>();
-  for (const [id, { name, cpuSeconds }] of after) {
-    const used = (cpuSeconds - (before.get(id)?.cpuSeconds ?? 0)) / seconds;
-    cores.set(name, (cores.get(name) ?? 0) + used);
-  }
-  return Object.fromEntries([...cores].filter(([, used]) => used > 0).sort(([, a], [, b]) => b - a));
+/** Cores by thread name. */
+export function coresBetween(before: CpuTimes, after: CpuTimes, seconds: number): Record<string, number> {
+  const earlier = new Map(before.threads.map(({ id, cpuSeconds }) => [id, cpuSeconds]));
+  return sumByName(
+    after.threads.map(({ id, name, cpuSeconds }) => [name, (cpuSeconds - (earlier.get(id) ?? 0)) / seconds]),
+  );
 }
 
-/** Actors name their threads. V8 and libuv helpers all have the process name, so they are numbered by age. */
-function threadsOf(pid: number): { id: number; name: string; cpuSeconds: number }[] {
-  const ids = readdirSync(`/proc/${pid}/task`).map(Number);
+/** The sums that are above 0, largest first. */
+export function sumByName(entries: readonly (readonly [string, number])[]): Record<string, number> {
+  const sums = new Map<string, number>();
+  for (const [name, value] of entries) sums.set(name, (sums.get(name) ?? 0) + value);
+  return Object.fromEntries([...sums].filter(([, sum]) => sum > 0).sort(([, a], [, b]) => b - a));
+}
+
+/** Actors name their threads. In Node.js 20, V8 and libuv helpers have the process name, so they are numbered by age. */
+function threadsOf(pid: number): Thread[] {
+  const ids = unlessExited(() => readdirSync(`/proc/${pid}/task`).map(Number), []).sort((a, b) => a - b);
+  const read = (id: number, file: string): string =>
+    unlessExited(() => readFileSync(`/proc/${pid}/task/${id}/${file}`, 'utf8').trim(), '');
+  const main = read(pid, 'comm');
   let helpers = 0;
-  let main = '';
-  return ids
-    .sort((a, b) => a - b)
-    .map((id) => {
-      const stat = readFileSync(`/proc/${pid}/task/${id}/stat`, 'utf8');
-      const end = stat.lastIndexOf(')');
-      const fields = stat.slice(end + 2).split(' ');
-      const comm = stat.slice(stat.indexOf('(') + 1, end);
-      if (id === pid) main = comm;
-      const name = id === pid ? 'main' : comm === main ? `helper ${++helpers}` : comm;
-      return { id, name, cpuSeconds: (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND };
-    });
+  const nameOf = (id: number): string => {
+    if (main === 'postgres') return titleOf(read(id, 'cmdline'));
+    if (id === pid) return 'main';
+    const name = read(id, 'comm');
+    return name === main ? `helper ${++helpers}` : name;
+  };
+  // The first field of schedstat is the time on a CPU, in nanoseconds.
+  return ids.map((id) => ({ id, name: nameOf(id), cpuSeconds: Number(read(id, 'schedstat').split(' ')[0]) / 1e9 }));
 }
 
 /**
  * A PostgreSQL process shows its role in its command line: `postgres: walwriter`, `postgres: user database [local]
  * idle`.
  */
-function titleOf(pid: number): string {
+function titleOf(commandLine: string): string {
+  const [, title = 'server'] = /^postgres: (.*?)[\s\0]*$/.exec(commandLine) ?? [];
+  return `postgres ${title.includes('[local]') ? 'backend' : title}`;
+}
+
+function unlessExited<T>(read: () => T, otherwise: T): T {
   try {
-    const [, title = 'server'] = /^postgres: (.*?)[\s\0]*$/.exec(readFileSync(`/proc/${pid}/cmdline`, 'utf8')) ?? [];
-    return `postgres ${title.includes('[local]') ? 'backend' : title}`;
+    return read();
   } catch {
-    return 'postgres ended';
+    return otherwise;
   }
 }

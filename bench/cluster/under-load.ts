@@ -3,12 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { latestHeight } from '../../cli/client/block-hashes.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { LoadDriver } from '../../cli/load/driver.ts';
-import { until } from '../../test/support/command.ts';
 import { ProcessTable } from '../processes.ts';
 import { pssMb } from '../soak/resource-usage.ts';
-import type { LoadSigner } from './network.ts';
-import { coresBetween, threadTimes } from './threads.ts';
-import type { Validator } from './validator.ts';
+import type { Network } from './network.ts';
+import { coresBetween, readCpuTimes, sumByName } from './threads.ts';
 import type { Workload } from './workload.ts';
 
 /** The resolution at which pauses between blocks are measured. */
@@ -17,7 +15,9 @@ const TICK_MS = 50;
 const MEMORY_EVERY_MS = 5_000;
 /** The indexer waits for 40,000 transactions, and one more block can arrive while it merges them. */
 const INDEX_BATCH = 50_000;
-const START_MS = 60_000;
+/** The interval and the limit of the wait for the block that starts or ends a window. */
+const EDGE_TICK_MS = 10;
+const EDGE_LIMIT_MS = 60_000;
 
 export interface Load {
   /** Transfers per second. 0 means no load. */
@@ -34,6 +34,17 @@ export interface LoadMetrics extends Partial<LoadFigures> {
   readonly largest_node_mb: number;
   /** Cores by node thread and by database process. */
   readonly threads: Readonly<Record<string, number>>;
+  readonly validators: readonly ValidatorUsage[];
+  /** Total of all validators, if their traffic is counted. */
+  readonly sent_bytes_per_s?: number;
+}
+
+/** The resources of one validator and its database. */
+export interface ValidatorUsage extends Pick<LoadMetrics, 'cores' | 'threads'> {
+  readonly name: string;
+  /** The mean of the samples. */
+  readonly memory_mb: number;
+  readonly peak_mb: number;
 }
 
 /** Figures that exist only under load. */
@@ -47,18 +58,10 @@ interface LoadFigures {
   readonly disk_bytes_per_payment: number;
 }
 
-/** Resolves when all validators run and the first has a block. */
-export async function startCluster(validators: readonly Validator[]): Promise<void> {
-  await Promise.all(validators.map((validator) => validator.start()));
-  const client = new NodeClient(validators[0]!.url);
-  const hasBlocks = async (): Promise<boolean> => (await latestHeight(client).catch(() => 0)) > 0;
-  await until('the first block', hasBlocks, START_MS);
-  client.close();
-}
-
 /** The options of the benchmark that apply to every load. */
 interface Run {
-  readonly signer: LoadSigner;
+  /** The bytes that the validators have sent to each other so far. */
+  readonly sentBytes?: () => number;
   readonly workload: Workload;
   /** The number of uncommitted transfers that an unthrottled load maintains. */
   readonly pending: number;
@@ -68,11 +71,11 @@ interface Run {
 
 /** Applies the load from the first block on, and measures each window. */
 export async function measureUnderLoad(
-  validators: readonly Validator[],
+  network: Network,
   { rate, others }: Load,
-  { signer, workload, pending, windows }: Run,
+  { workload, pending, windows, sentBytes }: Run,
 ): Promise<LoadMetrics[]> {
-  await startCluster(validators);
+  const { validators, signer } = network;
   const urls = validators.map(({ url }) => url);
   const options = { ...signer, urls, rate, remember: false };
   const driver = new LoadDriver(options, { source: workload.supply(), open: pending });
@@ -84,7 +87,7 @@ export async function measureUnderLoad(
     const measured: LoadMetrics[] = [];
     for (const { from, to } of windows) {
       await sleep(Math.max(0, startMs + from * 1_000 - performance.now()));
-      const metrics = await look(validators, driver, to - from);
+      const metrics = await look(network, driver, to - from, sentBytes);
       const disk = (validators[0]!.diskBytes() - diskBefore) / driver.figures().committed;
       measured.push({ ...metrics, ...(rate !== 0 && { disk_bytes_per_payment: disk }) });
     }
@@ -101,57 +104,92 @@ function endlessLoop() {
   return spawn(process.execPath, ['-e', script], { stdio: 'ignore', detached: true });
 }
 
-async function look(validators: readonly Validator[], driver: LoadDriver, seconds: number): Promise<LoadMetrics> {
-  const pids = validators.map(({ pid }) => pid);
+async function look(
+  { validators, processes }: Network,
+  driver: LoadDriver,
+  seconds: number,
+  sentBytes: Run['sentBytes'],
+): Promise<LoadMetrics> {
+  const pids = processes.map(({ pid }) => pid);
   const client = new NodeClient(validators[0]!.url);
   const read = async () => ({
+    payments: await committedBeforeNextBlock(driver),
+    atMs: performance.now(),
+    // A driver that was not started follows no blocks.
+    height: Number(driver.height) || (await latestHeight(client)),
+    cpu: readCpuTimes(pids),
+    sent: sentBytes?.() ?? 0,
     unindexed: Math.max(...(await Promise.all(validators.map((validator) => validator.unindexed())))),
-    height: await latestHeight(client),
-    at_ms: performance.now(),
-    payments: driver.figures().committed,
-    cpu_s: cpuOf(pids),
-    threads: threadTimes(pids),
   });
-  driver.forgetLatencies();
   const before = await read();
-  const { pause_ms, memory_mb } = await watch(driver, pids, before.at_ms + seconds * 1_000);
+  driver.forgetLatencies();
+  const { pauseMs, samplesMb } = await watch(driver, pids, before.atMs + seconds * 1_000);
   const after = await read();
   client.close();
   const { latency_ms, refused, submitted } = driver.figures();
   if (Object.keys(refused).length > 0) process.stderr.write(`refused: ${JSON.stringify(refused)}\n`);
-  const windowSeconds = (after.at_ms - before.at_ms) / 1_000;
-  const cpuSeconds = after.cpu_s - before.cpu_s;
+  const windowSeconds = (after.atMs - before.atMs) / 1_000;
+  const usage = validators.map(({ name }, index): ValidatorUsage => {
+    const [first, last] = [before.cpu[index]!, after.cpu[index]!];
+    const memoryMb = samplesMb.map((sample) => sample[index]!);
+    return {
+      name,
+      cores: (last.totalSeconds - first.totalSeconds) / windowSeconds,
+      threads: coresBetween(first, last, windowSeconds),
+      memory_mb: memoryMb.reduce((sum, one) => sum + one) / memoryMb.length,
+      peak_mb: Math.max(...memoryMb),
+    };
+  });
+  const cores = usage.reduce((sum, one) => sum + one.cores, 0);
   // Indexing is part of the cost, so transfers by which it fell behind do not count.
   const payments =
     after.payments - before.payments - Math.max(0, after.unindexed - Math.max(before.unindexed, INDEX_BATCH));
   return {
     blocks_per_s: (after.height - before.height) / windowSeconds,
-    cores: cpuSeconds / windowSeconds,
-    largest_node_mb: memory_mb,
-    threads: coresBetween(before.threads, after.threads, windowSeconds),
+    cores,
+    largest_node_mb: Math.max(...usage.map(({ peak_mb }) => peak_mb)),
+    threads: sumByName(usage.flatMap(({ threads }) => Object.entries(threads))),
+    validators: usage,
+    ...(sentBytes && { sent_bytes_per_s: (after.sent - before.sent) / windowSeconds }),
     ...(submitted > 0 && {
       payments_per_s: payments / windowSeconds,
-      cpu_us_per_payment: (cpuSeconds * 1e6) / payments,
+      cpu_us_per_payment: (cores * windowSeconds * 1e6) / payments,
       latency_ms,
-      pause_s: pause_ms / 1_000,
+      pause_s: pauseMs / 1_000,
     }),
   };
 }
 
-/** Tracks the longest pause between blocks that the load generator sees, and the peak memory of any node. */
+/**
+ * Waits for a new block, if there is a load, so that a window holds whole blocks: one full block can be a tenth of a
+ * window. The count is from just before that block, when all validators usually have the previous one.
+ */
+async function committedBeforeNextBlock(driver: LoadDriver): Promise<number> {
+  const [height, endMs] = [driver.height, performance.now() + EDGE_LIMIT_MS];
+  let committed = 0;
+  while (height > 0n && driver.height === height) {
+    if (performance.now() > endMs) throw new Error(`no block after height ${height} within ${EDGE_LIMIT_MS} ms`);
+    committed = driver.figures().committed;
+    await sleep(EDGE_TICK_MS);
+  }
+  return committed;
+}
+
+/** Tracks the longest pause between blocks that the load generator sees, and samples the memory of each node. */
 async function watch(driver: LoadDriver, pids: readonly number[], endMs: number) {
-  let [pauseMs, memoryMb, height] = [0, 0, driver.height];
-  let [changedMs, measuredMs] = [performance.now(), 0];
-  while (performance.now() < endMs) {
+  const samplesMb: number[][] = [];
+  let [pauseMs, height] = [0, driver.height];
+  let [changedMs, measuredMs] = [performance.now(), -Infinity];
+  do {
     await sleep(TICK_MS);
     const nowMs = performance.now();
     pauseMs = Math.max(pauseMs, nowMs - changedMs);
     if (driver.height > height) [height, changedMs] = [driver.height, nowMs];
     if (nowMs - measuredMs < MEMORY_EVERY_MS) continue;
     measuredMs = nowMs;
-    memoryMb = Math.max(memoryMb, ...withDatabases(pids).map(memoryOf));
-  }
-  return { pause_ms: pauseMs, memory_mb: memoryMb };
+    samplesMb.push(withDatabases(pids).map(memoryOf));
+  } while (performance.now() < endMs);
+  return { pauseMs, samplesMb };
 }
 
 function memoryOf(pids: readonly number[]): number {
@@ -162,9 +200,4 @@ function memoryOf(pids: readonly number[]): number {
 function withDatabases(pids: readonly number[]): number[][] {
   const table = new ProcessTable();
   return pids.map((pid) => [pid, ...table.descendants(pid)]);
-}
-
-function cpuOf(pids: readonly number[]): number {
-  const table = new ProcessTable();
-  return pids.reduce((sum, pid) => sum + table.cpuOf(pid) + table.cpuOfDescendants(pid), 0);
 }

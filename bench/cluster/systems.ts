@@ -1,0 +1,49 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { goProgram } from '../go-program.ts';
+import { ROOT } from '../measure.ts';
+import { choices } from '../options.ts';
+import { VALIDATORS } from './network.ts';
+import { type Build, cometBft, potoroo, type System } from './validator.ts';
+
+export const BASELINE = 'CometBFT';
+
+/** The options that choose what a benchmark compares. bench/README.md describes them. */
+export const SYSTEM_OPTIONS = {
+  systems: { type: 'string', default: 'potoroo,cometbft' },
+  node: { type: 'string', default: process.execPath },
+  builds: { type: 'string' },
+} as const;
+
+/** Potoroo on each runtime, and then CometBFT if it is available, by name. */
+export function chooseSystems(flags: { systems: string; node: string; builds?: string }): Map<string, System> {
+  const wanted = choices('systems', flags.systems, ['potoroo', 'cometbft']);
+  const systems = new Map<string, System>();
+  for (const node of wanted.includes('potoroo') ? flags.node.split(',') : []) {
+    const builds = flags.builds === undefined ? [findBuild(ROOT, node)] : parseBuilds(flags.builds, node);
+    const versions = new Set(builds.map(({ version }) => version));
+    systems.set(`Potoroo on Node.js ${[...versions].join(' and ')}`, potoroo(builds));
+  }
+  const program = wanted.includes('cometbft') ? goProgram('cometbft', BASELINE) : null;
+  if (program !== null) systems.set(BASELINE, cometBft(program));
+  return systems;
+}
+
+function parseBuilds(list: string, defaultNode: string): Build[] {
+  const entries = list.split(',').map((entry) => entry.split(':'));
+  if (entries.length > VALIDATORS) throw new Error(`--builds takes at most ${VALIDATORS} builds`);
+  return entries.map(([checkout = '', node = defaultNode]) => findBuild(checkout, node));
+}
+
+/** @param node the path of a Node.js binary, or its name on the PATH */
+export function findBuild(checkout: string, node: string): Build {
+  if (!existsSync(join(checkout, 'dist', 'threads', 'main.js'))) {
+    throw new Error(`${checkout} is not a built checkout: run \`npm run build\` there`);
+  }
+  const { stdout } = spawnSync(node, ['-p', "process.versions.node + '\\n' + process.execPath"], { encoding: 'utf8' });
+  const [version = '', path = ''] = (stdout ?? '').split('\n');
+  // The launcher finds its runtime by this name.
+  if (basename(path) !== 'node') throw new Error(`${node} is not a Node.js binary named \`node\``);
+  return { checkout: resolve(checkout), node: path, version };
+}
