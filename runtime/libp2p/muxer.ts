@@ -1,5 +1,5 @@
 import './promise-with-resolvers.ts';
-import type { StreamMuxerFactory } from '@libp2p/interface';
+import type { Connection, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 
 /** The private parts of yamux streams and connections that this file patches. They are why the version is pinned. */
@@ -12,6 +12,7 @@ interface YamuxStream {
 interface YamuxMuxer {
   send(data: unknown): boolean;
   getRTT(): number;
+  ping(): Promise<number>;
   _newStream(...options: unknown[]): YamuxStream;
 }
 
@@ -37,6 +38,11 @@ export function createMuxer(maxStreams: number): () => StreamMuxerFactory {
     };
     return factory;
   };
+}
+
+/** Pings the peer's multiplexer. @returns null if the connection has closed */
+export function measureRoundTripMs(connection: Connection): Promise<number | null> {
+  return (connection as unknown as { muxer: YamuxMuxer }).muxer.ping().catch(() => null);
 }
 
 function change(made: YamuxMuxer): void {

@@ -39,6 +39,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         checkpointVote: (id, peerId, vote) => context.emit('checkpointVote', { id, peerId, vote }),
         transactionsWanted: () => utility.ready,
         connected: (validators, addresses) => context.emit('connected', { validators, addresses }),
+        distant: (addresses) => context.emit('distant', { addresses }),
         wanted: (addresses) => context.emit('wanted', { addresses }),
       },
     );

@@ -58,6 +58,9 @@ export interface PlannedTree {
 /** Whether a gossiped message is forwarded, dropped, or dropped as invalid. */
 export type Verdict = 'accept' | 'ignore' | 'reject';
 
+/** Below this round trip, a vote's detour through the leader costs less than sending it to all. */
+export const DISTANT_MS = 40;
+
 /** A shorter certificate is always sent in full: a reference would save less than a packet. */
 export const MIN_REFERENCED_BYTES = 1_024;
 
@@ -188,6 +191,8 @@ export const p2pProtocol = defineProtocol('p2p', {
     connected: message<{ validators: number; addresses: Uint8Array[] }>('control', ['validators', 'addresses']),
     /** The validators whose messages must be forwarded because some peer is not connected to them. */
     wanted: message<{ addresses: Uint8Array[] }>('control', ['addresses']),
+    /** The validators with a round trip above DISTANT_MS from this node, or from its sentries. */
+    distant: message<{ addresses: Uint8Array[] }>('control', ['addresses']),
   },
   records: [
     ['height', 'blockHash', 'pushBytes', 'block'],

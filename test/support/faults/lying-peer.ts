@@ -69,6 +69,7 @@ export class LyingPeer {
         transactionsWanted: () => true,
         connected: () => undefined,
         wanted: () => undefined,
+        distant: () => undefined,
       },
     );
     const liar = new LyingPeer(network, source);

@@ -97,6 +97,8 @@ export interface NetworkEvents {
   connected(validators: number, addresses: Uint8Array[]): void;
   /** Validators whose messages peers want forwarded. */
   wanted(addresses: Uint8Array[]): void;
+  /** Validators with a long round trip. */
+  distant(addresses: Uint8Array[]): void;
 }
 
 /** Wires the p2p components together and routes each call to the responsible one. */
@@ -437,6 +439,7 @@ export class Network implements ConsensusSender {
         },
         carrying: () => this.#redialler.redialNow(),
         wanted: (addresses) => this.#events.wanted(addresses),
+        distant: (addresses) => this.#events.distant(addresses),
         certified: (session, connection) => {
           if (!this.#admin.enforceBan(session)) this.#discovery.onCertified(session, connection);
         },

@@ -106,6 +106,8 @@ export interface TestNode {
   readonly connected: number[];
   /** Hex addresses of the last `wanted` event. */
   readonly wantedOf: () => readonly string[];
+  /** Hex addresses of the last `distant` event. */
+  readonly distant: () => readonly string[];
   /** Hex addresses of the last `connected` event. */
   readonly known: () => readonly string[];
   readonly address: string;
@@ -155,6 +157,7 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
   const connected: number[] = [];
   let known: string[] = [];
   let wantedOf: string[] = [];
+  let distant: string[] = [];
   const config = p2pConfigSchema.parse({
     listen: [options.listen ?? `/ip4/127.0.0.1/tcp/${port}`],
     peers: options.peers ?? [],
@@ -193,6 +196,9 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
         connected.push(validators);
         known = addresses.map(toHex);
       },
+      distant: (addresses) => {
+        distant = addresses.map(toHex);
+      },
       wanted: (addresses) => {
         wantedOf = addresses.map(toHex);
       },
@@ -208,6 +214,7 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
     connected,
     known: () => known,
     wantedOf: () => wantedOf,
+    distant: () => distant,
     port,
     address: `/ip4/127.0.0.1/tcp/${port}/p2p/${network.peerId}`,
     metric: async (name, labels = {}) => {

@@ -20,6 +20,7 @@ const KINDS = [
   'reachable',
   'wanted',
   'refusal',
+  'distant',
 ] as const;
 
 /** One item on the link between a validator and its sentry. */

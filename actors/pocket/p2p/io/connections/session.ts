@@ -42,6 +42,8 @@ export class Session {
   isPrivate = false;
   /** True once it has asked this node to be its sentry, even if it was refused. */
   isHidden = false;
+  /** True if the round trip to this peer is known to be long. */
+  isDistant = false;
   /** Hex addresses of the validators whose messages the peer wants forwarded. */
   wants: ReadonlySet<string> = new Set();
 

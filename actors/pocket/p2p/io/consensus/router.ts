@@ -13,7 +13,8 @@ import { ConsensusStreams, type ConsensusStreamsEvents, type ConsensusStreamsOpt
 /** A new validator has found the others by then. */
 const ISOLATION_GRACE_MS = 10_000;
 
-export interface ConsensusRouterOptions extends Omit<ConsensusStreamsOptions, 'reachedBySentries'> {
+export interface ConsensusRouterOptions
+  extends Omit<ConsensusStreamsOptions, 'reachedBySentries' | 'distantFromSentries'> {
   /** True if `p2p.sentries` is set. */
   readonly isHidden: boolean;
   /** This node's peer id. */
@@ -50,7 +51,7 @@ export class ConsensusRouter {
       wanted: events.wanted,
     });
     this.streams = new ConsensusStreams(
-      { ...options, reachedBySentries: () => this.#client.reachable },
+      { ...options, reachedBySentries: () => this.#client.reachable, distantFromSentries: () => this.#client.distant },
       {
         ...events,
         // A sentry's own consensus actor only follows the chain.
@@ -59,6 +60,10 @@ export class ConsensusRouter {
           this.#server.report('reachable', this.streams.reachable.map(fromHex));
           this.#trackIsolation();
           events.connected(validators, addresses);
+        },
+        distant: (addresses) => {
+          this.#server.report('distant', addresses);
+          events.distant(addresses);
         },
         wanted: (addresses) => {
           this.#server.report('wanted', addresses);

@@ -32,6 +32,7 @@ import { Forwarding } from './forwarding.ts';
 import { InboundStream } from './inbound-stream.ts';
 import { MeshSender } from './mesh-sender.ts';
 import { OutboundStream } from './outbound-stream.ts';
+import { RoundTripMeter } from './round-trip-meter.ts';
 import type { ValidatorTracker } from './validator-tracker.ts';
 
 /** Addresses in a `connected` event: the maximum size of the validator set. */
@@ -68,6 +69,7 @@ export interface ConsensusStreamsOptions {
   isOwnSentry(peerId: string): boolean;
   /** Hex addresses of the validators that this node's own sentries reach. */
   reachedBySentries(): readonly string[];
+  distantFromSentries(): readonly string[];
 }
 
 export interface ConsensusStreamsEvents {
@@ -76,6 +78,8 @@ export interface ConsensusStreamsEvents {
   connected(validators: number, addresses: Uint8Array[]): void;
   /** Validators whose messages peers want forwarded. */
   wanted(addresses: Uint8Array[]): void;
+  /** Validators with a long round trip. */
+  distant(addresses: Uint8Array[]): void;
   /** This node has accepted a certificate of the peer. */
   certified(session: Session, connection: Connection): void;
   /** The peer has accepted this node. */
@@ -97,12 +101,16 @@ export class ConsensusStreams {
   readonly #relays: Forwarding;
   /** The last `connected` event, initially no peers. */
   #connectedSaid = ' ';
+  /** The last `distant` event. */
+  #distantSaid = '';
+  readonly #roundTrips: RoundTripMeter;
   #stopped = false;
 
   constructor(options: ConsensusStreamsOptions, events: ConsensusStreamsEvents) {
     this.#options = options;
     this.#events = events;
     this.#maxMessageBytes = maxMessageBytesFor(options.genesis.maxBlockBytes);
+    this.#roundTrips = new RoundTripMeter(options.clock, options.sessions, () => this.#emitDistant());
     this.#relays = new Forwarding({ ...options, wanted: (addresses) => events.wanted(addresses) });
     this.sender = new MeshSender({ ...options, forwarding: this.#relays }, (...message) => events.message(...message));
   }
@@ -110,6 +118,7 @@ export class ConsensusStreams {
   stop(): void {
     this.#stopped = true;
     this.#relays.stop();
+    this.#roundTrips.stop();
     this.sender.stop();
     for (const { link } of this.#options.sessions.all) link?.close();
   }
@@ -189,6 +198,8 @@ export class ConsensusStreams {
     if (this.#stopped) return;
     this.#relays.changed();
     if (again) this.#relays.emitWanted(true);
+    this.#roundTrips.measureNewPeers();
+    this.#emitDistant(again);
     const addresses = this.#provenAddresses().sort();
     const reachable = this.reachable.sort();
     const validators = reachable.length;
@@ -201,6 +212,17 @@ export class ConsensusStreams {
     // Validators come first, in case the list is truncated.
     addresses.sort((a, b) => Number(watch.isCurrent(b)) - Number(watch.isCurrent(a)));
     this.#events.connected(validators, addresses.slice(0, MAX_ADDRESSES).map(fromHex));
+  }
+
+  /** A validator is distant if every route to it is. */
+  #emitDistant(again = false): void {
+    const { sessions, distantFromSentries } = this.#options;
+    const far = sessions.all.flatMap(({ isDistant, validators }) => (isDistant ? validators : []));
+    const isDistant = (address: string) => sessions.leadingTo(address).every((session) => session.isDistant);
+    const distant = [...new Set([...far.filter(isDistant), ...distantFromSentries()])].sort();
+    if (this.#stopped || (distant.join() === this.#distantSaid && !again)) return;
+    this.#distantSaid = distant.join();
+    this.#events.distant(distant.slice(0, MAX_ADDRESSES).map(fromHex));
   }
 
   #link(session: Session, connection: Connection): OutboundStream {

@@ -33,6 +33,14 @@ export class SentryClient implements ConsensusSender {
     return this.#carrying().flatMap(({ reachable }) => reachable);
   }
 
+  /** Hex addresses of the validators that are distant from every sentry that reaches them. */
+  get distant(): string[] {
+    const near = new Set(
+      this.#carrying().flatMap(({ reachable, distant }) => reachable.filter((address) => !distant.includes(address))),
+    );
+    return this.reachable.filter((address) => !near.has(address));
+  }
+
   /** A sentry has accepted this node's hello. */
   open(peerId: string, connection: Connection): void {
     if (this.#uplinks.get(peerId)?.connection === connection) return;

@@ -37,7 +37,7 @@ export interface SentryServerEvents {
   accuse(address: Uint8Array, reason: string): void;
 }
 
-type Report = 'reachable' | 'wanted';
+type Report = 'reachable' | 'wanted' | 'distant';
 
 /** A private peer that has opened a link. */
 interface Client {
@@ -57,7 +57,7 @@ export class SentryServer {
   readonly #events: SentryServerEvents;
   readonly #clients = new Set<Client>();
   /** The last report of each kind, for a validator that connects later. */
-  readonly #reports: Record<Report, readonly Uint8Array[]> = { reachable: [], wanted: [] };
+  readonly #reports: Record<Report, readonly Uint8Array[]> = { reachable: [], wanted: [], distant: [] };
 
   constructor(options: SentryServerOptions, events: SentryServerEvents) {
     this.#options = options;
@@ -91,7 +91,7 @@ export class SentryServer {
     return clients.length > 0;
   }
 
-  /** Tells the private validators which validators this node reaches, or whose messages its peers want forwarded. */
+  /** Tells the private validators which validators this node reaches, which are distant, or whose messages its peers want. */
   report(kind: Report, addresses: readonly Uint8Array[]): void {
     this.#reports[kind] = addresses;
     for (const client of this.#carried()) this.#sendReport(client, kind);
@@ -177,6 +177,7 @@ export class SentryServer {
     log.info({ validator: client.address }, 'carrying the consensus messages of a private peer');
     // The first report is also the answer that the link is accepted.
     this.#sendReport(client, 'reachable');
+    this.#sendReport(client, 'distant');
     this.#sendReport(client, 'wanted');
   }
 

@@ -29,7 +29,7 @@ export interface UplinkOptions extends SentryLinkOptions {
 
 export interface UplinkEvents {
   message(route: Uint8Array, message: Uint8Array): void;
-  /** `isCarrying`, `reachable` or `wanted` changed. */
+  /** `isCarrying`, `reachable`, `wanted` or `distant` changed. */
   changed(): void;
 }
 
@@ -50,6 +50,8 @@ export class Uplink {
   refusal = '';
   /** Hex addresses of the validators that the sentry reaches, and of those whose messages its peers want forwarded. */
   reachable: readonly string[] = [];
+  /** Those of them with a long round trip from the sentry. */
+  distant: readonly string[] = [];
   wanted: readonly string[] = [];
   /** When the sentry last sent anything, on the monotonic clock. */
   receivedAtMs = 0;
@@ -123,7 +125,7 @@ export class Uplink {
     this.receivedAtMs = this.#options.clock.monotonicMs();
     if (kind === 'message' && addresses[0]) this.#events.message(this.#routeFrom(addresses[0]), message);
     if (kind === 'refusal') this.#onRefused(printable(detail.subarray(0, MAX_REASON_BYTES)));
-    if (kind !== 'reachable' && kind !== 'wanted') return;
+    if (kind !== 'reachable' && kind !== 'wanted' && kind !== 'distant') return;
     if (!this.isCarrying) this.#options.log.info({ peerId: this.#peerId }, 'a sentry carries the consensus messages');
     this.isCarrying = true;
     this.refusal = '';
@@ -161,6 +163,7 @@ export class Uplink {
     this.isCarrying = false;
     this.reachable = [];
     this.wanted = [];
+    this.distant = [];
     this.#events.changed();
   }
 }
