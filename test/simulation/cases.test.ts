@@ -20,9 +20,12 @@ import { World } from './world/world.ts';
 
 const STEPS = [STEP_NEWROUND, STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT, STEP_DECIDE];
 
-function network(validators: number, options: { manual?: boolean; seed?: bigint } = {}): World {
+function network(
+  validators: number,
+  options: { manual?: boolean; seed?: bigint; protocolVersion?: number } = {},
+): World {
   const keys = modelKeys(validators);
-  const world = new World(keys, seededRandom(options.seed ?? 3n));
+  const world = new World(keys, seededRandom(options.seed ?? 3n), {}, options.protocolVersion);
   for (const { address } of keys.validators.list) {
     const manual = options.manual ?? false;
     world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual });
@@ -85,8 +88,11 @@ test('seven validators in a line topology make progress, although three that app
 });
 
 for (const step of STEPS) {
+  // Version 4 sends no NEWROUND in a healthy network.
+  const options = step === STEP_NEWROUND ? { protocolVersion: 3 } : {};
+
   test(`the leader crashes while sending step ${step}: the others continue without it, and it catches up`, () => {
-    const world = network(4);
+    const world = network(4, options);
     let dead: SimulatedNode | undefined;
     atProposal(world, step, (leader) => {
       dead = leader;
@@ -99,7 +105,7 @@ for (const step of STEPS) {
   });
 
   test(`all four validators crash together while a leader sends step ${step}`, () => {
-    const world = network(4);
+    const world = network(4, options);
     let fell = false;
     atProposal(world, step, () => {
       fell = true;
@@ -210,6 +216,9 @@ test('a block that one validator decided alone is proposed again and decided by 
   const world = network(4);
   let proposed = '';
   let decider: SimulatedNode | undefined;
+  // The next leaders would decide from the COMMIT votes.
+  world.network.filter = (_, to, { type, height, round }) =>
+    height !== 2n || round > 0 || type === MESSAGE_PROPOSE || world.nodes[to.index]!.state!.view.leads;
   world.intercept = (node, effect) => {
     if (proposes(effect, STEP_PREPARE) && effect.kind === 'broadcast') proposed ||= toHex(effect.message.blockHash!);
     if (!proposes(effect, STEP_DECIDE) || decider) return true;

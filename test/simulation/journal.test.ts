@@ -32,6 +32,9 @@ import { World } from './world/world.ts';
 const folder = mkdtempSync(join(tmpdir(), 'potoroo-journals-'));
 after(() => rmSync(folder, { recursive: true }));
 
+/** After a commit, the journal has no input until the next tick. */
+const UNTIL_INPUT_MS = 600;
+
 interface Journaled {
   readonly node: SimulatedNode;
   readonly path: string;
@@ -187,7 +190,7 @@ async function reborn({ node, metrics }: Journaled, meanwhile: () => void = () =
 function running(options: Partial<Options> = {}) {
   const made = network({ seed: 1, ...options });
   assert.ok(made.world.run(60_000, () => made.nodes.every(({ node }) => node.disk.committed.length >= 2)));
-  made.world.run(300);
+  made.world.run(UNTIL_INPUT_MS);
   return { ...made, first: made.nodes[0]! };
 }
 
@@ -240,7 +243,7 @@ test('state is recovered at most three times at one height', async () => {
   for (let death = 0; death < 3; death++) assert.equal(await reborn(first), null);
   assert.equal(await reborn(first), 'recovered_too_often');
   reach(world, nodes, 1);
-  world.run(300);
+  world.run(UNTIL_INPUT_MS);
   assert.equal(await reborn(first), null, 'the next height counts anew');
 });
 
@@ -278,7 +281,7 @@ test('a journal of a finished height is ignored at no cost', async () => {
   const { world, nodes, first } = running();
   const old = readFileSync(first.path);
   reach(world, nodes, 1);
-  world.run(300);
+  world.run(UNTIL_INPUT_MS);
   assert.equal(await reborn(first, () => writeFileSync(first.path, old)), 'other_tip');
   reach(world, nodes, 1);
 });
@@ -329,7 +332,7 @@ test('on a full disk a validator continues without a journal, and resumes it whe
   first.node.start();
   reach(world, nodes, 1);
   assert.equal(await count(first.metrics.active), 1);
-  world.run(300);
+  world.run(UNTIL_INPUT_MS);
   assert.equal(await reborn(first), null);
 });
 
@@ -345,7 +348,7 @@ test('a journal that fails in the middle of a height resumes at the next one, wi
   world.network.heal();
   reach(world, nodes, 1);
   assert.equal(await count(first.metrics.active), 1);
-  world.run(300);
+  world.run(UNTIL_INPUT_MS);
   assert.equal(await reborn(first), null);
 });
 

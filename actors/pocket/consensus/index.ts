@@ -27,6 +27,7 @@ export default defineActor<typeof consensusProtocol, ConsensusStart>({
           consensusMessage: ({ from, message }) => shell.onMessage(from, message),
           connected: ({ validators, addresses }) => shell.onPeersChanged(validators, addresses),
           announcement: ({ from, announcement }) => shell.input({ kind: 'announcement', from, announcement }),
+          distant: ({ addresses }) => shell.onDistanceChanged(addresses),
           wanted: ({ addresses }) => shell.onForwardingRequested(addresses),
         }),
       },

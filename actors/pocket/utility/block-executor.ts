@@ -246,8 +246,9 @@ export class BlockExecutor {
     const empty = draftHeader(terms, new Uint8Array(HASH_BYTES), new Uint8Array(HASH_BYTES), rules);
     const { relays } = rules;
     const sessions = relays === null ? [] : [relays, ...this.#sessions.map((one) => sessionRules(one, relays))];
+    const bytes = rules.maxBlockBytes - encodeHeader(empty).length - STATE_HASHES_BYTES;
     return {
-      bytes: rules.maxBlockBytes - encodeHeader(empty).length - STATE_HASHES_BYTES,
+      bytes: Math.min(bytes, terms.maxBytes ?? bytes),
       overheadBytes: TRANSACTION_OVERHEAD_BYTES,
       transactions: this.#maxTransactions,
       claims: Math.max(0, ...sessions.map(({ claimsPerBlock }) => claimsPerBlock)),

@@ -81,12 +81,14 @@ export const utilityProtocol = defineProtocol('utility', {
         beacon?: BeaconProof | undefined;
         /** COMMIT votes for the grandparent, from protocol version 4 on. */
         lateVotes?: Uint8Array | undefined;
+        /** A lower limit for the bytes of the transactions than the chain's. */
+        maxBytes?: number | undefined;
       },
       { block: Uint8Array; blockHash: Uint8Array }
     >(
       'consensus',
       10_000,
-      ['parent', 'height', 'timestamp_ms', 'proposer', 'quorumCertificate', 'beacon', 'lateVotes'],
+      ['parent', 'height', 'timestamp_ms', 'proposer', 'quorumCertificate', 'beacon', 'lateVotes', 'maxBytes'],
       ['block', 'blockHash'],
     ),
     /**

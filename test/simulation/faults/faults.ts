@@ -17,7 +17,7 @@ export const FAULTS = {
   'slow-disk': 'fsync is slow',
   trouble: 'actors respond with unexpected errors',
   validators: 'validators join and leave',
-  mixed: 'some validators broadcast every NEWROUND, as releases before 0.4 do',
+  mixed: 'some validators broadcast every NEWROUND and send votes only to leaders, as earlier releases do',
   lie: 'byzantine: reports and builds on stale certificates, serves wrong ones, claims false heights and invents their blocks',
   equivocate: 'byzantine: proposes two blocks, votes for everything',
   forge: 'byzantine: sends forged certificates',

@@ -4,6 +4,7 @@ import {
   consensusSignBytes,
   MESSAGE_VOTE,
   type SignedView,
+  STEP_COMMIT,
   STEP_NEWROUND,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { electionInput } from '../../../actors/pocket/chain/consensus/sortition.ts';
@@ -44,6 +45,8 @@ export interface NodeOptions {
   readonly manual: boolean;
   /** Sends every NEWROUND to all validators, as releases before 0.4 do. */
   readonly broadcastsNewRound?: boolean;
+  /** Sends its votes only to leaders, and counts them only as one, as releases before 0.6 do. */
+  readonly isOlderRelease?: boolean;
   /** Opens what its lives leave to each other; without, each begins anew. */
   readonly journal?: () => Journal;
 }
@@ -216,6 +219,8 @@ export class SimulatedNode {
   /** @param from who brings it */
   receive(message: ConsensusMessage, from: Uint8Array) {
     if (!this.state || isStale(this.state, message)) return;
+    const isForLeader = message.type === MESSAGE_VOTE && message.step !== STEP_COMMIT;
+    if (this.options.isOlderRelease && isForLeader && !this.state.view.leads && !this.state.relay.wanted.size) return;
     const heard = equalBytes(message.address, from) ? message : { ...message, via: from };
     if (isRedundant(this.state, heard, this.#nowMs())) return;
     if (!this.#world.isAuthentic(votersAt(this.state, message.height), message)) return;

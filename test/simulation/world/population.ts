@@ -61,6 +61,7 @@ export function populate(
       drift: drifts ? drift : 0,
       manual: false,
       broadcastsNewRound: broadcast || isOlder,
+      isOlderRelease: isOlder,
     };
     if (role === undefined || role === 'twins') {
       const signer = broken?.signer(honest) ?? 'safe';

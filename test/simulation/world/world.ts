@@ -9,6 +9,7 @@ import { hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance
 import type { Effect } from '../../../actors/pocket/consensus/core/effect.ts';
 import { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
 import { MIN_OFFERED_BYTES, OFFER_BYTES } from '../../../actors/pocket/p2p/core/offers.ts';
+import { DISTANT_MS } from '../../../actors/pocket/p2p/protocol.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
@@ -191,6 +192,13 @@ export class World implements NodeEnvironment {
 
   started(node: SimulatedNode) {
     this.mesh.introduce(node);
+    const { wideArea } = this.network;
+    if (!wideArea || node.options.isOlderRelease) return;
+    const isDistant = (other: SimulatedNode): boolean =>
+      other !== node &&
+      this.network.areConnected(node, other) &&
+      2 * wideArea.link(node.index, other.index).delayMs > DISTANT_MS;
+    node.input({ kind: 'distant', addresses: this.nodes.filter(isDistant).map(({ options }) => options.address) });
   }
 
   released(node: SimulatedNode, request: SignRequest) {

@@ -46,6 +46,8 @@ export type CoreRequest =
       proposer: Uint8Array;
       quorumCertificate: Uint8Array;
       lateVotes?: Uint8Array;
+      /** A limit for the transactions, if this validator's uplink is slow. */
+      maxBytes?: number;
       /** The parent's beacon, if the block needs a beacon proof from the signer. */
       previousBeacon?: Uint8Array;
     }

@@ -28,6 +28,8 @@ export type Input =
   | { kind: 'peers'; addresses: readonly Uint8Array[] }
   /** The validators whose messages peers have asked this node to forward. */
   | { kind: 'wanted'; addresses: readonly Uint8Array[] }
+  /** The validators with a long round trip from this node. */
+  | { kind: 'distant'; addresses: readonly Uint8Array[] }
   /** A peer has announced a block to this full node. */
   | { kind: 'announcement'; from: Uint8Array; announcement: Announcement }
   | { kind: 'trigger' }

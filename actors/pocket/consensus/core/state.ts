@@ -61,6 +61,10 @@ export interface KnownBlock {
 export interface Proposal {
   readonly blockHash: Uint8Array;
   readonly justify: VerifiedQc | null;
+  /** When it was accepted. */
+  readonly acceptedMs: number;
+  /** False while this validator knows the step only from a QC that it built itself. */
+  isAnnounced: boolean;
 }
 
 /** A validator that has entered the view, with the prepareQC that it reports for this height. */
@@ -68,11 +72,14 @@ interface NewRound extends RoundEntry {
   readonly prepareQc: VerifiedQc | null;
 }
 
+interface Vote extends PartialSignature {
+  readonly blockHash: Uint8Array;
+}
+
 /** A COMMIT vote that a later leader may put into its header. */
-export interface CommitVote extends PartialSignature {
+export interface CommitVote extends Vote {
   readonly height: bigint;
   readonly round: number;
-  readonly blockHash: Uint8Array;
 }
 
 /** The state that only the leader of a view uses. */
@@ -85,9 +92,6 @@ interface Lead {
   dueMs: number | null;
   /** The block to propose. */
   block: KnownBlock | null;
-  /** Votes by step. */
-  readonly votes: Map<number, PartialSignature[]>;
-  readonly certificates: Map<number, VerifiedQc>;
 }
 
 /** One round of one height. */
@@ -106,12 +110,18 @@ export interface View {
   /** False while syncing, and in manual mode before the trigger. Nothing is sent until the view starts. */
   started: boolean;
   timed: boolean;
+  /** True in round 0 if this validator saw the proposal that decided the parent, and so is not behind the network. */
+  isInStep: boolean;
   step: number;
   /** True if the leader violated the protocol. It gets no vote in this view. */
   rejected: boolean;
   newRounds: NewRound[];
   /** Accepted proposals by step. */
   readonly proposals: Map<number, Proposal>;
+  /** Votes by step. */
+  readonly votes: Map<number, Vote[]>;
+  /** The QCs that this validator built from `votes`, by step. */
+  readonly certificates: Map<number, VerifiedQc>;
   /** This validator's messages by position (see `positionOf`). Null where the signer refused. */
   readonly said: Map<number, ConsensusMessage | null>;
   /** The highest position in `said`. Nothing is signed at a lower one. */
@@ -203,6 +213,10 @@ export interface State {
   lastDecide: ConsensusMessage | null;
   /** True if this validator decided the previous height as its leader, but committed before it had sent DECIDE. */
   owesDecide: boolean;
+  /** The hex addresses of the validators with a long round trip from this node. */
+  distant: ReadonlySet<string>;
+  /** The most bytes of transactions that this validator proposes (see `nextBudget`). */
+  blockBudget: number | null;
   mempool: number;
   manual: boolean;
   readonly relay: ForwardingState;

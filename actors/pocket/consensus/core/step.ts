@@ -126,6 +126,8 @@ export function initialState(start: Start, nowMs: number): State {
     accused: new Map(),
     lastDecide: null,
     owesDecide: false,
+    distant: new Set(),
+    blockBudget: null,
     mempool,
     manual,
     relay: newForwardingState(),
@@ -164,6 +166,9 @@ function handle(s: State, input: Input) {
       return onAnnouncement(s, input.from, input.announcement);
     case 'wanted':
       s.relay.wanted = new Set(input.addresses.map(toHex));
+      return;
+    case 'distant':
+      s.distant = new Set(input.addresses.map(toHex));
       return;
     case 'trigger':
       return trigger(s);

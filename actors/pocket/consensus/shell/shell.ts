@@ -46,6 +46,7 @@ export class Shell {
   #mempoolSize: number | null = null;
   /** The validators whose messages peers have asked this node to forward. */
   #wanted: readonly Uint8Array[] = [];
+  #distant: readonly Uint8Array[] = [];
 
   constructor(context: ConsensusContext) {
     const { clock, log, config } = context;
@@ -172,6 +173,11 @@ export class Shell {
     this.input({ kind: 'wanted', addresses });
   }
 
+  onDistanceChanged(addresses: readonly Uint8Array[]): void {
+    this.#distant = addresses;
+    this.input({ kind: 'distant', addresses });
+  }
+
   describe(): ConsensusState {
     return this.#health.describe(this.#driver.requireState());
   }
@@ -226,6 +232,7 @@ export class Shell {
     this.#effects.run(effects);
     this.input({ kind: 'peers', addresses: this.#reachability.connected });
     this.input({ kind: 'wanted', addresses: this.#wanted });
+    this.input({ kind: 'distant', addresses: this.#distant });
     if (this.#mempoolSize !== null) this.input({ kind: 'mempool', transactions: this.#mempoolSize });
     this.#health.checkQuorum(this.#driver.state);
   }

@@ -33,6 +33,8 @@ export interface ProposalTerms {
   readonly lateVotes?: Uint8Array | undefined;
   /** Present from protocol version 2 on. Persistence verifies it when the block is staged. */
   readonly beacon?: BeaconProof | undefined;
+  /** A lower limit for the bytes of the transactions than the chain's. */
+  readonly maxBytes?: number | undefined;
 }
 
 /** Bytes that state hash and tree roots add to a draft header: at most 32 trees of about 110 bytes each. */

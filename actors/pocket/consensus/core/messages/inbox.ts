@@ -14,9 +14,10 @@ import { isRoundJustified, verifyJustifyQc } from '../voting/certificates.ts';
 import { applyProof, canLeadLater } from '../voting/election.ts';
 import { detectDoubleSign } from '../voting/evidence.ts';
 import { isCommitVote, isUsefulCommitVote, recordCommitVote } from '../voting/late-votes.ts';
-import { receiveNewRound, receiveVote } from '../voting/leader.ts';
+import { receiveNewRound } from '../voting/leader.ts';
 import { enterView, recordRound } from '../voting/pacemaker.ts';
 import { receiveDecide, receiveProposal } from '../voting/replica.ts';
+import { countEarlyVotes, receiveVote } from '../voting/tally.ts';
 import { forwardMessage, hasUnsignedParts, isWantedNewRound } from './forwarding.ts';
 import type { ReceivedMessage } from './forwarding-state.ts';
 
@@ -78,7 +79,10 @@ export function dispatchMessage(s: State, message: ReceivedMessage) {
   if (message.type === MESSAGE_VOTE) receiveVote(s, message);
   else if (message.step === STEP_NEWROUND) receiveNewRound(s, message);
   else if (isDecide(message)) receiveDecide(s, message);
-  else receiveProposal(s, message);
+  else {
+    receiveProposal(s, message);
+    countEarlyVotes(s);
+  }
 }
 
 function isDecide({ type, step }: ConsensusMessage): boolean {

@@ -1,12 +1,18 @@
-import { MESSAGE_PROPOSE, MESSAGE_VOTE, STEP_DECIDE, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
+import {
+  type ConsensusMessage,
+  MESSAGE_PROPOSE,
+  MESSAGE_VOTE,
+  STEP_DECIDE,
+  STEP_PREPARE,
+} from '../../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { otherValidators } from '../commit/blocks.ts';
 import { ask, canRequest, emit, isViewOpen, positionOf, report, type State, setTimer } from '../state.ts';
 import { isCommitVote, sendCommitVote } from '../voting/late-votes.ts';
 import { nextProposal } from '../voting/leader.ts';
-import { isForLeaderOnly, newRoundToRepeat } from '../voting/new-round.ts';
-import { proposalDueMs } from '../voting/pacemaker.ts';
+import { isForLeaderOnly, isOverdue, newRoundToRepeat } from '../voting/new-round.ts';
 import { nextLateVote, nextNewRound, nextVote, type UnsignedMessage } from '../voting/replica.ts';
+import { voteRecipients } from '../voting/tally.ts';
 import { dispatchMessage } from './inbox.ts';
 
 /** Requests the signature for the next outbound message. Messages are signed one at a time, in the signer's order. */
@@ -21,24 +27,29 @@ export function signNextMessage(s: State) {
 
 function nextUnsignedMessage(s: State): UnsignedMessage | null {
   if (isViewOpen(s)) return nextProposal(s) ?? nextVote(s) ?? nextNewRound(s);
-  // While the decided block is being committed, the leader can still send DECIDE and a replica its late vote.
+  // While the decided block is being committed, a validator can still send its COMMIT vote, and the leader DECIDE.
   const isAnnouncing = s.isValidator && s.view.started && s.decided && !s.catchup;
-  return isAnnouncing ? (nextProposal(s) ?? nextLateVote(s)) : null;
+  return isAnnouncing ? (nextLateVote(s) ?? nextProposal(s)) : null;
 }
 
-/** Sends the signed message to the leader or to all validators, and applies it locally. */
+/** Sends the signed message, and applies it locally. */
 export function onSigned(s: State, signature: Uint8Array) {
   if (!s.draft) return;
   const message = { ...s.draft, signature };
   s.draft = null;
   s.view.said.set(positionOf(message), message);
   s.view.place = positionOf(message);
-  const { leader, leads } = s.view;
-  if (message.type === MESSAGE_PROPOSE && !isForLeaderOnly(s, message.step)) emit(s, { kind: 'broadcast', message });
-  else if (!leads) emit(s, { kind: 'send', to: [leader.address], message });
-  if (message.type === MESSAGE_PROPOSE || leads) dispatchMessage(s, message);
-  if (isCommitVote(message)) sendCommitVote(s, message);
+  if (message.type === MESSAGE_VOTE) sendVote(s, message);
+  else if (isForLeaderOnly(s, message.step)) emit(s, { kind: 'send', to: [s.view.leader.address], message });
+  else emit(s, { kind: 'broadcast', message });
+  dispatchMessage(s, message);
   setTimer(s, 'tick', s.settings.resendMs);
+}
+
+function sendVote(s: State, message: ConsensusMessage) {
+  const to = voteRecipients(s);
+  if (to.length > 0) emit(s, { kind: 'send', to, message });
+  if (isCommitVote(message)) sendCommitVote(s, message, to);
 }
 
 /** The error of a signer that has stopped signing. It is retried at the next step, not at every tick. */
@@ -71,7 +82,7 @@ export function resendMessages(s: State) {
 /** No messages are expected between blocks, so nothing is resent until the next block is overdue. */
 function isQuietExpected(s: State): boolean {
   const { round, proposals } = s.view;
-  return round === 0 && proposals.size === 0 && s.nowMs < proposalDueMs(s) + s.settings.resendMs;
+  return round === 0 && proposals.size === 0 && !isOverdue(s);
 }
 
 function repeatVote(s: State) {
@@ -84,7 +95,7 @@ function repeatProposal(s: State) {
   for (let step = STEP_DECIDE; step >= STEP_PREPARE; step--) {
     const message = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step }));
     if (!message) continue;
-    const votes = s.view.lead.votes.get(step) ?? [];
+    const votes = s.view.votes.get(step) ?? [];
     const silent = otherValidators(s).filter(({ address }) => !votes.some((vote) => equalBytes(vote.address, address)));
     if (silent.length === 0) return;
     return emit(s, { kind: 'remind', to: silent.map(({ address }) => address), message });

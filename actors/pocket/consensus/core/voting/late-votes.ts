@@ -47,11 +47,14 @@ export function pruneCommitVotes(s: State) {
   for (const [sender, vote] of s.commitVotes) if (vote.height < s.tip.height - 1n) s.commitVotes.delete(sender);
 }
 
-/** Sends this validator's COMMIT vote to every validator that may propose one of the next two blocks. */
-export function sendCommitVote(s: State, message: ConsensusMessage) {
+/**
+ * Sends this validator's COMMIT vote to every validator that may propose one of the next two blocks.
+ * @param informed those that have been sent the vote
+ */
+export function sendCommitVote(s: State, message: ConsensusMessage, informed: readonly Uint8Array[]) {
   recordCommitVote(s, message);
-  if (s.settings.election === 'sortition') emit(s, { kind: 'broadcast', message });
-  else sendToLeaders(s, message, [s.view.leader.address]);
+  if (s.settings.election === 'round_robin') sendToLeaders(s, message, informed);
+  else if (informed.length < s.validators.list.length - 1) emit(s, { kind: 'broadcast', message });
 }
 
 /**
@@ -91,7 +94,10 @@ export function lateVotesWaitMs(s: State): number {
   const period = missedBlocks ? LATE_VOTES_WAIT_PERIOD_BLOCKS : WAIT_PERIOD_BLOCKS;
   if (!commitQc || s.view.round > 0 || s.height % period !== 0n) return 0;
   if (![...s.commitVotes.values()].some(({ height }) => height < s.tip.height)) return 0;
-  return findLateVotes(s, s.rules.decodeQc(commitQc)) ? Math.min(MAX_WAIT_MS, Math.floor(s.settings.timeoutMs / 4)) : 0;
+  if (!findLateVotes(s, s.rules.decodeQc(commitQc))) return 0;
+  // A leader that built the commit QC itself is a round trip ahead of one that waits for DECIDE and NEWROUND.
+  const waitMs = s.distant.size > 0 && !missedBlocks ? 2 * MAX_WAIT_MS : MAX_WAIT_MS;
+  return Math.min(waitMs, Math.floor(s.settings.timeoutMs / 4));
 }
 
 /** The votes for the tip's parent from validators that have not voted for the tip; null if there are none. */

@@ -8,18 +8,17 @@ import {
   STEP_PREPARE,
 } from '../../../chain/consensus/consensus.ts';
 import { encodeTimeoutCertificate } from '../../../chain/consensus/timeout-certificate.ts';
-import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { addOwnBlock, getOrFetchBlock, preferSource } from '../commit/blocks.ts';
-import { decide } from '../commit/decide.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { ask, canRequest, drop, positionOf, report, type State, setTimer, wallClockMs } from '../state.ts';
-import { buildCertificate, isEarlierPrepareQc, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
+import { isEarlierPrepareQc, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
 import { candidatesWaitMs } from './election.ts';
-import { buildHeaderCertificates, isCommitVote, lateVotesWaitMs } from './late-votes.ts';
-import { proposalDueMs } from './pacemaker.ts';
+import { buildHeaderCertificates, lateVotesWaitMs } from './late-votes.ts';
+import { isLeaderOnlyView } from './new-round.ts';
 import { draftMessage, type UnsignedMessage } from './replica.ts';
+import { proposalDueMs } from './schedule.ts';
 
-/** Records a NEWROUND. The leader needs a quorum of them. */
+/** Records a NEWROUND. The leader needs a quorum of them, except in round 0 (see `plan`). */
 export function receiveNewRound(s: State, message: ConsensusMessage) {
   const justify = verifyJustifyQc(s, message);
   const prepareQc = justify && isEarlierPrepareQc(s, justify, message.round) ? justify : null;
@@ -31,23 +30,7 @@ export function receiveNewRound(s: State, message: ConsensusMessage) {
   s.view.newRounds = s.rules.collect(s.view.newRounds, { address, justifyHash, signature, prepareQc });
 }
 
-export function receiveVote(s: State, message: ConsensusMessage) {
-  const { view } = s;
-  const { step, blockHash, address, signature } = message;
-  // COMMIT votes also go to the leaders of the next heights. Those have already been recorded.
-  if (!view.leads) return isCommitVote(message) ? undefined : drop(s, 'not_for_us');
-  const proposal = view.proposals.get(step);
-  if (!proposal || !blockHash || !equalBytes(proposal.blockHash, blockHash)) return drop(s, 'vote_other_block');
-  if (view.lead.certificates.has(step)) return drop(s, 'vote_late');
-  const votes = s.rules.collect(view.lead.votes.get(step) ?? [], { address, signature });
-  view.lead.votes.set(step, votes);
-  if (!s.rules.isQuorum(s.validators, votes)) return;
-  const certified = buildCertificate(s, { height: s.height, round: view.round, step, blockHash, signatures: votes });
-  view.lead.certificates.set(step, certified);
-  if (step === STEP_COMMIT) decide(s, certified);
-}
-
-/** Advances the leader towards a proposal: waits for a quorum, then takes the prepared block or builds a new one. */
+/** Advances the leader towards a proposal: waits for its plan, then takes the prepared block or builds a new one. */
 export function advanceLeader(s: State) {
   const { lead } = s.view;
   if (!s.view.leads || lead.block) return;
@@ -67,7 +50,10 @@ function waitUntil(s: State, dueMs: number) {
 }
 
 function plan(s: State): NonNullable<State['view']['lead']['plan']> | null {
-  const { newRounds } = s.view;
+  const { newRounds, isInStep } = s.view;
+  // No block can be prepared before round 0. A leader that may be behind still waits: if its signer has lost its record,
+  // a proposal for an old height would be a double sign.
+  if (isInStep && isLeaderOnlyView(s)) return { kind: 'fresh' };
   if (!s.rules.isQuorum(s.validators, newRounds)) return null;
   const reported = newRounds.map((one) => one.prepareQc).filter((one): one is VerifiedQc => one !== null);
   if (s.prepareQc) reported.push(s.prepareQc);
@@ -95,6 +81,7 @@ function proposeWhenDue(s: State) {
     timestamp_ms: presentMs > nextMs ? presentMs : nextMs,
     proposer: settings.self,
     ...buildHeaderCertificates(s),
+    ...(s.blockBudget !== null && { maxBytes: s.blockBudget }),
     ...(hasBeacon ? { previousBeacon: tip.beacon ?? tip.blockHash } : {}),
   });
 }
@@ -116,7 +103,7 @@ export function nextProposal(s: State): UnsignedMessage | null {
   const { view } = s;
   if (!view.leads) return null;
   for (const step of [STEP_DECIDE, STEP_COMMIT, STEP_PRECOMMIT]) {
-    const certified = view.lead.certificates.get(step - 1);
+    const certified = view.certificates.get(step - 1);
     if (!certified) continue;
     if (positionOf({ type: MESSAGE_PROPOSE, step }) <= view.place) return null;
     const { bytes: justify, qc } = certified;

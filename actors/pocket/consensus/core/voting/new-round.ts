@@ -1,5 +1,7 @@
 import { MESSAGE_PROPOSE, STEP_NEWROUND } from '../../../chain/consensus/consensus.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { positionOf, type State } from '../state.ts';
+import { proposalDueMs, proposalTimeMs } from './schedule.ts';
 
 /**
  * Who receives a NEWROUND. It carries a whole certificate, so broadcasting it makes the traffic of a block grow with the
@@ -13,9 +15,33 @@ export function isLeaderOnlyView(s: State): boolean {
   return s.view.round === 0 && s.settings.election === 'round_robin' && !s.manual;
 }
 
+/**
+ * From protocol version 4, a network that is waiting for its next block sends no NEWROUND. A validator sends one only if
+ * the block is overdue, the leader has sent its own, or it has a decision to announce. Earlier leaders need a quorum.
+ */
+export function isNewRoundOmitted(s: State): boolean {
+  if (!isQuietView(s) || s.owesDecide) return false;
+  const { proposals, leader, leads } = s.view;
+  if (proposals.size > 0) return true;
+  return !isOverdue(s) && (leads || !s.rounds.has(toHex(leader.address)));
+}
+
+/** If the next block is due at once, it may be large and slow, and the leader's NEWROUND shows that it is alive. */
+function isQuietView(s: State): boolean {
+  const { isInStep, enteredMs } = s.view;
+  const isEarly = enteredMs < proposalTimeMs(s, s.settings.blockIntervalMs);
+  return s.tip.missedBlocks !== undefined && isLeaderOnlyView(s) && isInStep && isEarly;
+}
+
+/** True once the next block is `resend_ms` late. */
+export function isOverdue(s: State): boolean {
+  return s.nowMs >= proposalDueMs(s) + s.settings.resendMs;
+}
+
 /** True if this signed proposal is a NEWROUND that only the leader gets. */
 export function isForLeaderOnly(s: State, step: number): boolean {
-  return step === STEP_NEWROUND && isLeaderOnlyView(s) && !s.view.leads && !s.owesDecide;
+  if (step !== STEP_NEWROUND || (isQuietView(s) && isOverdue(s))) return false;
+  return isLeaderOnlyView(s) && !s.view.leads && !s.owesDecide;
 }
 
 /** The NEWROUND to broadcast again after `resend_ms` without progress, if any. */

@@ -1,4 +1,11 @@
-import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_DECIDE, STEP_NEWROUND } from '../../../chain/consensus/consensus.ts';
+import {
+  MESSAGE_PROPOSE,
+  STEP_COMMIT,
+  STEP_DECIDE,
+  STEP_NEWROUND,
+  STEP_PRECOMMIT,
+  STEP_PREPARE,
+} from '../../../chain/consensus/consensus.ts';
 import { isAboveFaultThreshold, nextValidatorSet, type Validator } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
@@ -15,8 +22,9 @@ import {
 } from '../state.ts';
 import { pruneStatements } from './evidence.ts';
 import { pruneCommitVotes, redirectCommitVote } from './late-votes.ts';
+import { nextBudget } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
-import { firstLeader } from './schedule.ts';
+import { firstLeader, proposalTimeMs } from './schedule.ts';
 
 /** Each round is 50% longer than the one before. */
 const TIMEOUT_GROWTH = 1.5;
@@ -42,25 +50,22 @@ export function newView(
     enteredMs: nowMs,
     started: false,
     timed: false,
+    isInStep: false,
     step: STEP_NEWROUND,
     rejected: false,
     newRounds: [],
     proposals: new Map(),
+    votes: new Map(),
+    certificates: new Map(),
     said: new Map(),
     place: 0,
-    lead: {
-      plan: null,
-      quorumMs: null,
-      dueMs: null,
-      block: null,
-      votes: new Map(),
-      certificates: new Map(),
-    },
+    lead: { plan: null, quorumMs: null, dueMs: null, block: null },
   };
 }
 
 /** Enters and starts a round of the current height. Cancels the requests and timers of the previous round. */
 export function enterView(s: State, round: number, cause: ViewCause) {
+  measureOwnBlock(s);
   s.view = newView(s, round);
   s.rounds.set(s.selfHex, round);
   s.proofs.clear();
@@ -73,11 +78,25 @@ export function enterView(s: State, round: number, cause: ViewCause) {
   s.view.started = true;
 }
 
+/** Adapts the block budget to the view that ends, if this validator proposed in it. */
+function measureOwnBlock(s: State) {
+  const { lead, proposals, step } = s.view;
+  const [sentMs, preparedMs, lockedMs] = [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT].map(
+    (one) => proposals.get(one)?.acceptedMs,
+  );
+  if (!lead.block || sentMs === undefined) return;
+  // A decision that overtook the steps, or a later step that failed, says nothing about the block.
+  if (preparedMs === undefined ? step === STEP_DECIDE : lockedMs === undefined) return;
+  const tookMs = preparedMs === undefined ? null : preparedMs - sentMs - (lockedMs! - preparedMs);
+  s.blockBudget = nextBudget(s.blockBudget, { bytes: lead.block.bytes.length, tookMs }, s.settings.timeoutMs);
+}
+
 /** Moves to the height after `tip`. Round 0 starts at once, except in manual mode or while catching up. */
 export function enterHeight(s: State, tip: Tip) {
   s.lastDecide = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE })) ?? null;
-  s.owesDecide = s.lastDecide === null && s.view.lead.certificates.has(STEP_COMMIT);
-  const { said } = s.view;
+  s.owesDecide = s.lastDecide === null && s.view.leads && s.view.certificates.has(STEP_COMMIT);
+  const { said, round, proposals } = s.view;
+  const isInStep = proposals.size > 0 && s.decided?.qc.round === round && tip.height === s.height && !s.catchup;
   s.previousCommitQc = s.tip.commitQc;
   s.tip = tip;
   s.height = tip.height + 1n;
@@ -96,6 +115,7 @@ export function enterHeight(s: State, tip: Tip) {
   countRounds(s);
   enterView(s, 0, 'height');
   s.view.started = !s.manual && s.catchup === null;
+  s.view.isInStep = isInStep;
   redirectCommitVote(s, said);
 }
 
@@ -201,20 +221,6 @@ export function adaptTimeout(s: State) {
   const tookMs = roundTimeMs(s) - (timer.setMs + timer.delayMs - s.nowMs);
   s.paceMs = PACE_ROOM * Math.min(tookMs, s.lastTookMs);
   s.lastTookMs = tookMs;
-}
-
-/**
- * When the leader proposes a new block: one interval after the parent. A parent timestamp in the future does not extend
- * the wait beyond the interval.
- */
-function proposalTimeMs(s: State, intervalMs: number): number {
-  return Math.min(Number(s.tip.timestamp_ms) + s.setBackMs, s.view.enteredMs) + intervalMs;
-}
-
-/** When the next block is due. The interval depends on whether the mempool is empty. */
-export function proposalDueMs(s: State): number {
-  const { blockIntervalMs, emptyBlockIntervalMs } = s.settings;
-  return proposalTimeMs(s, s.mempool > 0 ? blockIntervalMs : emptyBlockIntervalMs);
 }
 
 export function onViewTimeout(s: State) {

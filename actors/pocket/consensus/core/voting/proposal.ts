@@ -11,6 +11,8 @@ const NONE = new Uint8Array();
 /** With IBC, a leader could otherwise use an old time after a halt, and so revive an expired client. */
 const MAX_TIME_BEHIND_MS = 60_000;
 
+export type ValidProposal = Pick<Proposal, 'blockHash' | 'justify'>;
+
 /** Why a PREPARE proposal is rejected. Either the leader broke a rule or the local clock is wrong. */
 export type RejectionReason =
   | 'block_too_large'
@@ -29,7 +31,7 @@ export type RejectionReason =
   | 'locked';
 
 /** Validates a PREPARE proposal from the leader of the view. Does not execute the block. */
-export function validatePrepare(s: State, message: ConsensusMessage): Proposal | RejectionReason {
+export function validatePrepare(s: State, message: ConsensusMessage): ValidProposal | RejectionReason {
   const { block: bytes, blockHash: hash } = message;
   if (!bytes || !hash) return 'block_malformed';
   if (bytes.length > s.settings.maxBlockBytes) return 'block_too_large';

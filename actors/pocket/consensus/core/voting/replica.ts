@@ -15,8 +15,9 @@ import type { VerifiedQc } from '../rules.ts';
 import { drop, emit, type Proposal, positionOf, report, type State } from '../state.ts';
 import { verifyJustifyQc } from './certificates.ts';
 import { bindLeader, ensureElectionProof } from './election.ts';
+import { isNewRoundOmitted } from './new-round.ts';
 import { enterView } from './pacemaker.ts';
-import { validatePrepare } from './proposal.ts';
+import { type ValidProposal, validatePrepare } from './proposal.ts';
 
 /** A message waiting to be signed, with the QC that the signer requires for it. */
 export interface UnsignedMessage {
@@ -38,6 +39,10 @@ export function receiveProposal(s: State, message: ConsensusMessage) {
 function receiveAgain(s: State, message: ConsensusMessage, earlier: Proposal) {
   const { view } = s;
   if (!message.blockHash || !equalBytes(earlier.blockHash, message.blockHash)) return drop(s, 'second_proposal');
+  if (!earlier.isAnnounced) {
+    earlier.isAnnounced = true;
+    return;
+  }
   const vote = view.said.get(positionOf({ type: MESSAGE_VOTE, step: message.step }));
   if (vote && !view.leads) emit(s, { kind: 'send', to: [view.leader.address], message: vote });
   drop(s, 'repeated');
@@ -51,17 +56,22 @@ function receivePrepare(s: State, message: ConsensusMessage) {
   }
   const judged = validatePrepare(s, message);
   if (typeof judged === 'string') return reject(s, judged);
-  accept(s, message.step, judged);
+  accept(s, message.step, judged, true);
 }
 
 function receiveCertified(s: State, message: ConsensusMessage) {
-  const { blockHash } = message;
   const certified = certificateFor(s, message);
-  if (!certified || !blockHash) return reject(s, 'qc_invalid');
-  if (message.step === STEP_PRECOMMIT) s.prepareQc = certified;
-  else s.lockedQc = certified;
+  if (!certified) return reject(s, 'qc_invalid');
   preferSource(s, message.address);
-  accept(s, message.step, { blockHash, justify: certified });
+  acceptCertificate(s, certified, true);
+}
+
+/** Enters the step that follows a PREPARE or PRECOMMIT QC of this view. @param isAnnounced it came from the leader */
+export function acceptCertificate(s: State, certified: VerifiedQc, isAnnounced = false) {
+  const { step, blockHash } = certified.qc;
+  if (step === STEP_PREPARE) s.prepareQc = certified;
+  else s.lockedQc = certified;
+  accept(s, step + 1, { blockHash, justify: certified }, isAnnounced);
 }
 
 /** The QC of a PRECOMMIT, COMMIT or DECIDE, if it certifies the previous step of the same view and block. */
@@ -82,8 +92,8 @@ export function receiveDecide(s: State, message: ConsensusMessage) {
   decide(s, certified);
 }
 
-function accept(s: State, step: number, proposal: Proposal) {
-  s.view.proposals.set(step, proposal);
+function accept(s: State, step: number, proposal: ValidProposal, isAnnounced: boolean) {
+  s.view.proposals.set(step, { ...proposal, acceptedMs: s.nowMs, isAnnounced });
   bindLeader(s);
   if (step <= s.view.step) return;
   s.view.step = step;
@@ -121,8 +131,8 @@ export function nextLateVote(s: State): UnsignedMessage | null {
 
 /** The NEWROUND that announces this validator's entry into the view, with its best QC for the leader to build on. */
 export function nextNewRound(s: State): UnsignedMessage | null {
-  if (s.view.place >= positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }) || !ensureElectionProof(s))
-    return null;
+  if (s.view.place >= positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND })) return null;
+  if (isNewRoundOmitted(s) || !ensureElectionProof(s)) return null;
   const justify = s.prepareQc?.bytes ?? s.tip.commitQc;
   return { message: draftMessage(s, MESSAGE_PROPOSE, STEP_NEWROUND, { justify }), justify };
 }

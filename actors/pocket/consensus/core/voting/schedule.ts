@@ -7,7 +7,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { getKnownBlock, type State } from '../state.ts';
 
-/** The leaders that are known in advance, under the rules of the tip's protocol version. */
+/** Who proposes, as far as it is known in advance under the tip's protocol version, and when. */
 
 type ScheduleState = Pick<State, 'settings' | 'validators' | 'tip'>;
 
@@ -42,4 +42,18 @@ function absentAfterBlock(s: State): Set<string> {
   const header = hash && getKnownBlock(s, hash)?.block.header;
   const present = header && nullIfInvalid(() => presentValidators(header));
   return present ? new Set([...doubtful].filter((address) => !present.has(address))) : absentValidators(s);
+}
+
+/**
+ * When the leader proposes a new block: one interval after the parent. A parent timestamp in the future does not extend
+ * the wait beyond the interval.
+ */
+export function proposalTimeMs(s: State, intervalMs: number): number {
+  return Math.min(Number(s.tip.timestamp_ms) + s.setBackMs, s.view.enteredMs) + intervalMs;
+}
+
+/** When the next block is due. The interval depends on whether the mempool is empty. */
+export function proposalDueMs(s: State): number {
+  const { blockIntervalMs, emptyBlockIntervalMs } = s.settings;
+  return proposalTimeMs(s, s.mempool > 0 ? blockIntervalMs : emptyBlockIntervalMs);
 }

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MIN_BUDGET_BYTES, nextBudget } from './link-budget.ts';
+
+const MB = 1_000_000;
+const after = (budget: number | null, bytes: number, tookMs: number | null) =>
+  nextBudget(budget, { bytes, tookMs }, 2_000);
+
+test('a slow block lowers the budget to what takes half a round, and a failed one halves it', () => {
+  assert.equal(after(null, 3 * MB, 1_500), 2 * MB);
+  assert.equal(after(4 * MB, 3 * MB, null), 1.5 * MB);
+  assert.equal(after(null, 300_000, 60_000), MIN_BUDGET_BYTES);
+});
+
+test('a fast block at most doubles the budget, and never lowers it', () => {
+  assert.equal(after(MB, MB, 0), 2 * MB);
+  assert.equal(after(MB, 500_000, 900), MB);
+  assert.equal(after(null, MB, 900), null);
+});
+
+test('a small block changes nothing, even if its round fails', () => {
+  assert.equal(after(null, 10_000, null), null);
+  assert.equal(after(MB, 10_000, 5_000), MB);
+});

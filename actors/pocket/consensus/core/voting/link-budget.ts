@@ -1,0 +1,29 @@
+import { MAX_IBC_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
+
+/**
+ * The size of a leader's blocks on a slow uplink. The PREPARE step of a block takes longer than the PRECOMMIT step by
+ * the time to send and execute the block. That time should stay within half of a round, so that rounds do not time out.
+ */
+
+/** The largest transaction still fits. Smaller blocks are not measured, because their time is mostly noise. */
+export const MIN_BUDGET_BYTES = MAX_IBC_TRANSACTION_BYTES + 4_096;
+
+/** What one of this validator's blocks has shown. */
+export interface BlockDelivery {
+  readonly bytes: number;
+  /** The time that its size cost, or null if the round ended without a prepareQC. */
+  readonly tookMs: number | null;
+}
+
+/**
+ * The most bytes of transactions in the next block. A budget at most doubles with each block.
+ * @param budget the current one. Null means no limit, as before the first measurement
+ */
+export function nextBudget(budget: number | null, { bytes, tookMs }: BlockDelivery, timeoutMs: number): number | null {
+  if (bytes < MIN_BUDGET_BYTES / 2) return budget;
+  if (tookMs === null) return Math.max(MIN_BUDGET_BYTES, Math.floor(bytes / 2));
+  const fitting = Math.floor((bytes * timeoutMs) / 2 / Math.max(1, tookMs));
+  // A block below the budget that arrived in time does not show that the budget is too high.
+  if (fitting >= bytes) return budget === null ? null : Math.max(budget, Math.min(fitting, 2 * budget));
+  return Math.max(MIN_BUDGET_BYTES, fitting);
+}

@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  type ConsensusMessage,
+  MESSAGE_PROPOSE,
+  MESSAGE_VOTE,
+  STEP_NEWROUND,
+  STEP_PREPARE,
+} from '../../actors/pocket/chain/consensus/consensus.ts';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { seededRandom } from '../../runtime/random.ts';
+import { modelKeys, rulesWith } from './node/keys.ts';
+import { World } from './world/world.ts';
+
+interface Options {
+  rttMs: number;
+  validators?: number;
+  older?: number;
+  protocolVersion?: number;
+  intervalMs?: number;
+}
+
+/** A network that has committed two blocks. */
+function network({ rttMs, validators = 4, older = 0, protocolVersion = 4, intervalMs = 1 }: Options): World {
+  const keys = modelKeys(validators);
+  const settings = { blockIntervalMs: intervalMs, emptyBlockIntervalMs: intervalMs };
+  const world = new World(keys, seededRandom(3n), settings, protocolVersion);
+  world.network.spread(1, { rttMs: [rttMs, rttMs], kbitPerSecond: null });
+  for (const [index, { address }] of keys.validators.list.entries()) {
+    const options = { address, rules: rulesWith(keys), liar: false, skewMs: 0, manual: false };
+    world.add({ ...options, signer: 'safe', isOlderRelease: index < older });
+  }
+  for (const node of world.nodes) node.start();
+  advance(world, 2);
+  return world;
+}
+
+/** Commits more blocks. @returns the messages that were sent, and the mean block interval in virtual time */
+function advance(world: World, blocks: number) {
+  const [goal, startMs] = [world.judge.height + blocks, world.nowMs];
+  const sent: ConsensusMessage[] = [];
+  world.overhear = (_, letters) => {
+    sent.push(...letters.map(({ message }) => message));
+    return letters;
+  };
+  assert.ok(world.run(60_000, () => world.judge.height >= goal));
+  return { sent, intervalMs: (world.nowMs - startMs) / blocks };
+}
+
+const countOf = (sent: ConsensusMessage[], type: number, step: number, height: bigint) =>
+  sent.filter((one) => one.type === type && one.step === step && one.height === height).length;
+
+for (const [options, delays] of [
+  [{ validators: 4 }, 4],
+  [{ validators: 4, protocolVersion: 3 }, 4],
+  [{ validators: 33 }, 6],
+] as const) {
+  test(`a block takes ${delays} delays with ${JSON.stringify(options)}`, () => {
+    assert.equal(Math.floor(advance(network({ rttMs: 400, ...options }), 4).intervalMs / 200), delays);
+  });
+}
+
+test('votes go to all validators only across a distance', () => {
+  const votes = (rttMs: number) => countOf(advance(network({ rttMs }), 3).sent, MESSAGE_VOTE, STEP_PREPARE, 4n);
+  assert.deepEqual([votes(30), votes(100)], [3, 12]);
+});
+
+test('validators that send their votes only to the leader take part, and no round fails', () => {
+  for (const older of [1, 2, 3]) {
+    const world = network({ rttMs: 300, older, protocolVersion: 3 });
+    assert.ok(advance(world, 8).sent.every(({ round }) => round === 0));
+    for (const node of world.nodes) assert.ok(world.judge.takesPart(node, 5));
+  }
+});
+
+test('a network that waits for its next block sends NEWROUND only before protocol version 4', () => {
+  const newRounds = (protocolVersion: number) => {
+    const { sent } = advance(network({ rttMs: 2, protocolVersion, intervalMs: 500 }), 3);
+    return countOf(sent, MESSAGE_PROPOSE, STEP_NEWROUND, 4n);
+  };
+  assert.deepEqual([newRounds(3), newRounds(4)], [6, 0]);
+});
+
+test('a restarted leader waits for a quorum, which answers its NEWROUND at once', () => {
+  const world = network({ rttMs: 2, intervalMs: 500 });
+  world.run(100);
+  const leader = world.nodes.find(({ state }) => state!.view.leads)!;
+  leader.crash();
+  leader.start();
+  const { sent, intervalMs } = advance(world, 1);
+  assert.equal(countOf(sent, MESSAGE_PROPOSE, STEP_NEWROUND, 3n), 6);
+  assert.ok(intervalMs < 500, `${intervalMs} ms`);
+
+  world.run(100);
+  const next = world.nodes.find(({ state }) => state!.view.leads)!;
+  world.isolate(next);
+  next.crash();
+  next.start();
+  world.run(10_000);
+  assert.ok(next.record.step <= STEP_NEWROUND, 'alone, it signs no proposal');
+});
+
+test('a flood of conflicting votes leaves one in the tally, and is reported as a double sign', () => {
+  const world = network({ rttMs: 300 });
+  world.run(100);
+  const [receiver, sender] = world.nodes.filter(({ state }) => !state!.view.leads);
+  const { height, view } = receiver!.state!;
+  for (let number = 0; number < 50; number++) {
+    const blockHash = new Uint8Array(32).fill(number);
+    const vote = sender!.forge({ type: MESSAGE_VOTE, height, round: 0, step: STEP_PREPARE, blockHash });
+    receiver!.receive(vote, sender!.options.address);
+  }
+  const own = view.votes.get(STEP_PREPARE)!.filter(({ address }) => toHex(address) === toHex(sender!.options.address));
+  assert.equal(own.length, 1);
+  assert.equal(receiver!.evidence.length, 1);
+});
+
+test('a leader on a thin link limits its next block, and one on a fast link does not', () => {
+  const budgets = (kbitPerSecond: number) => {
+    const keys = modelKeys(4);
+    const world = new World(keys, seededRandom(3n), { maxBlockBytes: 1_000_000 });
+    world.network.spread(1, { rttMs: [100, 100], kbitPerSecond: [kbitPerSecond, kbitPerSecond] });
+    world.paddingBytes = 600_000;
+    for (const { address } of keys.validators.list) {
+      world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
+    }
+    const limits = new Set<number | undefined>();
+    world.intercept = (_, effect) => {
+      if (effect.kind === 'ask' && effect.ask.kind === 'propose' && effect.ask.height > 4n)
+        limits.add(effect.ask.maxBytes);
+      return true;
+    };
+    for (const node of world.nodes) node.start();
+    advance(world, 5);
+    return [...limits];
+  };
+  assert.deepEqual(budgets(100_000), [undefined]);
+  // 400 KB take a second, which is half of a round.
+  const [budget] = budgets(3_200);
+  assert.ok(budget! > 350_000 && budget! < 420_000, `${budget} bytes`);
+});
