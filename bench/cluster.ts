@@ -3,7 +3,7 @@
  * usage, and behaviour on a busy machine. The two alternate, each time with a new chain.
  */
 import { parseArgs } from 'node:util';
-import { catchUp } from './cluster/catch-up.ts';
+import { CATCH_UP, compareCatchUp, formatCatchUp } from './cluster/catch-up.ts';
 import { medianRows } from './cluster/median.ts';
 import { type Network, withNetwork } from './cluster/network.ts';
 import { BASELINE, chooseSystems, SYSTEM_OPTIONS } from './cluster/systems.ts';
@@ -37,10 +37,7 @@ const HEADLINES: readonly Headline<Row>[] = [
   ['idle, memory', 'idle', (row) => row.largest_node_mb],
 ];
 const FIRST_MINUTE_SECONDS = 60;
-const CATCH_UP = 'catch-up';
-const EVERYTHING = [...Object.keys(LOADS), CATCH_UP];
-/** For the catch-up workload: produce blocks as fast as consensus allows. */
-const QUICK = { block_interval_ms: 20, empty_block_interval_ms: 20 };
+const EVERYTHING = Object.keys(LOADS);
 
 const { values: flags } = parseArgs({
   options: {
@@ -61,8 +58,8 @@ const { values: flags } = parseArgs({
     most: { type: 'string', default: '7000' },
     /** A path prefix under which the signed transfers are kept for the next run. */
     cache: { type: 'string' },
-    /** The number of blocks to catch up on. */
-    blocks: { type: 'string', default: '400' },
+    /** For `--only catch-up`, which runs the benchmark of that name. */
+    blocks: { type: 'string', default: '4000' },
     /** Also show the CPU time of each thread. */
     profile: { type: 'boolean', default: false },
     out: { type: 'string', default: RESULTS },
@@ -70,7 +67,8 @@ const { values: flags } = parseArgs({
 });
 const seconds = count('seconds');
 const warmUp = count('warm-up');
-const wanted = choices('only', flags.only, EVERYTHING);
+const chosen = choices('only', flags.only, [...EVERYTHING, CATCH_UP]);
+const wanted = chosen.filter((name) => name !== CATCH_UP);
 const systems = chooseSystems(flags);
 // Only a complete run writes a result. Partial runs are for development.
 const isComplete =
@@ -83,8 +81,7 @@ function count(name: 'seconds' | 'warm-up' | 'accounts' | 'pending' | 'most' | '
 
 /** Runs one workload on one system. `saturated` also measures the start of its warm-up. */
 async function run(measurement: string, network: Network): Promise<Omit<Row, 'system'>[]> {
-  const load = LOADS[measurement];
-  if (load === undefined) return [{ measurement, ...(await catchUp(network, count('blocks'))) }];
+  const load = LOADS[measurement]!;
   const steady = { measurement, from: warmUp, to: warmUp + seconds };
   const first = { measurement: 'first minute', from: 0, to: FIRST_MINUTE_SECONDS };
   const windows = measurement === 'saturated' && warmUp >= first.to ? [first, steady] : [steady];
@@ -95,8 +92,7 @@ async function run(measurement: string, network: Network): Promise<Omit<Row, 'sy
 /** Runs the workload on each system, with a new chain for each. */
 async function measure(measurement: string): Promise<void> {
   for (const [name, system] of systems) {
-    const plan = { system, workload, entries: measurement === CATCH_UP ? QUICK : {} };
-    const measured = await withNetwork(plan, (network) => run(measurement, network));
+    const measured = await withNetwork({ system, workload }, (network) => run(measurement, network));
     const results = measured.map((result) => ({ ...result, system: name }));
     runs.push(...results);
     process.stderr.write(`${formatTable(results)}${flags.profile ? formatProfile(results.at(-1)!) : ''}\n`);
@@ -109,7 +105,7 @@ function presignedRate(measurement: string): number {
   return rate === 'max' ? count('most') : 2 * rate;
 }
 
-const transfers = Math.max(...wanted.map(presignedRate)) * (warmUp + seconds);
+const transfers = Math.max(0, ...wanted.map(presignedRate)) * (warmUp + seconds);
 const workload = await prepareWorkload(count('accounts'), transfers, flags.cache);
 const began = machine();
 const runs: Row[] = [];
@@ -136,4 +132,8 @@ Four validators and ${workload.accounts.toLocaleString('en')} accounts on one ma
 
 ${formatTable(rows)}${formatRatios(rows, HEADLINES)}${runCount > 1 ? medians : ''}${flags.builds === undefined ? shares : builds.join('')}`;
 if (isComplete) writeResult(flags.out, 'cluster', { date: today(), machine: began, rows, runs }, text);
-else process.stdout.write(text);
+else if (wanted.length > 0) process.stdout.write(text);
+if (chosen.includes(CATCH_UP)) {
+  const plan = { workload, blocks: count('blocks'), load: undefined, snapshots: 0, runs: runCount };
+  process.stdout.write(formatCatchUp(await compareCatchUp(systems, plan)));
+}

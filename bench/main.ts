@@ -8,6 +8,7 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
     'throughput, latency, CPU and memory of four validators, compared with CometBFT',
     () => import('./cluster.ts'),
   ],
+  wan: ['block interval, latency and traffic on slow links, compared with CometBFT', () => import('./wan.ts')],
   'catch-up': ['time for a wiped node to sync, from blocks or from a snapshot', () => import('./catch-up.ts')],
   state: ['cost of a block with a million accounts; memory and start time of a full state', () => import('./state.ts')],
   restarts: ['recovery time of each actor after a crash', () => import('./restarts.ts')],

@@ -1,34 +1,173 @@
-import { LoadDriver } from '../../cli/load/driver.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import * as z from 'zod';
+import { latestHeight } from '../../cli/client/block-hashes.ts';
+import { NodeClient } from '../../cli/client/node-client.ts';
+import { TransactionSource } from '../../cli/load/transactions.ts';
 import { until } from '../../test/support/command.ts';
-import { type Network, reachHeight } from './network.ts';
-import type { LoadMetrics } from './under-load.ts';
+import { parseExposition } from '../exposition.ts';
+import { medianOf } from './median.ts';
+import { type Network, reachHeight, withNetwork } from './network.ts';
+import { submit } from './submit.ts';
+import { BASELINE } from './systems.ts';
+import { formatRatios, markdown } from './table.ts';
+import type { System } from './validator.ts';
+import type { Workload } from './workload.ts';
 
-/** Transfers per second while the chain is built. */
-const RATE = 50;
-const CHAIN_MS = 600_000;
+export const CATCH_UP = 'catch-up';
+/** As in a chain with the default block interval at 50 transfers per second. */
+export const TRANSFERS_PER_BLOCK = 25;
+const QUICK_MS = 20;
+const FEED_MS = 10;
+/** Transfers are submitted this many blocks ahead, so that no proposer waits for them. */
+const AHEAD_BLOCKS = 3;
+const STALL_MS = 60_000;
+const SYNC_MS = 600_000;
+/** Time allowed for a background snapshot to finish. */
+const SNAPSHOT_MS = 30_000;
 
-/**
- * Builds a chain, then wipes and restarts the last validator while the others continue. Measures blocks per second
- * from its first block until it has all that it missed.
- */
-export async function catchUp(
-  { validators, processes, signer }: Network,
-  blocks: number,
-): Promise<Pick<LoadMetrics, 'blocks_per_s'>> {
-  const [late, others] = [validators.at(-1)!, validators.slice(0, -1)];
-  const driver = new LoadDriver({ ...signer, urls: others.map(({ url }) => url), rate: RATE, remember: false });
-  try {
-    await driver.start();
-    await until(`${blocks} blocks`, () => driver.height >= blocks, CHAIN_MS);
-    await processes.at(-1)!.stop();
-    late.wipe();
-    const missed = Number(driver.height);
-    processes[others.length] = late.start();
-    const first = await reachHeight(late.url, 1, processes, CHAIN_MS);
-    const startMs = performance.now();
-    const last = await reachHeight(late.url, missed, processes, CHAIN_MS);
-    return { blocks_per_s: (1_000 * (last - first)) / (performance.now() - startMs) };
-  } finally {
-    driver.close();
+export interface CatchUpPlan {
+  readonly workload: Workload;
+  readonly blocks: number;
+  /** Transfers per second while the chain is built. If undefined, there are `TRANSFERS_PER_BLOCK` on average. */
+  readonly load: number | undefined;
+  /** Blocks between snapshots. With 0 there are none, and all blocks are fetched. */
+  readonly snapshots: number;
+  readonly runs: number;
+}
+
+interface Sync {
+  readonly missed_blocks: number;
+  /** From the start of the process until it has the missed blocks. */
+  readonly seconds: number;
+  /** Counted from its first block, or from the start of the process if it restores a snapshot. */
+  readonly blocks_per_second: number;
+  /** Height of the restored snapshot, or null. */
+  readonly snapshot: number | null;
+  /** Blocks served by each peer, in descending order. Empty for CometBFT. */
+  readonly served: readonly number[];
+}
+
+export interface CatchUpRow extends Sync {
+  readonly measurement: string;
+  readonly system: string;
+}
+
+const stateSchema = z.object({ sync: z.object({ snapshot: z.number().nullable() }) });
+
+/** Builds a chain on each system, and lets its last validator sync it from nothing. Each row is the median of the runs. */
+export async function compareCatchUp(systems: ReadonlyMap<string, System>, plan: CatchUpPlan): Promise<CatchUpRow[]> {
+  const { workload, load, snapshots } = plan;
+  // Empty blocks keep their default interval if possible, so that the peers take little CPU time from the sync.
+  const entries = { block_interval_ms: QUICK_MS, ...(load === 0 && { empty_block_interval_ms: QUICK_MS }) };
+  const config = {
+    database: { snapshot_interval_blocks: snapshots },
+    consensus: { snapshot_threshold_blocks: snapshots },
+    rpc: { submit_interval_ms: 0 },
+  };
+  const rows: CatchUpRow[] = [];
+  for (const [name, system] of systems) {
+    // The CometBFT application has no snapshots.
+    if (name === BASELINE && snapshots > 0) continue;
+    const syncs = await withNetwork({ system, workload, entries, config, isHurried: true }, async (network) => {
+      const startMs = performance.now();
+      const missed = await buildChain(network, plan);
+      process.stderr.write(
+        `${name}: built ${missed} blocks in ${((performance.now() - startMs) / 1_000).toFixed(0)} s\n`,
+      );
+      if (snapshots > 0) await sleep(SNAPSHOT_MS);
+      await restartPeers(network, missed);
+      const measured: Sync[] = [];
+      while (measured.length < plan.runs) {
+        const sync = await syncLast(network, missed, snapshots > 0);
+        measured.push({ ...sync, served: name === BASELINE ? [] : await readServed(network) });
+      }
+      return measured;
+    });
+    rows.push({ measurement: CATCH_UP, system: name, ...medianOf(syncs) });
   }
+  return rows;
+}
+
+/** Resolves to the height that the chain has reached. */
+async function buildChain({ validators, signer }: Network, { blocks, load }: CatchUpPlan): Promise<number> {
+  const source = new TransactionSource(signer);
+  const clients = validators.map(({ url }) => new NodeClient(url));
+  const startMs = performance.now();
+  let [height, sent, changedMs] = [0, 0, startMs];
+  try {
+    while (height < blocks) {
+      const nowMs = performance.now();
+      if (nowMs - changedMs > STALL_MS) throw new Error(`no block after height ${height} within ${STALL_MS} ms`);
+      const due =
+        load === undefined
+          ? TRANSFERS_PER_BLOCK * (height + AHEAD_BLOCKS)
+          : Math.floor((load * (nowMs - startMs)) / 1_000);
+      const transfers = Array.from({ length: due - sent }, () => source.next(BigInt(height)));
+      await Promise.all([submit(clients[height % clients.length]!, transfers), sleep(FEED_MS)]);
+      sent = due;
+      const latest = await latestHeight(clients[0]!);
+      if (latest > height) [height, changedMs] = [latest, nowMs];
+    }
+    return height;
+  } finally {
+    for (const client of clients) client.close();
+  }
+}
+
+/** Stops all validators, and starts all but the last with their normal settings. */
+async function restartPeers({ validators, processes }: Network, height: number): Promise<void> {
+  await Promise.all(processes.map((one) => one.stop()));
+  const peers = validators.slice(0, -1);
+  const started = peers.map((peer) => peer.start());
+  processes.splice(0, started.length, ...started);
+  await Promise.all(peers.map(({ url }) => reachHeight(url, height + 2, started, SYNC_MS)));
+}
+
+async function syncLast(
+  { validators, processes }: Network,
+  missed: number,
+  hasSnapshots: boolean,
+): Promise<Omit<Sync, 'served'>> {
+  const late = validators.at(-1)!;
+  await processes.at(-1)!.stop();
+  late.wipe();
+  const startMs = performance.now();
+  processes[processes.length - 1] = late.start();
+  const snapshot = hasSnapshots ? await awaitSnapshot(late.url) : null;
+  const first = await reachHeight(late.url, 1, processes, SYNC_MS);
+  const firstMs = performance.now();
+  const last = await reachHeight(late.url, missed, processes, SYNC_MS);
+  const endMs = performance.now();
+  const isTimedFromStart = snapshot !== null || first >= missed;
+  const perMs = isTimedFromStart ? missed / (endMs - startMs) : (last - first) / (endMs - firstMs);
+  return { missed_blocks: missed, seconds: (endMs - startMs) / 1_000, blocks_per_second: 1_000 * perMs, snapshot };
+}
+
+/** The height of the snapshot that a starting node restores, or null if it fetches its first block instead. */
+function awaitSnapshot(url: string): Promise<number | null> {
+  const client = new NodeClient(url);
+  const look = async (): Promise<number | null | undefined> => {
+    const { snapshot } = stateSchema.parse(await client.getJson('/v1/consensus/state')).sync;
+    return snapshot ?? ((await latestHeight(client)) > 0 ? null : undefined);
+  };
+  return until('a snapshot or a block', () => look().catch(() => undefined), SYNC_MS).finally(() => client.close());
+}
+
+async function readServed({ sites }: Network): Promise<number[]> {
+  const samples = parseExposition(await (await fetch(`http://${sites.at(-1)!.metrics}/metrics`)).text());
+  const served = samples.filter(({ name }) => name === 'potoroo_consensus_sync_blocks_fetched_total');
+  return served.map(({ value }) => value).sort((a, b) => b - a);
+}
+
+export function formatCatchUp(rows: readonly CatchUpRow[]): string {
+  const titles = ['', 'blocks missed', 'snapshot', 'seconds with the start', 'blocks/s', 'blocks served by each peer'];
+  const body = rows.map(({ system, missed_blocks, snapshot, seconds, blocks_per_second, served }) => [
+    system,
+    `${missed_blocks}`,
+    snapshot === null ? 'none' : `of height ${snapshot}`,
+    seconds.toFixed(1),
+    blocks_per_second.toFixed(1),
+    served.join(', '),
+  ]);
+  return markdown(titles, body) + formatRatios(rows, [['blocks/s', CATCH_UP, (row) => row.blocks_per_second]]);
 }

@@ -46,7 +46,9 @@ export interface NetworkPlan {
   /** Other genesis entries. */
   readonly entries?: object;
   /** Additional configuration of Potoroo's nodes. */
-  readonly config?: Pick<NodeConfigInput, 'database' | 'consensus'>;
+  readonly config?: Pick<NodeConfigInput, 'database' | 'consensus' | 'rpc'>;
+  /** See `Validator.start`. */
+  readonly isHurried?: boolean;
   readonly hosts?: readonly Host[];
   /** Receives the logs, instead of the temporary directory. */
   readonly logs?: string | undefined;
@@ -77,7 +79,7 @@ export async function withNetwork<T>(plan: NetworkPlan, use: (network: Network) 
   try {
     const { sites, signer } = await createHomes(localnetLayout(directory), plan);
     const validators = sites.map((site) => plan.system(site, sites));
-    for (const validator of validators) processes.push(validator.start());
+    for (const validator of validators) processes.push(validator.start(plan.isHurried));
     await Promise.all(validators.map(({ url }) => reachHeight(url, 1, processes, START_MS)));
     const result = await use({ validators, sites, processes, signer });
     for (const one of processes) one.assertRunning();
@@ -128,7 +130,7 @@ async function createHomes(layout: LocalnetLayout, plan: NetworkPlan): Promise<P
     const { peerAddress, apiAddress: host, enter } = hostOf(number);
     const files = homeLayout(home);
     const config = readRelocated(files.config) as NodeConfigInput;
-    const servers = { rpc: { ...config.rpc, host }, telemetry: { ...config.telemetry, host } };
+    const servers = { rpc: { ...config.rpc, ...plan.config?.rpc, host }, telemetry: { ...config.telemetry, host } };
     writeConfig(files, { ...config, ...plan.config, ...servers });
     writeFileSync(files.genesis, text);
     const log = join(plan.logs ?? layout.directory, `node-${number}.log`);

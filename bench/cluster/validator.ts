@@ -13,8 +13,11 @@ export interface Validator {
   /** Validators with the same name run the same code. */
   readonly name: string;
   readonly url: string;
-  /** Starts the process, without waiting for the node. */
-  start(): BackgroundProcess;
+  /**
+   * Starts the process, without waiting for the node.
+   * @param isHurried trades its normal settings for quick blocks, to build a chain that is measured later
+   */
+  start(isHurried?: boolean): BackgroundProcess;
   /** Deletes the data of a stopped validator, so that it next starts from genesis. */
   wipe(): void;
   /** The size of its chain data on disk, without the write-ahead log, which does not grow with the chain. */
@@ -59,10 +62,11 @@ export function cometBft(program: string): System {
     const own = `${home}-cometbft`;
     const places = ['-home', own, '-genesis', homeLayout(home).genesis];
     const addresses = ['-p2p', all.map(({ p2p }) => p2p).join(), '-http', rpc];
+    const command = [...enter, program, ...places, '-number', `${number}`, ...addresses];
     return {
       name: 'CometBFT',
       url: `http://${rpc}`,
-      start: () => new BackgroundProcess([...enter, program, ...places, '-number', `${number}`, ...addresses], log),
+      start: (isHurried) => new BackgroundProcess(isHurried ? [...command, '-hurry'] : command, log),
       wipe: () => rmSync(own, { recursive: true }),
       diskBytes: () => diskBytes(join(own, 'data'), 'cs.wal'),
       // Its indexer is at most one block behind, because it blocks the event bus.

@@ -65,9 +65,9 @@ export class Workload {
     this.#bytes.set(bytes, this.#offset(index) + HASH_BYTES);
   }
 
-  /** The transfers in order. Every new chain gets the same ones. */
-  supply(): { next(): SignedTransaction } {
-    let used = 0;
+  /** The transfers in order, from the given index. Every new chain gets the same ones. */
+  supply(first = 0): { next(): SignedTransaction } {
+    let used = first;
     return {
       next: () => {
         if (used === this.count) throw new Error(`all ${this.count} signed transfers are used up: raise --most`);

@@ -39,12 +39,16 @@ func run() error {
 	number := flag.Int("number", 1, "which validator this is, from 1")
 	peers := flag.String("p2p", "", "addresses of all validators, by commas")
 	address := flag.String("http", "", "address for payments and questions")
+	hurry := flag.Bool("hurry", false, "send without delay, to build a chain quickly; not for measurements")
 	flag.Parse()
 	genesis, pace, err := readGenesis(*file, strings.Count(*peers, ",")+1)
 	if err != nil {
 		return err
 	}
 	c := configured(*home, strings.Split(*peers, ","), *number, pace)
+	if *hurry {
+		c.P2P.FlushThrottleTimeout, c.Consensus.PeerGossipSleepDuration = time.Millisecond, 2*time.Millisecond
+	}
 	disk, err := config.DefaultDBProvider(&config.DBContext{ID: "ledger", Config: c})
 	if err != nil {
 		return err

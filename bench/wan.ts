@@ -1,0 +1,169 @@
+/** Compares four Potoroo validators with four CometBFT validators on links with delay and limited bandwidth. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { medianRows } from './cluster/median.ts';
+import { type Network, withNetwork } from './cluster/network.ts';
+import { BASELINE, chooseSystems, SYSTEM_OPTIONS } from './cluster/systems.ts';
+import { formatRatios, type Headline, markdown } from './cluster/table.ts';
+import { measureUnderLoad } from './cluster/under-load.ts';
+import { prepareWorkload, type Workload } from './cluster/workload.ts';
+import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
+import { choices, wholeNumber } from './options.ts';
+import { type Backlog, commitBacklog } from './wan/backlog.ts';
+import { type Hosts, type Links, withHosts } from './wan/hosts.ts';
+import { findMissing, runIsolated } from './wan/isolation.ts';
+
+const LINKS: Readonly<Record<string, Links>> = {
+  'rtt-150': { rttMs: 150 },
+  'rtt-300': { rttMs: 300 },
+  backlog: { rttMs: 300, megabits: 20 },
+};
+const LIGHT = { rate: 50, others: 0 };
+/** A window waits for a block at its start and at its end. The light load is presigned for this much extra time. */
+const SPARE_SECONDS = 130;
+const HEADLINES: readonly Headline<Row>[] = [
+  ...['rtt-150', 'rtt-300'].flatMap((name): Headline<Row>[] => [
+    [`${name}, block interval`, name, (row) => row.block_interval_ms],
+    [`${name}, median latency`, name, (row) => row.latency_ms.p50],
+  ]),
+  ['backlog, time', 'backlog', (row) => row.backlog_s],
+  ['backlog, bytes sent', 'backlog', (row) => row.sent_bytes_per_transfer],
+];
+
+interface Figures extends Pick<Backlog, 'latency_ms'> {
+  readonly block_interval_ms: number;
+  readonly backlog_s?: number;
+  /** This and the next are totals of all validators. */
+  readonly sent_bytes_per_s: number;
+  readonly sent_bytes_per_transfer: number;
+}
+
+interface Row extends Figures {
+  readonly measurement: string;
+  readonly system: string;
+}
+
+const { values: flags } = parseArgs({
+  options: {
+    only: { type: 'string', default: Object.keys(LINKS).join() },
+    ...SYSTEM_OPTIONS,
+    /** 3 in a complete run, otherwise 1. */
+    runs: { type: 'string' },
+    seconds: { type: 'string', default: '30' },
+    'warm-up': { type: 'string', default: '20' },
+    /** The size of the backlog. */
+    transfers: { type: 'string', default: '4000' },
+    accounts: { type: 'string', default: '100000' },
+    cache: { type: 'string' },
+    /** A directory for the logs and the final metrics of the nodes. */
+    logs: { type: 'string' },
+    out: { type: 'string', default: RESULTS },
+  },
+});
+const wanted = choices('only', flags.only, Object.keys(LINKS));
+const seconds = wholeNumber('seconds', flags.seconds);
+const warmUp = wholeNumber('warm-up', flags['warm-up']);
+const backlog = wholeNumber('transfers', flags.transfers);
+const accounts = wholeNumber('accounts', flags.accounts);
+const lightTransfers = LIGHT.rate * (warmUp + seconds + SPARE_SECONDS);
+
+async function measureLight(network: Network, { sentBytes }: Hosts, workload: Workload): Promise<Figures> {
+  const run = { workload, pending: lightTransfers, windows: [{ from: warmUp, to: warmUp + seconds }], sentBytes };
+  const { blocks_per_s, latency_ms, payments_per_s, sent_bytes_per_s } = (
+    await measureUnderLoad(network, LIGHT, run)
+  )[0]!;
+  return {
+    block_interval_ms: 1_000 / blocks_per_s,
+    latency_ms: latency_ms!,
+    sent_bytes_per_s: sent_bytes_per_s!,
+    sent_bytes_per_transfer: sent_bytes_per_s! / payments_per_s!,
+  };
+}
+
+async function measureBacklog(network: Network, { sentBytes }: Hosts, workload: Workload): Promise<Figures> {
+  const supply = workload.supply(lightTransfers);
+  const transfers = Array.from({ length: backlog }, () => supply.next());
+  await measureUnderLoad(network, LIGHT, { workload, pending: lightTransfers, windows: [{ from: 0, to: warmUp }] });
+  const before = sentBytes();
+  const { seconds, blocks, latency_ms } = await commitBacklog(
+    network.validators.map(({ url }) => url),
+    transfers,
+  );
+  const sent = sentBytes() - before;
+  return {
+    block_interval_ms: (1_000 * seconds) / blocks,
+    latency_ms,
+    backlog_s: seconds,
+    sent_bytes_per_s: sent / seconds,
+    sent_bytes_per_transfer: sent / backlog,
+  };
+}
+
+async function saveMetrics({ sites }: Network, directory: string): Promise<void> {
+  for (const { number, metrics } of sites) {
+    writeFileSync(join(directory, `node-${number}.metrics`), await (await fetch(`http://${metrics}/metrics`)).text());
+  }
+}
+
+function formatTable(rows: readonly Row[]): string {
+  const titles = [
+    'block interval, ms',
+    'latency p50, ms',
+    'latency p99, ms',
+    'backlog, s',
+    'sent, kB/s',
+    'sent per transfer, B',
+  ];
+  const body = rows.map((row) => [
+    `${row.measurement}, ${row.system}`,
+    ...[row.block_interval_ms, row.latency_ms.p50, row.latency_ms.p99].map((ms) => ms.toFixed(0)),
+    row.backlog_s?.toFixed(2) ?? '',
+    ...[row.sent_bytes_per_s / 1_000, row.sent_bytes_per_transfer].map((sent) => sent.toFixed(0)),
+  ]);
+  return markdown(['', ...titles], body);
+}
+
+async function compare(systems: ReturnType<typeof chooseSystems>): Promise<void> {
+  const isComplete =
+    wanted.length === Object.keys(LINKS).length &&
+    systems.has(BASELINE) &&
+    systems.size > 1 &&
+    flags.builds === undefined;
+  const runCount = wholeNumber('runs', flags.runs ?? (isComplete ? '3' : '1'));
+  const workload = await prepareWorkload(accounts, lightTransfers + backlog, flags.cache);
+  const runs: Row[] = [];
+  for (const measurement of wanted.flatMap((name) => Array<string>(runCount).fill(name))) {
+    for (const [name, system] of systems) {
+      const logs = flags.logs && join(flags.logs, `${runs.length + 1}-${measurement}`);
+      const figures = await withHosts(LINKS[measurement]!, (hosts) =>
+        withNetwork({ system, workload, hosts: hosts.hosts, logs }, async (network) => {
+          const measured = await (measurement === 'backlog' ? measureBacklog : measureLight)(network, hosts, workload);
+          if (logs && name !== BASELINE) await saveMetrics(network, logs);
+          return measured;
+        }),
+      );
+      runs.push({ measurement, system: name, ...figures });
+      process.stderr.write(`${formatTable(runs.slice(-1))}\n`);
+    }
+  }
+  const rows = medianRows(runs);
+  const medians = `\nEach figure is the median of ${runCount} alternating runs:\n\n${formatTable(runs)}`;
+  const text = `# Wide-area network
+
+Four validators and ${accounts.toLocaleString('en')} accounts in network namespaces on one machine: ${describeMachine(machine())}; ${today()}. After ${warmUp} s of warm-up, the \`rtt\` rows measure ${LIGHT.rate} transfers/s for ${seconds} s, with that round trip in ms. \`backlog\` is ${backlog.toLocaleString('en')} transfers at once, on links of 20 Mbit/s with a round trip of 300 ms. Bytes are the total of all validators.
+
+${formatTable(rows)}${formatRatios(rows, HEADLINES)}${runCount > 1 ? medians : ''}`;
+  if (isComplete) writeResult(flags.out, 'wan', { date: today(), machine: machine(), rows, runs }, text);
+  else process.stdout.write(text);
+}
+
+const missing = findMissing();
+if (missing.length > 0) {
+  process.stderr.write(`This benchmark needs:\n${missing.map((one) => `- ${one}\n`).join('')}`);
+  process.exitCode = 1;
+} else {
+  // Go may have to download modules, which it cannot do in isolation.
+  const systems = chooseSystems(flags);
+  await runIsolated('wan', () => compare(systems));
+}
