@@ -36,11 +36,11 @@ export function copyPackage(root, installation) {
   execFileSync(process.execPath, ['scripts/hydrate-symlinks.js'], { cwd: postgres });
 }
 
-/** Replaces the lines of bin/potoroo that choose its interpreter. */
-export function setLauncher(installation, head) {
+/** Makes bin/potoroo run the Node.js of the installation. @param node its path, as a shell word */
+export function setLauncher(installation, node) {
   const launcher = join(installation, 'bin/potoroo');
   writeFileSync(
     launcher,
-    readFileSync(launcher, 'utf8').replace(/^#!.*(\n':'.*)?/, () => head),
+    readFileSync(launcher, 'utf8').replace(/(?<=^':' \/\/; exec ).*(?= "\$0" "\$@"$)/m, () => node),
   );
 }

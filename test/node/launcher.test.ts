@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { MALLOC_SETTINGS } from '../../cli/process/malloc.ts';
 import { ROOT } from '../support/pages.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-launcher-'));
@@ -36,6 +37,17 @@ describe('bin/potoroo', () => {
       const { status, stderr } = node('-r', join(write('preload', { 'a.cjs': preload }), 'a.cjs'), POTOROO, '-V');
       assert.equal(status, isSupported ? 0 : 1, reported);
       assert.equal(stderr.startsWith('error NODE_VERSION_UNSUPPORTED'), !isSupported, reported);
+    }
+  });
+
+  it("becomes Node.js with the allocator's settings, unless the operator has others", () => {
+    const preload = 'console.log(JSON.stringify({ ...process.env, pid: process.pid })); process.exit(7);';
+    const NODE_OPTIONS = `-r "${join(write('malloc', { 'a.cjs': preload }), 'a.cjs')}"`;
+    for (const own of [{}, { MALLOC_ARENA_MAX: '8' }]) {
+      const env = { PATH: dirname(process.execPath), NODE_OPTIONS, ...own };
+      const { pid, status, stdout } = spawnSync(POTOROO, { env, encoding: 'utf8' });
+      const seen = JSON.parse(stdout);
+      assert.deepEqual([status, seen], [7, { ...seen, ...MALLOC_SETTINGS, ...own, pid }]);
     }
   });
 

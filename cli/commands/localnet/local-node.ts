@@ -3,6 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, s
 import { dirname } from 'node:path';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { MALLOC_SETTINGS } from '../../process/malloc.ts';
 import type { NodeNotice, StopRequest } from '../../process/parent.ts';
 
 /** A node allows itself 3.5 s to shut down. After that it is stuck. */
@@ -145,6 +146,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
       return spawn(process.execPath, [...nodeOptions, script, ...args], {
         stdio: ['ignore', log, log, 'ipc'],
         detached: true,
+        env: { ...MALLOC_SETTINGS, ...process.env },
       });
     } finally {
       closeSync(log);
