@@ -1,12 +1,12 @@
 # Build from the root of a checkout: docker build -f deploy/docker/Dockerfile -t potoroo .
-FROM node:24-bookworm-slim AS package
+FROM node:26-bookworm-slim AS package
 # The commit that the version output reports. Needed only if the context has no .git directory.
 ARG POTOROO_COMMIT
 WORKDIR /source
 COPY . .
 RUN npm ci --no-audit --no-fund && mkdir /package && npm pack --loglevel warn --pack-destination /package
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 COPY --from=package /package /package
 # The node cannot write to the installation, so PostgreSQL's library links are created here, whether or not npm runs install
 # scripts. Group 0 owns the home because OpenShift runs containers under an arbitrary uid in that group.

@@ -13,6 +13,15 @@ import { writeImage } from './oci-image.mjs';
 import { createRootFileSystem, HOME } from './root-file-system.mjs';
 import { packDirectory, sha256File } from './tar.mjs';
 
+/** The major version that releases ship, like deploy/docker/Dockerfile. */
+const SHIPPED_NODE = 26;
+if (Number.parseInt(process.versions.node, 10) !== SHIPPED_NODE && !process.argv.includes('--any-node')) {
+  console.error(
+    `potoroo: a release ships the Node.js that builds it. Use Node.js ${SHIPPED_NODE}, or ship ${process.version} with: npm run release -- --any-node`,
+  );
+  process.exit(1);
+}
+
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const output = join(root, 'release');
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -36,8 +45,7 @@ function writeArchive() {
   const installation = join(scratch, name);
   copyNode(installation);
   copyPackage(root, installation);
-  // The second line is a shell command, and to Node.js a string and a comment.
-  setLauncher(installation, `#!/bin/sh\n':' //; exec "$(dirname "$(readlink -f "$0")")/../libexec/node" "$0" "$@"`);
+  setLauncher(installation, '"$(dirname "$(readlink -f "$0")")/../libexec/node"');
   packDirectory(scratch, [name], file);
   return installation;
 }
@@ -46,7 +54,7 @@ async function writeNodeImage(installation) {
   const file = announce(`potoroo-${suffix}.oci.tar`);
   const files = join(scratch, 'node-image');
   cpSync(installation, join(files, 'potoroo'), { recursive: true, verbatimSymlinks: true });
-  setLauncher(join(files, 'potoroo'), '#!/potoroo/libexec/node');
+  setLauncher(join(files, 'potoroo'), '/potoroo/libexec/node');
   createRootFileSystem(files, { hasDatabase: true });
   await writeImage(file, files, `potoroo:${version}`, {
     Entrypoint: ['/potoroo/bin/potoroo'],

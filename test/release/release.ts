@@ -20,7 +20,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'potoroo release '));
 chmodSync(scratch, 0o755);
 after(() => rmSync(scratch, { recursive: true, force: true }));
 
-execFileSync(process.execPath, ['scripts/release/main.mjs'], {
+execFileSync(process.execPath, ['scripts/release/main.mjs', '--any-node'], {
   cwd: ROOT,
   env: withExtraCertificates(),
   stdio: 'inherit',
