@@ -28,10 +28,10 @@ const YOUNG_GENERATION_MB = 24;
 
 /**
  * The percentage by which an old generation grows before it is collected. Actor heaps are small, and V8 also counts the
- * frames and blocks that they hold, so by default it would collect every other second. A higher value costs a busy node
- * 50 MB and has no measurable benefit.
+ * frames and blocks that they hold, so by default it would collect every other second. This value relies on the single
+ * malloc arena that the launcher sets, which reuses the memory of the collected buffers.
  */
-const HEAP_GROWTH = 100;
+const HEAP_GROWTH = 250;
 
 /** The number of thread starts in progress in this process. */
 let starts = 0;
