@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { pino } from 'pino';
-import { type Counter, type Gauge, Registry } from 'prom-client';
+import { Registry } from 'prom-client';
 import type { JournaledInput } from '../../actors/pocket/consensus/core/recovery.ts';
 import type { State } from '../../actors/pocket/consensus/core/state.ts';
 import { step } from '../../actors/pocket/consensus/core/step.ts';
@@ -75,7 +75,10 @@ function network({ seed, maxBytes = 1 << 20, tear, circumstances = () => '' }: O
   return { world, nodes };
 }
 
-async function count(metric: Pick<Counter<string> | Gauge<string>, 'get'>, label = ''): Promise<number> {
+async function count(
+  metric: { get(): Promise<{ values: { value: number; labels: Record<string, unknown> }[] }> },
+  label = '',
+): Promise<number> {
   const { values } = await metric.get();
   const wanted = values.filter(({ labels }) => label === '' || Object.values(labels).includes(label));
   return wanted.reduce((sum, { value }) => sum + value, 0);

@@ -1,4 +1,5 @@
-import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import { Gauge, type Registry } from 'prom-client';
+import { Counter, Histogram } from '../../../runtime/plain-metrics.ts';
 import type { SyncStatus } from './protocol.ts';
 
 /** A phase can take anything from a millisecond to the longest timeout. */
