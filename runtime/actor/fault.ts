@@ -3,7 +3,7 @@ import type { Fault } from '../supervision/child-spec.ts';
 
 /** The size and interval of allocations. They reach a limit of 1 GB within two seconds. */
 const GULP_BYTES = 32 << 20;
-const GULP_MS = 20;
+const GULP_MS = 40;
 
 /** The exit code of the `exit` fault. Code 0 would count as a normal exit. */
 const EXIT_CODE = 7;

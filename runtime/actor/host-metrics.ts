@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
-import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import { Gauge, type Registry } from 'prom-client';
 import { LANES, type Lane } from '../messaging/protocol.ts';
+import { Counter, Histogram } from '../plain-metrics.ts';
+import type { LoopDelay } from './loop-delay.ts';
 
 /** The metrics that the runtime collects for one actor. Telemetry adds the label `actor`. */
 export interface HostMetrics {
@@ -45,26 +46,14 @@ export function hostMetrics(registry: Registry, depth: (lane: Lane) => number): 
       for (const lane of LANES) this.set({ lane }, depth(lane));
     },
   });
-  const hops = new Map<string, Histogram.Internal<'from'>>();
   return {
-    hop(from, seconds) {
-      let child = hops.get(from);
-      if (!child) {
-        child = hop.labels(from);
-        hops.set(from, child);
-      }
-      child.observe(seconds);
-    },
+    hop: (from, seconds) => hop.observe({ from }, seconds),
     handled: (lane) => handled.inc({ lane }),
     dropped: (lane, reason) => dropped.inc({ lane, reason }),
   };
 }
 
-/**
- * The sampling interval of the event loop delay. Each sample wakes the thread, so 20 ms would account for a third of an
- * idle node's CPU time.
- */
-const LAG_RESOLUTION_MS = 200;
+const LAG_PERCENTILES = [50, 99, 100];
 
 /** Linux reports CPU time in ticks of 10 ms, regardless of the kernel's tick rate. */
 const TICKS_PER_SECOND = 100;
@@ -82,20 +71,16 @@ export function threadCpuSeconds(): number {
 }
 
 /** Registers the resource metrics of a thread: CPU time, event loop delay and the memory of its isolate. */
-export function threadMetrics(registry: Registry): void {
-  const delay = monitorEventLoopDelay({ resolution: LAG_RESOLUTION_MS });
-  delay.enable();
+export function threadMetrics(registry: Registry, delay: LoopDelay): void {
   new Gauge({
     name: 'potoroo_thread_event_loop_lag_seconds',
     help: 'Event loop delay since the last scrape, by quantile. A high p99 delays votes',
     labelNames: ['quantile'] as const,
     registers: [registry],
     collect() {
-      for (const quantile of [50, 99, 100]) {
-        const lateNs = Math.max(0, delay.percentile(quantile) - LAG_RESOLUTION_MS * 1e6);
-        this.set({ quantile: String(quantile / 100) }, delay.count > 0 ? lateNs / 1e9 : 0);
-      }
-      delay.reset();
+      const delays = delay.takePercentiles(LAG_PERCENTILES);
+      for (const [at, percentile] of LAG_PERCENTILES.entries())
+        this.set({ quantile: String(percentile / 100) }, delays[at]!);
     },
   });
   new Gauge({

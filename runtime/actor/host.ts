@@ -27,8 +27,8 @@ export interface HostEnvironment {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Runs a task at the end of this event-loop turn. */
-  schedule(task: () => void): void;
+  /** Runs a task later in this event-loop turn. With `mustYield`, pending I/O is handled first. */
+  schedule(task: () => void, mustYield?: boolean): void;
   /** Crashes the actor, because its state cannot safely continue. */
   fail(error: unknown): void;
   /** Present only for an actor on its own thread. */
@@ -82,7 +82,7 @@ export class ActorHost {
   constructor(definition: ActorDefinition<Protocol, unknown>, environment: HostEnvironment) {
     this.#definition = definition;
     this.#environment = environment;
-    this.#mailbox = new Mailbox((task) => environment.schedule(task));
+    this.#mailbox = new Mailbox((task, mustYield) => environment.schedule(task, mustYield));
     this.#metrics = hostMetrics(this.#registry, (lane) => this.#mailbox.depth(lane));
     const known = [definition.protocol, ...definition.uses, ...definition.listens];
     this.#protocols = new Map(known.map((protocol) => [protocol.name, protocol]));

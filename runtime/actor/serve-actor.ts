@@ -19,15 +19,19 @@ import { injectFault } from './fault.ts';
 import { FlightRecorder } from './flight-recorder.ts';
 import { ActorHost } from './host.ts';
 import { threadCpuSeconds, threadMetrics } from './host-metrics.ts';
+import { LoopDelay } from './loop-delay.ts';
+import { createScheduler } from './scheduler.ts';
 
 /** CPU time is read from a file, so it is refreshed only once in this many heartbeats. */
-const BEATS_PER_CPU_READING = 4;
+const BEATS_PER_CPU_READING = 2;
 
 interface Thread {
   readonly log: Logger;
   readonly box: FlightRecorder;
+  readonly delay: LoopDelay;
   /** Set once the module is loaded. */
   host: ActorHost | undefined;
+  isReady: boolean;
 }
 
 type Load = (start: WorkerStart) => Promise<{ default: ActorDefinition<Protocol, unknown> }>;
@@ -50,7 +54,7 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
   const box = new FlightRecorder(start.box, start.names);
   // The supervisor is notified of the crash, but only this thread has the full stack trace.
   process.on('uncaughtExceptionMonitor', (error, origin) => log.fatal({ err: error, origin }, 'actor died'));
-  const thread: Thread = { log, box, host: undefined };
+  const thread: Thread = { log, box, delay: new LoopDelay(), host: undefined, isReady: false };
   keepBeating(thread, start.beatMs);
   expose(control(start, { load, started }, thread), nodeEndpoint(parentPort!));
 }
@@ -81,7 +85,10 @@ function keepBeating(thread: Thread, beatMs: number): void {
   const beat = (): void => {
     if (beats++ % BEATS_PER_CPU_READING === 0) cpuSeconds = threadCpuSeconds();
     const nowMs = systemClock.monotonicMs();
-    thread.box.beat(nowMs, cpuSeconds, { lateMs: Math.max(0, nowMs - dueMs), waiting: thread.host?.waiting ?? 0 });
+    const lateMs = Math.max(0, nowMs - dueMs);
+    thread.box.beat(nowMs, cpuSeconds, { lateMs, waiting: thread.host?.waiting ?? 0 });
+    // It is normal that the thread is blocked while the actor starts.
+    if (thread.isReady) thread.delay.record(lateMs);
     dueMs = nowMs + beatMs;
   };
   beat();
@@ -115,6 +122,7 @@ function control(start: WorkerStart, entry: Entry, thread: Thread): WorkerContro
       outcome(async () => {
         await hosted().ready();
         entry.started();
+        thread.isReady = true;
       }),
     inject: (fault) =>
       outcome(() => {
@@ -138,7 +146,7 @@ async function recorderOf({ name, tracing }: WorkerStart): Promise<SpanRecorder 
 function createHost(
   definition: ActorDefinition<Protocol, unknown>,
   { name, incarnation, config, quarantine }: WorkerStart,
-  { log, box, recorder }: Thread & { recorder: SpanRecorder | undefined },
+  { log, box, delay, recorder }: Thread & { recorder: SpanRecorder | undefined },
 ): ActorHost {
   const host = new ActorHost(definition, {
     name,
@@ -147,7 +155,7 @@ function createHost(
     clock: systemClock,
     random: systemRandom,
     log,
-    schedule: (task) => setImmediate(task),
+    schedule: createScheduler(),
     fail: (error) => {
       box.blameRunning();
       // Throw in a separate task, so that no caller on the stack can catch the error.
@@ -158,6 +166,6 @@ function createHost(
     thread: { box, quarantine, notify },
     recorder,
   });
-  threadMetrics(host.registry);
+  threadMetrics(host.registry, delay);
   return host;
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '../clock.ts';
 import { CodedError, type ErrorRecord, fromErrorRecord } from '../errors.ts';
 import type { Channel } from './channel.ts';
+import { Deadlines } from './deadlines.ts';
 import { LANES, type Lane } from './protocol.ts';
 import { errorBody, estimateSize, type Frame, type FrameCodec, OP, type Op, type WireEnvelope } from './wire.ts';
 
@@ -37,9 +38,10 @@ const CREDIT_PART = 4;
 const CREDIT_RESIDUE = 64 << 10;
 
 interface PendingAsk {
+  readonly timeoutMs: number;
+  readonly deadlineMs: number;
   resolve(body: unknown): void;
   reject(error: Error): void;
-  cancel(): void;
 }
 
 interface Outgoing {
@@ -81,7 +83,7 @@ export interface LinkOptions {
   channel: Channel;
   codec: FrameCodec;
   clock: Clock;
-  /** Runs a task at the end of this event-loop turn. */
+  /** Runs a task later in this event-loop turn. */
   schedule(task: () => void): void;
   events: LinkEvents;
 }
@@ -95,7 +97,7 @@ export class Link {
   readonly #options: LinkOptions;
   readonly #send: Record<Lane, SendLane>;
   readonly #receive: Record<Lane, ReceiveLane>;
-  readonly #asks = new Map<number, PendingAsk>();
+  readonly #asks: Deadlines<PendingAsk>;
   #outbox: WireEnvelope[] = [];
   #nextAsk = 1;
   #flushing = false;
@@ -106,6 +108,7 @@ export class Link {
 
   constructor(options: LinkOptions) {
     this.#options = options;
+    this.#asks = new Deadlines(options.clock, (ask) => ask.reject(timedOut(options.peer, ask.timeoutMs)));
     const sendLane = (): SendLane => ({ waiting: [], waitingBytes: 0, messages: 0, bytes: 0 });
     const receiveLane = (): ReceiveLane => ({ handled: 0, bytes: 0 });
     this.#send = { control: sendLane(), consensus: sendLane(), sync: sendLane(), bulk: sendLane() };
@@ -138,20 +141,10 @@ export class Link {
     if (this.#closed) return Promise.reject(restarted(peer));
     if (this.#asks.size >= MAX_PENDING_ASKS) return Promise.reject(full(peer));
     const id = this.#nextAsk++;
-    const envelope = this.#envelope(op, type, id, options.trace, clock.monotonicMs() + options.timeoutMs, body);
-    if (!this.#enqueue(lane, envelope)) return Promise.reject(full(peer));
-    return new Promise((resolve, reject) => {
-      const cancel = clock.after(options.timeoutMs, () => {
-        this.#asks.delete(id);
-        reject(
-          new CodedError('DEADLINE_EXCEEDED', `${peer} did not respond within ${options.timeoutMs} ms`, {
-            peer,
-            timeout_ms: options.timeoutMs,
-          }),
-        );
-      });
-      this.#asks.set(id, { resolve, reject, cancel });
-    });
+    const { timeoutMs, trace } = options;
+    const deadlineMs = clock.monotonicMs() + timeoutMs;
+    if (!this.#enqueue(lane, this.#envelope(op, type, id, trace, deadlineMs, body))) return Promise.reject(full(peer));
+    return new Promise((resolve, reject) => this.#asks.add(id, { timeoutMs, deadlineMs, resolve, reject }));
   }
 
   /** Sends a reply. Replies need no window, because there is one per request and requests are limited. */
@@ -172,11 +165,7 @@ export class Link {
     if (this.#closed) return;
     this.#closed = true;
     this.#options.channel.close();
-    for (const ask of this.#asks.values()) {
-      ask.cancel();
-      ask.reject(restarted(this.#options.peer));
-    }
-    this.#asks.clear();
+    for (const ask of this.#asks.takeAll()) ask.reject(restarted(this.#options.peer));
     for (const lane of LANES) this.#send[lane].waiting.length = 0;
     this.#outbox = [];
     this.#options.events.closed(byUs);
@@ -267,10 +256,8 @@ export class Link {
 
   #deliver(envelope: WireEnvelope): void {
     if (envelope.op === OP.reply || envelope.op === OP.error) {
-      const ask = this.#asks.get(envelope.id);
+      const ask = this.#asks.take(envelope.id);
       if (!ask) return;
-      this.#asks.delete(envelope.id);
-      ask.cancel();
       if (envelope.op === OP.reply) ask.resolve(envelope.body);
       else ask.reject(fromErrorRecord(envelope.body as ErrorRecord));
       return;
@@ -302,6 +289,11 @@ function mayWait(lane: Lane, send: SendLane, weight: number): boolean {
 
 function restarted(peer: string): CodedError {
   return new CodedError('ACTOR_RESTARTED', `${peer} restarted before it responded. Retry the request.`, { peer });
+}
+
+function timedOut(peer: string, timeoutMs: number): CodedError {
+  const data = { peer, timeout_ms: timeoutMs };
+  return new CodedError('DEADLINE_EXCEEDED', `${peer} did not respond within ${timeoutMs} ms`, data);
 }
 
 function full(peer: string): CodedError {

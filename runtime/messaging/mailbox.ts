@@ -20,12 +20,12 @@ const TURN_MESSAGES = 64;
 export class Mailbox {
   readonly #queues: Record<Lane, MailboxEntry[]> = { control: [], consensus: [], sync: [], bulk: [] };
   readonly #busy: Record<Lane, number> = { control: 0, consensus: 0, sync: 0, bulk: 0 };
-  readonly #schedule: (task: () => void) => void;
+  readonly #schedule: (task: () => void, mustYield: boolean) => void;
   #parallel: Partial<Record<Lane, number>> = {};
   #open = false;
   #scheduled = false;
 
-  constructor(schedule: (task: () => void) => void) {
+  constructor(schedule: (task: () => void, mustYield: boolean) => void) {
     this.#schedule = schedule;
   }
 
@@ -57,13 +57,13 @@ export class Mailbox {
     return this.#queues[lane].length;
   }
 
-  #wake(): void {
+  #wake(mustYield = false): void {
     if (this.#scheduled || !this.#open) return;
     this.#scheduled = true;
     this.#schedule(() => {
       this.#scheduled = false;
       this.#turn();
-    });
+    }, mustYield);
   }
 
   #turn(): void {
@@ -72,7 +72,7 @@ export class Mailbox {
       if (!letter) return;
       this.#serve(letter);
     }
-    this.#wake();
+    this.#wake(true);
   }
 
   #next(): MailboxEntry | undefined {

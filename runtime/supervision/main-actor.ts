@@ -3,7 +3,9 @@ import type { ActorDefinition, Behaviour, Context } from '../actor/actor.ts';
 import { declaredPeers } from '../actor/control.ts';
 import { ActorHost } from '../actor/host.ts';
 import { threadMetrics } from '../actor/host-metrics.ts';
+import { LoopDelay } from '../actor/loop-delay.ts';
 import { type ActorEvent, MAX_NOTE_BYTES, type MainProtocol, mainProtocol } from '../actor/main-protocol.ts';
+import { createScheduler } from '../actor/scheduler.ts';
 import type { Clock } from '../clock.ts';
 import { portChannel } from '../messaging/channel.ts';
 import type { Protocol } from '../messaging/protocol.ts';
@@ -12,9 +14,10 @@ import type { Child } from './child.ts';
 import type { ActorStatus } from './child-spec.ts';
 import type { ConnectionEnd } from './connections.ts';
 
-/** The main thread's role as an actor: which actors it calls, and a callback for when it can call them. */
-export interface MainPart {
+/** The main thread's role as an actor: which actors it calls and listens to, and a callback for when it can call them. */
+export interface MainPart extends Pick<Behaviour<Protocol>, 'on' | 'rebound'> {
   readonly uses: readonly Protocol[];
+  readonly listens?: readonly Protocol[];
   readonly observes: boolean;
   started(context: Context<MainProtocol, unknown>): void;
 }
@@ -31,20 +34,24 @@ interface MainActorOptions {
 export class MainActor {
   readonly host: ActorHost;
   readonly connectionEnd: ConnectionEnd;
+  readonly delay = new LoopDelay();
   readonly #watch = new ActorWatch();
   #emit: Context<MainProtocol, unknown>['emit'] = () => undefined;
 
-  constructor({ uses, observes, started }: MainPart, { status, ...environment }: MainActorOptions) {
+  constructor(
+    { uses, listens = [], observes, started, ...handlers }: MainPart,
+    { status, ...environment }: MainActorOptions,
+  ) {
     const definition: ActorDefinition<Protocol, unknown> = {
       protocol: mainProtocol,
       uses,
-      listens: [],
+      listens,
       observes,
       start: (context): Behaviour<Protocol> => {
         const main = context as unknown as Context<MainProtocol, unknown>;
         this.#emit = main.emit;
         started(main);
-        return mainBehaviour(status);
+        return { ...handlers, ...mainBehaviour(status) };
       },
     };
     this.host = new ActorHost(definition, {
@@ -52,9 +59,9 @@ export class MainActor {
       name: mainProtocol.name,
       incarnation: 1,
       config: {},
-      schedule: (task) => setImmediate(task),
+      schedule: createScheduler(),
     });
-    threadMetrics(this.host.registry);
+    threadMetrics(this.host.registry, this.delay);
     this.connectionEnd = {
       name: mainProtocol.name,
       incarnation: 1,

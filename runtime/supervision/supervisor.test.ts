@@ -90,7 +90,7 @@ async function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): 
 }
 
 /** A thread that is told to hang, or to wait for the system, has begun with it once it does not beat. */
-async function blocked(supervisor: Supervisor, beats = 3): Promise<void> {
+async function blocked(supervisor: Supervisor, beats = 2): Promise<void> {
   await until(
     async () => supervisor.status()[0]!.silent_ms ?? 0,
     (silentMs) => silentMs > beats * WATCH_MS,

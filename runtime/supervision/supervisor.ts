@@ -17,7 +17,7 @@ import { MainActor, type MainPart } from './main-actor.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
 import { restartSet } from './restart-set.ts';
 import { type ActorThread, type Death, type ThreadFactory, WorkerThread, whileStarting } from './thread.ts';
-import { WATCH_MS, Watchdog } from './watchdog.ts';
+import { WATCH_MS, Watchdog, watchIntervalMs } from './watchdog.ts';
 
 export interface SupervisorOptions {
   /** In start order. Groups are stopped in reverse order. */
@@ -250,8 +250,12 @@ export class Supervisor {
 
   /** Periodically runs the watchdog of every running actor. */
   #watch(): void {
-    this.#cancelWatch = this.#options.clock.after(WATCH_MS, () => {
-      const nowMs = this.#options.clock.monotonicMs();
+    const { clock } = this.#options;
+    const intervalMs = Math.min(WATCH_MS, ...this.#children.map(({ spec }) => watchIntervalMs(spec.limits)));
+    const dueMs = clock.monotonicMs() + intervalMs;
+    this.#cancelWatch = clock.after(intervalMs, () => {
+      const nowMs = clock.monotonicMs();
+      this.#main.delay.record(nowMs - dueMs);
       for (const { phase, thread, watchdog } of this.#children) {
         // An actor that is still starting is covered by its start timeout instead.
         if (phase !== 'running' || !thread) continue;
@@ -375,7 +379,7 @@ export class Supervisor {
         log: this.#logOptions,
         names: this.#names,
         quarantine: this.#records.quarantine(spec.name),
-        beatMs: WATCH_MS,
+        beatMs: watchIntervalMs(spec.limits),
         tracing: this.#options.tracing,
       },
       {

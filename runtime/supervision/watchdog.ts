@@ -2,8 +2,13 @@ import type { RecorderReading } from '../actor/flight-recorder.ts';
 import { CodedError } from '../errors.ts';
 import type { ThreadLimits } from './child-spec.ts';
 
-/** The interval of heartbeats and watchdog checks. Short enough for limits of seconds, and cheap for 28 threads. */
-export const WATCH_MS = 500;
+/** The longest interval of heartbeats and watchdog checks. Each one wakes a thread. */
+export const WATCH_MS = 1_000;
+
+/** The interval for a thread with these limits. The timers drift, so one check without a heartbeat must not be a stall. */
+export function watchIntervalMs({ stallMs }: ThreadLimits): number {
+  return Math.min(WATCH_MS, stallMs / 4);
+}
 
 /** Consecutive checks that must exceed the memory limit, because garbage counts until it is collected. */
 const OVER_LOOKS = 2;
@@ -34,7 +39,7 @@ export class Watchdog {
     const { stallMs } = this.#limits;
     const maxExternalMb = this.#limits.maxExternalMb + Math.floor(reservedBytes / 2 ** 20);
     // A late check means that the main thread was delayed, so it counts as one interval at most.
-    this.#silentMs = isSilent ? this.#silentMs + Math.min(sinceMs, WATCH_MS) : 0;
+    this.#silentMs = isSilent ? this.#silentMs + Math.min(sinceMs, watchIntervalMs(this.#limits)) : 0;
     if (this.#silentMs >= stallMs) return stalled(this.#actor, stallMs);
     if (externalBytes <= maxExternalMb * 2 ** 20) this.#over = 0;
     else if (!isSilent && ++this.#over >= OVER_LOOKS) return outOfMemory(this.#actor, externalBytes, maxExternalMb);
