@@ -1,4 +1,4 @@
-import type { Context } from '../../runtime/actor/actor.ts';
+import { type Context, listen } from '../../runtime/actor/actor.ts';
 import type { MainProtocol } from '../../runtime/actor/main-protocol.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import type { MainPart } from '../../runtime/supervision/main-actor.ts';
@@ -8,6 +8,7 @@ import { findUnsupported, type Params, protocolVersion } from '../pocket/chain/g
 import { persistenceProtocol } from '../pocket/persistence/protocol.ts';
 import { type ProtocolMetrics, protocolMetrics } from './metrics.ts';
 
+/** The height is polled only while the node has a last block ahead, or persistence does not respond. */
 const POLL_MS = 1_000;
 /** All nodes stop at the same height. Each stays up this long, so that slower peers can fetch the last block. */
 const LINGER_MS = 2_000;
@@ -21,17 +22,21 @@ type MainContext = Context<MainProtocol, unknown>;
  */
 export class HaltWatcher implements MainPart {
   readonly uses = [persistenceProtocol];
+  readonly listens = [persistenceProtocol];
   readonly observes = false;
+  readonly on = listen(persistenceProtocol, { paramsChanged: () => this.#checkAfter(0) });
   /** Resolves with UPGRADE_NEEDED or HALT_HEIGHT_REACHED when the node should shut down. */
   readonly halted: Promise<CodedError>;
   readonly #schedule: Schedule;
   readonly #onParams: (params: Params) => void;
   #halt!: (reason: CodedError) => void;
   #cancel: () => void = () => undefined;
-  #isStopped = false;
+  #checkAfter: (delayMs: number) => void = () => undefined;
+  /** True once the watcher was stopped or has found a reason to halt. */
+  #isDone = false;
   #warning = { text: '', atMs: 0 };
 
-  /** @param onParams called with the parameters at the tip, after each poll */
+  /** @param onParams called with the parameters at the tip, at the start and whenever they may have changed */
   constructor(schedule: Schedule, onParams: (params: Params) => void) {
     this.#onParams = onParams;
     this.#schedule = schedule;
@@ -42,32 +47,42 @@ export class HaltWatcher implements MainPart {
 
   readonly started = (context: MainContext): void => {
     const metrics = protocolMetrics(context.metrics);
-    this.#cancel = context.clock.after(POLL_MS, () => void this.#poll(context, metrics));
+    this.#checkAfter = (delayMs) => {
+      if (this.#isDone) return;
+      this.#cancel();
+      this.#cancel = context.clock.after(delayMs, () => void this.#check(context, metrics));
+    };
+  };
+
+  /** Persistence has started. A new incarnation may have found another chain, and events may be lost. */
+  readonly rebound = (peer: string): void => {
+    if (peer === persistenceProtocol.name) this.#checkAfter(POLL_MS);
   };
 
   stop(): void {
-    this.#isStopped = true;
+    this.#isDone = true;
     this.#cancel();
   }
 
-  async #poll(context: MainContext, metrics: ProtocolMetrics): Promise<void> {
+  async #check(context: MainContext, metrics: ProtocolMetrics): Promise<void> {
     // The request fails while persistence is starting.
     const tip = await context
       .peer(persistenceProtocol)
       .ask('params', { at: null })
       .catch(() => null);
-    if (this.#isStopped) return;
-    const params = new Map(tip?.params);
-    if (tip !== null) {
-      this.#report(context, metrics, params, tip.height);
-      this.#onParams(params);
+    if (this.#isDone) return;
+    if (tip === null) return this.#checkAfter(POLL_MS);
+    const params = new Map(tip.params);
+    this.#report(context, metrics, params, tip.height);
+    this.#onParams(params);
+    const reason = findHaltReason(params, tip.height + 1n, this.#schedule);
+    if (reason !== null) {
+      context.log.warn({ code: reason.code, ...reason.data }, reason.message);
+      this.stop();
+      this.#cancel = context.clock.after(LINGER_MS, () => this.#halt(reason));
+    } else if (this.#schedule.haltHeight !== undefined || this.#warning.text !== '') {
+      this.#checkAfter(POLL_MS);
     }
-    const reason = tip && findHaltReason(params, tip.height + 1n, this.#schedule);
-    if (reason !== null) context.log.warn({ code: reason.code, ...reason.data }, reason.message);
-    this.#cancel =
-      reason === null
-        ? context.clock.after(POLL_MS, () => void this.#poll(context, metrics))
-        : context.clock.after(LINGER_MS, () => this.#halt(reason));
   }
 
   #report({ log, clock }: MainContext, metrics: ProtocolMetrics, params: Params, height: bigint): void {

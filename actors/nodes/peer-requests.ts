@@ -10,8 +10,8 @@ export class PeerRequests {
   /** Extends the main thread's role with the connection to p2p. */
   attachTo(main: MainPart): MainPart {
     return {
+      ...main,
       uses: [...main.uses, p2pProtocol],
-      observes: main.observes,
       started: (context) => {
         this.#p2p = context.peer(p2pProtocol);
         main.started(context);

@@ -553,6 +553,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'beacon',
       'stateBytes',
     ]),
+    /** Follows a `committed` that has parameters. It is for listeners that need nothing else from a block. */
+    paramsChanged: message<object>('control', []),
   },
   records: [
     ['address', 'amount'],

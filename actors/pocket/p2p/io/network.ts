@@ -434,6 +434,7 @@ export class Network implements ConsensusSender {
         message: (from, message) => this.#events.consensusMessage(from, message),
         connected: (validators, addresses) => {
           this.#redialler.onPeersChanged(validators, addresses.length);
+          this.#discovery.wake();
           this.#events.connected(validators, addresses);
           this.#subscriptions.onPeersChanged(addresses);
         },

@@ -116,4 +116,5 @@ function applyCommitted(
     stateBytes: block.stateBytes,
   };
   context.emit('committed', event, trace);
+  if (event.params !== null) context.emit('paramsChanged', {});
 }

@@ -32,6 +32,7 @@ export async function finishRestore(store: Store, { deadlineMs, trace }: Envelop
   const { voters, commitQc, ...block } = chain.tip;
   const transactions = { hashes: new Uint8Array(), replayKeys: new Uint8Array(), balances: new Uint8Array() };
   context.emit('committed', { ...block, ...transactions, params: [...params], stateBytes }, trace);
+  context.emit('paramsChanged', {});
   emitDecided(store);
   indexer.start();
   updateGauges(store);

@@ -41,7 +41,7 @@ const historySample = z.strictObject({
 export const historyResponse = z
   .strictObject({ samples: z.array(historySample) })
   .describe(
-    'One sample every two seconds for the last two minutes, oldest first. Unknown values are null. Extension of V1.',
+    'One sample every two seconds for the last two minutes, oldest first. Unknown values are null. Mempool, peers and CPU usage are refreshed every ten seconds unless the history was read in the last two minutes. Extension of V1.',
   );
 
 const crash = z.strictObject({

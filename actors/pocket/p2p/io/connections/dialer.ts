@@ -11,8 +11,10 @@ import { unpinned } from '../../core/reach.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
-/** Interval at which a connected or banned peer is checked again. */
-const IDLE_MS = 1_000;
+/** Interval at which a banned peer is checked again. */
+const BANNED_MS = 1_000;
+/** The same for a connected peer. A disconnection is an event, but a peer can also stop listening at an address. */
+const CONNECTED_MS = 30_000;
 /** The failure count that selects the maximum backoff, used after a refusal. */
 const HOPELESS_FAILURES = 16;
 
@@ -24,6 +26,8 @@ interface Target {
   failures: number;
   /** True while it is queued or being dialled. */
   dialling: boolean;
+  /** True while it needs no dial because it is connected. */
+  isIdle: boolean;
   cancel: () => void;
 }
 
@@ -113,7 +117,11 @@ export class Dialer {
 
   /** A peer disconnected: schedules the next dial. */
   onDisconnected(peerId: string): void {
-    for (const one of this.#targets.values()) if (one.peerId === peerId) this.#wait(one);
+    for (const one of this.#targets.values()) {
+      // A peer that dialled this node first is known only by its address.
+      const isLost = one.peerId === undefined ? one.isIdle && !this.#isConnected(one) : one.peerId === peerId;
+      if (isLost) this.#wait(one);
+    }
   }
 
   /** One side refused the other: switches to the maximum backoff. */
@@ -152,8 +160,9 @@ export class Dialer {
   #step(one: Target): void {
     if (!this.#isWanted(one) || one.dialling) return;
     one.cancel();
+    one.isIdle = this.#isConnected(one);
     if (!this.#isDue(one)) {
-      one.cancel = this.#clock.after(IDLE_MS, () => this.#step(one));
+      one.cancel = this.#clock.after(one.isIdle ? CONNECTED_MS : BANNED_MS, () => this.#step(one));
       return;
     }
     one.dialling = true;
@@ -196,6 +205,7 @@ export class Dialer {
   #wait(one: Target): void {
     if (!this.#isWanted(one)) return;
     one.cancel();
+    one.isIdle = false;
     one.cancel = this.#clock.after(backoffMs(Math.max(0, one.failures - 1), this.#random.fraction()), () =>
       this.#step(one),
     );
@@ -208,7 +218,7 @@ function describe({ address, peerId }: Target): PersistentPeer {
 
 function target(text: string): Target {
   const address = multiaddr(text);
-  return { address, peerId: peerIdOf(address), failures: 0, dialling: false, cancel: () => undefined };
+  return { address, peerId: peerIdOf(address), failures: 0, dialling: false, isIdle: false, cancel: () => undefined };
 }
 
 /** libp2p reports a self-dial only in the message, inside an AggregateError if it tried several addresses. */

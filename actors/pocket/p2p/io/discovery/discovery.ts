@@ -21,8 +21,10 @@ import { openEntry } from './peer-entry.ts';
 import { MAX_SHARED_PEERS, MAX_WANTED, requestPeers, type SharedPeer, servePeers } from './peer-exchange.ts';
 import { PeerFile } from './peer-file.ts';
 
-/** Interval of the check for missing peers. */
+/** Interval of dials and requests while peers are missing. */
 const LOOK_MS = 1_000;
+/** Interval of the check while none is missing. It finds what no event reports, such as the end of a ban. */
+const IDLE_LOOK_MS = 15_000;
 /** Target peer count of a non-validator. A validator or its sentry connects to all other validators instead. */
 const ENOUGH_PEERS = 8;
 /** How long a call of `seek` lasts. Consensus repeats it for as long as it needs other peers. */
@@ -79,6 +81,8 @@ export class Discovery {
   #seekUntilMs = 0;
   /** Time of the first change that is not in the peer file yet, or null. */
   #unsavedMs: number | null = null;
+  /** True while the next check is IDLE_LOOK_MS after the last. */
+  #isIdle = false;
   #started = false;
   #stopped = false;
   #cancel: () => void = () => undefined;
@@ -97,7 +101,7 @@ export class Discovery {
       const dialable = dialableFrom(0, entry.multiaddrs);
       this.#book.learn({ entry, dialable, source: '', metMs: MET_BEFORE_START_MS }, clock.monotonicMs());
     }
-    this.#look();
+    if (!this.#stopped) this.#look();
   }
 
   async stop(): Promise<void> {
@@ -143,6 +147,7 @@ export class Discovery {
   onDisconnected(peerId: string): void {
     const { clock } = this.#options;
     this.#asked = 0;
+    this.wake();
     const best = this.#book.get(peerId);
     if (best !== undefined && best.metMs > MET_BEFORE_START_MS) best.metMs = clock.now();
     const nextDialMs = clock.monotonicMs() + this.#deference(peerId);
@@ -152,12 +157,13 @@ export class Discovery {
   /** Drops a peer from the address book and the peer file. */
   forget(peerId: string): void {
     this.#book.forget(peerId);
-    if (this.#started) this.#unsavedMs ??= this.#options.clock.monotonicMs();
+    if (this.#started) this.#markUnsaved();
   }
 
   /** Dials one more peer each second, however many are connected. At the connection limit, other observers make room. */
   seek(): void {
     this.#seekUntilMs = this.#options.clock.monotonicMs() + SEEK_MS;
+    this.wake();
   }
 
   /** Ends all backoff. */
@@ -165,6 +171,12 @@ export class Discovery {
     this.#asked = 0;
     this.#nextAskMs = 0;
     for (const known of this.#book.all) known.nextMs = 0;
+    this.wake();
+  }
+
+  /** Checks soon whether peers are missing. Call it when the reachable validators have changed. */
+  wake(): void {
+    if (this.#isIdle) this.#scheduleLook(false);
   }
 
   /** Serves a peer exchange stream of an admitted peer. */
@@ -225,7 +237,7 @@ export class Discovery {
     const dialable = dialableFrom(reachOf(from.remoteAddr), entry.multiaddrs);
     const heard = { entry, dialable, source, metMs: metMs };
     const isNews = this.#book.learn(heard, nowMs + this.#deference(entry.peerId));
-    if (isNews && metMs > 0) this.#unsavedMs ??= nowMs;
+    if (isNews && metMs > 0) this.#markUnsaved();
   }
 
   #isBanned({ peerId, address }: PeerEntry): boolean {
@@ -266,19 +278,30 @@ export class Discovery {
   }
 
   #look(): void {
-    if (this.#stopped) return;
     const { clock, random, sessions } = this.#options;
     const nowMs = clock.monotonicMs();
     const missing = this.#missing();
     const lacking = this.#lacking();
-    if (missing.size > 0 || lacking > 0) {
+    const isWanting = missing.size > 0 || lacking > 0;
+    if (isWanting) {
       this.#dialSome(missing, lacking, nowMs);
       const able = sessions.all.filter(({ admitted, link }) => admitted && link?.accepted);
       const [asked] = shuffled(able, random);
       if (nowMs >= this.#nextAskMs && asked?.current !== undefined) void this.#ask(asked.current);
     }
     if (this.#unsavedMs !== null && nowMs - this.#unsavedMs >= SAVE_MS) void this.#save();
-    this.#cancel = clock.after(LOOK_MS, () => this.#look());
+    this.#scheduleLook(!isWanting && this.#unsavedMs === null);
+  }
+
+  #scheduleLook(isIdle: boolean): void {
+    this.#cancel();
+    this.#isIdle = isIdle;
+    if (!this.#stopped) this.#cancel = this.#options.clock.after(isIdle ? IDLE_LOOK_MS : LOOK_MS, () => this.#look());
+  }
+
+  #markUnsaved(): void {
+    this.#unsavedMs ??= this.#options.clock.monotonicMs();
+    this.wake();
   }
 
   #dialSome(missing: ReadonlySet<string>, lacking: number, nowMs: number): void {

@@ -1,4 +1,5 @@
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
+import type { ConsensusState } from '../../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../../p2p/protocol.ts';
 import { cached } from '../../core/cached.ts';
 import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';
@@ -8,6 +9,11 @@ import { type NodeStats, type NodeStatsParts, orNull } from './node-stats.ts';
 
 /** Threads report their CPU time at this interval. */
 const SAMPLE_INTERVAL_MS = 2_000;
+/**
+ * Asking the other actors wakes each of them. While nobody reads the history, one answer serves for this many samples. CPU usage
+ * is an average over that time anyway.
+ */
+const SAMPLES_PER_READING = 5;
 /** Two minutes: the width of the page's charts. */
 const MAX_SAMPLES = 60;
 /** Blocks read for one response. Samples older than these get no block figures. */
@@ -19,7 +25,12 @@ interface RecorderParts extends Omit<NodeStatsParts, 'version' | 'supervisor'> {
   readonly p2p: Peer<P2pProtocol>;
 }
 
-interface Sample extends Pick<HistorySample, 'time_ms' | 'mempool_transactions' | 'peers' | 'cpu'> {
+/** What the other actors report. */
+interface Reading extends Pick<HistorySample, 'mempool_transactions' | 'peers' | 'cpu'> {
+  readonly consensus: Pick<ConsensusState, 'syncing'> | null;
+}
+
+interface Sample extends Omit<Reading, 'consensus'>, Pick<HistorySample, 'time_ms'> {
   readonly commit: LastCommit;
 }
 
@@ -32,6 +43,11 @@ export class Recorder {
   readonly history: () => Promise<HistorySample[]>;
   readonly #parts: RecorderParts;
   readonly #samples: Sample[] = [];
+  /** The last reading, if it showed a synced node whose actors all responded. */
+  #healthyReading: Reading | null = null;
+  #sampleCount = 0;
+  /** Every sample up to this number gets its own reading. */
+  #watchedUntil = 0;
   #cancel = (): void => undefined;
 
   constructor(parts: RecorderParts) {
@@ -51,7 +67,15 @@ export class Recorder {
   }
 
   async #sample(): Promise<void> {
-    const { clock, figures, p2p, state, utility } = this.#parts;
+    const { clock, figures } = this.#parts;
+    const isDue = this.#sampleCount++ % SAMPLES_PER_READING === 0 || this.#sampleCount <= this.#watchedUntil;
+    const { consensus, ...reading } = (isDue ? null : this.#healthyReading) ?? (await this.#readActors());
+    this.#samples.push({ ...reading, time_ms: clock.now(), commit: figures.lastCommit(consensus) });
+    if (this.#samples.length > MAX_SAMPLES) this.#samples.shift();
+  }
+
+  async #readActors(): Promise<Reading> {
+    const { figures, p2p, state, utility } = this.#parts;
     const options = { timeoutMs: HEALTH_TIMEOUT_MS };
     const [consensus, mempool, network, actors] = await Promise.all([
       orNull(state.consensus()),
@@ -59,18 +83,19 @@ export class Recorder {
       orNull(p2p.ask('peers', {}, options)),
       orNull(figures.readActors()),
     ]);
-    this.#samples.push({
-      time_ms: clock.now(),
-      commit: figures.lastCommit(consensus),
+    const reading = {
+      consensus,
       mempool_transactions: mempool?.transactions ?? null,
       peers: network?.peers.filter(({ connected }) => connected).length ?? null,
       cpu: Object.fromEntries((actors ?? []).map(({ name, cpu }) => [name, cpu])),
-    });
-    if (this.#samples.length > MAX_SAMPLES) this.#samples.shift();
+    };
+    this.#healthyReading = consensus?.syncing === false && mempool && network && actors ? reading : null;
+    return reading;
   }
 
   async #readHistory(): Promise<HistorySample[]> {
     const { figures, queries } = this.#parts;
+    this.#watchedUntil = this.#sampleCount + MAX_SAMPLES;
     const samples = [...this.#samples];
     const newBlocks = Number(figures.lastCommit(null).height - (samples[0]?.commit.height ?? 0n));
     // Twice the window: the database may be ahead of the last commit that was reported.
