@@ -23,6 +23,8 @@ export interface Head {
 
 /** Structured cloning preserves maps and writes a shared object only once. */
 const packr = new Packr({ structuredClone: true, useBigIntExtension: true });
+/** An input shares no objects, so it is written without tracking them. `packr` reads both forms. */
+const inputPackr = new Packr({ moreTypes: true, useBigIntExtension: true });
 
 /** Encodes a journal that has no inputs yet. */
 export function encodeHead(head: Head): Uint8Array {
@@ -31,7 +33,7 @@ export function encodeHead(head: Head): Uint8Array {
 
 /** Encodes an input record. The first input has sequence 1. */
 export function encodeInput(sequence: number, taken: JournaledInput): Uint8Array {
-  return record(sequence, packr.pack(taken));
+  return record(sequence, inputPackr.pack(taken));
 }
 
 /** The result does not share memory with the file. @throws if the payload was not written by `encodeHead` */
