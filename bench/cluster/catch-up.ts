@@ -16,10 +16,11 @@ import type { Workload } from './workload.ts';
 export const CATCH_UP = 'catch-up';
 /** As in a chain with the default block interval at 50 transfers per second. */
 export const TRANSFERS_PER_BLOCK = 25;
-const QUICK_MS = 20;
+/** Produce blocks as fast as consensus allows. */
+const QUICK = { block_interval_ms: 20, empty_block_interval_ms: 20 };
+/** Two of four validators are no quorum, so they build no blocks that would take CPU time from the sync. */
+const PEERS = 2;
 const FEED_MS = 10;
-/** Transfers are submitted this many blocks ahead, so that no proposer waits for them. */
-const AHEAD_BLOCKS = 3;
 const STALL_MS = 60_000;
 const SYNC_MS = 600_000;
 /** Time allowed for a background snapshot to finish. */
@@ -56,9 +57,7 @@ const stateSchema = z.object({ sync: z.object({ snapshot: z.number().nullable() 
 
 /** Builds a chain on each system, and lets its last validator sync it from nothing. Each row is the median of the runs. */
 export async function compareCatchUp(systems: ReadonlyMap<string, System>, plan: CatchUpPlan): Promise<CatchUpRow[]> {
-  const { workload, load, snapshots } = plan;
-  // Empty blocks keep their default interval if possible, so that the peers take little CPU time from the sync.
-  const entries = { block_interval_ms: QUICK_MS, ...(load === 0 && { empty_block_interval_ms: QUICK_MS }) };
+  const { workload, snapshots } = plan;
   const config = {
     database: { snapshot_interval_blocks: snapshots },
     consensus: { snapshot_threshold_blocks: snapshots },
@@ -68,7 +67,7 @@ export async function compareCatchUp(systems: ReadonlyMap<string, System>, plan:
   for (const [name, system] of systems) {
     // The CometBFT application has no snapshots.
     if (name === BASELINE && snapshots > 0) continue;
-    const syncs = await withNetwork({ system, workload, entries, config, isHurried: true }, async (network) => {
+    const syncs = await withNetwork({ system, workload, entries: QUICK, config, isHurried: true }, async (network) => {
       const startMs = performance.now();
       const missed = await buildChain(network, plan);
       process.stderr.write(
@@ -98,10 +97,7 @@ async function buildChain({ validators, signer }: Network, { blocks, load }: Cat
     while (height < blocks) {
       const nowMs = performance.now();
       if (nowMs - changedMs > STALL_MS) throw new Error(`no block after height ${height} within ${STALL_MS} ms`);
-      const due =
-        load === undefined
-          ? TRANSFERS_PER_BLOCK * (height + AHEAD_BLOCKS)
-          : Math.floor((load * (nowMs - startMs)) / 1_000);
+      const due = load === undefined ? TRANSFERS_PER_BLOCK * height : Math.floor((load * (nowMs - startMs)) / 1_000);
       const transfers = Array.from({ length: due - sent }, () => source.next(BigInt(height)));
       await Promise.all([submit(clients[height % clients.length]!, transfers), sleep(FEED_MS)]);
       sent = due;
@@ -114,13 +110,16 @@ async function buildChain({ validators, signer }: Network, { blocks, load }: Cat
   }
 }
 
-/** Stops all validators, and starts all but the last with their normal settings. */
+/** Stops all validators, and starts the peers again with their normal settings. */
 async function restartPeers({ validators, processes }: Network, height: number): Promise<void> {
+  // A block is verified with the signatures in the next one.
+  await Promise.all(validators.map(({ url }) => reachHeight(url, height + 2, processes, STALL_MS)));
   await Promise.all(processes.map((one) => one.stop()));
-  const peers = validators.slice(0, -1);
+  const peers = validators.slice(0, PEERS);
   const started = peers.map((peer) => peer.start());
-  processes.splice(0, started.length, ...started);
-  await Promise.all(peers.map(({ url }) => reachHeight(url, height + 2, started, SYNC_MS)));
+  // The last validator keeps its entry.
+  processes.splice(0, processes.length - 1, ...started);
+  await Promise.all(peers.map(({ url }) => reachHeight(url, height, started, SYNC_MS)));
 }
 
 async function syncLast(

@@ -58,7 +58,7 @@ export interface NetworkPlan {
 export interface Network {
   readonly validators: readonly Validator[];
   readonly sites: readonly Site[];
-  /** The process of each validator. Whoever restarts a validator replaces its entry. */
+  /** The processes of the validators, in order. Whoever stops or restarts one updates this list. */
   readonly processes: BackgroundProcess[];
   /** What the load generator needs to sign transfers itself. */
   readonly signer: Pick<LoadOptions, 'seed' | 'networkId' | 'txWindowBlocks'>;
