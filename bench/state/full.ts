@@ -11,7 +11,7 @@ import { seedOf, testGenesis, VALIDATOR } from '../../actors/pocket/persistence/
 import { choosePorts, type NodePorts } from '../../cli/commands/localnet/ports.ts';
 import { createHome } from '../../config/home.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { potoroo } from '../../test/support/command.ts';
+import { order, potoroo } from '../../test/support/command.ts';
 import { RunningCommand } from '../../test/support/running-command.ts';
 import { parseExposition } from '../exposition.ts';
 import { ProcessTable } from '../processes.ts';
@@ -96,6 +96,14 @@ async function writeHome(home: string, genesis: string, ports: NodePorts, peers:
   await createKey(homeLayout(home).keys, { name: 'validator', seed, unencrypted: true });
 }
 
+/** The staged blocks carry votes that the signer has not recorded, so it would stop signing. A first start creates its record. */
+async function acceptStagedVotes(home: string): Promise<void> {
+  const node = new RunningCommand('start', '--home', home);
+  await node.says(/: rpc http/);
+  await node.end('SIGTERM');
+  await order('signer', 'accept', '--home', home, '--sole-signer', '--unsigned-from', String(FILL_BLOCKS + 1));
+}
+
 export async function measureFullState(maxBytes: number): Promise<FullStep[]> {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
   const [first, second] = [join(directory, 'first'), join(directory, 'second')];
@@ -111,6 +119,7 @@ export async function measureFullState(maxBytes: number): Promise<FullStep[]> {
     await writeHome(second, genesis, ports[1], [`/ip4/127.0.0.1/tcp/${ports[0].p2p}`]);
     const filling = fork(new URL('./fill.js', import.meta.url), [first, String(maxBytes), String(FILL_BLOCKS)]);
     if ((await once(filling, 'close'))[0] !== 0) throw new Error('the state could not be filled');
+    await acceptStagedVotes(first);
     const height = 'potoroo_persistence_height';
     nodes.push(new BenchNode(first, ports[0]));
     const start = await nodes[0]!.measure('start', height, FILL_BLOCKS);
