@@ -69,11 +69,13 @@ export async function compareCatchUp(systems: ReadonlyMap<string, System>, plan:
     if (name === BASELINE && snapshots > 0) continue;
     const syncs = await withNetwork({ system, workload, entries: QUICK, config, isHurried: true }, async (network) => {
       const startMs = performance.now();
-      const missed = await buildChain(network, plan);
+      const built = await buildChain(network, plan);
       process.stderr.write(
-        `${name}: built ${missed} blocks in ${((performance.now() - startMs) / 1_000).toFixed(0)} s\n`,
+        `${name}: built ${built} blocks in ${((performance.now() - startMs) / 1_000).toFixed(0)} s\n`,
       );
       if (snapshots > 0) await sleep(SNAPSHOT_MS);
+      // The chain has grown meanwhile.
+      const missed = await reachHeight(network.validators[0]!.url, built, network.processes, STALL_MS);
       await restartPeers(network, missed);
       const measured: Sync[] = [];
       while (measured.length < plan.runs) {
