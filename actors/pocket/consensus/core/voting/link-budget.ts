@@ -1,11 +1,13 @@
+import { STEP_COMMIT, STEP_DECIDE, STEP_PRECOMMIT, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
+import type { View } from '../state.ts';
 
 /**
  * The size of a leader's blocks on a slow uplink. The PREPARE step of a block takes longer than the PRECOMMIT step by
  * the time to send and execute the block. That time should stay within half of a round, so that rounds do not time out.
  */
 
-/** The largest transaction still fits. Smaller blocks are not measured, because their time is mostly noise. */
+/** The largest transaction still fits. Blocks below half of this are ignored, because their time is mostly noise. */
 export const MIN_BUDGET_BYTES = MAX_IBC_TRANSACTION_BYTES + 4_096;
 
 /** What one of this validator's blocks has shown. */
@@ -13,6 +15,18 @@ export interface BlockDelivery {
   readonly bytes: number;
   /** The time that its size cost, or null if the round ended without a prepareQC. */
   readonly tookMs: number | null;
+}
+
+/** Measures a view that ends. Null if this validator did not propose in it, or the view says nothing about its block. */
+export function measureOwnBlock({ lead, proposals, step }: View): BlockDelivery | null {
+  const [sent, prepared, locked] = [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT].map((one) => proposals.get(one));
+  if (!lead.block || !sent) return null;
+  const bytes = lead.block.bytes.length;
+  // A decision can overtake the steps, and then the block has not failed.
+  if (!prepared) return step === STEP_DECIDE ? null : { bytes, tookMs: null };
+  if (!locked) return null;
+  const latencyMs = locked.acceptedMs - prepared.acceptedMs;
+  return { bytes, tookMs: prepared.acceptedMs - sent.acceptedMs - latencyMs };
 }
 
 /**

@@ -1,11 +1,4 @@
-import {
-  MESSAGE_PROPOSE,
-  STEP_COMMIT,
-  STEP_DECIDE,
-  STEP_NEWROUND,
-  STEP_PRECOMMIT,
-  STEP_PREPARE,
-} from '../../../chain/consensus/consensus.ts';
+import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_DECIDE, STEP_NEWROUND } from '../../../chain/consensus/consensus.ts';
 import { isAboveFaultThreshold, nextValidatorSet, type Validator } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
@@ -22,7 +15,7 @@ import {
 } from '../state.ts';
 import { pruneStatements } from './evidence.ts';
 import { pruneCommitVotes, redirectCommitVote } from './late-votes.ts';
-import { nextBudget } from './link-budget.ts';
+import { measureOwnBlock, nextBudget } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
 import { firstLeader, proposalTimeMs } from './schedule.ts';
 
@@ -65,7 +58,8 @@ export function newView(
 
 /** Enters and starts a round of the current height. Cancels the requests and timers of the previous round. */
 export function enterView(s: State, round: number, cause: ViewCause) {
-  measureOwnBlock(s);
+  const delivery = measureOwnBlock(s.view);
+  if (delivery) s.blockBudget = nextBudget(s.blockBudget, delivery, s.settings.timeoutMs);
   s.view = newView(s, round);
   s.rounds.set(s.selfHex, round);
   s.proofs.clear();
@@ -76,19 +70,6 @@ export function enterView(s: State, round: number, cause: ViewCause) {
   report(s, { fact: 'view', height: s.height, round, leader: toHex(s.view.leader.address), cause });
   report(s, { fact: 'step', step: STEP_NEWROUND });
   s.view.started = true;
-}
-
-/** Adapts the block budget to the view that ends, if this validator proposed in it. */
-function measureOwnBlock(s: State) {
-  const { lead, proposals, step } = s.view;
-  const [sentMs, preparedMs, lockedMs] = [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT].map(
-    (one) => proposals.get(one)?.acceptedMs,
-  );
-  if (!lead.block || sentMs === undefined) return;
-  // A decision that overtook the steps, or a later step that failed, says nothing about the block.
-  if (preparedMs === undefined ? step === STEP_DECIDE : lockedMs === undefined) return;
-  const tookMs = preparedMs === undefined ? null : preparedMs - sentMs - (lockedMs! - preparedMs);
-  s.blockBudget = nextBudget(s.blockBudget, { bytes: lead.block.bytes.length, tookMs }, s.settings.timeoutMs);
 }
 
 /** Moves to the height after `tip`. Round 0 starts at once, except in manual mode or while catching up. */

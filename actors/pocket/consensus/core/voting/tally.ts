@@ -16,7 +16,7 @@ import { acceptCertificate } from './replica.ts';
  * A QC proves the same whoever built it, so this changes no safety rule.
  */
 
-/** In larger sets, sending votes to all would cost more than the three delays that it saves. */
+/** In larger sets, sending votes to all would cost more than the two delays that it saves. */
 const MAX_VALIDATORS_FOR_DIRECT_VOTES = 32;
 
 /** Who gets this validator's vote: the leader, and those for whom the detour through the leader takes long. */
