@@ -75,7 +75,7 @@ const rules = [
       pathNot: '^actors/pocket/(chain|rpc/core|relay-status/core)/|^runtime/(errors|supervision/crash-report)\\.ts$',
     },
   },
-  { name: 'no-cycles', from: {}, to: { circular: true, dependencyTypesNot: ['type-only'] } },
+  { name: 'no-cycles', from: {}, to: { circular: true } },
   {
     name: 'no-unresolved',
     from: {},

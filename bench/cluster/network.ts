@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { genesisJson } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { latestHeight } from '../../cli/client/block-hashes.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
-import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../cli/commands/localnet/files.ts';
+import { type LocalnetLayout, localnetLayout } from '../../cli/commands/localnet/files.ts';
 import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
 import type { LoadOptions } from '../../cli/load/driver.ts';
 import { parseGenesisFile } from '../../config/genesis-file.ts';
@@ -13,7 +13,7 @@ import type { NodeConfigInput } from '../../config/schema.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { until } from '../../test/support/command.ts';
 import type { BackgroundProcess } from './process.ts';
-import type { System, Validator } from './validator.ts';
+import type { Host, Site, System, Validator } from './validator.ts';
 import { NETWORK_ID, type Workload } from './workload.ts';
 
 export const VALIDATORS = 4;
@@ -21,23 +21,7 @@ export const VALIDATORS = 4;
 const BALANCE = '100000000000';
 const START_MS = 120_000;
 
-/** The machine, or the network namespace, of one validator. */
-export interface Host {
-  /** The IP address that its peers dial. */
-  readonly peerAddress: string;
-  /** The IP address that the benchmark calls. */
-  readonly apiAddress: string;
-  /** The words that run the command after them on this host. */
-  readonly enter: readonly string[];
-}
 const LOOPBACK: Host = { peerAddress: '127.0.0.1', apiAddress: '127.0.0.1', enter: [] };
-
-/** The files and addresses (`host:port`) of one validator. */
-export interface Site extends Pick<NodeStatus, 'number' | 'home' | 'log'>, Pick<Host, 'enter'> {
-  readonly p2p: string;
-  readonly rpc: string;
-  readonly metrics: string;
-}
 
 export interface NetworkPlan {
   readonly system: System;

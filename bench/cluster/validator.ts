@@ -1,12 +1,29 @@
 import { rmSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { findDataDirectory } from '../../actors/pocket/persistence/io/server/location.ts';
+import type { NodeStatus } from '../../cli/commands/localnet/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { wipeHome } from '../../test/support/in-process-network.ts';
 import { parseExposition } from '../exposition.ts';
 import { diskBytes } from './disk.ts';
-import type { Site } from './network.ts';
 import { BackgroundProcess } from './process.ts';
+
+/** The machine, or the network namespace, of one validator. */
+export interface Host {
+  /** The IP address that its peers dial. */
+  readonly peerAddress: string;
+  /** The IP address that the benchmark calls. */
+  readonly apiAddress: string;
+  /** The words that run the command after them on this host. */
+  readonly enter: readonly string[];
+}
+
+/** The files and addresses (`host:port`) of one validator. */
+export interface Site extends Pick<NodeStatus, 'number' | 'home' | 'log'>, Pick<Host, 'enter'> {
+  readonly p2p: string;
+  readonly rpc: string;
+  readonly metrics: string;
+}
 
 /** A local validator of either system. Both accept the requests of Potoroo's load generator at their URL. */
 export interface Validator {

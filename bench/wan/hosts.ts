@@ -3,8 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '../../test/support/command.ts';
-import { type Host, VALIDATORS } from '../cluster/network.ts';
+import { VALIDATORS } from '../cluster/network.ts';
 import { BackgroundProcess } from '../cluster/process.ts';
+import type { Host } from '../cluster/validator.ts';
 
 /** A full link queues packets for this long, and drops further ones. */
 const QUEUE_MS = 100;

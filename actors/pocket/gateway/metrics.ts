@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import type { ReadinessReport } from './core/readiness-report.ts';
 import { STATES } from './core/reputation.ts';
-import type { ReadinessReport } from './readiness.ts';
 
 export function gatewayMetrics(registry: Registry) {
   const registers = [registry];

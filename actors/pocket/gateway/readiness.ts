@@ -1,9 +1,9 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { ChainView } from '../node-api/chain-view.ts';
-import type { ServicerState } from './core/reputation.ts';
+import type { ReadinessReport, ServiceReport } from './core/readiness-report.ts';
 import type { Settings } from './core/settings.ts';
-import type { ApplicationMonitor, ApplicationStatus } from './io/application-monitor.ts';
+import type { ApplicationMonitor } from './io/application-monitor.ts';
 import type { RoutePicker, Seat } from './route-picker.ts';
 
 export interface ReadinessOptions {
@@ -12,26 +12,6 @@ export interface ReadinessOptions {
   readonly picker: Pick<RoutePicker, 'seats'>;
   readonly settings: Settings;
   readonly clock: Clock;
-}
-
-interface ServiceReport {
-  readonly ready: boolean;
-  /** Why no servicer can be used; empty if one can. */
-  readonly cause: string;
-  readonly has_fallback: boolean;
-  readonly session_height: number | null;
-  readonly servicers: Readonly<
-    Record<string, { state: ServicerState; score: number; last_failure: string; archival: boolean | null }>
-  >;
-}
-
-/** The body of `/v1/ready`. Anyone can read it, so it contains no API key and no fallback URL. */
-export interface ReadinessReport {
-  readonly ready: boolean;
-  readonly node: { readonly ready: boolean; readonly height: number; readonly block_age_ms: number | null };
-  readonly services: Readonly<Record<string, ServiceReport>>;
-  /** The number of configured applications in each state. */
-  readonly applications: Partial<Record<ApplicationStatus['state'], number>>;
 }
 
 /** Reports which services the gateway can serve. It sends no relays, so it costs nothing. */

@@ -26,11 +26,17 @@ import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { Violation } from '../invariants.ts';
 import type { RandomSource } from '../world/random-source.ts';
 import type { WorldSettings } from '../world/settings.ts';
-import type { SyncExchange } from '../world/sync-exchange.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 import type { HeaderRules } from './header-rules.ts';
 import { type Keys, NETWORK_ID } from './keys.ts';
 import { type SignerModel, safeSigner, signsAnything } from './signer.ts';
+
+/** A sync request, and the function that takes its response or its failure. */
+export interface SyncExchange {
+  readonly id: number;
+  readonly request: PeerRequest;
+  readonly respond: (input: Input) => void;
+}
 
 export interface NodeOptions {
   readonly address: Uint8Array;

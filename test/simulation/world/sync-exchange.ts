@@ -1,6 +1,6 @@
 import type { PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
 import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
-import type { SimulatedNode } from '../node/node.ts';
+import type { SimulatedNode, SyncExchange } from '../node/node.ts';
 import type { Network } from './network.ts';
 
 /** What an exchange needs of the world. */
@@ -12,13 +12,6 @@ interface Surroundings {
 
 /** The frame of a response, and all of one that has no block. */
 const OVERHEAD_BYTES = 100;
-
-/** A sync request, and the function that takes its response or its failure. */
-export interface SyncExchange {
-  readonly id: number;
-  readonly request: PeerRequest;
-  readonly respond: (input: Input) => void;
-}
 
 /**
  * Runs a sync request. A nearby peer responds at once. On a wide-area link, one round trip opens the stream and another carries

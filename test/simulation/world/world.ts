@@ -15,13 +15,19 @@ import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
 import { HeaderRules } from '../node/header-rules.ts';
 import { Door, type Keys } from '../node/keys.ts';
-import { type NodeEnvironment, type NodeOptions, type SimulatedMessage, SimulatedNode } from '../node/node.ts';
+import {
+  type NodeEnvironment,
+  type NodeOptions,
+  type SimulatedMessage,
+  SimulatedNode,
+  type SyncExchange,
+} from '../node/node.ts';
 import { announceBlock } from './announcements.ts';
 import { Mesh } from './mesh.ts';
 import { Network } from './network.ts';
 import { RandomSource } from './random-source.ts';
 import type { WorldSettings } from './settings.ts';
-import { exchangeSync, type SyncExchange } from './sync-exchange.ts';
+import { exchangeSync } from './sync-exchange.ts';
 import { Timeline } from './timeline.ts';
 import { Trace } from './trace.ts';
 

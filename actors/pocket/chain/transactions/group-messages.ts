@@ -1,6 +1,4 @@
 import type { GroupPolicy } from '../state/groups/group.ts';
-import { type GovernanceMessage, isGovernanceMessage } from './governance-messages.ts';
-import type { IbcTransactionMessage } from './ibc-messages.ts';
 import type {
   MessageDelegate,
   MessageEditStake,
@@ -10,7 +8,9 @@ import type {
   MessageUndelegate,
   MessageUnpause,
   MessageUnstake,
-} from './messages.ts';
+} from './account-messages.ts';
+import { type GovernanceMessage, isGovernanceMessage } from './governance-messages.ts';
+import type { IbcTransactionMessage } from './ibc-messages.ts';
 import type { MessageRevenueShare, MessageService } from './service-messages.ts';
 
 /** The messages of group accounts. They are valid from protocol version 4. */

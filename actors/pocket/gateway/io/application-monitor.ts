@@ -3,6 +3,7 @@ import * as z from 'zod';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import type { NodeApi } from '../../node-api/node-api.ts';
+import type { ApplicationState } from '../core/readiness-report.ts';
 import type { Settings } from '../core/settings.ts';
 
 /** Stakes change rarely, and a gateway may have thousands of applications. While none can pay, the check is repeated sooner. */
@@ -18,13 +19,13 @@ const applicationSchema = z.object({
 
 /** What the chain says about a configured application. */
 export interface ApplicationStatus {
-  readonly state: 'unknown' | 'staked' | 'unstaked' | 'not_delegated' | 'paused' | 'unstaking';
+  readonly state: ApplicationState;
   /** The services that it is staked for. */
   readonly services: readonly string[];
 }
 
 const UNKNOWN: ApplicationStatus = { state: 'unknown', services: [] };
-const WARNINGS: Partial<Record<ApplicationStatus['state'], string>> = {
+const WARNINGS: Partial<Record<ApplicationState, string>> = {
   unstaked: 'application is not staked, so its requests fail: stake it with `potoroo application stake`',
   not_delegated:
     'application has not delegated to this gateway, so its requests fail: run `potoroo application delegate`',

@@ -106,7 +106,7 @@ export class BatchSender {
     const response = responseIn(outcome);
     if (response === null || outcome.stream === undefined) return INVALID_ANSWER;
     const protocol = response.headers.find(({ name }) => name === 'sec-websocket-protocol')?.value ?? '';
-    return { socket: new BackendSocket(outcome.stream, protocol) };
+    return { socket: new BackendSocket(outcome.stream, protocol, this.#parts) };
   }
 
   /** Ends all relays, streams and sockets at once. */

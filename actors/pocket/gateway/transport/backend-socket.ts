@@ -3,7 +3,8 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
 import { PART_BYTES, PART_FLAG, partCost, STREAM_METHOD } from '../../chain/relays/frames.ts';
 import { INVALID_ANSWER } from './failures.ts';
-import type { InboundStream } from './inbound-stream.ts';
+import type { TransportParts } from './parts.ts';
+import type { RelayStream } from './pending-relay.ts';
 import { canShareBatch } from './servicer-connection.ts';
 import type { RelayFailure, RelaySocket, SocketEnd, SocketMessage } from './types.ts';
 
@@ -24,7 +25,8 @@ interface Outgoing {
 export class BackendSocket implements RelaySocket {
   readonly protocol: string;
   readonly closed: Promise<SocketEnd>;
-  readonly #stream: InboundStream;
+  readonly #stream: RelayStream;
+  readonly #transport: TransportParts;
   readonly #outgoing: Outgoing[] = [];
   #listener: ((message: SocketMessage) => void) | undefined;
   /** The parts of the message that is arriving. */
@@ -34,7 +36,8 @@ export class BackendSocket implements RelaySocket {
   #isSending = false;
   #endReason: string | undefined;
 
-  constructor(stream: InboundStream, protocol: string) {
+  constructor(stream: RelayStream, protocol: string, transport: TransportParts) {
+    this.#transport = transport;
     this.protocol = protocol;
     this.#stream = stream;
     this.closed = new Promise((resolve) => {
@@ -50,7 +53,7 @@ export class BackendSocket implements RelaySocket {
   }
 
   send({ data, isBinary }: SocketMessage): Promise<RelayFailure | null> {
-    const { budget } = this.#stream.port.parts;
+    const { budget } = this.#transport;
     if (this.#endReason === undefined && (this.#outgoing.length >= MAX_QUEUED || !budget.take(data.length)))
       this.#fail('GATEWAY_FULL');
     if (this.#endReason !== undefined) return Promise.resolve({ reason: this.#endReason, mayBeDone: false });
@@ -80,7 +83,7 @@ export class BackendSocket implements RelaySocket {
   }
 
   #onPart(data: Uint8Array, flags: number): void {
-    const { budget, config } = this.#stream.port.parts;
+    const { budget, config } = this.#transport;
     const isLast = (flags & PART_FLAG.ENDS_MESSAGE) !== 0;
     if (this.#partBytes + data.length > config.max_answer_bytes) {
       this.#stream.close('RELAY_ANSWER_TOO_LARGE');
@@ -99,7 +102,7 @@ export class BackendSocket implements RelaySocket {
   }
 
   #dropParts(): void {
-    this.#stream.port.parts.budget.release(this.#partBytes);
+    this.#transport.budget.release(this.#partBytes);
     this.#parts = [];
     this.#partBytes = 0;
   }
@@ -111,7 +114,7 @@ export class BackendSocket implements RelaySocket {
       const messages = this.#takeBatch();
       const failures = await this.#sendBatch(messages);
       for (const [i, { body, resolve }] of messages.entries()) {
-        this.#stream.port.parts.budget.release(body.length);
+        this.#transport.budget.release(body.length);
         resolve(failures[i]!);
       }
       const failure = failures.find((one) => one !== null);

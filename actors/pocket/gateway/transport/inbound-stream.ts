@@ -13,7 +13,7 @@ import { encodeHttpRequest } from '../../chain/relays/relay.ts';
 import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../chain/relays/stream-intervals.ts';
 import { INVALID_ANSWER } from './failures.ts';
 import type { BodyPort } from './parts.ts';
-import type { PendingRelay } from './pending-relay.ts';
+import type { PendingRelay, RelayStream, StreamSink } from './pending-relay.ts';
 import type { SignedRelay } from './relay-signer.ts';
 import type { Route, SocketEnd } from './types.ts';
 
@@ -25,16 +25,9 @@ const SEAL_TICKS = (6 * INTERVAL_MS) / TICK_MS;
 const RELAY_TIMEOUT_MS = 15_000;
 const NOTHING = new Uint8Array();
 
-export interface StreamSink {
-  /** @param flags a set of PART_FLAG */
-  onPart(data: Uint8Array, flags: number): void;
-  /** Called once, after the last part. */
-  onEnd(end: SocketEnd): void;
-}
-
 /** Receives a stream: verifies its seals, pays for its intervals, and grants credit as its reader consumes it. */
-export class InboundStream {
-  readonly port: BodyPort;
+export class InboundStream implements RelayStream {
+  readonly #port: BodyPort;
   /** The route of the latest payment. */
   #route: Route;
   readonly #intervals: StreamIntervals;
@@ -50,12 +43,11 @@ export class InboundStream {
   #end: SocketEnd | undefined;
 
   constructor({ pending, hash }: SignedRelay, port: BodyPort) {
-    this.port = port;
+    this.#port = port;
     this.#route = pending.route;
     this.#intervals = new StreamIntervals(hash);
   }
 
-  /** Sets the reader. The stream is paused until `resume`. The reader must consume it to its end or close it. */
   connect(sink: StreamSink): void {
     this.#sink = sink;
     this.#deliver();
@@ -70,14 +62,12 @@ export class InboundStream {
     this.#deliver();
   }
 
-  /** Ends the stream after the parts that have arrived. */
   abort(reason: string): void {
     this.#end ??= { reason };
-    this.port.cancel();
+    this.#port.cancel();
     this.#deliver();
   }
 
-  /** Ends the stream at once. */
   close(reason = 'RELAY_CANCELLED'): void {
     if (this.#queue.length > 0) this.#end = { reason };
     this.#queue = [];
@@ -96,7 +86,7 @@ export class InboundStream {
       this.close(INVALID_ANSWER.reason);
     } else if (type === FRAME.END) {
       this.#end = decodeStreamEnd(value);
-      this.port.finish();
+      this.#port.finish();
       this.#deliver();
     }
   }
@@ -105,18 +95,14 @@ export class InboundStream {
     if (this.#intervals.isOpen && ++this.#unsealedTicks > SEAL_TICKS) this.close(INVALID_ANSWER.reason);
   }
 
-  /**
-   * Sends relays that refer to this stream as one batch, in the latest session in which the servicer has a seat, at its prices.
-   * @throws GATEWAY_PRICE_TOO_HIGH; none is sent then
-   */
   async sendRelays(requests: readonly { method: string; body: Uint8Array }[]): Promise<PendingRelay[]> {
-    const route = await this.port.parts.renew(this.#route);
+    const route = await this.#port.parts.renew(this.#route);
     this.#route = route;
     const relays = requests.map(({ method, body }) => ({
-      payload: encodeHttpRequest({ method, path: `/${this.port.id}`, headers: [], body }),
-      units: this.port.parts.price(route, body),
+      payload: encodeHttpRequest({ method, path: `/${this.#port.id}`, headers: [], body }),
+      units: this.#port.parts.price(route, body),
     }));
-    return this.port.send(route, relays, RELAY_TIMEOUT_MS);
+    return this.#port.send(route, relays, RELAY_TIMEOUT_MS);
   }
 
   #onPart(data: Uint8Array, flags: number): void {
@@ -126,7 +112,7 @@ export class InboundStream {
     const isWithinWindow = this.#receivedBytes <= this.#creditedBytes + STREAM_WINDOW_BYTES;
     if (data.length > PART_BYTES || isFull || !isWithinWindow || (!isOpen && count > this.#maxPayments())) {
       this.close(INVALID_ANSWER.reason);
-    } else if (!this.port.parts.budget.take(bytes, this.#queuedBytes > PART_BYTES ? LARGE_SHARE : 1)) {
+    } else if (!this.#port.parts.budget.take(bytes, this.#queuedBytes > PART_BYTES ? LARGE_SHARE : 1)) {
       // Streams whose readers are behind run out of memory before the others do.
       this.abort('GATEWAY_FULL');
     } else {
@@ -158,7 +144,7 @@ export class InboundStream {
     }
     if (this.#end === undefined) {
       if (this.#consumedBytes - this.#creditedBytes < CREDIT_STEP_BYTES) return;
-      this.port.credit(this.#consumedBytes - this.#creditedBytes);
+      this.#port.credit(this.#consumedBytes - this.#creditedBytes);
       this.#creditedBytes = this.#consumedBytes;
     } else if (this.#queue.length === 0) {
       const sink = this.#sink;
@@ -170,6 +156,6 @@ export class InboundStream {
   #release(bytes: number): void {
     this.#queuedBytes -= bytes;
     this.#consumedBytes += bytes;
-    this.port.parts.budget.release(bytes);
+    this.#port.parts.budget.release(bytes);
   }
 }

@@ -1,11 +1,34 @@
-import type { InboundStream } from './inbound-stream.ts';
-import type { RelayFailure, Route, SendOptions } from './types.ts';
+import type { RelayFailure, Route, SendOptions, SocketEnd } from './types.ts';
+
+export interface StreamSink {
+  /** @param flags a set of PART_FLAG */
+  onPart(data: Uint8Array, flags: number): void;
+  /** Called once, after the last part. */
+  onEnd(end: SocketEnd): void;
+}
+
+/** The reader's end of a streamed answer. */
+export interface RelayStream {
+  /** Sets the reader. The stream is paused until `resume`. The reader must consume it to its end or close it. */
+  connect(sink: StreamSink): void;
+  pause(): void;
+  resume(): void;
+  /** Ends the stream after the parts that have arrived. */
+  abort(reason: string): void;
+  /** Ends the stream at once. */
+  close(reason?: string): void;
+  /**
+   * Sends relays that refer to this stream as one batch, in the latest session in which the servicer has a seat, at its prices.
+   * @throws GATEWAY_PRICE_TOO_HIGH; none is sent then
+   */
+  sendRelays(requests: readonly { method: string; body: Uint8Array }[]): Promise<PendingRelay[]>;
+}
 
 /** A served relay whose signature has been verified. */
 export interface Delivery {
   readonly payload: Uint8Array;
   readonly record: Uint8Array | undefined;
-  readonly stream?: InboundStream | undefined;
+  readonly stream?: RelayStream | undefined;
 }
 
 /** A relay from its submission until its outcome. It has its own deadline, whatever travels with it. */
