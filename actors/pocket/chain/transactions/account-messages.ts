@@ -67,3 +67,13 @@ interface MessageOnGateway<T extends string> {
 /** Lets a gateway sign relays for an application, from the next session on. */
 export type MessageDelegate = MessageOnGateway<'utility.MessageDelegate'>;
 export type MessageUndelegate = MessageOnGateway<'utility.MessageUndelegate'>;
+
+export type AccountMessage =
+  | MessageSend
+  | MessageStake
+  | MessageEditStake
+  | MessageUnstake
+  | MessagePause
+  | MessageUnpause
+  | MessageDelegate
+  | MessageUndelegate;

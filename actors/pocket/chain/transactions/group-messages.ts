@@ -1,14 +1,5 @@
 import type { GroupPolicy } from '../state/groups/group.ts';
-import type {
-  MessageDelegate,
-  MessageEditStake,
-  MessagePause,
-  MessageSend,
-  MessageStake,
-  MessageUndelegate,
-  MessageUnpause,
-  MessageUnstake,
-} from './account-messages.ts';
+import type { AccountMessage } from './account-messages.ts';
 import { type GovernanceMessage, isGovernanceMessage } from './governance-messages.ts';
 import type { IbcTransactionMessage } from './ibc-messages.ts';
 import type { MessageRevenueShare, MessageService } from './service-messages.ts';
@@ -34,14 +25,7 @@ export interface MessageGroupUpdate {
 
 /** What a group can sign. Claims, reports and their proofs are left to the operator, which must meet their windows. */
 export type ProposedMessage =
-  | MessageSend
-  | MessageStake
-  | MessageEditStake
-  | MessageUnstake
-  | MessagePause
-  | MessageUnpause
-  | MessageDelegate
-  | MessageUndelegate
+  | AccountMessage
   | MessageService
   | MessageRevenueShare
   | GovernanceMessage

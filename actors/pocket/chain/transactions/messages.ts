@@ -1,16 +1,7 @@
 import { NATIVE_DENOM } from '../ibc/packet.ts';
 import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { ClaimId } from '../state/claim.ts';
-import type {
-  MessageDelegate,
-  MessageEditStake,
-  MessagePause,
-  MessageSend,
-  MessageStake,
-  MessageUndelegate,
-  MessageUnpause,
-  MessageUnstake,
-} from './account-messages.ts';
+import type { AccountMessage } from './account-messages.ts';
 import type { Evidence } from './evidence.ts';
 import type { GovernanceMessage } from './governance-messages.ts';
 import type { GroupMessage } from './group-messages.ts';
@@ -70,14 +61,7 @@ export interface Offence {
 
 /** The payload of a transaction. `type` is the full protobuf name. */
 export type Message =
-  | MessageSend
-  | MessageStake
-  | MessageEditStake
-  | MessageUnstake
-  | MessagePause
-  | MessageUnpause
-  | MessageDelegate
-  | MessageUndelegate
+  | AccountMessage
   | MessageClaim
   | MessageProof
   | ServiceMessage
