@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { DEFAULT_LINKS, type Method, simulate } from '../test/raintree/simulate.ts';
 import { SocketMesh, type SocketOutcome } from '../test/raintree/sockets.ts';
-import { describeMachine, machine, RESULTS, ROOT, today, writeResult } from './measure.ts';
+import { describeMachine, machine, RESULTS, ROOT, today, writeResult } from './support/measure.ts';
 
 const SIZES = [4, 16, 100, 1_000];
 /** More hosts do not fit one process, and the consensus simulator takes at most 100 validators. */

@@ -15,8 +15,8 @@ import { Ledger } from '../actors/byron/ledger/core/ledger.ts';
 import { replay } from '../actors/byron/ledger/core/replay.ts';
 import { startPeer } from './byron/gouroboros.ts';
 import { ACCOUNTS, type ChainFiles, makeChain } from './byron/synthetic-chain.ts';
-import { goProgram } from './go-program.ts';
-import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
+import { goProgram } from './support/go-program.ts';
+import { describeMachine, machine, RESULTS, today, writeResult } from './support/measure.ts';
 
 /** The number of main blocks in mainnet's first epoch. */
 const EPOCH_BLOCKS = 21_591;

@@ -3,8 +3,8 @@ import { parseArgs } from 'node:util';
 import { compareCatchUp, formatCatchUp, TRANSFERS_PER_BLOCK } from './cluster/catch-up.ts';
 import { chooseSystems, SYSTEM_OPTIONS } from './cluster/systems.ts';
 import { prepareWorkload } from './cluster/workload.ts';
-import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
-import { wholeNumber } from './options.ts';
+import { describeMachine, machine, RESULTS, today, writeResult } from './support/measure.ts';
+import { wholeNumber } from './support/options.ts';
 
 const { values: flags } = parseArgs({
   options: {

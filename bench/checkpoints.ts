@@ -5,8 +5,8 @@ import { findBuild } from './cluster/systems.ts';
 import { type LoadMetrics, measureUnderLoad } from './cluster/under-load.ts';
 import { potoroo } from './cluster/validator.ts';
 import { prepareWorkload } from './cluster/workload.ts';
-import { describeMachine, machine, RESULTS, ROOT, today, writeResult } from './measure.ts';
-import { wholeNumber } from './options.ts';
+import { describeMachine, machine, RESULTS, ROOT, today, writeResult } from './support/measure.ts';
+import { wholeNumber } from './support/options.ts';
 
 const LIMIT_PERCENT = 5;
 /** Empty blocks come as often as blocks under load. */

@@ -18,8 +18,8 @@ import {
 } from './cluster/table.ts';
 import { type Load, measureUnderLoad } from './cluster/under-load.ts';
 import { prepareWorkload } from './cluster/workload.ts';
-import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
-import { choices, wholeNumber } from './options.ts';
+import { describeMachine, machine, RESULTS, today, writeResult } from './support/measure.ts';
+import { choices, wholeNumber } from './support/options.ts';
 
 const LOADS: Readonly<Record<string, Load>> = {
   idle: { rate: 0, others: 0 },

@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { encodeSyncRequest } from '../actors/pocket/chain/blocks/sync.ts';
 import { type Follower, SERVER, startFollowers } from '../actors/pocket/p2p/testing/followers.ts';
 import { percentile } from '../cli/commands/localnet/report.ts';
-import { describeMachine, machine, RESULTS, today, writeResult } from './measure.ts';
+import { describeMachine, machine, RESULTS, today, writeResult } from './support/measure.ts';
 
 /** An empty block of four validators, one with 200 transfers, and one with 4,000. */
 const SIZES = { empty: 1_000, small: 50_000, large: 1_000_000 };

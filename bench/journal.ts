@@ -14,7 +14,7 @@ import { percentile } from '../cli/commands/localnet/report.ts';
 import { seededRandom } from '../runtime/random.ts';
 import { modelKeys, rulesWith } from '../test/simulation/node/keys.ts';
 import { World } from '../test/simulation/world/world.ts';
-import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
+import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './support/measure.ts';
 
 /** Blocks to run before measuring, so that the code is optimized. */
 const WARM_UP = 10;

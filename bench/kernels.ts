@@ -11,7 +11,7 @@ import type { Row } from './kernels/row.ts';
 import { sha256Rows } from './kernels/sha256.ts';
 import { formatKernelReport } from './kernels/table.ts';
 import { trieRows } from './kernels/trie.ts';
-import { machine, RESULTS, today, writeResult } from './measure.ts';
+import { machine, RESULTS, today, writeResult } from './support/measure.ts';
 
 const { values: flags } = parseArgs({
   options: {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from './measure.ts';
+import { ROOT } from './support/measure.ts';
 
 /** Runs the named benchmark with the options that follow it, or lists the benchmarks. */
 const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => Promise<unknown>]>> = {

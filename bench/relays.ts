@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { percentile } from '../cli/commands/localnet/report.ts';
-import { describeMachine, machine, RESULTS, writeResult } from './measure.ts';
-import { ProcessTable } from './processes.ts';
 import { type Deployment, withDeployment } from './relays/deployment.ts';
 import { nowUs, type Period, type ProfileRow, summarizeProfiles } from './relays/profile.ts';
 import { AT_ONCE, WORKLOADS, type Workload } from './relays/workloads.ts';
+import { describeMachine, machine, RESULTS, writeResult } from './support/measure.ts';
+import { ProcessTable } from './support/processes.ts';
 
 const { values: flags } = parseArgs({
   options: {

@@ -9,7 +9,7 @@ import { percentile } from '../cli/commands/localnet/report.ts';
 import { AdminClient } from '../cli/process/admin.ts';
 import { FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
-import { describeMachine, type Machine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
+import { describeMachine, type Machine, machine, RESULTS, today, withNetwork, writeResult } from './support/measure.ts';
 
 /** Time for the code to be optimized and the mesh to connect. */
 const WARM_UP_MS = 10_000;

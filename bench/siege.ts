@@ -8,12 +8,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { seedsIn } from '../test/support/account-seeds.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
-import { formatIntervalCells, measureBlockIntervals } from './intervals.ts';
-import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
 import { DoubleSpender } from './siege/double-spender.ts';
 import { Flood } from './siege/flood.ts';
 import { IdleConnections } from './siege/idle-connections.ts';
 import { pssMb } from './soak/resource-usage.ts';
+import { formatIntervalCells, measureBlockIntervals } from './support/intervals.ts';
+import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './support/measure.ts';
 
 const WARM_UP_MS = 20_000;
 /** Memory samples during the flood. Growth with its duration shows between samples. */

@@ -7,11 +7,11 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { LocalNetwork } from '../test/support/local-network.ts';
-import { machine, RESULTS, readLocalnetReport, today, withNetwork, writeResult } from './measure.ts';
 import { memoryChart } from './soak/chart.ts';
 import { formatSoakReport, type SoakResult } from './soak/markdown.ts';
 import { type Sample, takeSample } from './soak/sample.ts';
 import { summarize } from './soak/summary.ts';
+import { machine, RESULTS, readLocalnetReport, today, withNetwork, writeResult } from './support/measure.ts';
 
 const { values: flags } = parseArgs({
   options: {

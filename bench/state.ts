@@ -7,12 +7,12 @@ import { joinByteList } from '../actors/pocket/chain/encoding/byte-list.ts';
 import { PARAM_SPECS } from '../actors/pocket/chain/governance/parameters.ts';
 import { testServer } from '../actors/pocket/persistence/testing/harness.ts';
 import { keptText } from '../runtime/testing/kept-text.ts';
-import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './measure.ts';
 import { measureFullState } from './state/full.ts';
 import { fullMarkdown } from './state/full-result.ts';
 import { measureMessages, messageTable } from './state/messages.ts';
 import type { NodeOrder, NodeReport } from './state/node.ts';
 import { Workload } from './state/workload.ts';
+import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './support/measure.ts';
 
 const TRANSFERS = 5_000;
 const WARM_UP_BLOCKS = 6;

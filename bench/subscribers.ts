@@ -8,8 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { WebSocket } from 'ws';
 import { sumMetric } from '../cli/commands/localnet/node-observer.ts';
-import { formatIntervalCells, measureBlockIntervals } from './intervals.ts';
-import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './measure.ts';
+import { formatIntervalCells, measureBlockIntervals } from './support/intervals.ts';
+import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './support/measure.ts';
 
 const WARM_UP_MS = 15_000;
 /** All event types. */

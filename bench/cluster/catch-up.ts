@@ -4,7 +4,7 @@ import { latestHeight } from '../../cli/client/block-hashes.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { TransactionSource } from '../../cli/load/transactions.ts';
 import { until } from '../../test/support/command.ts';
-import { parseExposition } from '../exposition.ts';
+import { parseExposition } from '../support/exposition.ts';
 import { medianOf } from './median.ts';
 import { type Network, reachHeight, withNetwork } from './network.ts';
 import { submit } from './submit.ts';

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { goProgram } from '../go-program.ts';
-import { ROOT } from '../measure.ts';
-import { choices } from '../options.ts';
+import { goProgram } from '../support/go-program.ts';
+import { ROOT } from '../support/measure.ts';
+import { choices } from '../support/options.ts';
 import { VALIDATORS } from './network.ts';
 import { type Build, cometBft, potoroo, type System } from './validator.ts';
 

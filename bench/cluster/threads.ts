@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { ProcessTable } from '../processes.ts';
+import { ProcessTable } from '../support/processes.ts';
 
 interface Thread {
   readonly id: number;

@@ -4,7 +4,7 @@ import { findDataDirectory } from '../../actors/pocket/persistence/io/server/loc
 import type { NodeStatus } from '../../cli/commands/localnet/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { wipeHome } from '../../test/support/in-process-network.ts';
-import { parseExposition } from '../exposition.ts';
+import { parseExposition } from '../support/exposition.ts';
 import { diskBytes } from './disk.ts';
 import { BackgroundProcess } from './process.ts';
 

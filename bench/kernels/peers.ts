@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ROOT } from '../measure.ts';
+import { ROOT } from '../support/measure.ts';
 
 /** The baseline libraries are a separate package, so that node operators need not install them. */
 const fromPeers = createRequire(join(ROOT, 'bench', 'peers', 'package.json'));

@@ -1,4 +1,4 @@
-import { describeMachine, type Machine } from '../measure.ts';
+import { describeMachine, type Machine } from '../support/measure.ts';
 import type { Row } from './row.ts';
 
 export interface KernelResult {

@@ -1,5 +1,5 @@
-import { describeMachine, type Machine } from '../measure.ts';
-import type { Slope } from '../slope.ts';
+import { describeMachine, type Machine } from '../support/measure.ts';
+import type { Slope } from '../support/slope.ts';
 import type { Change, CountName, ProcessSummary, Summary } from './summary.ts';
 
 export interface SoakResult {

@@ -4,7 +4,7 @@ import type { NodeStatus } from '../../cli/commands/localnet/files.ts';
 import { sumMetric } from '../../cli/commands/localnet/node-observer.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type { LocalNetwork } from '../../test/support/local-network.ts';
-import { ProcessTable } from '../processes.ts';
+import { ProcessTable } from '../support/processes.ts';
 import { type Listeners, listeners, type ResourceUsage, readResourceUsage, sumUsage } from './resource-usage.ts';
 
 /** A node that is being killed does not respond. The next sample will include it. */

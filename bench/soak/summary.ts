@@ -1,4 +1,4 @@
-import { fitCommonSlope, fitSlope, type Point, type Slope } from '../slope.ts';
+import { fitCommonSlope, fitSlope, type Point, type Slope } from '../support/slope.ts';
 import type { NodeSample, ProcessSample, Sample } from './sample.ts';
 
 /** Younger processes are still starting, and are excluded from all figures. */

@@ -13,8 +13,8 @@ import { createHome } from '../../config/home.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { order, potoroo } from '../../test/support/command.ts';
 import { RunningCommand } from '../../test/support/running-command.ts';
-import { parseExposition } from '../exposition.ts';
-import { ProcessTable } from '../processes.ts';
+import { parseExposition } from '../support/exposition.ts';
+import { ProcessTable } from '../support/processes.ts';
 
 const FILL_BLOCKS = 20;
 /** The first snapshot follows the start closely, and the second comes after the measurement. */

@@ -5,7 +5,7 @@ import { splitByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
 import type { PinnedText } from '../../runtime/files/pinned-text.ts';
 import { RealLedger } from '../../test/support/real-ledger.ts';
 import { toArrays } from '../../wasm/slices.ts';
-import { ProcessTable } from '../processes.ts';
+import { ProcessTable } from '../support/processes.ts';
 import { BARE_GENESIS } from './workload.ts';
 
 export interface NodeOrder {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from '../../actors/pocket/p2p/testing/network.ts';
-import { parseExposition } from '../../bench/exposition.ts';
+import { parseExposition } from '../../bench/support/exposition.ts';
 import { BIN, until } from '../support/command.ts';
 
 const VALIDATORS = 7;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '../cli/commands/localnet/report.ts';
-import type { LocalNetwork } from '../test/support/local-network.ts';
+import { percentile } from '../../cli/commands/localnet/report.ts';
+import type { LocalNetwork } from '../../test/support/local-network.ts';
 
 /** Maximum heights per tx_hashes request. */
 const MAX_HEIGHTS = 200;

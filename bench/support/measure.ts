@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { arch, cpus, loadavg, platform, release, tmpdir, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { LocalNetwork } from '../test/support/local-network.ts';
+import { LocalNetwork } from '../../test/support/local-network.ts';
 
 /** The repository root, relative to the compiled file. */
-export const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+export const ROOT = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
 /** The default directory for results. */
 export const RESULTS = join(ROOT, 'bench', 'results');
 
