@@ -14,6 +14,7 @@ const RELOADABLE = {
     'try_timeout_ms',
     'max_batch_calls',
     'max_compute_units',
+    'max_filters',
   ],
   servicer: ['services'],
   fisherman: ['gateways', 'services', 'samples_per_session', 'timeout_ms'],

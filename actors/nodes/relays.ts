@@ -80,6 +80,7 @@ function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
     const start: GatewayStart = {
       ...{ gateway, ...place },
       keys: layout.gatewayKeys,
+      usage: layout.usage,
       addressFile: layout.gatewayAddress,
     };
     return backoffGroup(config, part, [withDrainTime(childSpec(supervision, 'pocket/gateway', start), gateway)]);

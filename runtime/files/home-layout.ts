@@ -34,6 +34,8 @@ export interface HomeLayout {
   readonly reports: string;
   /** Unsettled relays, and the earnings. */
   readonly relays: string;
+  /** What each API key of the gateway has used, in one file for each day. */
+  readonly usage: string;
   readonly relaysAddress: string;
   readonly gatewayAddress: string;
   /** For a servicer, gateway or fisherman that runs as a separate process. */
@@ -68,6 +70,7 @@ export function homeLayout(directory: string): HomeLayout {
     fishermanKeys: join(home, 'keys', 'fisherman'),
     reports: join(home, 'reports'),
     relays: join(home, 'relays'),
+    usage: join(home, 'usage'),
     relaysAddress: join(run, 'relays.url'),
     gatewayAddress: join(run, 'gateway.url'),
     partMetricsAddress: (part) => join(run, `${part}-metrics.url`),

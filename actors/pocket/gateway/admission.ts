@@ -1,5 +1,6 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import type { ParsedRequest } from '../chain/json-rpc/json-rpc.ts';
+import type { Account } from './accounts/account.ts';
 import type { Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';
 import type { RateLimits } from './io/rate-limits.ts';
@@ -15,23 +16,32 @@ export class Admission {
   }
 
   /**
-   * Returns the paying application. A request that is rejected uses none of the client's rate.
-   * @param key undefined if the client sent none
-   * @throws GATEWAY_KEY_UNKNOWN, GATEWAY_BATCH_TOO_LARGE, GATEWAY_METHOD_DENIED, GATEWAY_RATE_EXCEEDED
+   * Counts the request as admitted or rejected. One that is rejected uses none of the client's rate.
+   * @throws GATEWAY_KEY_UNKNOWN, GATEWAY_BUDGET_SPENT, GATEWAY_BATCH_TOO_LARGE, GATEWAY_METHOD_DENIED, GATEWAY_RATE_EXCEEDED
    */
-  async admit(key: string | undefined, service: string, request: ParsedRequest): Promise<string> {
-    const { application, name, rate, methods: clientMethods } = this.#settings.client(key);
+  async admit(account: Account, service: string, request: ParsedRequest): Promise<void> {
+    try {
+      await this.#check(account, service, request);
+    } catch (error) {
+      account.meter.add('rejected', 1);
+      throw error;
+    }
+    account.meter.add('calls', request.rpc.callCount);
+  }
+
+  async #check({ problem, client }: Account, service: string, request: ParsedRequest): Promise<void> {
+    if (problem !== undefined) throw problem;
+    const { rateKey, rate, methods: clientMethods } = client;
     const { max_batch_calls, methods } = this.#settings.service(service);
     const { callCount } = request.rpc;
     if (callCount > max_batch_calls) throw gatewayError('GATEWAY_BATCH_TOO_LARGE', `The limit is ${max_batch_calls}.`);
     const violation = methods.findViolation(request) ?? clientMethods.findViolation(request);
     if (violation !== null) throw gatewayError('GATEWAY_METHOD_DENIED', violation);
-    if (rate === null) return application;
+    if (rate === null) return;
     if (callCount > rate.burst) {
       const message = `The batch has more calls than the rate limit allows at once (429). Send at most ${Math.floor(rate.burst)}.`;
       throw new CodedError('GATEWAY_RATE_EXCEEDED', message);
     }
-    if (!(await this.#rates.take(name, rate, callCount))) throw gatewayError('GATEWAY_RATE_EXCEEDED');
-    return application;
+    if (!(await this.#rates.take(rateKey, rate, callCount))) throw gatewayError('GATEWAY_RATE_EXCEEDED');
   }
 }

@@ -10,8 +10,17 @@ import {
   timeoutSchema,
 } from './service-config.ts';
 
+/** @param what is limited */
+const keyLimitSchema = (what: string) =>
+  z.int().min(0).optional().describe(`Maximum number of ${what} for each API key. By default there is no such limit.`);
+
 const applicationSchema = z.strictObject({
   address: addressSchema.describe('Address of the application that pays for the relays.'),
+  name: z
+    .string()
+    .regex(/^[ -~]{0,64}$/, 'must be at most 64 printable ASCII characters')
+    .default('')
+    .describe('Shown beside the accounts of these API keys by `potoroo gateway usage`.'),
   api_keys: z
     .array(z.string().regex(/^[0-9A-Za-z_-]{16,128}$/, 'must be 16 to 128 letters, digits, - or _'))
     .max(1_000)
@@ -23,6 +32,19 @@ const applicationSchema = z.strictObject({
     .default(0)
     .describe('Rate limit for each API key of this application. Each call of a batch counts. 0 means no limit.'),
   burst: z.int().min(0).default(0).describe('The most calls that an API key can make at once. 0 means requests_per_s.'),
+  budget_units: z
+    .int()
+    .min(0)
+    .optional()
+    .describe('Compute units that each API key may spend in a budget_period. By default there is no budget.'),
+  budget_period: z
+    .enum(['day', 'month'])
+    .default('month')
+    .describe('When budgets start again: each day or each month, in UTC.'),
+  max_in_flight: keyLimitSchema('requests and WebSocket messages in progress'),
+  max_sockets: keyLimitSchema('WebSockets'),
+  max_streams: keyLimitSchema('streamed responses'),
+  max_filters: z.int().min(0).default(1_024).describe('Maximum number of Ethereum filters for each API key.'),
   allowed_methods: namePatternsSchema.describe(
     "If not empty, this application's keys may call only these methods and paths.",
   ),
@@ -73,7 +95,7 @@ export const gatewayConfigSchema = z.strictObject({
       'Settings for single services, by service ID. A service that is not listed is relayed with the defaults.',
     ),
   valkey_url: valkeyUrlSchema.describe(
-    'Valkey or Redis server or cluster on which several gateways share their rate limits. If empty, each has its own.',
+    'Valkey or Redis server or cluster on which several gateways share their rate limits and budgets. If empty, each has its own.',
   ),
   cors_origins: z
     .array(
@@ -120,6 +142,12 @@ export const gatewayConfigSchema = z.strictObject({
     .max(10_000)
     .default(100)
     .describe('Maximum number of Ethereum subscriptions on one client WebSocket.'),
+  max_filters: z
+    .int()
+    .min(0)
+    .max(100_000)
+    .default(4_096)
+    .describe('Maximum number of Ethereum filters of all API keys. Beyond it, the key that has the most loses one.'),
   max_body_bytes: z
     .int()
     .min(1_024)
@@ -151,6 +179,8 @@ export interface GatewayStart {
   readonly nodeAddressFile: string;
   /** Directory of the key that signs relays. */
   readonly keys: string;
+  /** Directory of the usage files. */
+  readonly usage: string;
   /** File to which the gateway writes its URL. */
   readonly addressFile: string;
 }

@@ -5,7 +5,10 @@ export const GATEWAY_ERRORS = {
   GATEWAY_ROUTE_UNKNOWN:
     'Unknown route (404). Use /v1/<service>/<path>, where the service ID is four letters or digits.',
   GATEWAY_KEY_UNKNOWN:
-    'The API key is missing or unknown (401). Send it in the `x-api-key` header or as `?api_key=` in the URL.',
+    'The API key is missing or unknown (401). Send it in the `x-api-key` header, as `?api_key=` in the URL, or as the password of basic authentication.',
+  GATEWAY_BUDGET_SPENT: "The API key's budget of compute units does not cover the request (402).",
+  GATEWAY_KEY_LIMIT_REACHED:
+    'The API key has too many requests, WebSockets or streams open (429). Close one, or retry.',
   GATEWAY_ORIGIN_DENIED: "The web page's origin is not in gateway.cors_origins (403).",
   GATEWAY_METHOD_DENIED: 'The method or path is not available through this gateway (403).',
   GATEWAY_RATE_EXCEEDED: 'The rate limit is exceeded (429). Retry in a second.',
@@ -36,6 +39,8 @@ export type GatewayErrorCode = keyof typeof GATEWAY_ERRORS;
 const STATUS: Readonly<Record<GatewayErrorCode, number>> = {
   GATEWAY_ROUTE_UNKNOWN: 404,
   GATEWAY_KEY_UNKNOWN: 401,
+  GATEWAY_BUDGET_SPENT: 402,
+  GATEWAY_KEY_LIMIT_REACHED: 429,
   GATEWAY_ORIGIN_DENIED: 403,
   GATEWAY_METHOD_DENIED: 403,
   GATEWAY_RATE_EXCEEDED: 429,

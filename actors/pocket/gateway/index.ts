@@ -4,9 +4,14 @@ import { drainHttp, listenHttp } from '../../../runtime/http/listen.ts';
 import { createRelayServer } from '../../../runtime/http/server.ts';
 import { SharedRateLimiter } from '../../../runtime/valkey/rate-limiter.ts';
 import { Valkey } from '../../../runtime/valkey/valkey.ts';
+import { toHex } from '../chain/encoding/hex.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { ChainView } from '../node-api/chain-view.ts';
 import { NodeApi } from '../node-api/node-api.ts';
+import { Accounts } from './accounts/accounts.ts';
+import { SharedBudgets } from './accounts/io/shared-budgets.ts';
+import { UsageFiles } from './accounts/io/usage-files.ts';
+import { UsageRecorder } from './accounts/usage-recorder.ts';
 import { Admission } from './admission.ts';
 import type { GatewayConfig, GatewayStart } from './config.ts';
 import { Settings } from './core/settings.ts';
@@ -24,6 +29,8 @@ import { Relayer } from './relayer.ts';
 import { RequestHandler } from './request-handler.ts';
 import { RoutePicker } from './route-picker.ts';
 import { ClientSocketServer } from './subscriptions/socket-server.ts';
+
+const RUN_ID_BYTES = 8;
 
 interface OpenGateway {
   reconfigure(config: GatewayConfig): void;
@@ -49,20 +56,29 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
     guard: (address, port) => targets.isAllowed(address, port),
   });
   const valkey = gateway.valkey_url === '' ? undefined : await Valkey.open(gateway.valkey_url, log);
+  const shared = valkey && new SharedBudgets(valkey, toHex(random.bytes(RUN_ID_BYTES)));
+  const usage = new UsageRecorder({ files: new UsageFiles(config.usage), shared, clock, log });
+  const accounts = new Accounts({
+    settings,
+    ledger: usage.ledger,
+    onAnswered: (service, units) => metrics.units.inc({ service }, units),
+  });
   const admission = new Admission(settings, new RateLimits(clock, metrics, valkey && new SharedRateLimiter(valkey)));
   const picker = new RoutePicker({ sessions, settings, keys, metrics, clock, random, log });
   const fallbacks = new Fallbacks(settings, log);
-  const plainRelayer = new Relayer({ picker, sender, fallbacks, settings, metrics, clock });
+  const plainRelayer = new Relayer({ accounts, picker, sender, fallbacks, settings, metrics, clock });
   const relayer = new FilterRelayer({ relayer: plainRelayer, settings, metrics, clock, random });
   const gateways = keys.map(({ address }) => address);
   const monitor = new ApplicationMonitor({ api, settings, gateways, clock, log });
   const readiness = new Readiness({ chain, monitor, picker, settings, clock });
+  metrics.watchAccounts(() => accounts.all);
   metrics.watchTransport(sender);
   metrics.watchReadiness(() => readiness.report());
-  const front = new RequestHandler({ settings, admission, relayer, readiness, metrics, clock, log });
+  const front = new RequestHandler({ settings, accounts, admission, relayer, readiness, metrics, clock, log });
   const server = createRelayServer(gateway, front, log);
   const sockets = new ClientSocketServer(server, {
     settings,
+    accounts,
     admission,
     picker,
     relayer,
@@ -74,19 +90,23 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   });
   const url = await listenHttp(server, { ...gateway, address_file: addressFile, section: 'gateway' });
   chain.start();
+  usage.start(() => accounts.all);
   monitor.start();
   log.info({ url, gateways }, 'gateway listening');
   return {
     reconfigure(next) {
       settings.replace(next);
+      accounts.reload();
+      relayer.deleteRevoked();
       monitor.start();
     },
     async stop() {
       monitor.stop();
       await Promise.all([drainHttp(server, gateway.drain_timeout_ms), sockets.drain(gateway.drain_timeout_ms)]);
       chain.stop();
-      valkey?.close();
       await Promise.all([sender.close(), fallbacks.close(), api.close()]);
+      await usage.stop();
+      valkey?.close();
     },
   };
 }

@@ -1,4 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import { accountMetrics } from './accounts/metrics.ts';
 import type { ReadinessReport } from './core/readiness-report.ts';
 import { STATES } from './core/reputation.ts';
 
@@ -29,6 +30,7 @@ export function gatewayMetrics(registry: Registry) {
     watchTransport(watched: { readonly bufferedBytes: number }): void {
       transport = watched;
     },
+    watchAccounts: accountMetrics(registry),
     watchReadiness: readinessGauges(registry),
     requests: new Counter({
       name: 'potoroo_gateway_requests_total',
@@ -57,7 +59,7 @@ export function gatewayMetrics(registry: Registry) {
     }),
     units: new Counter({
       name: 'potoroo_gateway_compute_units_total',
-      help: 'Compute units of the relays that servicers answered, by service. Retries, hedges, probes and filters are included.',
+      help: 'Compute units of the relays that servicers answered, by service. Retries, hedges, probes, filters, WebSockets and streams are included.',
       labelNames: ['service'] as const,
       registers,
     }),

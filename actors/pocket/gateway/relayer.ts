@@ -3,6 +3,8 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import type { ParsedRequest } from '../chain/json-rpc/json-rpc.ts';
 import { encodeHttpRequest } from '../chain/relays/relay.ts';
+import type { Account } from './accounts/account.ts';
+import type { Accounts } from './accounts/accounts.ts';
 import { KnownRequests } from './core/known-requests.ts';
 import { Latencies } from './core/latency.ts';
 import { priceWithin } from './core/price-limit.ts';
@@ -32,6 +34,7 @@ const FALLBACK = 'fallback';
 const STREAM_TYPE = /event-stream|ndjson/i;
 
 export interface RelayerOptions {
+  readonly accounts: Pick<Accounts, 'own'>;
   readonly picker: RoutePicker;
   readonly sender: Pick<BatchSender, 'send'>;
   readonly fallbacks: Pick<Fallbacks, 'send'>;
@@ -43,6 +46,8 @@ export interface RelayerOptions {
 export interface RelayCall {
   /** The paying application, 40 hex digits. */
   readonly application: string;
+  /** The account that the relays are charged to. By default, the gateway's own. */
+  readonly account?: Account | undefined;
   readonly service: string;
   readonly request: ParsedRequest;
   /** Cancels the try in progress, and prevents further ones. */
@@ -241,7 +246,11 @@ export class Relayer {
       if (early !== 'late') return early;
       const other = await Promise.race([this.#pick(delivery), first.then(() => undefined)]).catch(() => undefined);
       if (other === undefined) return await first;
-      const second = this.#try(delivery, other, controller.signal);
+      // A budget that covers only one relay must not fail the first.
+      const second = this.#try(delivery, other, controller.signal).catch((error: unknown) => {
+        if (!hasCode(error, 'GATEWAY_BUDGET_SPENT')) throw error;
+        return undefined;
+      });
       const result = (await Promise.race([first, second])) ?? (await first) ?? (await second);
       const hasWon = result?.servicer === other.address;
       if (hasWon) seat.reputation.recordLatency(delayMs, true);
@@ -255,12 +264,14 @@ export class Relayer {
     }
   }
 
-  /** Returns undefined after a failure, which it records in `delivery`. @throws GATEWAY_ANSWER_TOO_LARGE, GATEWAY_PRICE_TOO_HIGH */
+  /** Returns undefined after a failure, which it records in `delivery`. @throws GATEWAY_ANSWER_TOO_LARGE, GATEWAY_PRICE_TOO_HIGH, GATEWAY_BUDGET_SPENT */
   async #try(delivery: Delivery, seat: Seat, signal: AbortSignal | undefined): Promise<RelayResult | undefined> {
-    const { picker, sender, settings, metrics, clock } = this.#parts;
-    const { service, request, isClientsChoice: wantsRecord } = delivery.call;
+    const { accounts, picker, sender, settings, clock } = this.#parts;
+    const { application, service, request, isClientsChoice: wantsRecord } = delivery.call;
+    const payer = delivery.call.account ?? accounts.own(application);
     const timeoutMs = Math.min(delivery.settings.try_timeout_ms, this.#leftMs(delivery));
     const units = priceWithin(delivery.settings.max_compute_units, request.body, seat.route.session.prices);
+    payer.requireUnits(units);
     const begunMs = clock.monotonicMs();
     delivery.owners.add(seat.owner);
     seat.reputation.begin(begunMs);
@@ -270,10 +281,10 @@ export class Relayer {
       signal,
       wantsRecord,
       needsStream,
+      payer,
     });
     seat.reputation.end();
     const latencyMs = clock.monotonicMs() - begunMs;
-    if ('response' in sent) metrics.units.inc({ service }, Number(units));
     const outcome = await this.#decompressor.outcome(sent, settings.config.max_answer_bytes);
     const isSlow = latencyMs > this.#latencies.slowAboveMs(delivery.kind);
     if ('reason' in outcome) {

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { finished, type Readable } from 'node:stream';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Exchange, Handler, ServerReply } from '../../../runtime/http/server.ts';
@@ -9,6 +10,8 @@ import {
   parseRpcBody,
   type RpcBody,
 } from '../chain/json-rpc/json-rpc.ts';
+import type { Account } from './accounts/account.ts';
+import type { Accounts } from './accounts/accounts.ts';
 import type { Admission } from './admission.ts';
 import { type ClientHead, readClientHead } from './core/client-request.ts';
 import { corsHeaders, isOriginAllowed, isPreflight } from './core/cors.ts';
@@ -27,6 +30,7 @@ const JSON_TYPE = ['content-type', 'application/json; charset=utf-8'];
 const STATUS_HEADERS = [...JSON_TYPE, 'cache-control', 'no-store'];
 const STATUS_ROUTE = /^\/v1\/(?:(health)|ready(?:\/([0-9A-Za-z]{4}))?)(?:\?|$)/;
 const ERROR_HEADERS: Readonly<Record<number, readonly string[]>> = {
+  // No `Basic` challenge, at which a browser would show a login box.
   401: ['www-authenticate', 'Bearer'],
   415: ['accept-encoding', 'gzip, deflate, br'],
   429: ['retry-after', '1'],
@@ -36,6 +40,7 @@ const EMPTY_BATCH_ERROR = formatRpcResponse('null', { error: { code: -32_600, me
 
 export interface RequestHandlerOptions {
   readonly settings: Settings;
+  readonly accounts: Accounts;
   readonly admission: Admission;
   readonly relayer: Pick<Relayer, 'relay'>;
   readonly readiness: Readiness;
@@ -43,6 +48,8 @@ export interface RequestHandlerOptions {
   readonly clock: Clock;
   readonly log: Logger;
 }
+
+type ClientCall = RelayCall & { readonly account: Account; readonly signal: AbortSignal };
 
 /** Handles client requests. To a client, the gateway looks like the service itself. */
 export class RequestHandler implements Handler {
@@ -54,40 +61,50 @@ export class RequestHandler implements Handler {
   }
 
   async answer(incoming: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<ServerReply> {
-    const { settings, admission, clock } = this.#parts;
+    const { settings, accounts, admission, clock } = this.#parts;
     const begunMs = clock.monotonicMs();
     let request: ParsedRequest | undefined;
+    /** Set once the request counts towards the account's `max_in_flight`. */
+    let holder: Account | undefined;
     try {
       if (!isOriginAllowed(incoming, settings.config.cors_origins)) throw gatewayError('GATEWAY_ORIGIN_DENIED');
       if (isPreflight(incoming)) return this.#reply(incoming, 204, [], '');
       const [statusRoute, health, readyService] = STATUS_ROUTE.exec(incoming.url ?? '') ?? [];
       if (health !== undefined) return this.#reply(incoming, 200, STATUS_HEADERS, '{"live":true}');
       if (statusRoute !== undefined) return await this.#ready(incoming, readyService);
-      const head = readClientHead(incoming);
-      const client = settings.client(head.key);
+      const head = readClientHead(incoming, settings);
+      const account = accounts.find(head.key);
+      const { client } = account;
       const plain = await this.#decompress(incoming, body, exchange);
       request = parseRequest({ method: head.method, path: head.path, headers: head.headers, body: plain });
       if (client.methods.isActive || settings.service(head.service).methods.isActive) request = asJson(request);
-      const application = await admission.admit(head.key, head.service, request);
+      account.acquire('in_flight');
+      holder = account;
+      await admission.admit(account, head.service, request);
       if (isEmptyBatch(request)) return this.#reply(incoming, 200, JSON_TYPE, EMPTY_BATCH_ERROR);
       const { service, servicer } = head;
       const untilMs = begunMs + settings.service(service).timeout_ms;
       const call = {
-        application,
+        account,
+        application: client.application,
         service,
         request,
         untilMs,
         servicer,
         isClientsChoice: servicer !== undefined,
-        signal: exchange.signal,
+        signal: account.signalFor(exchange.signal),
       };
       return await this.#relay(incoming, head, call, begunMs);
     } catch (error) {
       return this.refuse(
-        error,
+        holder?.isRevoked
+          ? gatewayError('GATEWAY_KEY_UNKNOWN', 'It was revoked during the request, which may have been executed.')
+          : error,
         incoming,
         request?.rpc ?? (body.length > MAX_UNADMITTED_BYTES ? undefined : parseRpcBody(body)),
       );
+    } finally {
+      holder?.release('in_flight');
     }
   }
 
@@ -111,9 +128,10 @@ export class RequestHandler implements Handler {
     return plain;
   }
 
-  async #relay(incoming: IncomingMessage, head: ClientHead, call: RelayCall, begunMs: number): Promise<ServerReply> {
+  async #relay(incoming: IncomingMessage, head: ClientHead, call: ClientCall, begunMs: number): Promise<ServerReply> {
     const { relayer, metrics, clock } = this.#parts;
     const { response, servicer, record, stream } = await relayer.relay(call);
+    if (stream !== undefined) holdStream(call, stream);
     const { status, headers, body } = await compressResponse(response, incoming.headers['accept-encoding']?.toString());
     // Clients can name any service, so it becomes a label only if somebody has served it.
     const service = servicer === '' ? '' : call.service;
@@ -133,6 +151,23 @@ export class RequestHandler implements Handler {
     const cors = corsHeaders(incoming, this.#parts.settings.config.cors_origins);
     return { status, headers: [...headers, ...cors], body: typeof body === 'string' ? Buffer.from(body) : body };
   }
+}
+
+/** Counts a stream while it is open, and ends it when its key is revoked. @throws GATEWAY_KEY_LIMIT_REACHED */
+function holdStream({ account, signal }: ClientCall, stream: Readable): void {
+  const end = (): void => void stream.destroy();
+  try {
+    account.acquire('streams');
+  } catch (error) {
+    end();
+    throw error;
+  }
+  signal.addEventListener('abort', end);
+  finished(stream, () => {
+    signal.removeEventListener('abort', end);
+    account.release('streams');
+  });
+  if (signal.aborted) end();
 }
 
 /** Method lists have read the body as JSON in UTF-8. The backend must not read it as a form or in another charset. */

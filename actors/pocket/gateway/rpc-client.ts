@@ -1,6 +1,7 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { type ParsedRequest, parseRequest } from '../chain/json-rpc/json-rpc.ts';
 import { decodeText, isObject, parseJson } from '../chain/json-rpc/json-text.ts';
+import type { Account } from './accounts/account.ts';
 import { VIA } from './core/client-request.ts';
 import { gatewayError } from './errors.ts';
 import type { RelaySuccess } from './transport/types.ts';
@@ -12,6 +13,7 @@ export const SERVICE_ERROR = 'SERVICE_ERROR';
 /** Who pays for the calls, and when they end. See `RelayCall`. */
 interface RpcContext {
   readonly application: string;
+  readonly account?: Account | undefined;
   readonly service: string;
   readonly untilMs: number;
   readonly signal?: AbortSignal | undefined;

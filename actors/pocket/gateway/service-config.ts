@@ -26,6 +26,13 @@ export const serviceConfigSchema = z.strictObject({
   read_methods: namePatternsSchema.describe(
     'Methods and paths that change nothing, in addition to the built-in ones. Only reads are retried and hedged.',
   ),
+  allowed_headers: z
+    .array(z.string().regex(/^[0-9a-z_.-]{1,128}$/, 'must be a header name in lower case'))
+    .max(MAX_ENTRIES)
+    .optional()
+    .describe(
+      'If set, the only request headers that reach a servicer, besides content-type and sec-websocket-protocol.',
+    ),
   allowed_servicers: servicersSchema.describe('If not empty, only these servicers (or output addresses) are used.'),
   denied_servicers: servicersSchema.describe('Servicers (or output addresses) that are never used.'),
   preferred_servicers: servicersSchema.describe(

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { relayRoleStartCommand } from '../../relays/start-command.ts';
 import { GATEWAY } from '../staking/actor-types.ts';
 import { stakingCommand } from '../staking/command.ts';
+import { usageCommand } from './usage.ts';
 
 export function gatewayCommand(): Command {
   return stakingCommand(GATEWAY)
@@ -9,5 +10,6 @@ export function gatewayCommand(): Command {
       'after',
       'A gateway needs no stake to run: `potoroo gateway start`. A stake lists it and its URL on chain.\n',
     )
-    .addCommand(relayRoleStartCommand('gateway'));
+    .addCommand(relayRoleStartCommand('gateway'))
+    .addCommand(usageCommand());
 }

@@ -1,7 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Registry } from 'prom-client';
 import type * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { gatewayConfigSchema } from '../../../actors/pocket/gateway/config.ts';
@@ -29,6 +30,9 @@ type GatewayInput = z.input<typeof gatewayConfigSchema>;
 
 export interface TestGateway {
   readonly url: string;
+  readonly home: string;
+  readonly metrics: Registry;
+  stop(): Promise<void>;
   /** Replaces the configuration, as SIGHUP does. */
   reload(config: GatewayInput): Promise<void>;
 }
@@ -104,18 +108,31 @@ export class RelayWorld {
     return (await this.startGateway(config)).url;
   }
 
-  async startGateway(config: GatewayInput = {}): Promise<TestGateway> {
-    const home = mkdtempSync(join(this.folder, 'gateway-'));
+  /** @param home that of a stopped gateway, to start it again */
+  async startGateway(
+    config: GatewayInput = {},
+    home = mkdtempSync(join(this.folder, 'gateway-')),
+  ): Promise<TestGateway> {
     const [keys, addressFile] = [join(home, 'keys'), join(home, 'url')];
-    await createKey(keys, { seed: this.node.delegate.seed, unencrypted: true });
+    if (!existsSync(keys)) await createKey(keys, { seed: this.node.delegate.seed, unencrypted: true });
     const applications = [{ address: toHex(this.node.application.address) }];
     const toStart = (input: GatewayInput) => ({
       gateway: gatewayConfigSchema.parse({ port: 0, node_url: this.node.url, applications, ...input }),
-      ...{ nodeAddressFile: '', keys, addressFile, isBesideNode: false },
+      ...{ nodeAddressFile: '', keys, addressFile, usage: join(home, 'usage'), isBesideNode: false },
     });
-    const running = await startActor(gateway, toStart(config));
-    this.ending(async () => running.stop());
+    const metrics = new Registry();
+    const running = await startActor(
+      { ...gateway, start: (context) => gateway.start({ ...context, metrics }) },
+      toStart(config),
+    );
+    let stopped: Promise<void> | undefined;
+    const stop = async (): Promise<void> => {
+      stopped ??= Promise.resolve(running.stop());
+      await stopped;
+    };
+    this.ending(stop);
     return {
+      ...{ home, metrics, stop },
       url: readFileSync(addressFile, 'utf8').trim(),
       reload: async (next) => running.reconfigure?.(toStart(next)),
     };

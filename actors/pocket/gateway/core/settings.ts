@@ -1,16 +1,22 @@
 import type { Rate } from '../../../../runtime/rate-limiter.ts';
 import { MethodPolicy } from '../../chain/json-rpc/method-policy.ts';
 import { NamePatterns } from '../../chain/json-rpc/name-patterns.ts';
+import type { BudgetPeriod } from '../accounts/core/usage.ts';
 import type { GatewayConfig } from '../config.ts';
-import { gatewayError } from '../errors.ts';
 import { type ServiceConfig, serviceConfigSchema } from '../service-config.ts';
+
+/** What an API key holds for a while. The setting `max_<resource>` limits each. */
+export type Resource = 'in_flight' | 'sockets' | 'streams' | 'filters';
 
 /** The holder of an API key, or everyone who sends none. */
 export interface Client {
   /** The paying application, 40 hex digits. */
   readonly application: string;
-  /** Names the client's rate limit. It may be the API key, so it must not be logged. */
   readonly name: string;
+  /** Names the client's rate limit. It may be the API key, so it must not be logged. */
+  readonly rateKey: string;
+  readonly budget: { readonly units: number; readonly period: BudgetPeriod } | null;
+  readonly limits: Readonly<Record<Resource, number>>;
   readonly rate: Rate | null;
   readonly methods: MethodPolicy;
 }
@@ -45,11 +51,9 @@ export class Settings {
     return this.#index.services.get(id) ?? this.#index.defaultService;
   }
 
-  /** @param key undefined if the request has none. @throws GATEWAY_KEY_UNKNOWN */
-  client(key: string | undefined): Client {
-    const client = this.#index.clients.get(key);
-    if (client === undefined) throw gatewayError('GATEWAY_KEY_UNKNOWN');
-    return client;
+  /** @param key undefined if the request has none */
+  client(key: string | undefined): Client | undefined {
+    return this.#index.clients.get(key);
   }
 }
 
@@ -59,10 +63,17 @@ function indexConfig(config: GatewayConfig) {
     const { address: application, api_keys, requests_per_s, burst } = entry;
     const rate =
       requests_per_s === 0 ? null : { perSecond: requests_per_s, burst: burst || Math.max(1, requests_per_s) };
-    const common = { application, rate, methods: new MethodPolicy(entry) };
-    for (const key of api_keys) clients.set(key, { ...common, name: key });
+    const budget = entry.budget_units === undefined ? null : { units: entry.budget_units, period: entry.budget_period };
+    const limits = {
+      in_flight: entry.max_in_flight ?? Number.POSITIVE_INFINITY,
+      sockets: entry.max_sockets ?? Number.POSITIVE_INFINITY,
+      streams: entry.max_streams ?? Number.POSITIVE_INFINITY,
+      filters: entry.max_filters,
+    };
+    const common = { application, name: entry.name, rate, budget, limits, methods: new MethodPolicy(entry) };
+    for (const key of api_keys) clients.set(key, { ...common, rateKey: key });
     if (api_keys.length === 0 && !clients.has(undefined))
-      clients.set(undefined, { ...common, name: `/${application}` });
+      clients.set(undefined, { ...common, rateKey: `/${application}` });
   }
   const toSettings = (service: ServiceConfig): ServiceSettings => ({
     ...service,

@@ -4,6 +4,7 @@ import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RpcCall } from '../../chain/json-rpc/json-rpc.ts';
+import type { Settings } from '../core/settings.ts';
 import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 import { createCursor, type LogCriteria, pollBlocks, pollLogs } from './chain-cursor.ts';
 import { type Filter, type FilterOwner, FilterStore } from './filter-store.ts';
@@ -51,10 +52,12 @@ export type Commit = () => unknown;
 export class FilterMethods {
   readonly #store = new FilterStore();
   readonly #polling = new Set<Filter>();
+  readonly #settings: Settings;
   readonly #clock: Clock;
   readonly #random: Random;
 
-  constructor(clock: Clock, random: Random) {
+  constructor(settings: Settings, clock: Clock, random: Random) {
+    this.#settings = settings;
     this.#clock = clock;
     this.#random = random;
   }
@@ -63,10 +66,17 @@ export class FilterMethods {
     return this.#store.count(this.#clock.monotonicMs());
   }
 
+  deleteRevoked(): void {
+    this.#store.deleteRevoked();
+  }
+
   /** This and its result throw SERVICE_ERROR with a JSON-RPC error. @throws the errors of `Relayer.relay` */
   async run({ method, params: given }: RpcCall, context: FilterContext): Promise<Commit> {
     const params: unknown[] = Array.isArray(given) ? given : [];
     if (method!.startsWith('eth_new')) {
+      this.#store.expire(this.#clock.monotonicMs());
+      // Creating a filter costs a relay.
+      if (!context.account.hasRoom('filters')) throw tooManyFilters();
       const filter = await createFilter(method!, params, context);
       return () => this.#add(filter, context);
     }
@@ -93,8 +103,8 @@ export class FilterMethods {
   #add(filter: Filter, owner: FilterOwner): string {
     // Some clients treat the id as a number, and would drop a leading zero.
     const id = `0x1${toHex(this.#random.bytes(ID_BYTES)).slice(1)}`;
-    if (this.#store.add(id, owner, filter, this.#clock.monotonicMs())) return id;
-    throw rpcError(-32_005, 'too many filters: uninstall some, or use eth_getLogs');
+    if (this.#store.add(id, owner, filter, this.#settings.config.max_filters, this.#clock.monotonicMs())) return id;
+    throw tooManyFilters();
   }
 }
 
@@ -179,6 +189,10 @@ function isServicerLost(error: unknown): boolean {
 /** Client libraries recognise geth's wording, and create the filter again. */
 function filterNotFound(): CodedError {
   return rpcError(-32_000, 'filter not found');
+}
+
+function tooManyFilters(): CodedError {
+  return rpcError(-32_005, 'too many filters: uninstall some, or use eth_getLogs');
 }
 
 function rpcError(code: number, message: string): CodedError {

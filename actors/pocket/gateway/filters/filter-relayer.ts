@@ -4,6 +4,7 @@ import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { formatRpcResponse, parseRequest, type RpcCall } from '../../chain/json-rpc/json-rpc.ts';
 import { decodeText, splitJson } from '../../chain/json-rpc/json-text.ts';
+import type { Account } from '../accounts/account.ts';
 import { toErrorResponse } from '../core/error-response.ts';
 import { checkResponse } from '../core/response-check.ts';
 import type { Settings } from '../core/settings.ts';
@@ -30,17 +31,24 @@ export class FilterRelayer {
 
   constructor(parts: FilterRelayerOptions) {
     this.#parts = parts;
-    this.#methods = new FilterMethods(parts.clock, parts.random);
+    this.#methods = new FilterMethods(parts.settings, parts.clock, parts.random);
     parts.metrics.watchFilters(() => this.#methods.count);
+  }
+
+  /** Frees the filters of revoked keys. */
+  deleteRevoked(): void {
+    this.#methods.deleteRevoked();
   }
 
   relay(call: RelayCall): Promise<RelayResult> {
     const { method, rpc } = call.request;
     const hasFilters = method === 'POST' && call.servicer === undefined && rpc.calls.some(isFilterCall);
-    return hasFilters ? this.#answer(call) : this.#parts.relayer.relay(call);
+    return hasFilters && call.account !== undefined
+      ? this.#answer(call, call.account)
+      : this.#parts.relayer.relay(call);
   }
 
-  async #answer(call: RelayCall): Promise<RelayResult> {
+  async #answer(call: RelayCall, account: Account): Promise<RelayResult> {
     const { relayer, settings, clock } = this.#parts;
     const { application, service, request, signal } = call;
     const untilMs = call.untilMs ?? clock.monotonicMs() + settings.service(service).timeout_ms;
@@ -48,14 +56,14 @@ export class FilterRelayer {
     if (signal !== undefined) setMaxListeners(0, signal);
     const clients: RpcClient[] = [];
     const connect = (servicer?: string): RpcClient => {
-      clients.push(new RpcClient(relayer, { application, service, signal, untilMs, servicer }, request.path));
+      clients.push(new RpcClient(relayer, { account, application, service, signal, untilMs, servicer }, request.path));
       return clients.at(-1)!;
     };
     // A filter call without an id has no effect that its sender could see.
     const own = request.rpc.calls.filter((one) => isFilterCall(one) && one.id !== undefined);
     const [others, commits] = await Promise.all([
       this.#relayOthers({ ...call, untilMs }),
-      Promise.all(own.map((one) => this.#methods.run(one, { application, service, connect }).catch(toFailingCommit))),
+      Promise.all(own.map((one) => this.#methods.run(one, { account, service, connect }).catch(toFailingCommit))),
     ]);
     if (signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
     const answers = own.map((one, i) => respond(one, commits[i]!, request.rpc.isBatch));

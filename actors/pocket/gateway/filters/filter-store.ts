@@ -1,9 +1,8 @@
+import type { Account } from '../accounts/account.ts';
 import type { Cursor, LogCriteria } from './chain-cursor.ts';
 
 /** A filter that is not polled for this long is dropped, as in geth. */
 const IDLE_MS = 5 * 60_000;
-const MAX_FILTERS = 4_096;
-const MAX_PER_APPLICATION = 1_024;
 
 /** The gateway follows the chain for logs and blocks. Other filters live on one backend. */
 export type Filter =
@@ -17,9 +16,9 @@ export type Filter =
       id: string;
     };
 
-/** Only the application and service that created a filter can use it. */
+/** A filter counts for one account. Every key of that account's application can use it, for the same service. */
 export interface FilterOwner {
-  readonly application: string;
+  readonly account: Account;
   readonly service: string;
 }
 
@@ -34,37 +33,59 @@ export class FilterStore {
   readonly #entries = new Map<string, Entry>();
 
   count(nowMs: number): number {
-    this.#expire(nowMs);
+    this.expire(nowMs);
     return this.#entries.size;
   }
 
-  /** Returns false if there is no room. */
-  add(id: string, { application, service }: FilterOwner, filter: Filter, nowMs: number): boolean {
-    if (this.count(nowMs) >= MAX_FILTERS) return false;
-    const own = [...this.#entries.values()].filter((entry) => entry.application === application);
-    if (own.length >= MAX_PER_APPLICATION) return false;
-    this.#entries.set(id, { application, service, filter, usedMs: nowMs });
+  /** Returns false if there is no room. @param capacity the limit for all accounts together */
+  add(id: string, { account, service }: FilterOwner, filter: Filter, capacity: number, nowMs: number): boolean {
+    const isFull = this.count(nowMs) >= capacity;
+    if (account.isRevoked || !account.hasRoom('filters')) return false;
+    if (isFull && !this.#evictFor(account)) return false;
+    account.acquire('filters');
+    this.#entries.set(id, { account, service, filter, usedMs: nowMs });
     return true;
   }
 
-  /** Returns the filter, and restarts its idle time. */
-  use(id: string, { application, service }: FilterOwner, nowMs: number): Filter | undefined {
-    this.#expire(nowMs);
+  /** Returns the filter, and restarts its idle time. It moves to this account if there is room, so it survives a change of keys. */
+  use(id: string, { account, service }: FilterOwner, nowMs: number): Filter | undefined {
+    this.expire(nowMs);
     const entry = this.#entries.get(id);
-    if (entry?.application !== application || entry.service !== service) return undefined;
+    if (entry?.service !== service || entry.account.client.application !== account.client.application) return undefined;
     this.#entries.delete(id);
-    this.#entries.set(id, { ...entry, usedMs: nowMs });
+    const owner = account.hasRoom('filters') ? account : entry.account;
+    if (owner !== entry.account) {
+      entry.account.release('filters');
+      owner.acquire('filters');
+    }
+    this.#entries.set(id, { ...entry, account: owner, usedMs: nowMs });
     return entry.filter;
   }
 
   delete(id: string): void {
+    this.#entries.get(id)?.account.release('filters');
     this.#entries.delete(id);
   }
 
-  #expire(nowMs: number): void {
+  deleteRevoked(): void {
+    for (const [id, { account }] of this.#entries) if (account.isRevoked) this.delete(id);
+  }
+
+  /** Drops the least recently used filter of the account that has the most, unless it would then have fewer than the newcomer. */
+  #evictFor(newcomer: Account): boolean {
+    let most = newcomer.held.filters + 1;
+    let victim: string | undefined;
+    for (const [id, { account }] of this.#entries) {
+      if (account.held.filters > most) [most, victim] = [account.held.filters, id];
+    }
+    if (victim !== undefined) this.delete(victim);
+    return victim !== undefined;
+  }
+
+  expire(nowMs: number): void {
     for (const [id, { usedMs }] of this.#entries) {
       if (nowMs - usedMs < IDLE_MS) return;
-      this.#entries.delete(id);
+      this.delete(id);
     }
   }
 }

@@ -95,6 +95,7 @@ export class BatchSender {
     let units: bigint;
     try {
       units = this.#parts.price(route, body);
+      options.payer?.requireUnits(units);
     } catch (error) {
       return { reason: toErrorRecord(error).code, mayBeDone: false };
     }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { Account } from '../accounts/account.ts';
 import type { ClientHead } from '../core/client-request.ts';
 import { gatewayError } from '../errors.ts';
 import { SESSION_CODES, type Seat } from '../route-picker.ts';
@@ -20,14 +21,14 @@ export interface PaidSocket {
 /** Opens backend WebSockets for one client. */
 export class BackendDialer {
   readonly #parts: SocketParts;
-  readonly #application: string;
+  readonly #account: Account;
   readonly #head: ClientHead;
   readonly #signal: AbortSignal;
 
-  /** @param signal aborts when the client disconnects */
-  constructor(parts: SocketParts, application: string, head: ClientHead, signal: AbortSignal) {
+  /** @param signal aborts when the client disconnects or its key is revoked */
+  constructor(parts: SocketParts, account: Account, head: ClientHead, signal: AbortSignal) {
     this.#parts = parts;
-    this.#application = application;
+    this.#account = account;
     this.#head = head;
     this.#signal = signal;
   }
@@ -40,7 +41,7 @@ export class BackendDialer {
   /**
    * Tries the servicers of the session until a socket is open and `prepare` has succeeded with it.
    * @param isPatient if true, servicers that have failed are tried again until the service's timeout
-   * @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_CANCELLED
+   * @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_BUDGET_SPENT, GATEWAY_CANCELLED
    */
   async dial<T>(prepare: (backend: PaidSocket) => Promise<T>, isPatient = false): Promise<T> {
     const { picker, settings, clock } = this.#parts;
@@ -52,7 +53,7 @@ export class BackendDialer {
     let reason = 'no servicer is available';
     let rounds = 0;
     for (let tries = 0; tries < MAX_TRIES && clock.monotonicMs() < untilMs && !signal.aborted; ) {
-      const seat = await picker.pick(this.#application, service, { exclude, untilMs, signal });
+      const seat = await picker.pick(this.#account.client.application, service, { exclude, untilMs, signal });
       if (seat === undefined) {
         if (!isPatient && !SESSION_CODES.has(reason)) break;
         failed.clear();
@@ -64,6 +65,7 @@ export class BackendDialer {
       } catch (error) {
         reason = toErrorRecord(error).code;
       }
+      if (reason === 'GATEWAY_BUDGET_SPENT') throw gatewayError(reason);
       // A servicer without WebSockets is skipped at no cost.
       if (reason !== 'RELAY_STREAMS_UNSUPPORTED') tries++;
       failed.add(seat.address);
@@ -75,7 +77,9 @@ export class BackendDialer {
 
   /** False once the current session, or the service's lists, no longer include the servicer. True while that is unknown. */
   async isSeated({ address }: Seat): Promise<boolean> {
-    const seats = await this.#parts.picker.seats(this.#application, this.#head.service).catch(() => undefined);
+    const seats = await this.#parts.picker
+      .seats(this.#account.client.application, this.#head.service)
+      .catch(() => undefined);
     return seats?.some((seat) => seat.address === address) ?? true;
   }
 
@@ -93,7 +97,11 @@ export class BackendDialer {
   async #try<T>(seat: Seat, prepare: (backend: PaidSocket) => Promise<T>, untilMs: number): Promise<T> {
     const { sender, clock } = this.#parts;
     const timeoutMs = Math.max(1, Math.floor(Math.min(this.callTimeoutMs, untilMs - clock.monotonicMs())));
-    const outcome = await sender.openSocket(seat.route, this.#head, { timeoutMs, signal: this.#signal });
+    const outcome = await sender.openSocket(seat.route, this.#head, {
+      timeoutMs,
+      signal: this.#signal,
+      payer: this.#account,
+    });
     if ('reason' in outcome) throw new CodedError(outcome.reason, 'The WebSocket could not be opened.');
     const { socket } = outcome;
     const close = (): void => socket.close();

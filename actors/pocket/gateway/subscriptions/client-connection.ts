@@ -8,6 +8,7 @@ import {
   toRpcRequest,
 } from '../../chain/json-rpc/json-rpc.ts';
 import { decodeText } from '../../chain/json-rpc/json-text.ts';
+import type { Account } from '../accounts/account.ts';
 import type { ClientHead } from '../core/client-request.ts';
 import { checkResponse, isRpcResponse } from '../core/response-check.ts';
 import { gatewayError } from '../errors.ts';
@@ -30,10 +31,10 @@ const INVALID_PARAMS = {
 
 export interface AcceptedClient {
   readonly head: ClientHead;
-  readonly application: string;
+  readonly account: Account;
   readonly socket: ClientSocket;
   readonly dialer: BackendDialer;
-  /** Aborts when the client disconnects. */
+  /** Aborts when the client disconnects or its key is revoked. */
   readonly signal: AbortSignal;
   /** If set, every message goes to this backend. */
   readonly backend: PaidSocket | undefined;
@@ -47,6 +48,7 @@ export class ClientConnection {
   readonly #subscriptions: SubscriptionSet;
   #tunnel: Promise<Tunnel> | undefined;
   #isEthereum = false;
+  #isClosing = false;
   /** When a client that has not sent anything yet gets a tunnel. */
   #silentUntilMs: number;
   /** Messages are admitted one at a time, which keeps them in order. */
@@ -59,9 +61,10 @@ export class ClientConnection {
     this.#silentUntilMs = parts.clock.monotonicMs() + SILENCE_MS;
     this.#subscriptions = new SubscriptionSet(parts, client.dialer, {
       onEvent: (id, event) => this.#sendEvent(id, event),
-      onLost: (error) => this.#close(CLOSE.TRY_AGAIN_LATER, error),
+      onLost: (error) => this.#closeIfAccountEnded() || this.#close(CLOSE.TRY_AGAIN_LATER, error),
     });
     if (client.backend !== undefined) this.#tunnel = Promise.resolve(this.#toTunnel(client.backend));
+    client.signal.addEventListener('abort', () => this.#closeIfAccountEnded());
     this.socket.onMessage((message) => this.#handle(message));
   }
 
@@ -71,29 +74,23 @@ export class ClientConnection {
 
   /** Call this about once a second. */
   check(): void {
-    const { settings, clock } = this.#parts;
-    try {
-      // A reload may have revoked the key, or given it to another application.
-      if (settings.client(this.#client.head.key).application !== this.#client.application) {
-        throw gatewayError('GATEWAY_KEY_UNKNOWN');
-      }
-    } catch (error) {
-      this.#close(CLOSE.POLICY_VIOLATION, error);
-      return;
-    }
+    if (this.#closeIfAccountEnded()) return;
     this.#subscriptions.check();
-    if (clock.monotonicMs() < this.#silentUntilMs) return;
+    if (this.#parts.clock.monotonicMs() < this.#silentUntilMs) return;
     this.#silentUntilMs = Number.POSITIVE_INFINITY;
     this.#openTunnel().catch(() => undefined);
   }
 
   async #handle(message: SocketMessage): Promise<void> {
-    const { head, backend } = this.#client;
+    const { head, account, backend } = this.#client;
     const request = toRpcRequest(message.data);
     this.#silentUntilMs = Number.POSITIVE_INFINITY;
+    let isInFlight = false;
     try {
+      account.acquire('in_flight');
+      isInFlight = true;
       const admitted = this.#admissions.then(() =>
-        this.#parts.admission.admit(head.key, head.service, { ...request, path: head.path }),
+        this.#parts.admission.admit(account, head.service, { ...request, path: head.path }),
       );
       this.#admissions = admitted.catch(() => undefined);
       await admitted;
@@ -106,7 +103,9 @@ export class ClientConnection {
     } catch (error) {
       // A client of another protocol would not understand a JSON-RPC error, and must not miss that its message was dropped.
       if (request.rpc.form === 'json-rpc' || this.#isEthereum) this.#reply(this.#errorText(error, request.rpc));
-      else this.#close(CLOSE.TRY_AGAIN_LATER, error);
+      else if (!this.#closeIfAccountEnded()) this.#close(CLOSE.TRY_AGAIN_LATER, error);
+    } finally {
+      if (isInFlight) account.release('in_flight');
     }
   }
 
@@ -119,9 +118,10 @@ export class ClientConnection {
 
   /** Returns the text of the answer, which is empty for notifications. */
   async #relay(request: ParsedRequest): Promise<string> {
-    const { application, head, signal } = this.#client;
+    const { account, head, signal } = this.#client;
+    const { application } = account.client;
     const { service, servicer } = head;
-    const call = { application, service, request, signal, servicer, isClientsChoice: servicer !== undefined };
+    const call = { account, application, service, request, signal, servicer, isClientsChoice: servicer !== undefined };
     const { response, stream } = await this.#parts.relayer.relay(call);
     stream?.destroy();
     if (request.rpc.calls.every(({ id }) => id === undefined)) return '';
@@ -178,6 +178,7 @@ export class ClientConnection {
       onMessage: ({ data, isBinary }, onWritten) => this.socket.send(data, isBinary || !isUtf8(data), onWritten),
       onEnd: ({ reason, closeCode }) => {
         this.#tunnel = undefined;
+        if (this.#closeIfAccountEnded()) return;
         if (tunnel.isUsed || this.#client.backend !== undefined)
           this.socket.close(toClientCloseCode(closeCode), reason);
       },
@@ -193,8 +194,17 @@ export class ClientConnection {
     return reportError(this.#parts, 'WebSocket message', error, rpc).text;
   }
 
+  /** Returns true if the key is revoked or its budget is spent. */
+  #closeIfAccountEnded(): boolean {
+    const { problem } = this.#client.account;
+    if (problem !== undefined) this.#close(CLOSE.POLICY_VIOLATION, problem);
+    return problem !== undefined;
+  }
+
   #close(closeCode: number, error: unknown): void {
-    if (this.#client.signal.aborted) return;
+    const { signal, account } = this.#client;
+    if (this.#isClosing || (signal.aborted && !account.isRevoked)) return;
+    this.#isClosing = true;
     const { code, message } = toErrorRecord(error);
     this.#parts.metrics.errors.inc({ code });
     this.socket.close(closeCode, `${code}: ${message}`);

@@ -81,16 +81,20 @@ export class ClientSocketServer {
     cancel();
   }
 
-  async #admit(request: IncomingMessage, signal: AbortSignal): Promise<Admitted> {
-    const { settings, admission } = this.#parts;
+  async #admit(request: IncomingMessage, connection: AbortSignal): Promise<Admitted> {
+    const { settings, accounts, admission } = this.#parts;
     if (!isOriginAllowed(request, settings.config.cors_origins)) throw gatewayError('GATEWAY_ORIGIN_DENIED');
-    const head = readClientHead(request);
-    const application = await admission.admit(head.key, head.service, parseRequest({ ...head, body: Buffer.alloc(0) }));
-    const dialer = new BackendDialer(this.#parts, application, head, signal);
+    const head = readClientHead(request, settings);
+    const account = accounts.find(head.key);
+    account.acquire('sockets');
+    connection.addEventListener('abort', () => account.release('sockets'));
+    const signal = account.signalFor(connection);
+    await admission.admit(account, head.service, parseRequest({ ...head, body: Buffer.alloc(0) }));
+    const dialer = new BackendDialer(this.#parts, account, head, signal);
     // Only the backend can accept a path or select a subprotocol.
     const isTunnel = head.path !== '/' || request.headers['sec-websocket-protocol'] !== undefined;
     const backend = isTunnel ? await dialer.dial(async (opened) => opened) : undefined;
-    return { head, application, dialer, signal, backend };
+    return { head, account, dialer, signal, backend };
   }
 
   #refuse(socket: Socket, error: unknown): void {

@@ -15,7 +15,7 @@ import { INVALID_ANSWER } from './failures.ts';
 import type { BodyPort } from './parts.ts';
 import type { PendingRelay, RelayStream, StreamSink } from './pending-relay.ts';
 import type { SignedRelay } from './relay-signer.ts';
-import type { Route, SocketEnd } from './types.ts';
+import type { Payer, Route, SocketEnd } from './types.ts';
 
 /** Credit is returned in steps of this size. */
 const CREDIT_STEP_BYTES = STREAM_WINDOW_BYTES / 4;
@@ -30,6 +30,7 @@ export class InboundStream implements RelayStream {
   readonly #port: BodyPort;
   /** The route of the latest payment. */
   #route: Route;
+  readonly #payer: Payer | undefined;
   readonly #intervals: StreamIntervals;
   readonly #startMs = performance.now();
   #queue: { readonly data: Uint8Array; readonly flags: number }[] = [];
@@ -45,6 +46,7 @@ export class InboundStream implements RelayStream {
   constructor({ pending, hash }: SignedRelay, port: BodyPort) {
     this.#port = port;
     this.#route = pending.route;
+    this.#payer = pending.payer;
     this.#intervals = new StreamIntervals(hash);
   }
 
@@ -102,7 +104,8 @@ export class InboundStream implements RelayStream {
       payload: encodeHttpRequest({ method, path: `/${this.#port.id}`, headers: [], body }),
       units: this.#port.parts.price(route, body),
     }));
-    return this.#port.send(route, relays, RELAY_TIMEOUT_MS);
+    this.#payer?.requireUnits(relays.reduce((sum, { units }) => sum + units, 0n));
+    return this.#port.send(route, relays, { timeoutMs: RELAY_TIMEOUT_MS, payer: this.#payer });
   }
 
   #onPart(data: Uint8Array, flags: number): void {

@@ -3,7 +3,7 @@ import type { AddressGuard } from '../../../../runtime/http/connector.ts';
 import type { GatewayConfig } from '../config.ts';
 import type { PendingRelay } from './pending-relay.ts';
 import type { RelaySigner } from './relay-signer.ts';
-import type { Route } from './types.ts';
+import type { Route, SendOptions } from './types.ts';
 
 /** What the connections to all servicers share. */
 export interface TransportParts {
@@ -24,7 +24,7 @@ export interface BodyPort {
   readonly id: number;
   readonly parts: TransportParts;
   /** Sends a batch of relays over the same connection. */
-  send(route: Route, relays: readonly Pick<PendingRelay, 'payload' | 'units'>[], timeoutMs: number): PendingRelay[];
+  send(route: Route, relays: readonly Pick<PendingRelay, 'payload' | 'units'>[], options: SendOptions): PendingRelay[];
   credit(bytes: number): void;
   /** The last frame has arrived. */
   finish(): void;

@@ -1,4 +1,4 @@
-import type { RelayFailure, Route, SendOptions, SocketEnd } from './types.ts';
+import type { Payer, Payment, RelayFailure, Route, SendOptions, SocketEnd } from './types.ts';
 
 export interface StreamSink {
   /** @param flags a set of PART_FLAG */
@@ -19,7 +19,7 @@ export interface RelayStream {
   close(reason?: string): void;
   /**
    * Sends relays that refer to this stream as one batch, in the latest session in which the servicer has a seat, at its prices.
-   * @throws GATEWAY_PRICE_TOO_HIGH; none is sent then
+   * @throws GATEWAY_PRICE_TOO_HIGH, and the errors of the payer; none is sent then
    */
   sendRelays(requests: readonly { method: string; body: Uint8Array }[]): Promise<PendingRelay[]>;
 }
@@ -37,6 +37,7 @@ export class PendingRelay {
   /** An encoded HttpRequest. */
   readonly payload: Uint8Array;
   readonly units: bigint;
+  readonly payer: Payer | undefined;
   readonly wantsRecord: boolean;
   /** Never rejects. */
   readonly outcome: Promise<Delivery | RelayFailure>;
@@ -52,11 +53,13 @@ export class PendingRelay {
     route: Route,
     payload: Uint8Array,
     units: bigint,
-    { timeoutMs, signal, wantsRecord = false }: SendOptions,
+    { timeoutMs, signal, payer, wantsRecord = false }: SendOptions,
   ) {
     this.route = route;
     this.payload = payload;
     this.units = units;
+    this.payer = payer;
+    payer?.reserve(units);
     this.wantsRecord = wantsRecord;
     this.outcome = new Promise((resolve) => {
       this.#resolve = resolve;
@@ -76,9 +79,16 @@ export class PendingRelay {
     this.abandon('RELAY_CANCELLED');
   }
 
+  /** The servicer has answered that it did not serve the relay. */
+  refuse(failure: RelayFailure): void {
+    this.settle(failure, 'unpaid');
+  }
+
   /** Only the first outcome counts. */
-  settle(outcome: Delivery | RelayFailure): void {
-    this.#resolve?.(outcome);
+  settle(outcome: Delivery | RelayFailure, payment = paymentFor(outcome)): void {
+    if (this.#resolve === undefined) return;
+    this.payer?.settle(this.route.service, this.units, payment);
+    this.#resolve(outcome);
     this.#resolve = undefined;
     clearTimeout(this.#timer);
     this.#signal?.removeEventListener('abort', this);
@@ -90,4 +100,9 @@ export class PendingRelay {
     this.settle({ reason, mayBeDone: this.isSent });
     this.onAbandon?.();
   }
+}
+
+function paymentFor(outcome: Delivery | RelayFailure): Payment {
+  if ('payload' in outcome) return 'paid';
+  return outcome.mayBeDone ? 'unconfirmed' : 'unpaid';
 }

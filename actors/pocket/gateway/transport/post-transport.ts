@@ -95,7 +95,10 @@ export class PostTransport {
     const indexes = new Set(answers.map(({ index }) => index));
     const isWhole = answers.length === relays.length && relays.every(({ index }) => indexes.has(index));
     if (error !== '' || answeredId !== BigInt(id) || !isWhole) {
-      for (const { pending } of relays) pending.settle(error === '' ? INVALID_ANSWER : failureOfRefusal(error));
+      for (const { pending } of relays) {
+        if (error === '') pending.settle(INVALID_ANSWER);
+        else pending.refuse(failureOfRefusal(error));
+      }
       return;
     }
     const payloadHashes = sha256Each(answers.map(({ payload }) => payload));
@@ -106,7 +109,7 @@ export class PostTransport {
     for (const [i, { index, code, payload }] of answers.entries()) {
       const relay = relays[index]!;
       if (verified === null) relay.pending.settle(INVALID_ANSWER);
-      else if (code !== ANSWER.SERVED) relay.pending.settle(failureOfCode(code));
+      else if (code !== ANSWER.SERVED) relay.pending.refuse(failureOfCode(code));
       else relay.pending.settle({ payload, record: recordOf(relay, verified, i) });
     }
   }

@@ -137,7 +137,7 @@ export class ServicerConnection {
       const exchange = this.#exchanges.get(id + i);
       ensure(exchange?.body === undefined, 'RELAY', 'refusal', 'follows an answer');
       this.#forget(id + i);
-      exchange?.relay.pending.settle(failure);
+      exchange?.relay.pending.refuse(failure);
     }
   }
 
@@ -183,8 +183,8 @@ export class ServicerConnection {
     return {
       id,
       parts: this.#parts,
-      send: (route, relays, timeoutMs) => {
-        const pending = relays.map(({ payload, units }) => new PendingRelay(route, payload, units, { timeoutMs }));
+      send: (route, relays, options) => {
+        const pending = relays.map(({ payload, units }) => new PendingRelay(route, payload, units, options));
         this.send(pending);
         return pending;
       },
@@ -240,7 +240,8 @@ function deliver(
 ): void {
   const { pending } = relay;
   if (verified === null || answer.code !== ANSWER.SERVED || pending.isSettled) {
-    pending.settle(verified === null ? INVALID_ANSWER : failureOfCode(answer.code));
+    if (verified === null) pending.settle(INVALID_ANSWER);
+    else pending.refuse(failureOfCode(answer.code));
     body?.close();
     return;
   }

@@ -10,7 +10,21 @@ export interface Route {
   readonly signer: { readonly publicKey: Uint8Array; readonly seed: Uint8Array };
 }
 
+/** `unconfirmed`: the relay was sent and got no valid answer. The servicer may have recorded it, and may claim it. */
+export type Payment = 'paid' | 'unconfirmed' | 'unpaid';
+
+/** The account that relays are charged to. */
+export interface Payer {
+  /** Call this in the same turn as the relay is created. @throws GATEWAY_BUDGET_SPENT, GATEWAY_KEY_UNKNOWN */
+  requireUnits(units: bigint): void;
+  /** Each relay calls this when it is created, and `settle` once with its outcome. */
+  reserve(units: bigint): void;
+  settle(service: string, units: bigint, payment: Payment): void;
+}
+
 export interface SendOptions {
+  /** Also pays for the intervals and messages of a stream or a socket that the relay opens. */
+  readonly payer?: Payer | undefined;
   /** Lasts until the whole response, or the head of a stream, has arrived. The relay then fails with HTTP_TIMEOUT. */
   readonly timeoutMs: number;
   /** Fails the relay with RELAY_CANCELLED, and cancels the backend call. It has no effect once there is an outcome. */

@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { systemClock } from '../../../../runtime/clock.ts';
+import { until } from '../../../../test/support/command.ts';
+import { recordLog } from '../../../../test/support/recorded-log.ts';
+import { UsageFiles } from './io/usage-files.ts';
+import { UsageRecorder } from './usage-recorder.ts';
+
+function prepare(t: TestContext) {
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-usage-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const files = new UsageFiles(directory);
+  const { log, lines } = recordLog();
+  /** The recorder is never stopped, as after a crash. */
+  const start = (firstDay: string) => {
+    let day = firstDay;
+    let onTimer: (() => void) | undefined;
+    const after = (_delayMs: number, callback: () => void) => {
+      onTimer = callback;
+      return () => undefined;
+    };
+    const clock = { ...systemClock, now: () => Date.parse(day), after };
+    const recorder = new UsageRecorder({ files, shared: undefined, clock, log });
+    const meter = recorder.ledger.meter({ account: 'anonymous', application: '00' });
+    recorder.start(() => []);
+    /** Spends units, and then saves with the clock at that day. */
+    const spend = async (units: number, nextDay = day): Promise<void> => {
+      const save = onTimer!;
+      meter.add('compute_units', units);
+      [day, onTimer] = [nextDay, undefined];
+      save();
+      await until('the save', () => onTimer !== undefined);
+    };
+    return { spend, spent: () => [meter.spentUnits('day'), meter.spentUnits('month')] };
+  };
+  const stored = () =>
+    files.read('2000', '3000', assert.fail).map(({ day, accounts }) => [day, accounts[0]!.compute_units]);
+  return { directory, lines, start, stored };
+}
+
+test('budgets start again with their period, survive a crash, and ignore a clock that is set back', async (t) => {
+  const { start, stored } = prepare(t);
+  const first = start('2026-01-30');
+  await first.spend(5, '2026-01-31');
+  await first.spend(2);
+  assert.deepEqual(first.spent(), [2, 7]);
+  const second = start('2026-01-31');
+  assert.deepEqual(second.spent(), [2, 7]);
+  await second.spend(1, '2026-02-01');
+  assert.deepEqual(second.spent(), [0, 0]);
+  await second.spend(4, '2026-01-31');
+  await second.spend(4);
+  assert.deepEqual(stored(), [
+    ['2026-01-30', 5],
+    ['2026-01-31', 3],
+    ['2026-02-01', 8],
+  ]);
+});
+
+test('a corrupt file and failing writes are logged, and the usage is written once that is possible', async (t) => {
+  const { directory, lines, start, stored } = prepare(t);
+  writeFileSync(join(directory, '2026-01-30.json'), '{"version":');
+  mkdirSync(join(directory, 'day.new'));
+  const { spend } = start('2026-01-30');
+  await spend(5, '2026-01-31');
+  await spend(1);
+  assert.deepEqual(
+    lines.map(({ msg }) => String(msg).split(':')[0]),
+    ['cannot read a usage file', 'cannot write the usage file'],
+  );
+  rmSync(join(directory, 'day.new'), { recursive: true });
+  await spend(1);
+  assert.deepEqual(stored(), [
+    ['2026-01-30', 5],
+    ['2026-01-31', 2],
+  ]);
+});
