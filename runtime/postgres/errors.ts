@@ -1,4 +1,9 @@
-type RefusalCode = 'DATABASE_REFUSED' | 'DATABASE_CERTIFICATE' | 'DATABASE_POOL_MODE' | 'DATABASE_TOO_OLD';
+type RefusalCode =
+  | 'DATABASE_REFUSED'
+  | 'DATABASE_CERTIFICATE'
+  | 'DATABASE_POOL_MODE'
+  | 'DATABASE_TOO_OLD'
+  | 'DISK_FULL';
 
 /** The server was reached, but the node cannot use it. The message continues "The database at ADDRESS …". */
 export class Refusal extends Error {
@@ -30,6 +35,8 @@ export function errorCode(error: unknown): string {
 
 /** SQLSTATE read_only_sql_transaction. */
 export const READ_ONLY = '25006';
+/** SQLSTATE disk_full. */
+export const NO_SPACE = '53100';
 
 export function standbyRefusal(cause?: unknown): Refusal {
   return new Refusal('DATABASE_REFUSED', 'is a read-only standby. Promote it, or list the primary in database.url.', {
@@ -57,6 +64,12 @@ export function loginError(error: Error): Error {
   if (code === '53300' || NO_FREE_CONNECTION.test(message)) {
     const advice = 'Raise its connection limit, or lower database.pool_size and rpc.database_connections.';
     return new Refusal('DATABASE_REFUSED', `has no free connection (${message}). ${advice}`, {
+      isTemporary: true,
+      cause: error,
+    });
+  }
+  if (code === NO_SPACE || /no space left on device/i.test(message)) {
+    return new Refusal('DISK_FULL', `has a full disk (${message}). Free some space.`, {
       isTemporary: true,
       cause: error,
     });

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { errorCode, Refusal } from '../../../../runtime/postgres/errors.ts';
+import { errorCode, NO_SPACE, Refusal } from '../../../../runtime/postgres/errors.ts';
 
 /** Codes of Node, postgres.js and the server for a connection that is gone or never existed. */
 const CONNECTION_CODES = new Set([
@@ -31,15 +31,15 @@ const CONNECTION_CODES = new Set([
   '25P04',
 ]);
 
-/** query_canceled (statement_timeout), serialization_failure, deadlock_detected, lock_not_available. */
-const RETRY_CODES = new Set(['57014', '40001', '40P01', '55P03']);
+const LOCK_NOT_AVAILABLE = '55P03';
+/** query_canceled (statement_timeout), serialization_failure, deadlock_detected. */
+const RETRY_CODES = new Set(['57014', '40001', '40P01', LOCK_NOT_AVAILABLE]);
 
 /** A missing privilege, no access to the socket, or a server that failed SCRAM's proof. */
 const REFUSAL_CODES = new Set(['42501', 'EACCES', 'SASL_SIGNATURE_MISMATCH']);
 
 /** SQLSTATE classes for a server that cannot work at all: insufficient resources, I/O errors, corruption. */
 const FAULT_CLASSES = new Set(['53', '58', 'XX']);
-const DISK_FULL = '53100';
 
 /** True if the connection cannot be used any more. */
 export function isLostConnection(error: unknown): boolean {
@@ -53,13 +53,18 @@ export function isConnectionError(error: unknown): boolean {
   return isLostConnection(error) || RETRY_CODES.has(errorCode(error));
 }
 
+/** True if a statement gave up waiting for another session. */
+export function isLockTimeout(error: unknown): boolean {
+  return errorCode(error) === LOCK_NOT_AVAILABLE;
+}
+
 /** Why a reachable server cannot be written to, as `CODE: advice`; empty for any other error. */
 export function describeFault(error: unknown): string {
   if (error instanceof Refusal) return `${error.code}: the database ${error.message}`;
   const code = errorCode(error);
   if (!/^[0-9A-Z]{5}$/.test(code) || !FAULT_CLASSES.has(code.slice(0, 2))) return '';
   const advice =
-    code === DISK_FULL ? 'its disk is full: free some space, and the node resumes' : (error as Error).message;
+    code === NO_SPACE ? 'its disk is full: free some space, and the node resumes' : (error as Error).message;
   return `${code}: ${advice}`;
 }
 

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import type { Database, Transaction } from './database.ts';
+import { transactionWithLockRetries } from './migration-locks.ts';
 import { MIGRATIONS } from './migrations/index.ts';
 import type { Migration } from './migrations/migration.ts';
 import type { Sql } from './pool.ts';
@@ -29,13 +30,28 @@ const SERVER_SETTINGS = [
     fix: "run `create database NAME encoding 'UTF8' template template0`, and name it in database.url",
   },
 ] as const;
-/** Building an index on a table of years takes hours. */
-const MIGRATION_ATTEMPT_MS = 7 * 24 * 3_600_000;
+/** Readers wait while a migration holds its locks. One with a statement that takes longer gets a transaction of its own. */
+const QUICK_STATEMENT_MS = 1_000;
 const DEPENDENT_OBJECTS = '2BP01';
+const QUERY_CANCELED = '57014';
+
+/** A row of the table `migration`. */
+export interface AppliedMigration {
+  readonly version: number;
+  readonly checksum: string;
+}
+
+/** What earlier transactions of one run have done and found. */
+interface Run {
+  readonly schema: string;
+  readonly log: Logger;
+  readonly prepared: Set<Migration>;
+  readonly slow: Set<Migration>;
+}
 
 /**
- * Brings the schema to the version of this program, one node at a time. It takes one transaction, and one more after each
- * migration that has stored rows to convert.
+ * Brings the schema to the version of this program, one node at a time. Migrations share a transaction, unless one has stored
+ * rows to convert or turns out to be slow.
  * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_SCHEMA_IN_USE, DATABASE_SCHEMA_MISPLACED, DATABASE_SETTING
  */
 export async function migrate(
@@ -43,28 +59,82 @@ export async function migrate(
   options: { schema: string; deadlineMs: number; log: Logger; migrations?: readonly Migration[] },
 ): Promise<void> {
   const { schema, log, migrations = MIGRATIONS } = options;
-  const applyUpTo = (prepared: Migration | null, deadlineMs: number): Promise<Migration | null> =>
-    database.transaction(
-      deadlineMs,
-      async (tx) => {
-        const applied = await openSchema(tx, schema);
-        check(applied, migrations, schema);
-        if (applied.length === migrations.length) return null;
-        return withReaderSchemaRebuilt(tx, schema, async () => {
-          for (const migration of migrations.slice(applied.length)) {
-            // A new schema has no rows.
-            if (migration.prepare && migration !== prepared && applied.length > 0) return migration;
-            await apply(tx, migration, log);
-          }
-          return null;
-        });
-      },
-      MIGRATION_ATTEMPT_MS,
-    );
-  for (let next = await applyUpTo(null, options.deadlineMs); next !== null; ) {
-    await next.prepare?.(database, log);
-    next = await applyUpTo(next, Number.POSITIVE_INFINITY);
+  const run: Run = { schema, log, prepared: new Set(), slow: new Set() };
+  for (let { deadlineMs } = options; ; deadlineMs = Number.POSITIVE_INFINITY) {
+    try {
+      const next = await transactionWithLockRetries(database, { deadlineMs, log }, (tx) =>
+        applyBatch(tx, migrations, run),
+      );
+      if (next === undefined) return;
+      if (!run.prepared.has(next)) await next.prepare?.(database, log);
+      run.prepared.add(next);
+    } catch (error) {
+      if (!(error instanceof SlowMigration)) throw error;
+      run.slow.add(error.migration);
+    }
   }
+}
+
+/**
+ * Builds an empty schema as another database had it, in the caller's transaction.
+ * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_NOT_EMPTY, DATABASE_SETTING
+ */
+export async function createSchemaLike(
+  tx: Transaction,
+  applied: readonly AppliedMigration[],
+  { schema, log }: { schema: string; log: Logger },
+): Promise<void> {
+  check(applied, MIGRATIONS, schema);
+  if ((await openSchema(tx, schema)).length > 0) {
+    throw new CodedError(
+      'DATABASE_NOT_EMPTY',
+      `Schema ${schema} already holds a chain. Move the home's database directory away, or with database.url, ` +
+        'drop the schema or set another database.schema. Never delete the signer directory.',
+      { schema },
+    );
+  }
+  for (const migration of MIGRATIONS.slice(0, applied.length)) await apply(tx, migration, log);
+}
+
+class SlowMigration extends Error {
+  readonly migration: Migration;
+
+  constructor(migration: Migration) {
+    super(`migration ${migration.version} is slow`);
+    this.migration = migration;
+  }
+}
+
+/** Applies the pending migrations that can share a transaction. @returns the first one that is left */
+async function applyBatch(tx: Transaction, migrations: readonly Migration[], run: Run): Promise<Migration | undefined> {
+  const { schema, log, prepared, slow } = run;
+  const applied = await openSchema(tx, schema);
+  check(applied, migrations, schema);
+  const pending = migrations.slice(applied.length);
+  // A new schema has no rows and no readers.
+  const isNew = applied.length === 0;
+  const end = pending.findIndex(
+    (migration, index) =>
+      (!isNew && migration.prepare !== undefined && !prepared.has(migration)) ||
+      (index > 0 && (slow.has(migration) || slow.has(pending[0]!))),
+  );
+  const batch = end < 0 ? pending : pending.slice(0, end);
+  if (batch.length === 0) return pending[0];
+  await withReaderSchemaRebuilt(tx, schema, async () => {
+    for (const migration of batch) {
+      await (isNew || slow.has(migration) ? apply(tx, migration, log) : applyQuickly(tx, migration, log));
+    }
+  });
+  return pending[batch.length];
+}
+
+/** @throws SlowMigration */
+async function applyQuickly(tx: Transaction, migration: Migration, log: Logger): Promise<void> {
+  await tx().unsafe(`set local statement_timeout = ${QUICK_STATEMENT_MS}`);
+  await apply(tx, migration, log).catch((error: unknown) => {
+    throw hasCode(error, QUERY_CANCELED) ? new SlowMigration(migration) : error;
+  });
+  await tx()`set local statement_timeout = 0`;
 }
 
 /** False if a command runs beside a node of an earlier release, whose schema it must not migrate. */
@@ -73,7 +143,7 @@ export async function isMigrated(sql: Sql, { version }: Migration): Promise<bool
 }
 
 /** Locks the schema and creates it if it is new. @returns the migrations that it has */
-async function openSchema(tx: Transaction, schema: string): Promise<{ version: number; checksum: string }[]> {
+async function openSchema(tx: Transaction, schema: string): Promise<AppliedMigration[]> {
   await requireServerSettings(tx());
   await tx()`set local statement_timeout = 0`;
   await lockSchema(tx);
@@ -84,7 +154,11 @@ async function openSchema(tx: Transaction, schema: string): Promise<{ version: n
       version integer primary key, name text not null, checksum text not null,
       applied_at timestamptz not null default now()
     )`;
-  return tx()<{ version: number; checksum: string }[]>`select version, checksum from migration order by version`;
+  return readMigrations(tx());
+}
+
+export async function readMigrations(sql: Sql): Promise<AppliedMigration[]> {
+  return [...(await sql<AppliedMigration[]>`select version, checksum from migration order by version`)];
 }
 
 /**
@@ -120,11 +194,7 @@ export async function requireServerSettings(sql: Sql): Promise<void> {
   }
 }
 
-function check(
-  applied: readonly { version: number; checksum: string }[],
-  migrations: readonly Migration[],
-  schema: string,
-): void {
+function check(applied: readonly AppliedMigration[], migrations: readonly Migration[], schema: string): void {
   const newest = applied.at(-1)?.version ?? 0;
   if (newest > migrations.length) {
     throw new CodedError(

@@ -1,5 +1,5 @@
-import { hasCode } from '../../../../../runtime/errors.ts';
 import type { Transaction } from '../database.ts';
+import { isLockTimeout } from '../database-errors.ts';
 import type { Sql } from '../pool.ts';
 import { lockSchema } from '../schema-lock.ts';
 import { readTableSizes } from './disk-usage.ts';
@@ -21,7 +21,6 @@ const MAX_BATCH_PAGES = 32;
 const ROW_OVERHEAD_BYTES = 28;
 /** A row that is written meanwhile can land at the end of the file. */
 const MAX_ROUNDS = 3;
-const LOCK_NOT_AVAILABLE = '55P03';
 const LOCK_RETRY_MS = 20;
 /** Autovacuum can hold a table for a long time, and gives way only to a session that waits, as VACUUM does. */
 const ATTEMPTS_PER_VACUUM = 50;
@@ -65,11 +64,6 @@ export async function dropUnfinishedIndexes(sql: Sql, tables: readonly string[])
     select c.relname as name from pg_index i join pg_class c on c.oid = i.indexrelid
     where i.indrelid = any(${`{${tables.join()}}`}::text::regclass[]) and not i.indisvalid and c.relname ~ '_cc(new|old)[0-9]*$'`;
   for (const { name } of indexes) await sql`drop index concurrently if exists ${sql(name)}`;
-}
-
-/** True if a statement gave up waiting for another session. */
-export function isLockTimeout(error: unknown): boolean {
-  return hasCode(error, LOCK_NOT_AVAILABLE);
 }
 
 /** True if an operator's foreign key refers to the table. Moving a row would violate it, or delete the referring rows. */
