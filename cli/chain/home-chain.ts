@@ -8,6 +8,7 @@ import type { DatabaseConfig } from '../../actors/pocket/persistence/config.ts';
 import { Database, LONG_ATTEMPT_MS } from '../../actors/pocket/persistence/io/database.ts';
 import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { hasGenesis, requireGenesis } from '../../actors/pocket/persistence/io/open-chain.ts';
+import { explainFullDisk, releaseReserve } from '../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
 import { startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
 import { findDataDirectory } from '../../actors/pocket/persistence/io/server/location.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
@@ -15,6 +16,7 @@ import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
 import type { HomeLayout } from '../../runtime/files/home-layout.ts';
+import type { PinnedText } from '../../runtime/files/pinned-text.ts';
 import { parseJson } from '../../runtime/files/text.ts';
 import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
 import { resolveHome, type TargetFlags } from '../client/resolve-node.ts';
@@ -46,28 +48,54 @@ interface Options extends TargetFlags {
   readonly mayRun?: boolean;
   /** Write the genesis state if there is no chain yet. */
   readonly mayBeNew?: boolean;
+  /** Do not migrate the schema of an earlier release. */
+  readonly keepsSchema?: boolean;
+  /** The work frees disk space, and may use the node's reserve to do so. */
+  readonly usesReserve?: boolean;
 }
 
 /**
  * Runs `work` on the chain of a home without starting its node. The embedded server is started if needed.
- * @throws HOME_IN_USE, CHAIN_MISSING, GENESIS_MISMATCH, and whatever keeps a node from starting
+ * @throws HOME_IN_USE, CHAIN_MISSING, GENESIS_MISMATCH, DISK_FULL, and whatever keeps a node from starting
  */
-export async function withChain<T>(options: Options, work: (chain: HomeChain) => Promise<T>): Promise<T> {
-  const { mayRun = false, mayBeNew = false, ...place } = options;
-  const layout = resolveHome(place);
+export function withChain<T>(options: Options, work: (chain: HomeChain) => Promise<T>): Promise<T> {
+  return withDatabase(options, async (chain, source) => {
+    const { layout, database, settings, isRunning, log } = chain;
+    if (!options.mayBeNew && !(await database.run(NO_DEADLINE, hasGenesis))) throw chainMissing(layout);
+    // A node does the same at every start.
+    if (!isRunning && !options.keepsSchema) {
+      await migrate(database, { schema: settings.schema, deadlineMs: NO_DEADLINE, log });
+    }
+    await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, source, log), LONG_ATTEMPT_MS);
+    return work(chain);
+  });
+}
+
+/** As `withChain`, but leaves the database as it is. `work` also gets the home's genesis file. */
+export async function withDatabase<T>(
+  options: Options,
+  work: (chain: HomeChain, source: PinnedText) => Promise<T>,
+): Promise<T> {
+  const { mayRun = false, mayBeNew = false, usesReserve = false } = options;
+  const layout = resolveHome(options);
   const { database: config, genesis_file, ...heights } = loadConfig(layout.home);
   const { genesis, source } = pinGenesis(genesis_file);
   const relays = relayRulesOf(genesis, scheduleOf(genesis, heights).relaysFrom);
   const { log } = openNodeLog({ level: 'warn', file: '', format: 'text' });
-  const release = await lockHome(layout).catch((error: unknown) => {
-    if (mayRun && hasCode(error, 'HOME_IN_USE')) return null;
-    throw error;
-  });
+  const findData = () => (config.url === '' ? findDataDirectory(layout.home) : undefined);
+  let release: (() => void) | null = null;
   try {
+    // First, because even the lock needs space.
+    if (usesReserve) releaseReserve(findData());
+    release = await lockHome(layout).catch((error: unknown) => {
+      if (mayRun && hasCode(error, 'HOME_IN_USE')) return null;
+      throw error;
+    });
+    const isRunning = release === null;
     const record = join(layout.home, 'database', 'place.json');
     if (config.url === '' && !mayBeNew && !existsSync(record)) throw chainMissing(layout);
     if (config.url === '') clearLibpqEnvironment();
-    const url = config.url || (release === null ? recordedUrl(record) : null);
+    const url = config.url || (isRunning ? recordedUrl(record) : null);
     return await withServer(url, { ...config, home: layout.home, log }, async (server) => {
       const database = new Database({
         url: server,
@@ -78,18 +106,15 @@ export async function withChain<T>(options: Options, work: (chain: HomeChain) =>
         onRetry: () => undefined,
       });
       try {
-        if (!mayBeNew && !(await database.run(NO_DEADLINE, hasGenesis))) throw chainMissing(layout);
-        // A node does the same at every start.
-        if (release !== null) await migrate(database, { schema: config.schema, deadlineMs: NO_DEADLINE, log });
-        await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, source, log), LONG_ATTEMPT_MS);
         const settings = { ...config, url: server };
-        const dataDirectory = config.url === '' ? findDataDirectory(layout.home) : undefined;
-        const isRunning = release === null;
-        return await work({ layout, genesis, relays, database, settings, dataDirectory, isRunning, log });
+        const dataDirectory = findData();
+        return await work({ layout, genesis, relays, database, settings, dataDirectory, isRunning, log }, source);
       } finally {
         await database.close();
       }
     });
+  } catch (error) {
+    throw await explainFullDisk(error, findData());
   } finally {
     release?.();
   }

@@ -43,6 +43,8 @@ export interface NodeKind<Config, Node> {
   load(layout: HomeLayout): Config;
   readonly start: NodeStarter<Config, Node>;
   places(layout: HomeLayout, config: Config, node: Node): Endpoints;
+  /** Replaces the error that ended the node with one that names its cause. */
+  explain?(error: unknown, layout: HomeLayout): Promise<unknown>;
 }
 
 interface Logged {
@@ -104,7 +106,8 @@ async function runNode<Config extends Logged, Node extends RunningNode<Config>>(
       removeRunFiles(layout);
       release();
     }
-  } catch (error) {
+  } catch (cause) {
+    const error = (await kind.explain?.(cause, layout)) ?? cause;
     await tellParent({ kind: 'failed', error: toErrorRecord(error) });
     throw error;
   } finally {

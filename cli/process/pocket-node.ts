@@ -1,5 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import type { NodeOptions, RunningNode } from '../../actors/nodes/pocket.ts';
+import { explainFullDisk } from '../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
+import { findDataDirectory } from '../../actors/pocket/persistence/io/server/location.ts';
 import { loadConfig, parseConfigText, readConfigText, valueAt } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
@@ -27,6 +29,7 @@ export function pocketNode(
       return start(parts);
     },
     places: placesOf,
+    explain: (error, { home }) => explainFullDisk(error, findDataDirectory(home)),
   };
 }
 

@@ -22,6 +22,9 @@ export function goFor(directory: string): Requirement {
 
 export const linux: Requirement = () => (process.platform === 'linux' ? null : 'Linux');
 
+export const mountNamespace: Requirement = () =>
+  spawnSync('unshare', ['--mount', 'true']).status === 0 ? null : 'the privilege to run `unshare --mount`';
+
 export const chromium: Requirement = () => (findChromium() ? null : 'chromium on PATH, or its path in CHROMIUM');
 
 export const valkey: Requirement = () =>

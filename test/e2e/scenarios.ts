@@ -1,5 +1,5 @@
 /** The table of `npm run test:e2e`. See docs/develop/testing.md. */
-import { byronFixtures, chromium, goFor, linux, programs, python, valkey } from './requirements.ts';
+import { byronFixtures, chromium, goFor, linux, mountNamespace, programs, python, valkey } from './requirements.ts';
 import { type FileScenario, hasPrefix, type Release, type Scenario } from './scenario.ts';
 import { SLOW_FILES } from './slow-files.ts';
 
@@ -148,6 +148,15 @@ export const SCENARIOS: readonly Scenario[] = [
     short: { seconds: 40, args: ['--points', '5', ...FIXED_SEED] },
     full: { seconds: 180, args: ['--points', '30'] },
     cores: 1,
+  },
+  {
+    name: 'full-disk',
+    summary: 'A node stops before its disk is full, is pruned on a full one, and resumes',
+    when: [...pocket('persistence/'), 'test/full-disk/'],
+    command: ['dist/test/full-disk/main.js'],
+    short: { seconds: 50 },
+    cores: 1,
+    needs: [mountNamespace],
   },
   {
     name: 'sweep-broken',

@@ -37,6 +37,11 @@ export const PERSISTENCE_ERRORS = {
   SNAPSHOT_INCOMPLETE: 'Chunks of the snapshot are missing. Fetch them before finishing the restore.',
   SNAPSHOT_INVALID: 'The snapshot does not contain a valid state. Fetch it from another peer.',
   SNAPSHOT_RESTORING: 'A snapshot is being restored. Request the tip when it has finished.',
+  DISK_FULL:
+    'The disk of the database is full, so the node commits no blocks. Free the space that the message names, or run `potoroo db prune`.',
+  BACKUP_INVALID:
+    'The directory is not a complete backup, or one of its files is damaged. Copy it again, or use another one.',
+  DATABASE_NOT_EMPTY: 'A backup is restored only into a database or schema that holds no chain.',
   DATABASE_UNREACHABLE: 'The database cannot be reached.',
   DATABASE_REFUSED:
     'The database refused the login, does not exist, has no free connection, or is a read-only standby.',

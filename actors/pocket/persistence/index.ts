@@ -36,7 +36,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
       tell: {},
       ask: {
         ...checkpointHandlers(() => store),
-        health: () => ({ fault: store.monitor.fault || store.database.fault }),
+        health: () => ({ fault: store.diskGuard.fault || store.monitor.fault || store.database.fault }),
         tip: () => store.chain.tip,
         validators: (body) => getValidators(store, body),
         params: (body) => getParams(store, body),

@@ -15,6 +15,7 @@ import { Indexer } from './io/history/indexer.ts';
 import { migrate } from './io/migrate.ts';
 import { openChain } from './io/open-chain.ts';
 import { DiskGauges } from './io/pruning/disk-gauges.ts';
+import { DiskGuard } from './io/pruning/disk-guard.ts';
 import { Pruner } from './io/pruning/pruner.ts';
 import { Snapshots } from './io/snapshots/snapshots.ts';
 import { LiveChain } from './live-chain.ts';
@@ -44,6 +45,7 @@ export interface Store {
   readonly saved: WeakSet<StagedBlock>;
   readonly snapshots: Snapshots;
   readonly disk: DiskGauges;
+  readonly diskGuard: DiskGuard;
   readonly pruner: Pruner;
   readonly rules: ValidatorRules;
   readonly relays: RelayRules | null;
@@ -98,6 +100,8 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const volumes = { home: dirname(config.snapshots), database: config.dataDirectory };
     const disk = new DiskGauges({ database, clock, metrics, volumes });
     void disk.start();
+    const diskGuard = new DiskGuard({ dataDirectory: config.dataDirectory, clock, log });
+    await diskGuard.start();
     const indexer = new Indexer({
       ...{ database, clock, log, metrics },
       tip: () => chain.state.tip.header.height,
@@ -106,7 +110,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     indexer.start();
     const saved = new WeakSet<StagedBlock>();
     const target = { settings, genesis, snapshots: config.snapshots, isEmbedded: config.dataDirectory !== undefined };
-    const pruner = new Pruner({ target, clock, log, metrics, tip: () => chain.tip.height });
+    const pruner = new Pruner({ target, diskGuard, clock, log, metrics, tip: () => chain.tip.height });
     pruner.start();
     const rules = validatorRules(genesis);
     const store = {
@@ -119,6 +123,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
       saved,
       snapshots,
       disk,
+      diskGuard,
       pruner,
       rules,
       relays,
@@ -134,8 +139,17 @@ export async function openStore(context: Store['context']): Promise<Store> {
   }
 }
 
-export async function closeStore({ monitor, indexer, snapshots, disk, pruner, database }: Store): Promise<void> {
+export async function closeStore({
+  monitor,
+  indexer,
+  snapshots,
+  disk,
+  diskGuard,
+  pruner,
+  database,
+}: Store): Promise<void> {
   disk.stop();
+  await diskGuard.stop();
   await pruner.stop();
   monitor.stop();
   indexer.stop();

@@ -38,6 +38,7 @@ export function pruneCommand(): Command {
       `
 Pruning cannot be undone. The current state is always kept, and so are the blocks that proofs and open relay sessions need.
 An interrupted run leaves a valid chain: run the command again to finish it. To prune continuously, set database.retention.
+On a full disk, the command uses the space that the node has reserved for it.
 
 Examples:
   $ potoroo db prune --home ./node --keep 100000 --dry-run
@@ -46,7 +47,9 @@ Examples:
     )
     .action(async ({ keep, dryRun, json, ...place }: Flags) => {
       const { withChain } = await import('../../chain/home-chain.ts');
-      const report = await withChain({ ...place, mayRun: true }, (chain) => run(chain, BigInt(keep), dryRun));
+      const report = await withChain({ ...place, mayRun: true, usesReserve: !dryRun }, (chain) =>
+        run(chain, BigInt(keep), dryRun),
+      );
       if (json) printJson({ dry_run: dryRun, keep, ...toJson(report) });
       else print(formatReport(report, dryRun));
     });

@@ -34,6 +34,7 @@ export const UNAVAILABLE_CODES: ReadonlySet<string> = new Set([
   ...TRANSIENT_CODES,
   'DATABASE_UNREACHABLE',
   'DATABASE_REFUSED',
+  'DISK_FULL',
   'SNAPSHOT_RESTORING',
 ]);
 /** A restarted actor responds after about 40 ms. */

@@ -56,6 +56,7 @@ async function commitBranch(
 
 async function write(store: Store, decided: readonly DecidedBlock[], { deadlineMs, trace }: Envelope): Promise<void> {
   const { chain, context, database, indexer, metrics, monitor } = store;
+  store.diskGuard.requireSpace();
   await indexer.makeRoom(deadlineMs);
   chain.requireNotRestoring();
   store.sharedTip.hide();

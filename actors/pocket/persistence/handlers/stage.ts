@@ -49,8 +49,13 @@ async function isCommitted(
   return stored !== null && equalBytes(stored, hash);
 }
 
-async function saveProposal({ database, saved }: Store, block: StagedBlock, deadlineMs: number): Promise<void> {
+async function saveProposal(
+  { database, diskGuard, saved }: Store,
+  block: StagedBlock,
+  deadlineMs: number,
+): Promise<void> {
   try {
+    diskGuard.requireSpace();
     await insertProposal(database, block, deadlineMs);
     saved.add(block);
   } catch (error) {

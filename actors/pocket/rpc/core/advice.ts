@@ -9,7 +9,11 @@ const PAGE = 'docs/operate/troubleshooting.md';
 
 /** Pattern of the reason (`part: CODE …`), fix, and section. The first match applies. */
 const ADVICE: readonly (readonly [RegExp, string, string])[] = [
-  [/^persistence: 53100/, 'free space on the database disk; the node resumes automatically', 'the-disk-is-full'],
+  [
+    /^(database|persistence): (53100|DISK_FULL)/,
+    'free space on the database disk; the node resumes automatically',
+    'the-disk-is-full',
+  ],
   [/^(database|persistence): /, 'check that PostgreSQL is running and accepts writes', 'the-database-is-unavailable'],
   [/^standby: /, 'check the replication and database.read_url; the primary answers meanwhile', 'a-standby-is-not-used'],
   [/^p2p: NO_PEERS_FOR/, 'check p2p.peers, the firewall, and the clock of this machine', 'no-peers'],

@@ -6,6 +6,7 @@ import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import type { DatabaseConfig } from '../../config.ts';
 import { planRetention, type RetentionFacts, type RetentionPlan } from '../../core/retention.ts';
 import { validatorRules } from '../../core/validators.ts';
+import { isLockTimeout } from '../database-errors.ts';
 import { compactIndex } from '../history/merge.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
 import { isMigrated } from '../migrate.ts';
@@ -16,9 +17,10 @@ import { createPacer } from '../snapshots/snapshot-scheduler.ts';
 import { SnapshotStore } from '../snapshots/snapshot-store.ts';
 import { writeSnapshot } from '../snapshots/snapshot-write.ts';
 import { STATE_TABLES } from '../state-tables.ts';
-import { compactTable, dropUnfinishedIndexes, isLockTimeout } from './compact.ts';
+import { compactTable, dropUnfinishedIndexes } from './compact.ts';
 import { deleteHistory } from './delete-history.ts';
 import { readTableSizes, readWalBytes, sumSizes } from './disk-usage.ts';
+import { withShortWal } from './limit-wal.ts';
 import { awaitOpenTransactions, type Maintenance, withMaintenance } from './maintenance.ts';
 import { countBlocks } from './stats.ts';
 import { trimWal } from './trim-wal.ts';
@@ -90,6 +92,11 @@ export async function planPrune(sql: Sql, target: PruneTarget, request: PruneReq
  * @throws PRUNE_BUSY, DATABASE_SCHEMA_OLDER
  */
 export function prune(target: PruneTarget, options: PruneOptions): Promise<PruneResult> {
+  const run = () => pruneAlone(target, options);
+  return target.isEmbedded ? withShortWal({ ...target.settings, clock: options.clock }, run) : run();
+}
+
+function pruneAlone(target: PruneTarget, options: PruneOptions): Promise<PruneResult> {
   return withMaintenance({ ...options, settings: target.settings }, async (maintenance) => {
     await requireChangeRecord(maintenance.sql);
     const facts = await readFacts(maintenance.sql, target, options);

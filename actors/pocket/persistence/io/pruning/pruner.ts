@@ -2,6 +2,7 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { pruningStep } from '../../core/retention.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
+import type { DiskGuard } from './disk-guard.ts';
 import { type PruneTarget, prune } from './prune.ts';
 
 /** How often the tip is compared with the height of the next pass. */
@@ -14,6 +15,7 @@ const RETRY_MS = 30_000;
 
 interface PrunerOptions {
   readonly target: PruneTarget;
+  readonly diskGuard: DiskGuard;
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: PersistenceMetrics;
@@ -25,6 +27,8 @@ export class Pruner {
   readonly #options: PrunerOptions;
   readonly #stopping = new AbortController();
   #nextHeight = 0n;
+  /** The tip at the last pass on a full disk. Another one at that height would free nothing. */
+  #fullHeight = 0n;
   #running: Promise<void> = Promise.resolve();
   #cancelTimer = (): void => undefined;
 
@@ -53,17 +57,22 @@ export class Pruner {
 
   /** @returns the time to idle */
   async #pass(keep: bigint): Promise<number> {
-    const { target, clock, log, metrics } = this.#options;
+    const { target, diskGuard, clock, log, metrics } = this.#options;
     const { signal } = this.#stopping;
     const tip = this.#options.tip();
-    if (tip <= keep || tip < this.#nextHeight) return 0;
+    // The tip does not advance on a full disk, so the pass cannot wait for its height.
+    const isUrgent = diskGuard.fault !== '' && tip !== this.#fullHeight;
+    if (tip <= keep || (tip < this.#nextHeight && !isUrgent)) return 0;
     const beganMs = clock.monotonicMs();
     try {
+      if (isUrgent) diskGuard.releaseReserve();
+      const mode = isUrgent ? 'once' : 'periodic';
       const onProgress = (text: string): void => log.debug(text);
-      const result = await prune(target, { keep, isRunning: true, mode: 'periodic', clock, log, signal, onProgress });
+      const result = await prune(target, { keep, isRunning: true, mode, clock, log, signal, onProgress });
       const { blocksFrom, removedBlocks, heldBy, isCompacted } = result;
       const tookMs = clock.monotonicMs() - beganMs;
       this.#nextHeight = tip + pruningStep(keep);
+      if (isUrgent) this.#fullHeight = tip;
       metrics.earliestHeight.set(Number(blocksFrom));
       const facts = { blocks_from: blocksFrom, removed: removedBlocks, held_by: heldBy, took_ms: tookMs };
       if (removedBlocks > 0n) log.info(facts, 'history pruned');
