@@ -41,6 +41,8 @@ export const CLI_ERRORS = {
   KEY_OF_VALIDATOR: 'The key is the validator key of its home. The message says what to do first.',
   SIGNER_RISK:
     'The operation could let two signers use one key, which can fork the chain. The message says what to check.',
+  RESTORE_SIGNER_UNSAFE:
+    'The key of this home is a validator in the backup, and the home has no safety record that shows how far it has signed.',
   ROLLBACK_SOLE_VALIDATOR: 'The only validator of a network cannot be rolled back.',
   SIGNER_ELSEWHERE: 'This node uses a remote signer. Run the command on the home of the signer.',
   HOME_MISMATCH: 'The volume of this pod has another genesis file or key than the one that is mounted.',

@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { displayPath, EXIT_FAILED, note, print, printJson, programName } from '../../terminal/terminal.ts';
+import { backupCommand, restoreCommand } from './backup-commands.ts';
 import { pruneCommand } from './prune-command.ts';
 import { readerCommand } from './reader-command.ts';
 import { statsCommand } from './stats-command.ts';
@@ -17,18 +18,21 @@ interface Flags extends TargetFlags {
 
 export function dbCommand(): Command {
   return new Command('db')
-    .description("Check, measure and prune a node's database, and create read-only roles")
+    .description("Check, back up, measure and prune a node's database, and create read-only roles")
     .addHelpText(
       'after',
       `
 Examples:
   $ potoroo db check --home ./node
+  $ potoroo db backup --home ./node --out ./backup
   $ potoroo db stats --home ./node
   $ potoroo db prune --home ./node --keep 100000
   $ potoroo db reader --home ./node
 `,
     )
     .addCommand(checkCommand())
+    .addCommand(backupCommand())
+    .addCommand(restoreCommand())
     .addCommand(statsCommand())
     .addCommand(pruneCommand())
     .addCommand(readerCommand());

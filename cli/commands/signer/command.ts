@@ -123,9 +123,9 @@ Examples:
 
 function acceptCommand(): Command {
   return withNode(new Command('accept'))
-    .description('Accept a safety record that was refused as copied or stale. Signing resumes at a later height')
+    .description('Accept a copied or stale safety record, or replace a lost one. Signing resumes at a later height')
     .option('--sole-signer', SOLE_SIGNER, false)
-    .option('--height <height>', 'current height of the network, for a copied, stale or new record', heightIn)
+    .option('--height <height>', 'current height of the network, for a copied, stale, new or lost record', heightIn)
     .addOption(
       new Option('--unsigned-from <height>', 'confirm that the key has signed nothing at or above this height')
         .argParser(firstHeightIn)

@@ -76,15 +76,16 @@ export interface AcceptOptions {
 export function acceptRecord(path: string, owner: RecordOwner, word: AcceptOptions): RecordContent {
   const { reached, unsignedFrom } = word;
   const found = RecordFile.look(path);
-  if (found === null) throw missing(path);
-  checkWord(found, word);
+  // A record that was lost is replaced by one that signs only above the network's height.
+  if (found === null && reached === undefined) throw missing(path);
+  if (found !== null) checkWord(found, word);
   if (unsignedFrom !== undefined) {
     return rewritten(path, owner, ({ state, guard }) => ({
       state,
       guard: acceptUnsignedFrom(guard, state, unsignedFrom),
     }));
   }
-  if (found.copied !== null && reached === undefined) {
+  if (found?.copied && reached === undefined) {
     throw risk(
       'the record is a copy, so it does not show how far the key has signed. Pass --height with the current height of the network (`potoroo query height`)',
       { path },

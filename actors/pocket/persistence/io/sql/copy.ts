@@ -1,7 +1,5 @@
-import { once } from 'node:events';
-import type { Writable } from 'node:stream';
 import type { Transaction } from '../database.ts';
-import type { Sql } from '../pool.ts';
+import { copyIn } from './copy-stream.ts';
 
 /** The type of a COPY column. JSON is passed as text, and null in a row is SQL null. */
 type ColumnType = 'bytea' | 'text' | 'json' | 'int2' | 'int4' | 'int8' | 'numeric' | 'bool' | 'text[]';
@@ -139,40 +137,14 @@ export async function copyRows(
 ): Promise<void> {
   const types = Object.values(target.columns);
   const command = `copy "${target.table}" (${formatColumns(target)}) from stdin (format binary)`;
-  const copying = tx().unsafe(command) as ReturnType<Sql['unsafe']> & { reject(reason: unknown): void };
-  // If the server rejects the rows (a violated constraint, a full disk), postgres.js reports it to the command, even
-  // though its promise resolved when the stream opened.
-  let refusal: unknown;
-  const { reject } = copying;
-  copying.reject = (reason) => {
-    refusal = reason;
-    reject(reason);
-  };
-  const stream = await copying.writable();
-  // An early error destroys the stream and is stored in `errored`. Without a listener it would crash the thread.
-  stream.on('error', () => undefined);
-  const writer = new RowWriter();
-  writer.raw(SIGNATURE);
-  for (const row of rows) {
-    writer.row(types, row);
-    if (writer.length >= CHUNK_BYTES) await send(stream, writer.take());
-  }
-  writer.raw(END);
-  // postgres.js finishes the COPY in `end` only if no write is pending, so the last chunk is awaited.
-  await send(stream, writer.take());
-  stream.end();
-  // Once this query returns, the result of the COPY is known. postgres.js must also see the stream close before it can
-  // start another.
-  await tx()`select 1`.catch((error: unknown) => {
-    throw refusal ?? error;
-  });
-  // If the connection was lost, the query may have run on a new one, and the stream would never close.
-  tx();
-  if (!stream.closed) await once(stream, 'close');
-}
-
-function send(stream: Writable, chunk: Uint8Array): Promise<void> {
-  return new Promise((resolve, reject) => {
-    stream.write(chunk, (error) => (error ? reject(stream.errored ?? error) : resolve()));
+  await copyIn(tx, command, async (send) => {
+    const writer = new RowWriter();
+    writer.raw(SIGNATURE);
+    for (const row of rows) {
+      writer.row(types, row);
+      if (writer.length >= CHUNK_BYTES) await send(writer.take());
+    }
+    writer.raw(END);
+    await send(writer.take());
   });
 }

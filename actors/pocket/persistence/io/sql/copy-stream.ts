@@ -1,0 +1,74 @@
+import { once } from 'node:events';
+import type { Writable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import type { Transaction } from '../database.ts';
+import type { Sql } from '../pool.ts';
+
+/** The server sends one message for each row. They are passed on in chunks of at least this size. */
+const CHUNK_BYTES = 2 ** 20;
+
+/** Runs `copy … from stdin` on the bytes that `produce` sends. */
+export async function copyIn(
+  tx: Transaction,
+  command: string,
+  produce: (send: (chunk: Uint8Array) => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const copying = tx().unsafe(command) as ReturnType<Sql['unsafe']> & { reject(reason: unknown): void };
+  // If the server rejects the rows (a violated constraint, a full disk), postgres.js reports it to the command, even
+  // though its promise resolved when the stream opened.
+  let refusal: unknown;
+  const { reject } = copying;
+  copying.reject = (reason) => {
+    refusal = reason;
+    reject(reason);
+  };
+  const stream = await copying.writable();
+  // An early error destroys the stream and is stored in `errored`. Without a listener it would crash the thread.
+  stream.on('error', () => undefined);
+  try {
+    // postgres.js finishes the COPY in `end` only if no write is pending, so each chunk is awaited.
+    await produce((chunk) => write(stream, chunk));
+  } finally {
+    // Also after a failure, because the connection takes no rollback during a COPY.
+    stream.end();
+  }
+  // Once this query returns, the result of the COPY is known. postgres.js must also see the stream close before it can
+  // start another.
+  await tx()`select 1`.catch((error: unknown) => {
+    throw refusal ?? error;
+  });
+  // If the connection was lost, the query may have run on a new one, and the stream would never close.
+  tx();
+  if (!stream.closed) await once(stream, 'close');
+}
+
+/** Runs `copy … to stdout`, no faster than `consume` takes the bytes. */
+export async function copyOut(
+  tx: Transaction,
+  command: string,
+  consume: (chunk: Buffer) => Promise<void>,
+): Promise<void> {
+  const stream = await tx().unsafe(command).readable();
+  let [parts, bytes] = [[] as Buffer[], 0];
+  try {
+    for await (const part of stream.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+      parts.push(part);
+      bytes += part.length;
+      if (bytes < CHUNK_BYTES) continue;
+      await consume(Buffer.concat(parts));
+      [parts, bytes] = [[], 0];
+    }
+  } finally {
+    // The server cannot be told to stop, and takes no rollback until it has sent all rows.
+    await finished(stream.resume()).catch(() => undefined);
+    // postgres.js pauses its socket while the stream is full, and leaves it paused if the last row came at such a moment.
+    stream._read(0);
+  }
+  await consume(Buffer.concat(parts));
+}
+
+function write(stream: Writable, chunk: Uint8Array): Promise<void> {
+  return new Promise((resolve, reject) => {
+    stream.write(chunk, (error) => (error ? reject(stream.errored ?? error) : resolve()));
+  });
+}

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { lockHome } from '../../cli/process/lock.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { potoroo } from '../support/command.ts';
+import { InProcessNetwork } from '../support/in-process-network.ts';
+
+const LOAD_TPS = 20;
+const RESTORED = 4;
+
+/** A validator with the embedded server loses its database, and then its safety record too. The tests share one backup. */
+describe('a backup taken under load', () => {
+  let network: InProcessNetwork;
+  let home: string;
+  let directory: string;
+  let backup: { height: number; block_hash: string };
+
+  const run = async (...parameters: string[]) => {
+    const { code, stdout, stderr } = await potoroo(...parameters, '--home', home, '--json');
+    assert.equal(code, 0, stdout + stderr);
+    return JSON.parse(stdout);
+  };
+  const refuses = async (code: string): Promise<void> => {
+    const { stderr } = await potoroo('db', 'restore', directory, '--home', home);
+    assert.match(stderr, new RegExp(`error ${code}`));
+  };
+  /** The nodes of this process do not lock their homes, which is how commands tell that a node runs. */
+  const besideNode = async <T>(work: () => Promise<T>): Promise<T> => {
+    const release = await lockHome(homeLayout(home));
+    return work().finally(release);
+  };
+  const catchUpAndVote = async (): Promise<void> => {
+    const top = await network.top();
+    await network.startNode(RESTORED);
+    await network.until('it signs again', async () => (await run('signer', 'status')).height > top + 1);
+  };
+
+  before(async () => {
+    network = await InProcessNetwork.start(LOAD_TPS, undefined, { loaded: 2 });
+    home = network.entries[RESTORED - 1]!.home;
+    directory = join(dirname(home), 'backup');
+    await network.until('transfers are committed', () => network.driver.figures().committed > LOAD_TPS);
+    backup = await besideNode(() => run('db', 'backup', '--out', directory));
+    await network.reaches(backup.height + 3);
+  });
+  after(() => network?.stop());
+
+  it('replaces neither the chain of a running node nor that of a stopped one', async () => {
+    await besideNode(() => refuses('HOME_IN_USE'));
+    await network.stopNode(RESTORED);
+    await refuses('DATABASE_NOT_EMPTY');
+  });
+
+  it('restores to a node that passes the check, keeps its safety record, catches up and votes', async () => {
+    const { file } = await run('signer', 'status');
+    const record = readFileSync(file);
+    rmSync(join(home, 'database'), { recursive: true });
+    assert.deepEqual(await run('db', 'restore', directory), backup);
+    const { sound, height, transactions } = await run('db', 'check');
+    assert.deepEqual([sound, height, transactions > 0], [true, backup.height, true]);
+    assert.deepEqual(readFileSync(file), record);
+    await catchUpAndVote();
+  });
+
+  it('is refused without a safety record, until the validator is barred from the heights that it may have signed', async () => {
+    await network.stopNode(RESTORED);
+    const { height: signed } = await run('signer', 'status');
+    network.wipe(RESTORED);
+    rmSync(join(home, 'signer'), { recursive: true });
+    await refuses('RESTORE_SIGNER_UNSAFE');
+    await network.reaches(signed - 1, network.clients.slice(0, 1));
+    const { floor } = await run('signer', 'accept', '--sole-signer', '--height', String(await network.top()));
+    assert.ok(floor >= signed);
+    await run('db', 'restore', directory);
+    await catchUpAndVote();
+    await network.settle();
+    assert.equal((await besideNode(() => run('db', 'check'))).sound, true);
+    for (const { log } of network.entries)
+      assert.doesNotMatch(readFileSync(log, 'utf8'), /double-signed|SIGNER_RECORD_STALE/);
+  });
+});
