@@ -7,7 +7,7 @@ export function withDenom(command: Command): Command {
   return command.option('--denom <name>', description, parseDenom);
 }
 
-function parseDenom(text: string): string {
+export function parseDenom(text: string): string {
   const denom = normalizeDenom(text);
   if (denom === NATIVE_DENOM || VOUCHER_DENOM.test(denom)) return denom;
   throw new InvalidArgumentError('Expected upokt, or ibc/ and 64 hex digits.');

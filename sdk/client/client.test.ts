@@ -63,6 +63,8 @@ describe('messages', () => {
     feature: () => messages.feature({ signer, name: 'ibc', enabled: true, height: 100n }),
     daoSend: () => messages.daoSend({ signer, to: other, amount: 1n }),
     daoBurn: () => messages.daoBurn({ signer, amount: 1n }),
+    setRateLimit: () => messages.setRateLimit({ signer, channel: 'channel-0', maxInflow: 0n, windowMs: 60_000 }),
+    removeRateLimit: () => messages.removeRateLimit({ signer, channel: 'channel-0', denom: VOUCHER }),
     createGroup: () => messages.createGroup({ signer, ...policy, salt: 7 }),
     propose: () =>
       messages.propose({ signer, message: messages.stake({ ...stake, signer: group, publicKey: key.publicKey }) }),

@@ -3,12 +3,13 @@ import { after, before, test } from 'node:test';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { IBC_TREES } from '../../actors/pocket/chain/ibc/entries.ts';
 import { denomOf, encodeAck, pathPrefix } from '../../actors/pocket/chain/ibc/packet.ts';
+import { rateLimitKey } from '../../actors/pocket/chain/ibc/paths.ts';
 import { POOL_IBC_ESCROW } from '../../actors/pocket/chain/state/pools.ts';
 import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { SHORT_SESSIONS } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
-import { checkAndRollBack, RealLedger } from '../support/real-ledger.ts';
+import { checkAndRollBack, pruneAll, RealLedger } from '../support/real-ledger.ts';
 
 /** What release 0.4, which has no IBC, computes for the last block before the activation. */
 const HASH_BEFORE_ACTIVATION = '2cfd235913342c82b3bbad3d0947dcbd3691b85045d7b6057977dbeb4712a387';
@@ -91,4 +92,47 @@ test('a chain passes the activation height, and proposals, runs and replays on t
   await checkAndRollBack(server.url, 'proposer', chain.genesis, chain.height - 8n);
   const replayer = await start('proposer');
   for (const block of blocks.slice(8)) await replayer.follow(block);
+});
+
+test('a rate limit holds after a snapshot, a rollback and pruning, and the token audit passes', async () => {
+  const [a, b] = withChannel();
+  const { chain } = b;
+  const denom = denomOf(`${pathPrefix(b)}upokt`);
+  chain.do(b.rateLimitOf({ denom, maxInflow: 150n }), b.rateLimitOf({ maxOutflow: 100n }));
+  a.deliver(a.send());
+  const open = b.send();
+  while (chain.height % 10n !== 0n) chain.do();
+  const snapshot = chain.height;
+  assert.equal(a.deliver(a.send()), 'IBC_AMOUNT_INVALID');
+  assert.deepEqual(chain.do(b.transferOf()), ['IBC_RATE_LIMITED']);
+  chain.clock.nowMs += 4_000_000n;
+  b.must(b.update(), b.timeOut(open));
+  b.send();
+  assert.equal(a.deliver(a.send()), null);
+
+  const start = async (schema: string, interval = 0): Promise<RealLedger> => {
+    ledgers.push(await RealLedger.start(server.url, { schema, genesis: chain.genesis, interval }));
+    return ledgers.at(-1)!;
+  };
+  const source = await start('limited', Number(snapshot));
+  const blocks: Uint8Array[] = [];
+  for (const { transactions, timestamp_ms } of chain.blocks) {
+    blocks.push(await source.advance(transactions, [], timestamp_ms));
+  }
+  const keys = [denom, 'upokt'].map((one) => ({ tree: 'token' as const, key: rateLimitKey(b.channelId, one) }));
+  const followAndCompare = async (ledger: RealLedger): Promise<void> => {
+    for (const block of blocks.slice(Number(snapshot))) await ledger.follow(block);
+    const { entries } = await ledger.persistence.ask.ibc({ at: null, keys, series: [] });
+    assert.deepEqual(
+      entries.map(({ value }) => toHex(value)),
+      keys.map(({ key }) => toHex(chain.values.token.get(key)!)),
+    );
+  };
+  const joined = await start('joined');
+  await joined.restoreFrom(source, snapshot);
+  await followAndCompare(joined);
+  for (const ledger of ledgers.splice(-2)) await ledger.stop();
+  await checkAndRollBack(server.url, 'limited', chain.genesis, chain.height - snapshot);
+  await pruneAll(server.url, 'limited', chain.genesis);
+  await followAndCompare(await start('limited'));
 });

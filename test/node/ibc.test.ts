@@ -59,6 +59,17 @@ describe('localnet --ibc', () => {
     await network.until('the new relayer is shown', () => relayerPids().length === 2);
   });
 
+  it('runs the commands of docs/ibc/rate-limits.md, and refunds the transfer beyond the limit', async () => {
+    const outputs: string[] = [];
+    for (const block of shellBlocks(join('docs', 'ibc', 'rate-limits.md'))) outputs.push(await paste(block));
+    assert.match(
+      outputs[2]!,
+      /^channel-0 +transfer\/channel-0\/upokt +inflow +60 min +500 +400 +- +100 +400 in 6\d min$/m,
+    );
+    const [a, b] = await Promise.all(nodes.map((node) => node.summary()));
+    assert.deepEqual([a!.escrows[0]?.amount, b!.denoms[0]?.supply], ['2100', '2100']);
+  });
+
   it('stops every process after Ctrl-C', async () => {
     const pids = [relayerPids()[1]!, ...SIDES.map((side) => readStatus(layout[side]).nodes[0]!.pid!)];
     assert.equal(await network.end('SIGINT'), 0);

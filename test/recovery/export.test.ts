@@ -43,8 +43,14 @@ const OLD_GENESIS = ibcGenesis('a-1', {
 });
 
 // Each side has received one packet of the other, and seen no acknowledgement. One more packet of `a` is never received.
+// The two packets of `a` use up a rate limit.
 const old = new IbcChain(OLD_GENESIS);
 const [a, b] = withChannel(withConnection(withClients(old)));
+const message = a.rateLimitOf({ maxOutflow: 107n, signer: OWNERS });
+old.do(
+  { type: 'utility.MessageGroupPropose', message, signer: ALICE.address },
+  { type: 'utility.MessageGroupApprove', message, proposal: 1n, signer: BOB.address },
+);
 const [delivered, undelivered, incoming] = [a.send(), a.send({ amount: 7n }), b.send()];
 b.must(b.update(), b.receive(delivered));
 a.must(a.update(), a.receive(incoming));
@@ -106,7 +112,7 @@ test('one file and two files start the same state, which has the IBC state, the 
   assert.deepEqual(await select('split', ibc), await select('potoroo', ibc));
 });
 
-test('the new chain receives no packet twice, and settles each open packet once', async () => {
+test('the new chain receives no packet twice, settles each open packet once, and keeps its rate limits', async () => {
   const { genesis } = await exportAs('packets', { isSplit: true });
   const ledger = await start('packets', genesis);
   const signer = new IbcChain(ibcGenesis('a-2'));
@@ -122,6 +128,10 @@ test('the new chain receives no packet twice, and settles each open packet once'
     assert.deepEqual(await select('packets', tokens), [voucher, { key: `escrow/${a.channelId}/upokt`, amount: '100' }]);
   }
   assert.deepEqual(await select('packets', 'select code from v_transactions'), [{ code: 0 }, { code: 0 }]);
+  const transfers = [8n, 7n].map((amount) => signer.sign(a.transferOf({ amount }), ALICE, 3n).bytes);
+  await ledger.advance(transfers, [], old.clock.nowMs + 3n);
+  const results = `select split_part(error, ':', 1) as error from v_transactions where height = 3 order by index`;
+  assert.deepEqual(await select('packets', results), [{ error: 'IBC_RATE_LIMITED' }, { error: '' }]);
   await ledger.stop();
   await checkAndRollBack(server.url, 'packets', genesisJson(genesis), 1n);
 });

@@ -24,7 +24,7 @@ export function Field({ name, value, denom }: { name: string; value: unknown; de
     );
   }
   if (typeof value === 'number') return <>{formatNumber(value)}</>;
-  const text = String(value);
+  const text = String(value ?? 'none');
   if (TEXT_FIELDS.includes(name)) return <ChainText value={text} />;
   if (/^[0-9a-f]{40}$/.test(text)) return <Address value={text} isWhole />;
   if (/^[0-9a-f]{64,}$/.test(text)) return <Hex value={text} what={fieldName(name).toLowerCase()} isWhole />;

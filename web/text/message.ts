@@ -22,6 +22,7 @@ const NAMES: Readonly<Record<string, string>> = {
   DaoTreasury: 'DAO treasury',
   Transfer: 'IBC transfer',
   VoucherSend: 'Voucher transfer',
+  RateLimit: 'IBC rate limit',
   Ibc: 'IBC messages',
   GroupCreate: 'New group',
   GroupUpdate: 'Group change',

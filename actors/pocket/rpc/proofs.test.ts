@@ -40,6 +40,7 @@ import {
   verifyIbcProof,
 } from '../persistence/testing/ibc-history.ts';
 import type { RpcConfig } from './config.ts';
+import { rateLimitsResponse } from './core/ibc/rate-limits.ts';
 import { summaryResponse } from './core/ibc/state.ts';
 import { type Answer, healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
@@ -273,6 +274,26 @@ test('the IBC summary shows the status of clients, and follows a channel to the 
   );
   const cut = (await node.post('/v1/ibc/summary', { limit: 3 })).body;
   assert.deepEqual([truncated, cut.truncated, cut.clients.length], [false, true, 3]);
+});
+
+test('rate limits are listed by channel and token, without the flow that has left the window', async () => {
+  const node = await start();
+  const post = (request: object) => node.post('/v1/ibc/rate_limits', request);
+  const ask = async (request: object) => rateLimitsResponse.parse((await post(request)).body);
+  const pathsOf = async (request: object) => (await ask(request)).rate_limits.map(({ path }) => path);
+  assert.deepEqual((await post({ channel_id: 'channel-1', denom: ATOM })).body.rate_limits, [
+    {
+      ...{ channel_id: 'channel-1', denom: ATOM, path: ATOM_PATH, window_ms: 60_000, pending: '1' },
+      inflow: { max: '10', used: '3', available: '7', releases: [{ time_ms: 1.8e12 + 60_000, amount: '3' }] },
+      outflow: { max: null, used: '1', available: null, releases: [] },
+    },
+  ]);
+  assert.deepEqual(await pathsOf({}), [ATOM_PATH, 'upokt', null]);
+  assert.deepEqual(await pathsOf({ channel_id: 'channel-1' }), [ATOM_PATH, 'upokt']);
+  assert.deepEqual(await pathsOf({ channel_id: 'channel-2' }), []);
+  assert.deepEqual(await pathsOf({ cursor: (await ask({ limit: 2 })).next_cursor }), [null]);
+  for (const request of [{ denom: '%' }, { channel_id: 'a/b' }, { cursor: '\0' }, { limit: 0 }])
+    assert.equal((await post(request)).status, 400);
 });
 
 test('without a height, IBC keys are proven at the newest checkpoint, which comes with them', async () => {

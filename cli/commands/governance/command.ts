@@ -9,8 +9,10 @@ import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { ADDRESS_FORMS, prefixFor, resolveAddress } from '../../client/address.ts';
 import type { NodeClient } from '../../client/node-client.ts';
-import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { type SubmitFlags, submitMessage } from '../../client/submit.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
+import { removeRateLimitCommand, setRateLimitCommand } from './rate-limit-commands.ts';
+import { signedCommand } from './signed-command.ts';
 import { fetchGovernance } from './state.ts';
 import { requireSafeActivation } from './unreleased.ts';
 
@@ -23,21 +25,15 @@ type ActivationFlags = SubmitFlags & { unreleased: boolean };
 
 export function governanceCommand(): Command {
   return new Command('governance')
-    .description('Change parameters, schedule upgrades and features, and spend DAO funds')
+    .description('Change parameters, schedule upgrades and features, spend DAO funds, and limit IBC channels')
     .addHelpText('after', '\nExample:\n  $ potoroo governance change-parameter owner message_send_fee 20000 --wait\n')
     .addCommand(changeParameterCommand())
     .addCommand(upgradeCommand())
     .addCommand(featureCommand())
     .addCommand(daoSendCommand())
-    .addCommand(daoBurnCommand());
-}
-
-function signedCommand(name: string, description: string, examples: readonly string[]): Command {
-  const lines = examples.map((example) => `  $ potoroo governance ${name} ${example}\n`).join('');
-  return withSubmit(new Command(name))
-    .description(description)
-    .argument('<key>', "the owner's key: name, address, or path of a key file")
-    .addHelpText('after', `\nExample${examples.length > 1 ? 's' : ''}:\n${lines}`);
+    .addCommand(daoBurnCommand())
+    .addCommand(setRateLimitCommand())
+    .addCommand(removeRateLimitCommand());
 }
 
 function changeParameterCommand(): Command {

@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import { addChainCommand } from './add-chain-command.ts';
 import { evidenceCommand } from './evidence-command.ts';
 import { keyCommand } from './key-command.ts';
+import { limitsCommand } from './limits-command.ts';
 import { createClientCommand, linkCommand } from './link-commands.ts';
 import { relayCommand } from './relay-command.ts';
 import { statusCommand } from './status-command.ts';
@@ -21,6 +22,7 @@ Examples:
     )
     .addCommand(transferCommand())
     .addCommand(statusCommand())
+    .addCommand(limitsCommand())
     .addCommand(keyCommand())
     .addCommand(addChainCommand())
     .addCommand(linkCommand())

@@ -13,6 +13,7 @@ import { withDenom } from '../../client/denom.ts';
 import { queryNode } from '../../client/query-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { parseDuration } from '../peer/duration.ts';
+import { requireWithinLimit } from './limits-command.ts';
 import { parseChannelId, parseClientId } from './options.ts';
 
 interface TransferFlags extends SubmitFlags {
@@ -47,7 +48,8 @@ Examples:
       const { denom = NATIVE_DENOM, timeout = DEFAULT_TRANSFER_TIMEOUT_MS, memo = '' } = flags;
       const fields = { channel, receiver, denom, amount: parseAmount(amountText) };
       // The memo goes into the packet, and not into the transaction.
-      await submitMessage(from, { ...flags, memo: undefined }, ({ address }) => {
+      await submitMessage(from, { ...flags, memo: undefined }, async ({ address }, client) => {
+        if (!flags.generateOnly && flags.group === undefined) await requireWithinLimit(client, fields);
         const timeoutMs = Date.now() + timeout;
         return {
           message: messages.ibcTransfer({ from: address, ...fields, timeout: new Date(timeoutMs), memo }),

@@ -6,5 +6,5 @@ const tokens = z.object({ amount: z.string().optional(), denom: z.string().defau
 /** Turns a message from the API into its amount, if it has one. A bare number is always uPOKT. */
 export const messageAmount = tokens.extend({ voucher: tokens.optional() }).transform((message) => {
   const { amount, denom } = message.voucher ?? message;
-  return denom === NATIVE_DENOM ? amount : `${amount} ${denom}`;
+  return amount === undefined || denom === NATIVE_DENOM ? amount : `${amount} ${denom}`;
 });

@@ -7,6 +7,7 @@ import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import type { MethodUnits } from '../../../actors/pocket/chain/relays/price.ts';
 import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
 import { DEFAULT_VOTING_BLOCKS, type GroupPolicy } from '../../../actors/pocket/chain/state/groups/group.ts';
+import type { MessageRateLimit } from '../../../actors/pocket/chain/transactions/governance-messages.ts';
 import type { ProposedMessage } from '../../../actors/pocket/chain/transactions/group-messages.ts';
 import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';
 import { recipientOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
@@ -58,6 +59,13 @@ interface OnSession extends Signed {
 
 interface OnReport extends OnSession {
   readonly fisherman: Hex;
+}
+
+interface OnToken extends Signed {
+  /** The channel on this chain, such as `channel-0`. */
+  readonly channel: string;
+  /** Default: `upokt`. */
+  readonly denom?: string | undefined;
 }
 
 interface Policy {
@@ -311,6 +319,29 @@ export function daoBurn(fields: Signed & { amount: bigint }): Message {
   }));
 }
 
+/** Limits the net flow of a token through an IBC channel. It replaces both maximums, and an absent one means no limit. */
+export function setRateLimit(
+  fields: OnToken & {
+    maxInflow?: bigint | undefined;
+    maxOutflow?: bigint | undefined;
+    /** From a second to 366 days. */
+    windowMs: number;
+  },
+): Message {
+  const { maxInflow, maxOutflow, windowMs } = fields;
+  checkArgument(Number.isSafeInteger(windowMs) && windowMs > 0, 'windowMs', 'a whole number above 0');
+  return rateLimitOf(fields, {
+    maxInflow: maxInflow === undefined ? null : big('maxInflow', maxInflow),
+    maxOutflow: maxOutflow === undefined ? null : big('maxOutflow', maxOutflow),
+    windowMs: BigInt(windowMs),
+  });
+}
+
+/** Removes a rate limit, and forgets its flow. */
+export function removeRateLimit(fields: OnToken): Message {
+  return rateLimitOf(fields, { maxInflow: null, maxOutflow: null, windowMs: 0n });
+}
+
 /** Creates a group account. `salt` distinguishes groups with the same creator and policy. */
 export function createGroup(fields: Signed & Policy & { salt?: number }): Message {
   return build(fields, (address) => ({
@@ -405,6 +436,16 @@ function sessionFields({ servicer, application, service, sessionHeight, signer }
     service,
     sessionHeight: big('sessionHeight', sessionHeight),
   };
+}
+
+function rateLimitOf(fields: OnToken, terms: Pick<MessageRateLimit, 'maxInflow' | 'maxOutflow' | 'windowMs'>): Message {
+  return build(fields, (address) => ({
+    type: 'utility.MessageRateLimit',
+    channel: fields.channel,
+    denom: normalizeDenom(String(fields.denom ?? NATIVE_DENOM)),
+    ...terms,
+    signer: address(fields.signer),
+  }));
 }
 
 function paramValue(name: string, value: string, address: ReadAddress): string {

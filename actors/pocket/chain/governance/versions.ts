@@ -52,6 +52,8 @@ export const RULES_SINCE = {
   exportedGenesis: 4,
   /** IBC packets name their sender in Bech32, and a receiver may be in Bech32. */
   bech32Packets: 4,
+  /** Governance can limit the flow of a token through an IBC channel. */
+  rateLimits: 4,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

@@ -18,8 +18,11 @@ export const IBC_ERRORS = {
   IBC_PACKET_INVALID: 'The packet does not belong to this channel, or differs from the one that was sent.',
   IBC_TIMEOUT: 'The packet has timed out and cannot be sent or received, or has not timed out and cannot be refunded.',
   IBC_ACK_INVALID: 'The acknowledgement is not a JSON object with the single key result or error.',
+  IBC_RATE_LIMITED:
+    'The transfer exceeds what the rate limit of its channel and token lets leave now. `potoroo ibc limits` shows what is available.',
   IBC_DATA_INVALID: 'In an acknowledgement: the packet data is not a valid ICS-20 transfer. The sender is refunded.',
   IBC_RECEIVER_INVALID:
     'In an acknowledgement: the receiver is a pool, or is neither 40 lower-case hex digits nor, from protocol version 4, Bech32 with the prefix of the network.',
-  IBC_AMOUNT_INVALID: "In an acknowledgement: the amount exceeds the channel's escrow or the largest supply.",
+  IBC_AMOUNT_INVALID:
+    "In an acknowledgement: the amount exceeds the channel's rate limit, its escrow or the largest supply.",
 } as const;

@@ -95,3 +95,10 @@ export function escrowKey(channelId: string, denom: string): string {
 export function packetKey(channelId: string, sequence: bigint): string {
   return `packet/${channelId}/${sequence}`;
 }
+
+/** Begins the keys of all rate limits. */
+export const RATE_LIMITS_PREFIX = 'limit/';
+
+export function rateLimitKey(channelId: string, denom: string): string {
+  return `${RATE_LIMITS_PREFIX}${channelId}/${denom}`;
+}

@@ -37,13 +37,34 @@ export interface MessageDaoTreasury {
   signer: Uint8Array;
 }
 
-export type GovernanceMessage = MessageChangeParameter | MessageUpgrade | MessageFeature | MessageDaoTreasury;
+/** Sets or removes the rate limit of a token on an IBC channel. */
+export interface MessageRateLimit {
+  type: 'utility.MessageRateLimit';
+  /** The ID of the channel on this chain. */
+  channel: string;
+  /** `upokt`, or the name of a voucher. */
+  denom: string;
+  /** The largest net flow in a window. Null for no limit in that direction. */
+  maxInflow: bigint | null;
+  maxOutflow: bigint | null;
+  /** 0, with neither maximum, removes the limit. */
+  windowMs: bigint;
+  signer: Uint8Array;
+}
+
+export type GovernanceMessage =
+  | MessageChangeParameter
+  | MessageUpgrade
+  | MessageFeature
+  | MessageDaoTreasury
+  | MessageRateLimit;
 
 const TYPES: ReadonlySet<string> = new Set<GovernanceMessage['type']>([
   'utility.MessageChangeParameter',
   'utility.MessageUpgrade',
   'utility.MessageFeature',
   'utility.MessageDaoTreasury',
+  'utility.MessageRateLimit',
 ]);
 
 export function isGovernanceMessage(message: { type: string }): message is GovernanceMessage {

@@ -8,6 +8,7 @@ import { PROOF_SPECS } from '../../chain/ibc/ics23/specs.ts';
 import { verifyMembership, verifyNonMembership } from '../../chain/ibc/ics23/verify.ts';
 import { denomOf, encodeTransferData } from '../../chain/ibc/packet.ts';
 import * as paths from '../../chain/ibc/paths.ts';
+import { encodeRateLimit } from '../../chain/ibc/rate-limit.ts';
 import * as values from '../../chain/ibc/values.ts';
 import { POOL_IBC_ESCROW } from '../../chain/state/pools.ts';
 import type { AccountRow } from '../protocol.ts';
@@ -78,6 +79,17 @@ function closed(sequence: bigint): IbcChange[] {
   return [ibc(commitmentKey(sequence), null), token(paths.packetKey(END.channelId, sequence), null)];
 }
 
+/** An inflow of 10 a minute. Of 7 that have arrived, 4 are older than that. */
+function limited(channelId: string, denom: string): IbcChange {
+  const slots = [
+    { endMs: (NOW_S - 60n) * 1_000n, amount: 4n },
+    { endMs: NOW_S * 1_000n, amount: 3n },
+  ];
+  const quotas = { inflow: { max: 10n, slots }, outflow: { max: null, slots: [] } };
+  const limit = { windowMs: 60_000n, ...quotas, pending: 1n, firstSequence: 1n };
+  return token(paths.rateLimitKey(channelId, denom), encodeRateLimit(limit));
+}
+
 const CONNECTION = {
   clientId: '07-tendermint-0',
   state: 3 as const,
@@ -88,6 +100,12 @@ const CHANNEL = {
   connectionHops: ['connection-0'],
   counterparty: { portId: 'p', channelId: 'channel-7' },
 };
+
+const RATE_LIMITS = [
+  limited('channel-1', ATOM),
+  limited('channel-1', 'upokt'),
+  limited('channel-10', denomOf('unseen')),
+];
 
 /**
  * What seven consecutive blocks change, as the ledger would write it. Packets 2 and 3 are open after the fourth, and 3 and 10
@@ -119,7 +137,7 @@ export const IBC_HISTORY: readonly { ibc: IbcChange[]; pools?: AccountRow[] }[] 
     ],
   },
   { ibc: [...client(2, AWKWARD_TEXT, 1n, 100n), ...client(10, 'hub-4', 1n, 1n, true)] },
-  { ibc: [...sent(10n, 'upokt', 1n), escrowed(6n)], pools: pool(6n) },
+  { ibc: [...sent(10n, 'upokt', 1n), escrowed(6n), ...RATE_LIMITS], pools: pool(6n) },
 ];
 
 /** Verifies a proof as another chain would. @throws IBC_PROOF_INVALID */

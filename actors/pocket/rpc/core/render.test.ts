@@ -101,3 +101,12 @@ test('IBC transactions are rendered with their denom, their fee by size, and the
   assert.deepEqual(rendered(bytes).message, { messages: [inner, inner], signer: hex(20, '33') });
   assert.equal(rendered(bytes).fee.amount, String(2_000 + 2 * bytes.length));
 });
+
+test('a rate limit is rendered with null for a direction without a limit', () => {
+  const token = { channel: 'channel-0', denom: 'upokt' };
+  const terms = { maxInflow: 0n, maxOutflow: null, windowMs: 60_000n, signer: common.signer };
+  assert.deepEqual(rendered(signed({ type: 'utility.MessageRateLimit', ...token, ...terms })).message, {
+    ...token,
+    ...{ max_inflow: '0', max_outflow: null, window_ms: 60_000, signer: hex(20, '33') },
+  });
+});

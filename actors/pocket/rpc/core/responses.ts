@@ -355,7 +355,7 @@ const message = z
     ...groupMessages,
   ])
   .describe(
-    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer; MessageVoucherSend; MessageGroupCreate; MessageGroupUpdate; MessageGroupPropose, MessageGroupApprove, MessageGroupRevoke, MessageGroupExecute.',
+    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer; MessageVoucherSend; MessageRateLimit; MessageGroupCreate; MessageGroupUpdate; MessageGroupPropose, MessageGroupApprove, MessageGroupRevoke, MessageGroupExecute.',
   );
 
 const transaction = z.strictObject({

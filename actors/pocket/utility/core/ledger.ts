@@ -295,6 +295,7 @@ const HANDLERS: {
   'utility.MessageUpgrade': applyGovernanceMessage,
   'utility.MessageFeature': applyGovernanceMessage,
   'utility.MessageDaoTreasury': applyGovernanceMessage,
+  'utility.MessageRateLimit': applyGovernanceMessage,
   'utility.MessageGroupCreate': createGroup,
 };
 

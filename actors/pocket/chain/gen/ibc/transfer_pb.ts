@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file ibc/transfer.proto.
  */
 export const file_ibc_transfer: GenFile = /*@__PURE__*/
-  fileDesc("ChJpYmMvdHJhbnNmZXIucHJvdG8SB3V0aWxpdHkiRAoKTWVzc2FnZUliYxImCghtZXNzYWdlcxgBIAMoCzIULmdvb2dsZS5wcm90b2J1Zi5BbnkSDgoGc2lnbmVyGAIgASgMIoMBCg9NZXNzYWdlVHJhbnNmZXISDAoEZnJvbRgBIAEoDBIPCgdjaGFubmVsGAIgASgJEg0KBWRlbm9tGAMgASgJEg4KBmFtb3VudBgEIAEoCRIQCghyZWNlaXZlchgFIAEoCRISCgp0aW1lb3V0X25zGAYgASgEEgwKBG1lbW8YByABKAkiTQoSTWVzc2FnZVZvdWNoZXJTZW5kEgwKBGZyb20YASABKAwSCgoCdG8YAiABKAwSDQoFZGVub20YAyABKAkSDgoGYW1vdW50GAQgASgJIiUKBURlbm9tEgwKBHBhdGgYASABKAkSDgoGc3VwcGx5GAIgASgJYgZwcm90bzM", [file_google_protobuf_any]);
+  fileDesc("ChJpYmMvdHJhbnNmZXIucHJvdG8SB3V0aWxpdHkiRAoKTWVzc2FnZUliYxImCghtZXNzYWdlcxgBIAMoCzIULmdvb2dsZS5wcm90b2J1Zi5BbnkSDgoGc2lnbmVyGAIgASgMIoMBCg9NZXNzYWdlVHJhbnNmZXISDAoEZnJvbRgBIAEoDBIPCgdjaGFubmVsGAIgASgJEg0KBWRlbm9tGAMgASgJEg4KBmFtb3VudBgEIAEoCRIQCghyZWNlaXZlchgFIAEoCRISCgp0aW1lb3V0X25zGAYgASgEEgwKBG1lbW8YByABKAkiTQoSTWVzc2FnZVZvdWNoZXJTZW5kEgwKBGZyb20YASABKAwSCgoCdG8YAiABKAwSDQoFZGVub20YAyABKAkSDgoGYW1vdW50GAQgASgJIiUKBURlbm9tEgwKBHBhdGgYASABKAkSDgoGc3VwcGx5GAIgASgJIn4KEE1lc3NhZ2VSYXRlTGltaXQSDgoGc2lnbmVyGAEgASgMEg8KB2NoYW5uZWwYAiABKAkSDQoFZGVub20YAyABKAkSEgoKbWF4X2luZmxvdxgEIAEoCRITCgttYXhfb3V0ZmxvdxgFIAEoCRIRCgl3aW5kb3dfbXMYBiABKAQiggIKCVJhdGVMaW1pdBIRCgl3aW5kb3dfbXMYASABKAQSKAoGaW5mbG93GAIgASgLMhgudXRpbGl0eS5SYXRlTGltaXQuUXVvdGESKQoHb3V0ZmxvdxgDIAEoCzIYLnV0aWxpdHkuUmF0ZUxpbWl0LlF1b3RhEg8KB3BlbmRpbmcYBCABKAkSFgoOZmlyc3Rfc2VxdWVuY2UYBSABKAQaJgoEU2xvdBIOCgZlbmRfbXMYASABKAQSDgoGYW1vdW50GAIgASgJGjwKBVF1b3RhEgsKA21heBgBIAEoCRImCgVzbG90cxgCIAMoCzIXLnV0aWxpdHkuUmF0ZUxpbWl0LlNsb3RiBnByb3RvMw", [file_google_protobuf_any]);
 
 /**
  * Carries 1 to 64 of ibc-go's client, connection and channel messages. They all succeed, or none does.
@@ -156,4 +156,139 @@ export type Denom = Message<"utility.Denom"> & {
  */
 export const DenomSchema: GenMessage<Denom> = /*@__PURE__*/
   messageDesc(file_ibc_transfer, 3);
+
+/**
+ * Sets or removes the rate limit of a token on a channel. It needs protocol version 4, and also works while `ibc` is off.
+ *
+ * @generated from message utility.MessageRateLimit
+ */
+export type MessageRateLimit = Message<"utility.MessageRateLimit"> & {
+  /**
+   * @generated from field: bytes signer = 1;
+   */
+  signer: Uint8Array;
+
+  /**
+   * @generated from field: string channel = 2;
+   */
+  channel: string;
+
+  /**
+   * @generated from field: string denom = 3;
+   */
+  denom: string;
+
+  /**
+   * Base 10. Empty for no limit in that direction.
+   *
+   * @generated from field: string max_inflow = 4;
+   */
+  maxInflow: string;
+
+  /**
+   * @generated from field: string max_outflow = 5;
+   */
+  maxOutflow: string;
+
+  /**
+   * 0, with both amounts empty, removes the limit.
+   *
+   * @generated from field: uint64 window_ms = 6;
+   */
+  windowMs: bigint;
+};
+
+/**
+ * Describes the message utility.MessageRateLimit.
+ * Use `create(MessageRateLimitSchema)` to create a new message.
+ */
+export const MessageRateLimitSchema: GenMessage<MessageRateLimit> = /*@__PURE__*/
+  messageDesc(file_ibc_transfer, 4);
+
+/**
+ * A rate limit's entry in the trie `token`. Amounts are in base 10.
+ *
+ * @generated from message utility.RateLimit
+ */
+export type RateLimit = Message<"utility.RateLimit"> & {
+  /**
+   * @generated from field: uint64 window_ms = 1;
+   */
+  windowMs: bigint;
+
+  /**
+   * @generated from field: utility.RateLimit.Quota inflow = 2;
+   */
+  inflow?: RateLimit_Quota | undefined;
+
+  /**
+   * @generated from field: utility.RateLimit.Quota outflow = 3;
+   */
+  outflow?: RateLimit_Quota | undefined;
+
+  /**
+   * The tokens in open packets, from the packet `first_sequence` on.
+   *
+   * @generated from field: string pending = 4;
+   */
+  pending: string;
+
+  /**
+   * @generated from field: uint64 first_sequence = 5;
+   */
+  firstSequence: bigint;
+};
+
+/**
+ * Describes the message utility.RateLimit.
+ * Use `create(RateLimitSchema)` to create a new message.
+ */
+export const RateLimitSchema: GenMessage<RateLimit> = /*@__PURE__*/
+  messageDesc(file_ibc_transfer, 5);
+
+/**
+ * @generated from message utility.RateLimit.Slot
+ */
+export type RateLimit_Slot = Message<"utility.RateLimit.Slot"> & {
+  /**
+   * @generated from field: uint64 end_ms = 1;
+   */
+  endMs: bigint;
+
+  /**
+   * @generated from field: string amount = 2;
+   */
+  amount: string;
+};
+
+/**
+ * Describes the message utility.RateLimit.Slot.
+ * Use `create(RateLimit_SlotSchema)` to create a new message.
+ */
+export const RateLimit_SlotSchema: GenMessage<RateLimit_Slot> = /*@__PURE__*/
+  messageDesc(file_ibc_transfer, 5, 0);
+
+/**
+ * @generated from message utility.RateLimit.Quota
+ */
+export type RateLimit_Quota = Message<"utility.RateLimit.Quota"> & {
+  /**
+   * Empty for no limit.
+   *
+   * @generated from field: string max = 1;
+   */
+  max: string;
+
+  /**
+   * @generated from field: repeated utility.RateLimit.Slot slots = 2;
+   */
+  slots: RateLimit_Slot[];
+};
+
+/**
+ * Describes the message utility.RateLimit.Quota.
+ * Use `create(RateLimit_QuotaSchema)` to create a new message.
+ */
+export const RateLimit_QuotaSchema: GenMessage<RateLimit_Quota> = /*@__PURE__*/
+  messageDesc(file_ibc_transfer, 5, 1);
 

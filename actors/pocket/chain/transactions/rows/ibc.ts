@@ -3,10 +3,16 @@ import { isUint64 } from '../../encoding/canonical.ts';
 import { toHex } from '../../encoding/hex.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../encoding/sizes.ts';
 import type { Packet } from '../../gen/ibc/channel_pb.ts';
-import { MessageIbcSchema, MessageTransferSchema, MessageVoucherSendSchema } from '../../gen/ibc/transfer_pb.ts';
+import {
+  MessageIbcSchema,
+  MessageRateLimitSchema,
+  MessageTransferSchema,
+  MessageVoucherSendSchema,
+} from '../../gen/ibc/transfer_pb.ts';
 import { checkIbcMessageForm, checkId, ensureForm } from '../../ibc/message-form.ts';
 import { type IbcMessage, packIbcMessage, unpackIbcMessage } from '../../ibc/messages.ts';
 import { NATIVE_DENOM, parseTransferData, VOUCHER_DENOM } from '../../ibc/packet.ts';
+import { isWindow } from '../../ibc/rate-limit.ts';
 import { MAX_IBC_MESSAGES } from '../ibc-messages.ts';
 import { SEND_FEE_PARAM } from '../messages.ts';
 import { checkAddress, checkAmount, readAmount, row } from './row.ts';
@@ -82,7 +88,38 @@ const voucherSend = row('utility.MessageVoucherSend', MessageVoucherSendSchema, 
   },
 });
 
-export const IBC_ROWS = [ibc, transfer, voucherSend];
+const rateLimit = row('utility.MessageRateLimit', MessageRateLimitSchema, {
+  requires: { rule: 'rateLimits', what: 'A rate limit' },
+  fee: () => 'message_change_parameter_fee',
+  json: ({ channel, denom, maxInflow, maxOutflow, windowMs, signer }) => ({
+    channel,
+    denom,
+    max_inflow: maxInflow?.toString() ?? null,
+    max_outflow: maxOutflow?.toString() ?? null,
+    window_ms: Number(windowMs),
+    signer: toHex(signer),
+  }),
+  wire: ({ type: _, maxInflow, maxOutflow, ...fields }) => ({
+    ...fields,
+    maxInflow: String(maxInflow ?? ''),
+    maxOutflow: String(maxOutflow ?? ''),
+  }),
+  read: ({ signer, channel, denom, maxInflow, maxOutflow, windowMs }) => ({
+    ...{ signer, channel, denom, windowMs },
+    maxInflow: maxInflow === '' ? null : readAmount(maxInflow),
+    maxOutflow: maxOutflow === '' ? null : readAmount(maxOutflow),
+  }),
+  check({ signer, channel, denom, maxInflow, maxOutflow, windowMs }) {
+    checkAddress('signer', signer);
+    checkId('channel', channel);
+    if (denom !== NATIVE_DENOM) checkVoucher(denom);
+    for (const max of [maxInflow, maxOutflow]) if (max) checkAmount(max);
+    if (maxInflow === null && maxOutflow === null) ensureForm(windowMs === 0n, 'a rate limit needs a maximum');
+    else ensureForm(isWindow(windowMs), 'the window of a rate limit must be from 1 second to 366 days');
+  },
+});
+
+export const IBC_ROWS = [ibc, transfer, voucherSend, rateLimit];
 
 function innerJson(message: IbcMessage) {
   const { typeUrl, value } = packIbcMessage(message);

@@ -1,4 +1,5 @@
 import { denomOf, parseTransferData, senderAddress } from '../../../chain/ibc/packet.ts';
+import { decodeRateLimit } from '../../../chain/ibc/rate-limit.ts';
 import { isZeroHeight } from '../../../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS, toNs } from '../../../chain/ibc/tendermint/time.ts';
 import {
@@ -26,6 +27,7 @@ const DECODERS: readonly (readonly [RegExp, (value: Uint8Array) => Facts])[] = [
   [/^channelEnds\//, channelFacts],
   [/^denom\//, (value) => ({ ...decodeDenom(value) })],
   [/^packet\//, packetFacts],
+  [/^limit\//, rateLimitFacts],
 ];
 
 /** The column `facts` of a row in table `ibc_value`: a JSON object, or null if no view decodes this value. */
@@ -89,6 +91,11 @@ function channelFacts(value: Uint8Array): Facts {
     counterparty_port_id: counterparty?.portId,
     counterparty_channel_id: counterparty?.channelId,
   };
+}
+
+function rateLimitFacts(value: Uint8Array): Facts {
+  const { windowMs, inflow, outflow } = decodeRateLimit(value);
+  return { window_ms: windowMs, max_inflow: inflow.max ?? undefined, max_outflow: outflow.max ?? undefined };
 }
 
 function packetFacts(value: Uint8Array): Facts {

@@ -37,4 +37,12 @@ export const ibcMessages = [
       .strictObject({ denom: z.string(), amount: z.string() })
       .describe('The message has no `amount` of its own, so that it cannot be mistaken for a payment in uPOKT.'),
   }),
+  z.strictObject({
+    channel: z.string(),
+    denom: z.string(),
+    max_inflow: z.string().nullable().describe('Null for no limit.'),
+    max_outflow: z.string().nullable().describe('Null for no limit.'),
+    window_ms: z.int().describe('0 removes the rate limit.'),
+    signer: z.string(),
+  }),
 ] as const;

@@ -1,3 +1,10 @@
+import { RATE_LIMITS_PREFIX, rateLimitKey } from '../../../chain/ibc/paths.ts';
+import {
+  type RateLimitRow,
+  type RateLimitsRequest,
+  type RateLimitsResponse,
+  renderRateLimit,
+} from '../../core/ibc/rate-limits.ts';
 import type { StateRequest, StateResponse, SummaryResponse, TokenBalancesResponse } from '../../core/ibc/state.ts';
 import type { Database } from '../database.ts';
 
@@ -75,6 +82,30 @@ export function ibcStateQueries(database: Database) {
         (sql) => sql<TokenBalancesResponse['balances']>`
           select denom, path, amount::text from vouchers_of(${address}, ${height}, ${after}) limit ${limit}`,
       ),
+
+    async rateLimits({ channel_id, denom, cursor = '', limit }: RateLimitsRequest): Promise<RateLimitsResponse> {
+      const prefix = channel_id === undefined ? RATE_LIMITS_PREFIX : rateLimitKey(channel_id, '');
+      const rows = await database.query(
+        'ibc_rate_limits',
+        (sql) => sql<(RateLimitRow & { height: bigint; time_ms: bigint; key: string | null })[]>`
+          select tip.*, l.*, (select value from v_ibc_state where tree = 'token' and key = 'denom/' || l.denom) as voucher
+          from (select height, timestamp_ms as time_ms from v_blocks order by height desc limit 1) tip left join (
+            select key, value, split_part(key, '/', 2) as channel_id, substring(key from '^[^/]+/[^/]+/(.*)$') as denom
+            from v_ibc_state
+            where tree = 'token' and key > ${cursor} and key >= ${prefix} and key < ${`${prefix}\x7f`}
+              and key like ${`%/${denom ?? '%'}`}
+            order by key limit ${limit + 1}) l on true
+          order by l.key`,
+      );
+      const { height = 0n, time_ms = 0n } = rows[0] ?? {};
+      const found = rows.filter(({ key }) => key !== null);
+      return {
+        height,
+        time_ms,
+        rate_limits: found.slice(0, limit).map((row) => renderRateLimit(row, time_ms)),
+        ...(found.length > limit && { next_cursor: found[limit - 1]!.key! }),
+      };
+    },
 
     async summary(limit: number): Promise<SummaryResponse> {
       const [row] = await database.query('ibc_summary', (sql) => sql.unsafe(SUMMARY, [limit], { prepare: true }));

@@ -6,6 +6,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { NATIVE_DENOM } from '../../../chain/ibc/packet.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { checkpointJson, missingCheckpoint } from '../../core/ibc/checkpoints.ts';
+import { type RateLimitsRequest, rateLimitsRequest, rateLimitsResponse } from '../../core/ibc/rate-limits.ts';
 import {
   proofsRequest,
   proofsResponse,
@@ -50,6 +51,11 @@ export function registerIbcStateRoutes(
     '/v1/ibc/summary',
     about('ibc', 'List clients, connections, channels, open packets and escrows.', summaryRequest, summaryResponse),
     ({ body }) => queries.ibc.summary(body.limit),
+  );
+  app.post<{ Body: RateLimitsRequest }>(
+    '/v1/ibc/rate_limits',
+    about('ibc', 'List the rate limits of channels, with their current flow.', rateLimitsRequest, rateLimitsResponse),
+    ({ body }) => queries.ibc.rateLimits(body),
   );
   app.post<{ Body: z.infer<typeof tokenBalancesRequest> }>(
     '/v1/query/token_balances',

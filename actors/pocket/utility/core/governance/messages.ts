@@ -24,6 +24,8 @@ import type {
   MessageUpgrade,
 } from '../../../chain/transactions/governance-messages.ts';
 import type { BlockState } from '../block-state.ts';
+import { ibcContextOf } from '../ibc/context.ts';
+import { setRateLimit } from '../ibc/rate-limits.ts';
 import { type Electorate, electorateOf, keepsQuorum } from './voting.ts';
 
 /** The most features that the state can name. Entries are never removed, and every node keeps them in memory. */
@@ -44,7 +46,7 @@ type Entries = [name: string, value: string][];
 /**
  * Applies a governance message. It sees the block's earlier changes, so two changes in one block cannot together break a
  * condition, and a replaced owner loses its authority at once.
- * @throws as checkGovernanceMessage, before it writes
+ * @throws as checkGovernanceMessage and setRateLimit, before it writes
  */
 export function applyGovernanceMessage(state: BlockState, message: GovernanceMessage): void {
   const { rules, height, changedParams, pools, accounts } = state;
@@ -57,6 +59,7 @@ export function applyGovernanceMessage(state: BlockState, message: GovernanceMes
     electorate: () => electorateOf(state),
   };
   for (const [name, value] of checkGovernanceMessage(message, view)) changedParams.set(name, value);
+  if (message.type === 'utility.MessageRateLimit') setRateLimit(ibcContextOf(state), message);
   if (message.type !== 'utility.MessageDaoTreasury') return;
   pools.add(DAO, -message.amount);
   if (message.action === 'send') accounts.add(toHex(message.to), message.amount);
@@ -71,6 +74,7 @@ export function checkGovernanceMessage(message: GovernanceMessage, view: Governa
   if (message.type === 'utility.MessageChangeParameter') return checkChange(message, view);
   if (message.type === 'utility.MessageUpgrade') return checkUpgrade(message, view);
   if (message.type === 'utility.MessageFeature') return checkFeature(message, view);
+  if (message.type === 'utility.MessageRateLimit') return [];
   const { daoBalance: balance } = view;
   if (message.amount <= balance) return [];
   throw new CodedError('DAO_FUNDS_INSUFFICIENT', `The DAO pool holds only ${balance} uPOKT.`, { balance });

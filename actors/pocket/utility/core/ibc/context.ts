@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { ID_KINDS, type IdKind } from '../../../chain/ibc/paths.ts';
+import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { decodeUint64, encodeUint64 } from '../../../chain/ibc/values.ts';
 import type { BlockState } from '../block-state.ts';
 import type { IbcOverlay } from './overlay.ts';
@@ -11,6 +12,10 @@ export interface IbcContext extends Pick<BlockState, 'rules' | 'height' | 'accou
   readonly nowNs: bigint;
   /** The IDs that the transaction has created so far, for its receipt. */
   readonly created: string[];
+}
+
+export function ibcContextOf({ rules, height, accounts, pools, journal, ibc, timestamp_ms }: BlockState): IbcContext {
+  return { rules, height, accounts, pools, journal, store: ibc!, nowNs: timestamp_ms * NS_PER_MS, created: [] };
 }
 
 /** Assigns the next ID of a client, connection or channel. */

@@ -1,11 +1,10 @@
 import type { IbcMessage } from '../../../chain/ibc/messages.ts';
-import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import type { IbcTransactionMessage, MessageIbc } from '../../../chain/transactions/ibc-messages.ts';
 import type { BlockState } from '../block-state.ts';
 import { channelOpenAck, channelOpenConfirm, channelOpenInit, channelOpenTry } from './channels.ts';
 import { createClient, recoverClient, updateClient } from './clients.ts';
 import { connectionOpenAck, connectionOpenConfirm, connectionOpenInit, connectionOpenTry } from './connections.ts';
-import type { IbcContext } from './context.ts';
+import { type IbcContext, ibcContextOf } from './context.ts';
 import { acknowledgePacket, receivePacket, sendPacket, timeOutPacket } from './packets.ts';
 import { sendVoucher } from './tokens.ts';
 
@@ -44,19 +43,8 @@ const EXEMPT_FROM_GROWTH: ReadonlySet<IbcMessage['$typeName']> = new Set([
  * @throws IBC_*, INSUFFICIENT_FUNDS, NOT_OWNER
  */
 export function applyIbcMessage(state: BlockState, message: IbcTransactionMessage): string[] {
-  const { rules, height, accounts, pools, journal } = state;
-  const store = state.ibc!;
-  const context = {
-    rules,
-    height,
-    accounts,
-    pools,
-    journal,
-    store,
-    nowNs: state.timestamp_ms * NS_PER_MS,
-    created: [],
-  };
-  journal.atomically(() => {
+  const context = ibcContextOf(state);
+  state.journal.atomically(() => {
     if (message.type === 'utility.MessageIbc') applyInner(context, message);
     else if (message.type === 'utility.MessageTransfer') sendPacket(context, message);
     else sendVoucher(context, message);

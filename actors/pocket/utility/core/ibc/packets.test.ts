@@ -4,13 +4,13 @@ import { create } from '@bufbuild/protobuf';
 import fc from 'fast-check';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
 import { HeightSchema } from '../../../chain/gen/ibc/client_pb.ts';
 import { checkIbcMessageForm } from '../../../chain/ibc/message-form.ts';
 import { type IbcMessage, packIbcMessage, unpackIbcMessage } from '../../../chain/ibc/messages.ts';
-import { ACK_ERRORS, denomOf, encodeAck, packetCommitment, pathPrefix } from '../../../chain/ibc/packet.ts';
+import { denomOf, encodeAck, packetCommitment, pathPrefix } from '../../../chain/ibc/packet.ts';
 import { ackKey, commitmentKey, denomKey, escrowKey, receiptKey } from '../../../chain/ibc/paths.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { mutations } from '../../../chain/ibc/testing/mutations.ts';
@@ -38,21 +38,6 @@ function supplyAt({ chain }: Endpoint, denom: string): bigint {
   return bytes ? decodeDenom(bytes).supply : 0n;
 }
 
-/** The error in the acknowledgement that an end wrote, null for success, or undefined if it wrote none. */
-function ackAt(end: Endpoint, { sequence }: Packet) {
-  const hash = end.chain.values.ibc.get(ackKey(end, sequence)) ?? new Uint8Array();
-  return [null, ...ACK_ERRORS].find((error) => equalBytes(sha256(encodeAck(error)), hash));
-}
-
-/** Relays a packet and its acknowledgement. */
-function deliver(from: Endpoint, packet: Packet) {
-  const to = from.other;
-  to.must(to.update(), to.receive(packet));
-  const error = ackAt(to, packet)!;
-  from.must(from.update(), from.acknowledge(packet, encodeAck(error)));
-  return error;
-}
-
 /** Receives a packet that the other chain has committed without its ledger. */
 function receiveForged(to: Endpoint, packet: Packet): string {
   to.sync({ values: { [commitmentKey(to.other, packet.sequence)]: packetCommitment(packet) } });
@@ -74,7 +59,7 @@ test('uPOKT goes to another chain, changes hands there and comes back', () => {
     [a.chain.balance(ALICE), escrowAt(a), poolOf(a), a.chain.supply],
     [FUNDS - fee - 100n, 100n, 100n, supply],
   );
-  assert.equal(deliver(a, packet), null);
+  assert.equal(a.deliver(packet), null);
 
   const sendOf = (amount: bigint): Message => ({
     type: 'utility.MessageVoucherSend',
@@ -91,7 +76,7 @@ test('uPOKT goes to another chain, changes hands there and comes back', () => {
 
   const back = b.send({ denom: voucher });
   assert.deepEqual([b.chain.vouchers(ALICE, voucher), supplyAt(b, voucher)], [0n, 100n]);
-  assert.equal(deliver(b, back), null);
+  assert.equal(b.deliver(back), null);
   assert.deepEqual([a.chain.balance(BOB), poolOf(a), a.chain.supply], [FUNDS + 100n, 0n, supply]);
   assert.deepEqual([a.chain.values.token.size, b.chain.values.token.size], [0, 0]);
 });
@@ -101,11 +86,11 @@ test('a voucher travels on to a third chain and home', () => {
   const [onward, c] = withChannel(withConnection(withClients(b.chain, new IbcChain(ibcGenesis('c-3'), b.chain.clock))));
   const [first, second] = [voucherAt(b), voucherAt(c, `${pathPrefix(b)}upokt`)];
   const receiver = ALICE.hex;
-  deliver(a, a.send({ receiver }));
-  deliver(onward, onward.send({ receiver, denom: first }));
+  a.deliver(a.send({ receiver }));
+  onward.deliver(onward.send({ receiver, denom: first }));
   assert.deepEqual([escrowAt(onward, first), c.chain.vouchers(ALICE, second), poolOf(onward)], [100n, 100n, 0n]);
-  deliver(c, c.send({ receiver, denom: second }));
-  deliver(b, b.send({ denom: first }));
+  c.deliver(c.send({ receiver, denom: second }));
+  b.deliver(b.send({ denom: first }));
   assert.deepEqual([a.chain.balance(BOB), b.chain.values.token.size, c.chain.values.token.size], [FUNDS + 100n, 0, 0]);
 });
 
@@ -227,7 +212,7 @@ test('invalid data, receivers and amounts get an error acknowledgement and move 
       data: bytesOf(JSON.stringify({ ...valid, ...changed })),
     };
     const before = tokensOf(a);
-    assert.deepEqual([receiveForged(a, packet), ackAt(a, packet)], ['ok', expected], JSON.stringify(changed));
+    assert.deepEqual([receiveForged(a, packet), a.ackOf(packet)], ['ok', expected], JSON.stringify(changed));
     if (expected !== null) assert.deepEqual(tokensOf(a), before);
   }
 });
@@ -305,9 +290,7 @@ test('after any order of transfers, deliveries and timeouts, each escrow equals 
     const isReceived = ({ sequence }: Packet) => to.chain.values.ibc.has(receiptKey(to, sequence));
     from.must(
       update,
-      ...packets.map((one) =>
-        isReceived(one) ? from.acknowledge(one, encodeAck(ackAt(to, one)!)) : from.timeOut(one),
-      ),
+      ...packets.map((one) => (isReceived(one) ? from.acknowledge(one, encodeAck(to.ackOf(one)!)) : from.timeOut(one))),
     );
   };
   const step = fc.record({

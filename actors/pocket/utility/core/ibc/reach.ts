@@ -13,10 +13,12 @@ import {
   ID_KINDS,
   type IdKind,
   nextSequenceSendKey,
+  rateLimitKey,
   receiptKey,
   TRANSFER_PORT,
 } from '../../../chain/ibc/paths.ts';
 import type { IbcHeight } from '../../../chain/ibc/tendermint/height.ts';
+import type { MessageRateLimit } from '../../../chain/transactions/governance-messages.ts';
 import type { IbcTransactionMessage } from '../../../chain/transactions/ibc-messages.ts';
 import type { LedgerRules } from '../rules.ts';
 import { incomingMovement, type Movement, outgoingMovement } from './tokens.ts';
@@ -38,11 +40,19 @@ export interface Reach {
   readonly isSubstitute?: boolean;
 }
 
+/** The messages that read the IBC state. */
+export type ReachingMessage = IbcTransactionMessage | MessageRateLimit;
+
 /** @param canRecover whether the signer may recover clients */
-export function reachOf(message: IbcTransactionMessage, rules: LedgerRules, canRecover: boolean): Reach[] {
+export function reachOf(message: ReachingMessage, rules: LedgerRules, canRecover: boolean): Reach[] {
   if (message.type === 'utility.MessageIbc')
     return message.messages.flatMap((inner) => reachOfInner(inner, rules, canRecover));
   const { denom } = message;
+  if (message.type === 'utility.MessageRateLimit') {
+    const end = { portId: TRANSFER_PORT, channelId: message.channel };
+    const ofChannel = [channelKey(end), nextSequenceSendKey(end)].map(ibcKey);
+    return [{ keys: [...ofChannel, ...tokenKeys([rateLimitKey(end.channelId, denom)])] }];
+  }
   const account = toHex(message.from);
   if (message.type === 'utility.MessageVoucherSend') {
     return [{ keys: tokenKeys([balanceKey(account, denom), balanceKey(toHex(message.to), denom)]) }];
@@ -96,7 +106,7 @@ function reachOfPacket(message: MsgRecvPacket | MsgAcknowledgement | MsgTimeout,
 
 function movementKeys({ account, channelId, denom }: Pick<Movement, 'account' | 'channelId' | 'denom'>): IbcKey[] {
   const ofVoucher = denom === NATIVE_DENOM ? [] : [balanceKey(account, denom), denomKey(denom)];
-  return tokenKeys([escrowKey(channelId, denom), ...ofVoucher]);
+  return tokenKeys([escrowKey(channelId, denom), rateLimitKey(channelId, denom), ...ofVoucher]);
 }
 
 function counterKeys(kind: IdKind): IbcKey[] {

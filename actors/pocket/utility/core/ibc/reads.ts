@@ -9,13 +9,13 @@ import {
 } from '../../../chain/ibc/paths.ts';
 import { decodeChannel, decodeClientState, decodeConnection } from '../../../chain/ibc/values.ts';
 import { effectiveMessage } from '../../../chain/transactions/group-messages.ts';
-import { needsIbc } from '../../../chain/transactions/messages.ts';
+import { type Message, needsIbc } from '../../../chain/transactions/messages.ts';
 import type { IbcRequest, IbcSeries } from '../../../persistence/protocol.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
 import { canRecover, clientInUse, PRUNED_PER_UPDATE } from './clients.ts';
 import type { HeightsView, IbcView } from './overlay.ts';
-import { ibcKey, type Reach, reachOf } from './reach.ts';
+import { ibcKey, type Reach, type ReachingMessage, reachOf } from './reach.ts';
 
 /** Yields requests to persistence, and is resumed with the entries of each reply. */
 type Reads<T> = Generator<IbcRequest, T, readonly IbcEntry[]>;
@@ -34,8 +34,10 @@ export class IbcReader {
 
   /** Null if there is nothing to read: the block has no IBC transaction, or is invalid because IBC is off. */
   static of(transactions: readonly PreparedTransaction[], rules: LedgerRules): IbcReader | null {
-    if (rules.ibc === null) return null;
-    const messages = transactions.map(({ transaction }) => effectiveMessage(transaction.message)).filter(needsIbc);
+    // A rate limit can also be set while IBC is off.
+    const isReaching = (message: Message): message is ReachingMessage =>
+      message.type === 'utility.MessageRateLimit' || (rules.ibc !== null && needsIbc(message));
+    const messages = transactions.map(({ transaction }) => effectiveMessage(transaction.message)).filter(isReaching);
     if (messages.length === 0) return null;
     return new IbcReader(
       messages.flatMap((one) => reachOf(one, rules, 'signer' in one && canRecover(rules.params, one.signer))),

@@ -22,6 +22,7 @@ import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
 import type { MessageTransfer, MessageVoucherSend } from '../../../chain/transactions/ibc-messages.ts';
 import { isPool, type LedgerRules } from '../rules.ts';
 import type { IbcContext } from './context.ts';
+import { admitInflow, reserveOutflow, settleOutflow } from './rate-limits.ts';
 
 /** Token transfers (ICS-20). A voucher that goes back the way it came is burned. Any other token is escrowed. */
 
@@ -61,7 +62,7 @@ export function incomingMovement(packet: Packet, rules: LedgerRules): Movement |
   return { account, channelId: own.channelId, path, denom: denomOf(path), amount, isEscrowed };
 }
 
-/** Takes the tokens of a transfer from its sender. @throws INSUFFICIENT_FUNDS */
+/** Takes the tokens of a transfer from its sender. @throws INSUFFICIENT_FUNDS, IBC_RATE_LIMITED */
 export function sendTokens(context: IbcContext, own: ChannelEnd, transfer: MessageTransfer): TransferData {
   const { denom, amount, memo, receiver } = transfer;
   const { version, addressPrefix } = context.rules;
@@ -71,6 +72,7 @@ export function sendTokens(context: IbcContext, own: ChannelEnd, transfer: Messa
   const path = denom === NATIVE_DENOM ? denom : decodeDenom(context.store.token.get(denomKey(denom))!).path;
   const data = { amount, denom: path, memo, receiver, sender };
   const movement = sentOn(own, account, data);
+  reserveOutflow(context, movement);
   if (movement.isEscrowed) addEscrow(context, movement, amount);
   return data;
 }
@@ -82,7 +84,8 @@ export function receiveTokens(context: IbcContext, packet: Packet): AckError | n
   const { account, denom, amount, isEscrowed } = movement;
   if (isPool(context.rules, context.height, fromHex(account))) return 'IBC_RECEIVER_INVALID';
   const available = isEscrowed ? escrowOf(context, movement) : MAX_AMOUNT - supplyOf(context, movement);
-  if (amount > available) return 'IBC_AMOUNT_INVALID';
+  // A rate limit has no code of its own: released relayers could not return it, and the refund would wait.
+  if (amount > available || !admitInflow(context, movement)) return 'IBC_AMOUNT_INVALID';
   if (isEscrowed) addEscrow(context, movement, -amount);
   else addSupply(context, movement, amount);
   addBalance(context, account, denom, amount);
@@ -92,6 +95,7 @@ export function receiveTokens(context: IbcContext, packet: Packet): AckError | n
 /** Completes a send. The supply falls only now, so that a refund can never overflow it. */
 export function confirmTokens(context: IbcContext, packet: Packet): void {
   const movement = outgoingMovement(packet)!;
+  settleOutflow(context, movement, packet.sequence, 'delivered');
   if (!movement.isEscrowed) addSupply(context, movement, -movement.amount);
 }
 
@@ -102,6 +106,7 @@ export function refundTokens(context: IbcContext, packet: Packet): void {
   if (isEscrowed && escrowOf(context, movement) < amount) {
     throw new CodedError('INSUFFICIENT_FUNDS', `The escrow of ${channelId} does not cover the refund.`);
   }
+  settleOutflow(context, movement, packet.sequence, 'refunded');
   if (isEscrowed) addEscrow(context, movement, -amount);
   addBalance(context, account, denom, amount);
 }

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { create } from '@bufbuild/protobuf';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { equalBytes } from '../../../chain/encoding/hex.ts';
 import {
   State as ChannelState,
   MsgAcknowledgementSchema,
@@ -24,12 +26,13 @@ import { LATEST_VERSION } from '../../../chain/governance/versions.ts';
 import { ibcTrieKey } from '../../../chain/ibc/entries.ts';
 import { PROOF_SPECS } from '../../../chain/ibc/ics23/specs.ts';
 import { type IbcMessage, pack } from '../../../chain/ibc/messages.ts';
-import { destinationOf, ICS20_VERSION, sourceOf } from '../../../chain/ibc/packet.ts';
+import { ACK_ERRORS, destinationOf, encodeAck, ICS20_VERSION, sourceOf } from '../../../chain/ibc/packet.ts';
 import { ackKey, channelKey, commitmentKey, connectionKey, packetKey, receiptKey } from '../../../chain/ibc/paths.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { CONNECTION_VERSION, decodePacket } from '../../../chain/ibc/values.ts';
+import type { MessageRateLimit } from '../../../chain/transactions/governance-messages.ts';
 import type { MessageTransfer } from '../../../chain/transactions/ibc-messages.ts';
-import { ALICE, BOB, type Forgery, IbcChain, ibcGenesis, type Snapshot } from './ibc-chain.ts';
+import { ALICE, BOB, type Forgery, IbcChain, ibcGenesis, OWNER, type Snapshot } from './ibc-chain.ts';
 
 export const TRUSTING_MS = 100_000_000n;
 
@@ -186,6 +189,27 @@ export class Endpoint {
   timeOut(packet: Packet) {
     const proofUnreceived = this.seen.prove(receiptKey(destinationOf(packet), packet.sequence));
     return create(MsgTimeoutSchema, { packet, proofUnreceived, proofHeight: this.seen.height });
+  }
+
+  /** The error in the acknowledgement that this end wrote, null for success, or undefined if it wrote none. */
+  ackOf({ sequence }: Packet) {
+    const hash = this.chain.values.ibc.get(ackKey(this, sequence)) ?? new Uint8Array();
+    return [null, ...ACK_ERRORS].find((error) => equalBytes(sha256(encodeAck(error)), hash));
+  }
+
+  /** Relays a packet of this end, and its acknowledgement. */
+  deliver(packet: Packet) {
+    const to = this.other;
+    to.must(to.update(), to.receive(packet));
+    const error = to.ackOf(packet)!;
+    this.must(this.update(), this.acknowledge(packet, encodeAck(error)));
+    return error;
+  }
+
+  /** OWNER's limit for uPOKT with a window of an hour. The caller adds a maximum. */
+  rateLimitOf(changed: Partial<MessageRateLimit>): MessageRateLimit {
+    const terms = { channel: this.channelId, denom: 'upokt', maxInflow: null, maxOutflow: null, windowMs: 3_600_000n };
+    return { type: 'utility.MessageRateLimit', signer: OWNER.address, ...terms, ...changed };
   }
 
   #counterparty(connectionId: string) {

@@ -34,6 +34,8 @@ export class PlainGovernance {
         return true;
       case 'utility.MessageDaoTreasury':
         return state.move('DAO', message.action === 'send' ? toHex(message.to) : null, message.amount);
+      case 'utility.MessageRateLimit':
+        throw new Error('The model has no IBC.');
       case 'utility.MessageUpgrade':
         if (
           message.height === 0n

@@ -1,0 +1,78 @@
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
+import { denomOf, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import * as messages from '../../../sdk/client/transactions/messages.ts';
+import { parseDenom } from '../../client/denom.ts';
+import { type SubmitFlags, submitMessage } from '../../client/submit.ts';
+import { usageError } from '../../terminal/terminal.ts';
+import { parseChannelId } from '../ibc/options.ts';
+import { parseDuration } from '../peer/duration.ts';
+import { signedCommand } from './signed-command.ts';
+
+const NO_LIMIT = 'none';
+const DAY_MS = 86_400_000;
+
+interface TokenFlags extends SubmitFlags {
+  denom: string;
+}
+
+interface LimitFlags extends TokenFlags {
+  maxInflow: bigint | typeof NO_LIMIT;
+  maxOutflow: bigint | typeof NO_LIMIT;
+  window: number;
+}
+
+export function setRateLimitCommand(): Command {
+  const command = signedCommand('set-rate-limit', 'Limit the net flow of a token through an IBC channel', [
+    'owner channel-0 --max-inflow 5000000000 --max-outflow 5000000000 --wait',
+    'owner channel-0 --denom transfer/channel-0/uatom --max-inflow 1000000 --max-outflow none --window 6h --wait',
+  ]);
+  // Both are required, so that changing one cannot lift the other by accident.
+  return withToken(command)
+    .requiredOption('--max-inflow <amount>', `the most that may arrive in a window, or ${NO_LIMIT}`, parseMax)
+    .requiredOption('--max-outflow <amount>', `the most that may leave in a window, or ${NO_LIMIT}`, parseMax)
+    .addOption(
+      new Option('--window <duration>', 'length of the sliding window').argParser(parseDuration).default(DAY_MS, '24h'),
+    )
+    .action((wanted: string, channel: string, flags: LimitFlags) => {
+      const { denom, window: windowMs } = flags;
+      const [maxInflow, maxOutflow] = [flags.maxInflow, flags.maxOutflow].map((max) =>
+        max === NO_LIMIT ? undefined : max,
+      );
+      if (maxInflow === undefined && maxOutflow === undefined)
+        throw usageError('limit at least one direction, or use `potoroo governance remove-rate-limit`');
+      const maximums = { max_inflow: maxInflow?.toString() ?? null, max_outflow: maxOutflow?.toString() ?? null };
+      return submitMessage(wanted, flags, (key) => ({
+        message: messages.setRateLimit({ channel, denom, maxInflow, maxOutflow, windowMs, signer: key.address }),
+        shown: { channel, denom, ...maximums, window_ms: windowMs },
+      }));
+    });
+}
+
+export function removeRateLimitCommand(): Command {
+  const description = 'Remove the rate limit of a token on an IBC channel, and forget its flow';
+  return withToken(signedCommand('remove-rate-limit', description, ['owner channel-0 --wait'])).action(
+    (wanted: string, channel: string, flags: TokenFlags) =>
+      submitMessage(wanted, flags, (key) => ({
+        message: messages.removeRateLimit({ channel, denom: flags.denom, signer: key.address }),
+        shown: { channel, denom: flags.denom },
+      })),
+  );
+}
+
+function withToken(command: Command): Command {
+  return command
+    .argument('<channel>', 'channel on this chain; `potoroo ibc status` lists them', parseChannelId)
+    .option('--denom <token>', "upokt, a voucher's name ibc/…, or its path on this chain", parseToken, NATIVE_DENOM);
+}
+
+/** A path can name a voucher before the first one has arrived. */
+function parseToken(text: string): string {
+  return /^transfer\/channel-\d+\/./.test(text) ? denomOf(text) : parseDenom(text);
+}
+
+function parseMax(text: string): bigint | typeof NO_LIMIT {
+  if (text === NO_LIMIT) return text;
+  if (/^\d+$/.test(text)) return parseAmount(text);
+  throw new InvalidArgumentError(`Expected a whole number in the token's smallest unit, or ${NO_LIMIT}.`);
+}
