@@ -1,10 +1,7 @@
 import type { NodeConfig } from '../../config/schema.ts';
-import { BUILT } from '../../runtime/built.ts';
+import { BUILT, EXTENSION } from '../../runtime/built.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import { LARGEST_STATE_BYTES } from '../pocket/chain/encoding/sizes.ts';
-
-/** This file's extension: `.js` when compiled, `.ts` when Node runs the sources directly. */
-const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
 /** Time for an actor to start and become ready. Persistence may have to wait for its database. */
 const START_TIMEOUT_MS = 120_000;

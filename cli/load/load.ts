@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import { EXTENSION } from '../../runtime/built.ts';
 import { type CodedError, type ErrorRecord, fromErrorRecord, toErrorRecord } from '../../runtime/errors.ts';
 import type { LoadOptions, LoadStats } from './driver.ts';
 import { isSettled } from './transaction-tracker.ts';
@@ -19,9 +20,6 @@ const NOTHING: LoadStats = {
   latency_ms: { p50: 0, p99: 0 },
   skipped: 0,
 };
-
-/** This file's extension: `.js` when compiled, `.ts` when Node runs the sources directly. */
-const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
 /** The main thread's handle to the load thread. */
 export class Load {

@@ -9,6 +9,7 @@ import { pino } from 'pino';
 import type { Context, Peer } from '../actor/actor.ts';
 import type { PortBinding } from '../actor/control.ts';
 import type { MainProtocol } from '../actor/main-protocol.ts';
+import { EXTENSION } from '../built.ts';
 import { systemClock } from '../clock.ts';
 import { CodedError } from '../errors.ts';
 import { LogForwarder } from '../logging/log-forwarder.ts';
@@ -20,8 +21,6 @@ import type { DeadLetter } from './dead-letters.ts';
 import { Supervisor, type SupervisorOptions } from './supervisor.ts';
 import { type ThreadFactory, WorkerThread } from './thread.ts';
 import { WATCH_MS } from './watchdog.ts';
-
-const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
 function child(name: string, options: Partial<ChildSpec> = {}): ChildSpec {
   return {

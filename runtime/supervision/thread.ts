@@ -12,13 +12,11 @@ import {
   type WorkerStart,
 } from '../actor/control.ts';
 import { createRecorderMemory } from '../actor/flight-recorder.ts';
+import { EXTENSION } from '../built.ts';
 import { afterAwake, type Clock } from '../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
 import type { LogLevel } from '../logging/logging.ts';
 import type { Fault } from './child-spec.ts';
-
-/** This file's own extension: `.js` when compiled, `.ts` where Node runs the sources. */
-const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 
 /**
  * The young generation size of a thread. With seven threads at maximum load, 24 MB instead of V8's default of 48 saves

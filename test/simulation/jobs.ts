@@ -1,13 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
+import { EXTENSION } from '../../runtime/built.ts';
 import type { SimulationArgs } from './args.ts';
 import { addTally, type Failure, runSeed, type Tally } from './batch.ts';
 
 /** Seeds that a thread takes at a time: few enough that all threads end together. */
 const BATCH = 8;
-/** `.js` as compiled. */
-const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
-
 /** What a thread is told: the seeds to run. */
 export interface Batch {
   readonly order: SimulationArgs;
