@@ -8,6 +8,7 @@ import { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 import { testGenesis, testValidators } from '../actors/pocket/chain/testing/fixtures.ts';
 import { readPinnedText } from '../runtime/files/pinned-text.ts';
 import { pinGenesis, readGenesis } from './genesis-file.ts';
+import { pinGenesisApart } from './pin-genesis-apart.ts';
 
 test('a genesis file gives the same genesis however it was saved, and errors name the file', (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'genesis-'));
@@ -39,20 +40,23 @@ test('a genesis file gives the same genesis however it was saved, and errors nam
   refused(Buffer.from('{"chain_id": "é"}', 'latin1'), 'GENESIS_UNREADABLE', /line 1, column 15 is not valid UTF-8/);
 });
 
-test('a node keeps neither the accounts nor the text of a large genesis file, and notices if the file changes', (context) => {
+test('a node keeps neither the accounts nor the text of a large genesis file, and notices if the file changes', async (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'genesis-'));
   context.after(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'genesis.json');
-  const accounts = Array.from({ length: 5_000 }, (_, n) => ({
+  const accounts = Array.from({ length: 20_000 }, (_, n) => ({
     address: n.toString(16).padStart(40, 'a'),
     amount: '1',
   }));
   const text = JSON.stringify({ ...JSON.parse(testGenesis(testValidators(2))), accounts });
   writeFileSync(file, text);
   const { genesis, source } = pinGenesis(file);
+  assert.deepEqual(await pinGenesisApart(file), { genesis, source });
   assert.ok(!('accounts' in genesis));
   assert.equal(source.text, null);
   assert.equal(readPinnedText(source), text);
   writeFileSync(file, text.replace('"amount":"1"', '"amount":"2"'));
   assert.throws(() => readPinnedText(source), { code: 'GENESIS_UNREADABLE', message: /has changed since/ });
+  writeFileSync(file, text.slice(0, -1));
+  await assert.rejects(pinGenesisApart(file), { code: 'GENESIS_INVALID', message: /line 1/ });
 });

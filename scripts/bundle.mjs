@@ -16,6 +16,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const ENTRIES = {
   main: 'cli/main.ts',
   'load-worker': 'cli/load/load-worker.ts',
+  'pin-genesis-process': 'config/pin-genesis-process.ts',
   'verify-worker': 'wasm/ed25519/verify-worker.ts',
   'compiled-code': 'runtime/actor/compiled-code.ts',
   'light-client': 'sdk/light-client.ts',

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type PinnedGenesis, pinGenesis } from '../../config/genesis-file.ts';
+import type { PinnedGenesis } from '../../config/genesis-file.ts';
+import { pinGenesisApart } from '../../config/pin-genesis-apart.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
@@ -69,7 +70,7 @@ export interface RunningNode {
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { config, home, log } = options;
   shareKernels();
-  const genesisFile = pinGenesis(config.genesis_file);
+  const genesisFile = await pinGenesisApart(config.genesis_file);
   // Checked before the database is started.
   const schedule = scheduleOf(genesisFile.genesis, config);
   if (config.signer.remote === '') await checkKey(config.signer);
