@@ -56,7 +56,7 @@ export const rpcConfigSchema = z.strictObject({
     .int()
     .min(0)
     .max(1_000)
-    .default(200)
+    .default(120)
     .describe(
       'Longest wait of a small submission for others, with which it shares a disk flush. It applies only to a steady trickle of submissions. 0 disables it.',
     ),

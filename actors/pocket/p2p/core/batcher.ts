@@ -6,8 +6,8 @@ import type { ListLimits } from './list.ts';
 
 /** A gossip message costs about the same at any size: unbatched gossip takes four times the CPU time. */
 export const BATCH_BYTES = 64 * 1024;
-/** The time between batches that are not full: half the usual block interval. After a pause, a batch is due at once. */
-export const BATCH_DELAY_MS = 250;
+/** The time between batches that are not full: the default `rpc.submit_interval_ms`. After a pause, a batch is due at once. */
+export const BATCH_DELAY_MS = 120;
 
 export interface Batch {
   readonly bytes: Uint8Array;
