@@ -8,6 +8,7 @@ import {
   STEP_PREPARE,
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { MIN_BUDGET_BYTES } from '../../actors/pocket/consensus/core/voting/link-budget.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { modelKeys, rulesWith } from './node/keys.ts';
 import { World } from './world/world.ts';
@@ -115,7 +116,7 @@ test('a flood of conflicting votes leaves one in the tally, and is reported as a
   assert.equal(receiver!.evidence.length, 1);
 });
 
-test('a leader on a thin link limits its next block, and one on a fast link does not', () => {
+test('a distant leader starts with a small block, and the next grows to what its link carries', () => {
   const budgets = (kbitPerSecond: number) => {
     const keys = modelKeys(4);
     const world = new World(keys, seededRandom(3n), { maxBlockBytes: 1_000_000 });
@@ -126,16 +127,15 @@ test('a leader on a thin link limits its next block, and one on a fast link does
     }
     const limits = new Set<number | undefined>();
     world.intercept = (_, effect) => {
-      if (effect.kind === 'ask' && effect.ask.kind === 'propose' && effect.ask.height > 4n)
-        limits.add(effect.ask.maxBytes);
+      if (effect.kind === 'ask' && effect.ask.kind === 'propose') limits.add(effect.ask.maxBytes);
       return true;
     };
     for (const node of world.nodes) node.start();
     advance(world, 5);
     return [...limits];
   };
-  assert.deepEqual(budgets(100_000), [undefined]);
+  assert.deepEqual(budgets(100_000), [MIN_BUDGET_BYTES, 2 * MIN_BUDGET_BYTES]);
   // 400 KB take a second, which is half of a round.
-  const [budget] = budgets(3_200);
+  const [, budget] = budgets(3_200);
   assert.ok(budget! > 350_000 && budget! < 420_000, `${budget} bytes`);
 });

@@ -215,7 +215,7 @@ export interface State {
   owesDecide: boolean;
   /** The hex addresses of the validators with a long round trip from this node. */
   distant: ReadonlySet<string>;
-  /** The most bytes of transactions that this validator proposes (see `nextBudget`). */
+  /** The size limit that this validator's own blocks have shown (see `currentBudget`). */
   blockBudget: number | null;
   mempool: number;
   manual: boolean;

@@ -14,6 +14,7 @@ import { ask, canRequest, drop, positionOf, report, type State, setTimer, wallCl
 import { isEarlierPrepareQc, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
 import { candidatesWaitMs } from './election.ts';
 import { buildHeaderCertificates, lateVotesWaitMs } from './late-votes.ts';
+import { currentBudget } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
 import { draftMessage, type UnsignedMessage } from './replica.ts';
 import { proposalDueMs } from './schedule.ts';
@@ -74,6 +75,7 @@ function proposeWhenDue(s: State) {
   const nextMs = tip.timestamp_ms + 1n;
   const hasBeacon = settings.beaconFrom !== null && s.height >= settings.beaconFrom;
   const presentMs = BigInt(Math.floor(wallClockMs(s)));
+  const maxBytes = currentBudget(s);
   ask(s, {
     kind: 'propose',
     parent: tip.blockHash,
@@ -81,7 +83,7 @@ function proposeWhenDue(s: State) {
     timestamp_ms: presentMs > nextMs ? presentMs : nextMs,
     proposer: settings.self,
     ...buildHeaderCertificates(s),
-    ...(s.blockBudget !== null && { maxBytes: s.blockBudget }),
+    ...(maxBytes !== null && { maxBytes }),
     ...(hasBeacon ? { previousBeacon: tip.beacon ?? tip.blockHash } : {}),
   });
 }

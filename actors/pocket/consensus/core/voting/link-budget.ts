@@ -1,6 +1,6 @@
 import { STEP_COMMIT, STEP_DECIDE, STEP_PRECOMMIT, STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
-import type { View } from '../state.ts';
+import type { State, View } from '../state.ts';
 
 /**
  * The size of a leader's blocks on a slow uplink. The PREPARE step of a block takes longer than the PRECOMMIT step by
@@ -17,6 +17,14 @@ export interface BlockDelivery {
   readonly tookMs: number | null;
 }
 
+/**
+ * The most bytes of transactions that this validator proposes now, or null for no limit. With distant validators it starts
+ * at the minimum: TCP needs several round trips for a first megabyte, and the same block would fail in round after round.
+ */
+export function currentBudget({ blockBudget, distant }: State): number | null {
+  return blockBudget ?? (distant.size > 0 ? MIN_BUDGET_BYTES : null);
+}
+
 /** Measures a view that ends. Null if this validator did not propose in it, or the view says nothing about its block. */
 export function measureOwnBlock({ lead, proposals, step }: View): BlockDelivery | null {
   const [sent, prepared, locked] = [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT].map((one) => proposals.get(one));
@@ -31,7 +39,7 @@ export function measureOwnBlock({ lead, proposals, step }: View): BlockDelivery 
 
 /**
  * The most bytes of transactions in the next block. A budget at most doubles with each block.
- * @param budget the current one. Null means no limit, as before the first measurement
+ * @param budget the current one. Null means no limit
  */
 export function nextBudget(budget: number | null, { bytes, tookMs }: BlockDelivery, timeoutMs: number): number | null {
   if (bytes < MIN_BUDGET_BYTES / 2) return budget;

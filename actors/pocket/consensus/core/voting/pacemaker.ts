@@ -15,7 +15,7 @@ import {
 } from '../state.ts';
 import { pruneStatements } from './evidence.ts';
 import { pruneCommitVotes, redirectCommitVote } from './late-votes.ts';
-import { measureOwnBlock, nextBudget } from './link-budget.ts';
+import { currentBudget, measureOwnBlock, nextBudget } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
 import { firstLeader, proposalTimeMs } from './schedule.ts';
 
@@ -59,7 +59,7 @@ export function newView(
 /** Enters and starts a round of the current height. Cancels the requests and timers of the previous round. */
 export function enterView(s: State, round: number, cause: ViewCause) {
   const delivery = measureOwnBlock(s.view);
-  if (delivery) s.blockBudget = nextBudget(s.blockBudget, delivery, s.settings.timeoutMs);
+  if (delivery) s.blockBudget = nextBudget(currentBudget(s), delivery, s.settings.timeoutMs);
   s.view = newView(s, round);
   s.rounds.set(s.selfHex, round);
   s.proofs.clear();
