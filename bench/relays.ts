@@ -6,7 +6,16 @@ import { parseArgs } from 'node:util';
 import { percentile } from '../cli/commands/localnet/report.ts';
 import { type Deployment, withDeployment } from './relays/deployment.ts';
 import { nowUs, type Period, type ProfileRow, summarizeProfiles } from './relays/profile.ts';
-import { AT_ONCE, WORKLOADS, type Workload } from './relays/workloads.ts';
+import {
+  AT_ONCE,
+  COMPARISONS,
+  CONCURRENT,
+  type Comparison,
+  LOGS,
+  SEQUENTIAL,
+  SERVICER_WORKLOADS,
+  type Workload,
+} from './relays/workloads.ts';
 import { describeMachine, machine, RESULTS, writeResult } from './support/measure.ts';
 import { ProcessTable } from './support/processes.ts';
 
@@ -22,12 +31,11 @@ const { values: flags } = parseArgs({
 });
 const [count, warmUp, rounds] = [Number(flags.count), Number(flags['warm-up']), Number(flags.rounds)];
 
-/** The workloads to profile, each with the process of interest. */
-const PROFILED = [
-  { workload: WORKLOADS[1]!, role: 'servicer' },
-  { workload: WORKLOADS[2]!, role: 'servicer' },
-  { workload: WORKLOADS.at(-1)!, role: 'gateway' },
-] as const;
+const WORKLOADS = [
+  ...COMPARISONS.flatMap(({ backend, proxy, gateway }) => [backend, proxy, gateway]),
+  ...SERVICER_WORKLOADS,
+];
+const PROFILED = [CONCURRENT.gateway, SEQUENTIAL.gateway, LOGS.gateway, SERVICER_WORKLOADS[1]!];
 const PROFILE_ROWS = 15;
 
 interface Figures {
@@ -97,31 +105,51 @@ async function profileAll(): Promise<{ name: string; rows: ProfileRow[] }[]> {
   const periods: Period[] = [];
   try {
     await withDeployment(async (deployment) => {
-      for (const { workload } of PROFILED) {
+      for (const workload of PROFILED) {
         await measure(deployment, workload, warmUp);
         periods.push(await measure(deployment, workload));
       }
     }, directory);
-    return PROFILED.map(({ workload, role }, i) => ({
-      name: `The ${role}: ${workload.name}`,
-      rows: summarizeProfiles(join(directory, role), periods[i]!).slice(0, PROFILE_ROWS),
-    }));
+    return PROFILED.flatMap(({ name, roles }, i) =>
+      roles.map((role) => ({
+        name: `The ${role}: ${name}`,
+        rows: summarizeProfiles(join(directory, role), periods[i]!).slice(0, PROFILE_ROWS),
+      })),
+    );
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
 function formatRow(one: Figures, baseline: Figures): string {
-  const shares = Object.entries(one.cpu_us_by_process).map((share) => share.join(' '));
-  const cpu = shares.length > 1 ? `${one.cpu_us} (${shares.join(', ')})` : one.cpu_us;
   const cells = [
     one.name,
-    cpu,
+    one.cpu_us,
     (one.cpu_us / baseline.cpu_us).toFixed(2),
     one.per_core,
     one.per_second,
     one.p50_ms,
     one.p99_ms,
+  ];
+  return `| ${cells.join(' | ')} |`;
+}
+
+function formatComparison(comparison: Comparison): string {
+  const [backend, proxy, gateway] = [
+    figuresOf(comparison.backend),
+    figuresOf(comparison.proxy),
+    figuresOf(comparison.gateway),
+  ];
+  const shares = Object.entries(gateway.cpu_us_by_process).map((share) => share.join(' '));
+  const addedMs = ({ p50_ms }: Figures): number => round(p50_ms - backend.p50_ms, 2);
+  const cells = [
+    comparison.name,
+    `${gateway.cpu_us} (${shares.join(', ')})`,
+    proxy.cpu_us,
+    (gateway.cpu_us / proxy.cpu_us).toFixed(2),
+    gateway.per_second,
+    addedMs(gateway),
+    addedMs(proxy),
   ];
   return `| ${cells.join(' | ')} |`;
 }
@@ -134,16 +162,28 @@ function formatProfile({ name, rows }: { name: string; rows: readonly ProfileRow
   return `### ${name}\n\n| Place | % |\n| --- | --- |\n${lines.join('\n')}\n`;
 }
 
-const results = await withDeployment(measureAll);
+const measured = await withDeployment(measureAll);
+const figuresOf = (workload: Workload): Figures => measured[WORKLOADS.indexOf(workload)]!;
 const profiles = await profileAll();
 const on = machine();
 const text = `# Relays
 
 \`npm run bench -- relays\` on ${describeMachine(on)}
 
+## Client to gateway to servicer
+
+| | CPU time per call, µs | plain proxy, µs | × plain proxy | calls/s measured | added latency, ms | plain proxy, ms |
+| --- | --- | --- | --- | --- | --- | --- |
+${COMPARISONS.map(formatComparison).join('\n')}
+
+Added latency is the median latency less that of the same calls sent straight to the backend. With several calls at a time, it is mostly
+the wait for a core. The small calls are \`eth_getBalance\`. No two calls are equal, so each is a relay of its own.
+
+## The servicer alone
+
 | | CPU time per request, µs | × plain proxy | requests/s per core | requests/s measured | p50, ms | p99, ms |
 | --- | --- | --- | --- | --- | --- | --- |
-${results.map((one) => formatRow(one, results[0]!)).join('\n')}
+${SERVICER_WORKLOADS.map((one) => formatRow(figuresOf(one), figuresOf(CONCURRENT.proxy))).join('\n')}
 
 Each row is the median of ${rounds} rounds. ${AT_ONCE} requests or batches are in flight at a time, and a batch takes as long as its slowest relay. All
 processes share the machine, so the rate per core is calculated from CPU time. The WebSocket and POST rows count all threads of the servicer's
@@ -154,4 +194,15 @@ process. The servicer joins concurrent calls of \`eth_getBalance\` into one back
 Shares of the samples in which a thread of the process was not idle, by source file, package or native function, without callees.
 
 ${profiles.map(formatProfile).join('\n')}`;
-writeResult(flags.out, 'relays', { machine: on, results, profiles }, text);
+const comparisons = COMPARISONS.map(({ name, backend, proxy, gateway }) => ({
+  name,
+  backend: figuresOf(backend),
+  proxy: figuresOf(proxy),
+  gateway: figuresOf(gateway),
+}));
+writeResult(
+  flags.out,
+  'relays',
+  { machine: on, comparisons, results: SERVICER_WORKLOADS.map(figuresOf), profiles },
+  text,
+);

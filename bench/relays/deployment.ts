@@ -11,7 +11,7 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, until } from '../../test/support/command.ts';
 import { StandInNode, testKey } from '../../test/support/relays/relay-node.ts';
 
-export type Role = 'proxy' | 'servicer' | 'gateway';
+export type Role = 'backend' | 'proxy' | 'servicer' | 'gateway';
 
 interface Server {
   readonly url: string;
@@ -71,7 +71,7 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
     const gateway = await start('gateway', node.delegate.seed, {
       applications: [{ address: toHex(node.application.address) }],
     });
-    return await use({ node, proxy, servicer, gateway });
+    return await use({ node, backend, proxy, servicer, gateway });
   } finally {
     for (const child of children) if (child.kill()) await once(child, 'exit');
     await node.stop();

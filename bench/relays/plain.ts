@@ -1,5 +1,5 @@
 /**
- * The baseline for relays, run as separate processes. Without a parameter it is a backend that returns a fixed result, and with a URL
+ * The baseline for relays, run as separate processes. Without a parameter it is a backend that returns fixed results, and with a URL
  * a proxy that only forwards calls. Each prints its URL once it is listening.
  */
 
@@ -10,6 +10,22 @@ import { createLog } from '../../runtime/logging/logging.ts';
 
 const LIMITS = { max_connections: 4_096, max_body_bytes: 2 ** 20, max_buffered_bytes: 2 ** 28 };
 const JSON_TYPE = ['content-type', 'application/json'];
+
+const word = (number: number): string => `0x${number.toString(16).padStart(64, '0')}`;
+/** Token transfers, 90 kB in all. */
+const LOGS = JSON.stringify(
+  Array.from({ length: 145 }, (_, i) => ({
+    address: word(1).slice(0, 42),
+    topics: [word(2), word(i), word(i + 1)],
+    data: word(1_000 * i),
+    blockNumber: `0x${(0x1000 + (i >> 4)).toString(16)}`,
+    blockHash: word(0x1000 + (i >> 4)),
+    transactionHash: word(2 ** 32 + i),
+    transactionIndex: `0x${(i % 16).toString(16)}`,
+    logIndex: `0x${(i % 16).toString(16)}`,
+    removed: false,
+  })),
+);
 
 const [target] = process.argv.slice(2);
 const origin = target === undefined ? undefined : new HttpClient(target, { connections: 64, maxBytes: 2 ** 20 });
@@ -23,8 +39,9 @@ async function answer(body: Uint8Array): Promise<ServerReply> {
 
 function answerCalls(body: Uint8Array): Uint8Array {
   const json = JSON.parse(Buffer.from(body).toString() || '{}');
-  const answerOne = ({ id }: { id?: unknown }) => ({ jsonrpc: '2.0', id, result: '0x1b4f3c2' });
-  return Buffer.from(JSON.stringify(Array.isArray(json) ? json.map(answerOne) : answerOne(json)));
+  const answerOne = ({ id = null, method }: { id?: unknown; method?: string }): string =>
+    `{"jsonrpc":"2.0","id":${JSON.stringify(id)},"result":${method === 'eth_getLogs' ? LOGS : '"0x1b4f3c2"'}}`;
+  return Buffer.from(Array.isArray(json) ? `[${json.map(answerOne).join()}]` : answerOne(json));
 }
 
 const refuse = (error: unknown): ServerReply => ({ status: 500, headers: [], body: Buffer.from(String(error)) });

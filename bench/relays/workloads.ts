@@ -15,8 +15,10 @@ import { type Deployment, MINED_SERVICE, type Role, SERVICER_KEY } from './deplo
 
 /** Concurrent requests or batches, typical of a moderately loaded gateway. */
 export const AT_ONCE = 32;
+const LOGS_AT_ONCE = 8;
 const JSON_TYPE = { name: 'content-type', value: 'application/json' };
 const PARAMS = '["0x5e9c4ab5ae2e2d4f","latest"]';
+let addresses = 0;
 
 /** Requests that are signed in advance, so that the client takes little CPU time during the measurement. */
 interface Load {
@@ -32,9 +34,29 @@ export interface Workload {
   prepare(deployment: Deployment, count: number): Load;
 }
 
+/** The same client calls, sent to the backend itself, through the plain proxy, and through the gateway and the servicer. */
+export interface Comparison extends Readonly<Record<'backend' | 'proxy' | 'gateway', Workload>> {
+  readonly name: string;
+}
+
+interface ClientLoad {
+  readonly atOnce: number;
+  /** The part of the usual number of calls that is sent. */
+  readonly share: number;
+  call(): Uint8Array;
+}
+
+export const CONCURRENT = compare(`${AT_ONCE} calls at a time`, { atOnce: AT_ONCE, share: 1, call: nextBalanceCall });
+export const SEQUENTIAL = compare('one call at a time', { atOnce: 1, share: 1 / 3, call: nextBalanceCall });
+export const LOGS = compare(`90 kB of logs, ${LOGS_AT_ONCE} calls at a time`, {
+  atOnce: LOGS_AT_ONCE,
+  share: 1 / 10,
+  call: nextLogsCall,
+});
+export const COMPARISONS: readonly Comparison[] = [CONCURRENT, SEQUENTIAL, LOGS];
+
 /** The servicer joins calls of `eth_getBalance` into JSON-RPC batches, and sends each `eth_call` alone. */
-export const WORKLOADS: readonly Workload[] = [
-  clientCalls('plain proxy', 'proxy', 'eth_getBalance'),
+export const SERVICER_WORKLOADS: readonly Workload[] = [
   relays('WebSocket', 1, 'eth_getBalance'),
   relays('WebSocket', 32, 'eth_getBalance'),
   relays('WebSocket', 32, 'eth_getBalance', MINED_SERVICE),
@@ -42,22 +64,40 @@ export const WORKLOADS: readonly Workload[] = [
   relays('WebSocket', 32, 'eth_call'),
   relays('POST', 1, 'eth_getBalance'),
   relays('POST', 32, 'eth_getBalance'),
-  clientCalls('client to gateway to servicer, `eth_getBalance`', 'gateway', 'eth_getBalance'),
 ];
 
-function callOf(method: string): Uint8Array {
-  return Buffer.from(`{"jsonrpc":"2.0","id":1,"method":"${method}","params":${PARAMS}}`);
+function callOf(method: string, params = PARAMS): Uint8Array {
+  return Buffer.from(`{"jsonrpc":"2.0","id":1,"method":"${method}","params":${params}}`);
 }
 
-function clientCalls(name: string, role: 'proxy' | 'gateway', method: string): Workload {
-  const check = (body: Uint8Array): boolean => Buffer.from(body).includes('"result"');
+/** Each call names another address, because the gateway would send equal calls as one relay. */
+function nextAddress(): string {
+  return `"0x${(++addresses).toString(16).padStart(40, '0')}"`;
+}
+
+function nextBalanceCall(): Uint8Array {
+  return callOf('eth_getBalance', `[${nextAddress()},"latest"]`);
+}
+
+function nextLogsCall(): Uint8Array {
+  return callOf('eth_getLogs', `[{"address":${nextAddress()},"fromBlock":"0x1000","toBlock":"0x1010"}]`);
+}
+
+function compare(name: string, { atOnce, share, call }: ClientLoad): Comparison {
+  const check = (body: Uint8Array): boolean => Buffer.from(body.subarray(0, 64)).includes('"result"');
+  const through = (server: Role, roles: readonly Role[]): Workload => ({
+    name,
+    roles,
+    prepare(deployment, count) {
+      const bodies = Array.from({ length: Math.ceil(count * share) }, call);
+      return { relays: bodies.length, run: () => post(deployment[server].url, '/v1/0021', bodies, check, atOnce) };
+    },
+  });
   return {
     name,
-    roles: role === 'proxy' ? ['proxy'] : ['gateway', 'servicer'],
-    prepare(deployment, count) {
-      const bodies = new Array<Uint8Array>(count).fill(callOf(method));
-      return { relays: count, run: () => post(deployment[role].url, '/v1/0021', bodies, check) };
-    },
+    backend: through('backend', ['backend']),
+    proxy: through('proxy', ['proxy']),
+    gateway: through('gateway', ['gateway', 'servicer']),
   };
 }
 
@@ -85,11 +125,12 @@ async function post(
   path: string,
   bodies: readonly Uint8Array[],
   check: (body: Uint8Array) => boolean,
+  atOnce = AT_ONCE,
 ): Promise<number[]> {
-  const client = new HttpClient(url, { connections: AT_ONCE, maxBytes: 2 ** 24 });
+  const client = new HttpClient(url, { connections: atOnce, maxBytes: 2 ** 24 });
   const headers = [JSON_TYPE.name, JSON_TYPE.value];
   try {
-    return await timeEach(bodies.length, async (i) => {
+    return await timeEach(bodies.length, atOnce, async (i) => {
       const { status, body } = await client.call({
         method: 'POST',
         path,
@@ -126,10 +167,10 @@ async function sendFrames(url: string, batches: readonly Uint8Array[], size: num
       waiting.set(i, { left: size, resolve });
       socket.send(encodeFrame(FRAME.BATCH, i * size, size, batches[i]));
     });
-  return Promise.race([failed, timeEach(batches.length, send)]).finally(() => socket.close());
+  return Promise.race([failed, timeEach(batches.length, AT_ONCE, send)]).finally(() => socket.close());
 }
 
-async function timeEach(count: number, request: (index: number) => Promise<void>): Promise<number[]> {
+async function timeEach(count: number, atOnce: number, request: (index: number) => Promise<void>): Promise<number[]> {
   const latenciesMs: number[] = [];
   let next = 0;
   const client = async (): Promise<void> => {
@@ -139,6 +180,6 @@ async function timeEach(count: number, request: (index: number) => Promise<void>
       latenciesMs.push(performance.now() - begunMs);
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, client));
+  await Promise.all(Array.from({ length: atOnce }, client));
   return latenciesMs;
 }
