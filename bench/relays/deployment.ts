@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { BASE_TARGET, encodeTarget } from '../../actors/pocket/chain/relays/relay-mining.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
+import { MALLOC_SETTINGS } from '../../cli/process/malloc.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, until } from '../../test/support/command.ts';
 import { StandInNode, testKey } from '../../test/support/relays/relay-node.ts';
@@ -39,7 +40,7 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
   node.ageMs = -3_600_000;
   node.services.set(MINED_SERVICE, { compute_units: 1, methods: [], target: toHex(encodeTarget(BASE_TARGET / 10n)) });
   const run = (...parameters: string[]): ChildProcess => {
-    children.unshift(spawn(process.execPath, parameters, { stdio: ['ignore', 'pipe', 'inherit'] }));
+    children.unshift(spawn(process.execPath, parameters, { env: { ...MALLOC_SETTINGS, ...process.env }, stdio: ['ignore', 'pipe', 'inherit'] }));
     return children[0]!;
   };
   const startPlain = async (...parameters: string[]): Promise<Server> => {
