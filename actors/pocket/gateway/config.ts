@@ -134,7 +134,7 @@ export const gatewayConfigSchema = z.strictObject({
     .min(0)
     .max(100)
     .default(1)
-    .describe('Relays for the same servicer that arrive within this time are sent as one signed batch.'),
+    .describe('Relays for the same busy servicer that arrive within this time are sent as one signed batch.'),
   max_connections: z.int().min(1).max(100_000).default(4_096).describe('Maximum number of client connections.'),
   max_subscriptions: z
     .int()

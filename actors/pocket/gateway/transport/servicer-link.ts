@@ -27,6 +27,8 @@ export class ServicerLink {
   /** Set while the servicer is known to refuse WebSockets: when to try again. */
   #upgradeAtMs: number | undefined;
   #post: PostTransport | undefined;
+  /** Submitted relays that have no outcome yet. */
+  #unsettled = 0;
   #isClosed = false;
 
   constructor(url: URL, parts: TransportParts) {
@@ -34,8 +36,13 @@ export class ServicerLink {
     this.#parts = parts;
   }
 
-  /** Sends the relay together with those for the same servicer that follow within `batch_wait_ms`. */
+  /**
+   * Sends the relay together with those for the same servicer that follow within `batch_wait_ms`. An idle link waits only for the end
+   * of the event loop's turn, because a client that sends one call at a time would gain nothing.
+   */
   submit(relay: PendingRelay): void {
+    const isIdle = this.#unsettled++ === 0;
+    void relay.outcome.then(() => this.#unsettled--);
     const { servicer } = relay.route;
     const batch = this.#batches.get(servicer);
     if (batch !== undefined && canShareBatch(batch.relays.length + 1, batch.bytes + relay.payload.length)) {
@@ -50,7 +57,7 @@ export class ServicerLink {
     };
     this.#batches.set(servicer, next);
     const waitMs = this.#parts.config.batch_wait_ms;
-    if (waitMs === 0) setImmediate(flush);
+    if (isIdle || waitMs === 0) setImmediate(flush);
     else setTimeout(flush, waitMs);
   }
 

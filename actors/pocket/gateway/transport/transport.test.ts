@@ -108,6 +108,19 @@ test("answers within the gateway's limit do not fail each other, and one beyond 
   assert.equal(paid(), 9);
 });
 
+test('only a relay for a busy servicer waits for others', async (t) => {
+  const { send, hold } = await start(t, { config: { batch_wait_ms: 97 } });
+  const timers = t.mock.method(globalThis, 'setTimeout');
+  const countWaits = (): number => timers.mock.calls.filter(({ arguments: [, delayMs] }) => delayMs === 97).length;
+  assert.equal(textOf(await send('/')), 'small');
+  const { outcome, response } = await hold('/held');
+  assert.equal(countWaits(), 0);
+  assert.deepEqual((await Promise.all([send('/'), send('/')])).map(textOf), ['small', 'small']);
+  assert.equal(countWaits(), 1);
+  response.end();
+  await outcome;
+});
+
 test('a gateway without memory for a large answer fails only that relay', async (t) => {
   const { sender, send } = await start(t, { config: { max_buffered_bytes: 2 ** 20 } });
   const [large, upload, small] = await Promise.all([send('/large'), send('/', {}, LARGE), send('/')]);
