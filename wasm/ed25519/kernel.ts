@@ -158,7 +158,8 @@ export class Ed25519Kernel {
   }
 
   #prepareWritten(count: number, random: (bytes: number) => Uint8Array): number[] {
-    this.#coefficients.set(random(count * COEFFICIENT_BYTES));
+    // A single signature is verified by its exact equation.
+    if (count > 1) this.#coefficients.set(random(count * COEFFICIENT_BYTES));
     this.#exports.prepare(count);
     const wellFormed: number[] = [];
     for (let item = 0; item < count; item++) if (this.#wellFormed[item] === 1) wellFormed.push(item);
