@@ -32,6 +32,8 @@ const SILENCE_TICKS = 15;
 const STALL_TICKS = 30;
 /** Above this many unsent bytes the channel is congested. */
 const MAX_QUEUED_BYTES = 4 * 2 ** 20;
+/** Sources fill one write up to this size. It exceeds a socket's high-water mark, so `drain` follows a full write. */
+const WRITE_BYTES = 96 * 1024;
 /** The memory of a queued write beyond its bytes. */
 const WRITE_OVERHEAD_BYTES = 256;
 
@@ -144,7 +146,7 @@ export class FrameChannel {
 
   #readSources(): void {
     for (const source of this.#sources) {
-      if (this.#socket.writableNeedDrain || !this.isOpen) return;
+      if (this.#socket.writableLength >= WRITE_BYTES || !this.isOpen) return;
       this.#sources.delete(source);
       const frame = source.nextFrame();
       if (frame === undefined) continue;

@@ -5,25 +5,31 @@ const WORD_CHARACTER = /[0-9A-Za-z]/;
 /** The character before a secret may be the end of an escape, such as `%3D` or `\n`. */
 const ENDS_WITH_WORD = /(?<!%[0-9A-Fa-f]|\\|\\u00[0-9A-Fa-f])[0-9A-Za-z]$/;
 const LONGEST_ESCAPE = 6;
+/** A character that Ethereum results, which are mostly hexadecimal, do not have. */
+const RARE_CHARACTER = /[^0-9A-Za-z",:]/;
 const EMPTY = new Uint8Array();
 
 /** Masks secrets with asterisks. The length never changes, so binary formats stay readable. */
 export class Redactor {
   readonly #secrets: readonly Buffer[];
   readonly #texts: readonly string[];
+  /** One byte of each secret. Ruling out a byte is thirty times as fast as ruling out a text. */
+  readonly #markers: readonly number[];
 
   /** @param secrets with one character per byte */
   constructor(secrets: readonly string[]) {
     // Longest first, because one secret may contain another.
     this.#texts = secrets.toSorted((a, b) => b.length - a.length);
     this.#secrets = this.#texts.map((secret) => Buffer.from(secret, 'latin1'));
+    this.#markers = this.#texts.map((secret) => (RARE_CHARACTER.exec(secret)?.[0] ?? secret).charCodeAt(0));
   }
 
   /** Returns the same object if it contains no secret. */
   bytes(bytes: Uint8Array): Uint8Array {
     const source = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let masked: Buffer | undefined;
-    for (const secret of this.#secrets) {
+    for (const [i, secret] of this.#secrets.entries()) {
+      if (!source.includes(this.#markers[i]!)) continue;
       for (let at = source.indexOf(secret); at >= 0; at = source.indexOf(secret, at + secret.length)) {
         if (secret.length < UNMISTAKABLE_LENGTH && isInsideWord(source, at, at + secret.length)) continue;
         masked ??= Buffer.from(source);

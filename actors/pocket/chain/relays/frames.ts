@@ -11,7 +11,7 @@ export const MAX_ANSWER_HEADER = 'relay-max-answer-bytes';
 /** The close code with which a servicer states that it has executed no relay that it left unanswered. */
 export const DRAINED_CLOSE_CODE = 4_000;
 
-/** Anything larger is cut into parts of this size, which is the longest that a small frame waits behind a large payload. */
+/** Anything larger is cut into parts of this size, so that a small frame does not wait behind a large payload. */
 export const PART_BYTES = 32 * 1024;
 export const MAX_FRAME_BYTES = 128 * 1024;
 /** The initial credit of a large answer. It allows 10 MiB/s at a round-trip time of 100 ms. */

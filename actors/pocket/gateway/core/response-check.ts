@@ -1,6 +1,7 @@
 import type { RpcBody, RpcCall } from '../../chain/json-rpc/json-rpc.ts';
 import { decodeText, hasTooManyValues, isObject, type JsonObject, parseJson } from '../../chain/json-rpc/json-text.ts';
 import type { HttpResponse } from '../../chain/relays/relay.ts';
+import { shortenList } from './long-list.ts';
 
 /** To a JSON-RPC call, these mean a wrong key, a wrong path or a spent quota at the servicer's backend. */
 const REFUSALS: ReadonlySet<number> = new Set([401, 402, 403, 404, 429]);
@@ -34,7 +35,7 @@ export function checkResponse(rpc: RpcBody, { status, body }: HttpResponse): Ver
     return status === 401 || status === 403 ? DELIVERED_REFUSAL : ANSWER;
   }
   const text = decodeText(body);
-  const json = parseJson(text);
+  const json = parseJson(shortenList(text));
   // With the status of a refusal or an outage, an error without an id comes from a proxy.
   const isStrict = REFUSALS.has(status) || OUTAGES.has(status);
   if (isStrict ? hasIds(json, calls) : isResponseTo(json, calls)) {
