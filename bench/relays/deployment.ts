@@ -40,7 +40,12 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
   node.ageMs = -3_600_000;
   node.services.set(MINED_SERVICE, { compute_units: 1, methods: [], target: toHex(encodeTarget(BASE_TARGET / 10n)) });
   const run = (...parameters: string[]): ChildProcess => {
-    children.unshift(spawn(process.execPath, parameters, { env: { ...MALLOC_SETTINGS, ...process.env }, stdio: ['ignore', 'pipe', 'inherit'] }));
+    children.unshift(
+      spawn(process.execPath, parameters, {
+        env: { ...MALLOC_SETTINGS, ...process.env },
+        stdio: ['ignore', 'pipe', 'inherit'],
+      }),
+    );
     return children[0]!;
   };
   const startPlain = async (...parameters: string[]): Promise<Server> => {

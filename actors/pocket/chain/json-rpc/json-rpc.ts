@@ -38,8 +38,8 @@ export interface ParsedRequest extends HttpRequest {
   readonly rpc: RpcBody;
 }
 
-export function parseRequest(request: HttpRequest): ParsedRequest {
-  return { ...request, rpc: parseRpcBody(request.body) };
+export function parseRequest({ method, path, headers, body }: HttpRequest): ParsedRequest {
+  return { method, path, headers, body, rpc: parseRpcBody(body) };
 }
 
 /** A POST to the root of a service, for a WebSocket message or a call of the gateway's own. */

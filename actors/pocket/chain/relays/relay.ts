@@ -191,10 +191,17 @@ export function encodeHttpRequest(request: HttpRequest): Uint8Array {
  */
 export function decodeHttpRequest(bytes: Uint8Array): HttpRequest {
   const request = decodeInPlace(REQUEST, bytes);
-  ensure(METHOD.test(request.method), 'RELAY', 'method', 'must be 1 to 16 capital letters');
-  ensure(PATH.test(request.path), 'RELAY', 'path', 'must begin with / and be printable ASCII without spaces');
-  ensureHeaders(request.headers);
+  ensureRequestHead(request);
   return request;
+}
+
+/** The checks of `decodeHttpRequest`. @throws RELAY_MALFORMED */
+export function ensureRequestHead({ method, path, headers }: Omit<HttpRequest, 'body'>): void {
+  ensure(METHOD.test(method), 'RELAY', 'method', 'must be 1 to 16 capital letters');
+  ensure(PATH.test(path), 'RELAY', 'path', 'must begin with / and be printable ASCII without spaces');
+  // The method, the path and the body are fields too.
+  ensure(headers.length <= MAX_FIELDS - 3, 'RELAY', 'headers', 'there are too many');
+  ensureHeaders(headers);
 }
 
 export function encodeHttpResponse(response: HttpResponse): Uint8Array {

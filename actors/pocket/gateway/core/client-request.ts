@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { findRequestProblem } from '../../chain/relays/http-policy.ts';
-import { decodeHttpRequest, encodeHttpRequest, type HttpHeader } from '../../chain/relays/relay.ts';
+import { ensureRequestHead, type HttpHeader } from '../../chain/relays/relay.ts';
 import { gatewayError } from '../errors.ts';
 import { forwardedHeaders } from './forwarded-headers.ts';
 import type { Settings } from './settings.ts';
@@ -10,7 +10,6 @@ const ROUTE = /^(?:https?:\/\/[^/?]*)?\/v1\/([0-9A-Za-z]{4})(?=[/?]|$)([^?]*)(?:
 const KEY_PARAMETER = 'api_key=';
 /** RFC 9110, section 7.6.3. */
 export const VIA: HttpHeader = { name: 'via', value: '1.1 potoroo' };
-const EMPTY = new Uint8Array();
 
 /** The parts of Node's IncomingMessage that are read here. */
 export interface IncomingHead {
@@ -45,11 +44,19 @@ export function readClientHead(incoming: IncomingHead, settings: Settings): Clie
   const path = (rest || '/') + (kept.length > 0 ? `?${kept.join('&')}` : '');
   const key = headerKey(incoming) ?? urlKey ?? loginKey(incoming, settings);
   const headers = [...forwardedHeaders(incoming.rawHeaders, key, settings.service(service).allowed_headers), VIA];
-  const request = { method: incoming.method ?? 'GET', path, headers };
-  const problem = findRequestProblem(request);
+  const head = {
+    method: incoming.method ?? 'GET',
+    path,
+    headers,
+    service,
+    urlKey,
+    key,
+    servicer: pinnedServicer(incoming),
+  };
+  const problem = findRequestProblem(head);
   if (problem !== null) throw new CodedError('GATEWAY_REQUEST_INVALID', problem);
-  decodeHttpRequest(encodeHttpRequest({ ...request, body: EMPTY }));
-  return { ...request, service, urlKey, key, servicer: pinnedServicer(incoming) };
+  ensureRequestHead(head);
+  return head;
 }
 
 function headerKey({ headers }: IncomingHead): string | undefined {

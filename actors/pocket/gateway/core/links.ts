@@ -13,7 +13,8 @@ type Request = Pick<ClientHead, 'service' | 'path' | 'urlKey'>;
  * Moves the links in response headers below `/v1/<service>`. Links to other hosts are removed, because a client that followed
  * one would send its `x-api-key` to a host of the servicer's choice.
  */
-export function rebaseLinks(headers: readonly HttpHeader[], request: Request): HttpHeader[] {
+export function rebaseLinks(headers: readonly HttpHeader[], request: Request): readonly HttpHeader[] {
+  if (!headers.some(({ name }) => /link|location/i.test(name))) return headers;
   return headers.flatMap((header) => {
     const name = header.name.toLowerCase();
     if (name !== 'link' && !LINK_HEADERS.has(name)) return header;
