@@ -5,7 +5,7 @@ const WORD_CHARACTER = /[0-9A-Za-z]/;
 /** The character before a secret may be the end of an escape, such as `%3D` or `\n`. */
 const ENDS_WITH_WORD = /(?<!%[0-9A-Fa-f]|\\|\\u00[0-9A-Fa-f])[0-9A-Za-z]$/;
 const LONGEST_ESCAPE = 6;
-/** A character that Ethereum results, which are mostly hexadecimal, do not have. */
+/** A character that Ethereum results, which are mostly hexadecimal, rarely have. */
 const RARE_CHARACTER = /[^0-9A-Za-z",:]/;
 const EMPTY = new Uint8Array();
 
@@ -13,7 +13,7 @@ const EMPTY = new Uint8Array();
 export class Redactor {
   readonly #secrets: readonly Buffer[];
   readonly #texts: readonly string[];
-  /** One byte of each secret. Ruling out a byte is thirty times as fast as ruling out a text. */
+  /** One byte of each secret. The search ends at its last occurrence, which is many times faster to find than a text. */
   readonly #markers: readonly number[];
 
   /** @param secrets with one character per byte */
@@ -29,8 +29,8 @@ export class Redactor {
     const source = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let masked: Buffer | undefined;
     for (const [i, secret] of this.#secrets.entries()) {
-      if (!source.includes(this.#markers[i]!)) continue;
-      for (let at = source.indexOf(secret); at >= 0; at = source.indexOf(secret, at + secret.length)) {
+      const searched = source.subarray(0, source.lastIndexOf(this.#markers[i]!) + secret.length);
+      for (let at = searched.indexOf(secret); at >= 0; at = searched.indexOf(secret, at + secret.length)) {
         if (secret.length < UNMISTAKABLE_LENGTH && isInsideWord(source, at, at + secret.length)) continue;
         masked ??= Buffer.from(source);
         masked.fill(MASK, at, at + secret.length);
