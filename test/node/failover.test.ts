@@ -11,11 +11,13 @@ import { healthSchema } from '../../cli/commands/status/probe.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { potoroo } from '../support/command.ts';
+import { editConfig } from '../support/edit-config.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
 import { POSTGRES_PROGRAMS, ReplicationRecipe } from '../support/replication-recipe.ts';
 import { documentedQueries } from '../support/sql-page.ts';
 
 const TRANSACTIONS_PER_S = 40;
+const BACKUPS_PAGE = 'docs/operate/backups.md';
 const skip = POSTGRES_PROGRAMS === undefined && 'PostgreSQL is not installed: it is in the Debian package postgresql';
 
 /** A client that polls the height and at once reads that block, as wallets do. */
@@ -65,10 +67,14 @@ describe('a node with a primary and a standby', { skip }, () => {
     // The node's sessions must override this.
     await servers.query('primary', 'alter role potoroo set synchronous_commit = off');
     const database = servers.config;
-    let nodes = 0;
+    let firstKey: string | undefined;
     network = await InProcessNetwork.start(
       TRANSACTIONS_PER_S,
-      (config) => (nodes++ === 0 ? { ...config, database: { ...config.database, ...database } } : config),
+      (config) => {
+        firstKey ??= config.signer.key_file;
+        if (config.signer.key_file !== firstKey) return config;
+        return { ...config, database: { ...config.database, ...database } };
+      },
       { validators: 2, loaded: 1, genesis: { empty_block_interval_ms: 500 } },
     );
     home = network.entries[0]!.home;
@@ -149,5 +155,24 @@ describe('a node with a primary and a standby', { skip }, () => {
     const facts = `select count(*) = max(height) + 1,
       (select count(*) from potoroo.v_transactions where message_type like '%Double%') from potoroo.block`;
     assert.equal(await servers.query('primary', facts), 't|0');
+  });
+
+  it('catches up after a restore with pg_restore, and moves to the embedded server through a backup', async () => {
+    await servers.run('With pg_dump', BACKUPS_PAGE);
+    await network.goesOn(2);
+    await network.stopNode(1);
+    await servers.query('primary', 'drop schema potoroo, potoroo_reader cascade');
+    await servers.run('With pg_restore', BACKUPS_PAGE);
+    assert.equal((await db('check')).sound, true);
+    await network.startNode(1);
+    await network.goesOn(2);
+    await network.agrees(network.driver.acceptedHashes());
+
+    await network.stopNode(1);
+    const { height } = await db('backup', '--out', join(home, 'backup'));
+    editConfig(homeLayout(home), (config) => ({ ...config, database: {} }));
+    await db('restore', join(home, 'backup'));
+    const { sound, transactions, height: checked } = await db('check');
+    assert.deepEqual([sound, transactions, checked], [true, network.driver.acceptedHashes().length, height]);
   });
 });

@@ -41,9 +41,9 @@ export class ReplicationRecipe {
     return JSON.parse(ports.replaceAll('/srv/db', this.#directory)).database;
   }
 
-  /** Runs the commands under a heading of the page. */
-  async run(heading: string): Promise<void> {
-    await this.#shell(codeBlocks(PAGE, 'sh').get(heading) ?? 'false');
+  /** Runs the commands under a heading of a page. */
+  async run(heading: string, page = PAGE): Promise<void> {
+    await this.#shell(codeBlocks(page, 'sh').get(heading) ?? 'false');
   }
 
   async addStandby(): Promise<void> {
@@ -87,6 +87,7 @@ export class ReplicationRecipe {
       PATH: `${POSTGRES_PROGRAMS}:${process.env.PATH}`,
       PRIMARY_PORT: String(this.#ports.primary),
       STANDBY_PORT: String(this.#ports.standby),
+      DATABASE_URL: this.config.url,
       PGHOST: this.#directory,
       PGDATABASE: 'postgres',
       PGPASSFILE: join(this.#directory, 'pgpass'),
