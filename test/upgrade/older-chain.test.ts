@@ -19,6 +19,7 @@ import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.ts';
 import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
+import { migrateSchema } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { connect, silent, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../../actors/pocket/rpc/testing/node.ts';
 import { ledgerRules } from '../../actors/pocket/utility/core/rules.ts';
@@ -38,6 +39,7 @@ const FILE = new URL('../../../test/upgrade/chain-407996e.json.gz', import.meta.
 const older = JSON.parse(gunzipSync(readFileSync(FILE)).toString()) as OlderChain;
 const HEIGHT = 57n;
 const BEGIN = 60n;
+const SCHEMA_OF_0_5 = 20;
 const STAKE = 15_000_000_000n;
 const [owner, leaver, sleeper] = [5, 12, 14].map(testKey) as [TestKey, TestKey, TestKey];
 
@@ -278,4 +280,17 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   }
   await database.close();
   await sql.end();
+});
+
+test('migrations after 0.5.0 scan no stored rows, because SQL readers wait for their locks', async (t) => {
+  await restore('quick');
+  await migrateSchema(server.url, 'quick', SCHEMA_OF_0_5);
+  const sql = connect(server.url, 'quick');
+  t.after(() => sql.end());
+  await sql.unsafe('begin; set local enable_seqscan = off');
+  for (const migration of MIGRATIONS.slice(SCHEMA_OF_0_5)) await sql.unsafe(migration.sql);
+  // A lookup of the tip reads one row.
+  const scanned = await sql`
+    select relname from pg_stat_xact_user_tables where seq_tup_read > 0 or idx_tup_fetch > idx_scan`;
+  assert.deepEqual([...scanned], []);
 });
