@@ -7,8 +7,8 @@ import { Address, Amount, ChainText, Height } from '../values.tsx';
 type RoleStatus = GatewayStatus | ServicerStatus;
 
 const GOOD_STATES = ['ready', 'up', 'healthy', 'staked', 'paid'];
-const BAD_STATES = ['stopped', 'silent', 'not_ready', 'down', 'failing', 'missing', 'unstaked', 'lost'];
-const DOUBTFUL_STATES = ['slow', 'behind', 'paused', 'unstaking'];
+const BAD_STATES = ['stopped', 'silent', 'not_ready', 'down', 'failing', 'wrong_chain', 'missing', 'unstaked', 'lost'];
+const DOUBTFUL_STATES = ['slow', 'behind', 'ahead', 'paused', 'unstaking'];
 
 /** The node's gateway: its services, and the servicers of their sessions. */
 export function Gateway({ status }: { status: GatewayStatus }) {
