@@ -26,6 +26,7 @@ export const GATEWAY_ERRORS = {
     'The connection has gateway.max_subscriptions subscriptions. Unsubscribe from one, or open another connection.',
   GATEWAY_EVENTS_LOST:
     'No servicer could continue the subscriptions (WebSocket close code 1013). Connect again, and fetch the events that you missed.',
+  GATEWAY_BLOCK_UNAVAILABLE: 'No servicer that has the block is available (503). Retry in a second.',
   GATEWAY_FULL: 'The gateway is overloaded (503). Retry in a second.',
   GATEWAY_NO_SESSION: 'The application has no usable session for this service (502).',
   GATEWAY_NO_ANSWER: 'No servicer returned a valid response (502).',
@@ -53,6 +54,7 @@ const STATUS: Readonly<Record<GatewayErrorCode, number>> = {
   GATEWAY_SERVICER_UNKNOWN: 409,
   GATEWAY_TOO_MANY_SUBSCRIPTIONS: 429,
   GATEWAY_EVENTS_LOST: 502,
+  GATEWAY_BLOCK_UNAVAILABLE: 503,
   GATEWAY_FULL: 503,
   GATEWAY_NO_SESSION: 502,
   GATEWAY_NO_ANSWER: 502,

@@ -15,6 +15,7 @@ import { UsageRecorder } from './accounts/usage-recorder.ts';
 import { Admission } from './admission.ts';
 import type { GatewayConfig, GatewayStart } from './config.ts';
 import { Settings } from './core/settings.ts';
+import { LogSplitter } from './events/log-splitter.ts';
 import { FilterRelayer } from './filters/filter-relayer.ts';
 import { ApplicationMonitor } from './io/application-monitor.ts';
 import { BatchSender } from './io/batch-sender.ts';
@@ -67,7 +68,9 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   const picker = new RoutePicker({ sessions, settings, keys, metrics, clock, random, log });
   const fallbacks = new Fallbacks(settings, log);
   const plainRelayer = new Relayer({ accounts, picker, sender, fallbacks, settings, metrics, clock });
-  const relayer = new FilterRelayer({ relayer: plainRelayer, settings, metrics, clock, random });
+  const { probes } = plainRelayer;
+  const splitter = new LogSplitter({ relayer: plainRelayer, settings, metrics, clock });
+  const relayer = new FilterRelayer({ relayer: splitter, settings, metrics, clock, random });
   const gateways = keys.map(({ address }) => address);
   const monitor = new ApplicationMonitor({ api, settings, gateways, clock, log });
   const readiness = new Readiness({ chain, monitor, picker, settings, clock });
@@ -81,6 +84,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
     accounts,
     admission,
     picker,
+    probes,
     relayer,
     sender,
     metrics,

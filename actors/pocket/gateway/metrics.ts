@@ -65,8 +65,27 @@ export function gatewayMetrics(registry: Registry) {
     }),
     probes: new Counter({
       name: 'potoroo_gateway_probes_total',
-      help: 'Paid probes, by service and check: height or archival.',
+      help: 'Paid probes, by service and check: height, archival, chain_id or audit.',
       labelNames: ['service', 'check'] as const,
+      registers,
+    }),
+    cacheRequests: new Counter({
+      name: 'potoroo_gateway_cache_requests_total',
+      help: 'Requests by service and relay-cache header: hit, coalesced, miss, partial or bypass.',
+      labelNames: ['service', 'status'] as const,
+      registers,
+    }),
+    cacheConflicts: new Counter({
+      name: 'potoroo_gateway_cache_conflicts_total',
+      help: 'Answers about final blocks that contradicted the cached answer, by service.',
+      labelNames: ['service'] as const,
+      registers,
+    }),
+    cacheBytes: new Gauge({ name: 'potoroo_gateway_cache_bytes', help: 'Memory of the cached answers.', registers }),
+    logSplits: new Counter({
+      name: 'potoroo_gateway_log_splits_total',
+      help: "Clients' eth_getLogs calls that were fetched in parts, by result: complete or abandoned.",
+      labelNames: ['result'] as const,
       registers,
     }),
     fallbacks: new Counter({
@@ -105,7 +124,7 @@ export function gatewayMetrics(registry: Registry) {
     }),
     subscriptionMoves: new Counter({
       name: 'potoroo_gateway_subscription_moves_total',
-      help: "Times that a client's subscriptions moved to another backend socket, by cause: session or failure.",
+      help: 'Times that subscriptions moved to another backend socket, by cause: session, failure or silence.',
       labelNames: ['cause'] as const,
       registers,
     }),
@@ -140,7 +159,7 @@ function readinessGauges(registry: Registry): (source: () => Promise<ReadinessRe
   );
   define(
     'potoroo_gateway_servicers',
-    'Servicers in the current session, by service and state: healthy, slow, failing or behind.',
+    'Servicers in the current session, by service and state: healthy, slow, failing, behind, ahead or wrong_chain.',
     ['service', 'state'],
     (gauge, { services }) => {
       for (const [service, { servicers }] of Object.entries(services)) {

@@ -116,7 +116,7 @@ describe('HTTP', () => {
       [(await send(Buffer.from('x'), 'gzip')).status, (await send(Buffer.from('x'), 'other')).status],
       [400, 415],
     );
-    assert.equal(three.received.length, 2);
+    assert.equal(three.received.filter(({ call }) => call?.method !== 'eth_blockNumber').length, 2);
   });
 });
 

@@ -2,9 +2,12 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { ChainView } from '../node-api/chain-view.ts';
 import type { ReadinessReport, ServiceReport } from './core/readiness-report.ts';
+import { stateOf } from './core/selection.ts';
 import type { Settings } from './core/settings.ts';
 import type { ApplicationMonitor } from './io/application-monitor.ts';
 import type { RoutePicker, Seat } from './route-picker.ts';
+
+const PLAIN_METHOD = /^\w+(?: \(archival\))?$/;
 
 export interface ReadinessOptions {
   readonly chain: Pick<ChainView, 'height' | 'ageMs' | 'isReachable'>;
@@ -55,15 +58,21 @@ export class Readiness {
     const { settings, clock } = this.#parts;
     const { seats, cause: sessionCause } = await this.#findSeats(service, application);
     const nowMs = clock.monotonicMs();
-    const isUnusable = ({ isSpent, reputation }: Seat): boolean => isSpent || reputation.isDown(nowMs);
+    const isUnusable = ({ isSpent, reputation, view }: Seat): boolean =>
+      isSpent || view.isForeign || reputation.isDown(nowMs);
     const cause = sessionCause || (seats.every(isUnusable) ? 'NO_USABLE_SERVICER' : '');
     const hasFallback = settings.service(service).fallback_url !== '';
-    const servicers = seats.map(({ address, reputation }) => {
-      const { score, lastFailure, isArchival = null } = reputation;
-      return [
-        address,
-        { state: reputation.state(nowMs), score, last_failure: lastFailure, archival: isArchival },
-      ] as const;
+    const servicers = seats.map((seat) => {
+      const { score, lastFailure, isArchival = null, methods } = seat.reputation;
+      const { height, chainId } = seat.view;
+      // Clients choose method names and paths, and anyone can read this report.
+      const lowered = [...methods].filter(([name, method]) => method.lastFailure !== '' && PLAIN_METHOD.test(name));
+      const report = {
+        ...{ state: stateOf(seat, nowMs), score, last_failure: lastFailure, archival: isArchival },
+        ...{ height: height < 0n ? null : Number(height), chain_id: chainId === undefined ? null : Number(chainId) },
+        method_scores: Object.fromEntries(lowered.map(([name, method]) => [name, method.score])),
+      };
+      return [seat.address, report] as const;
     });
     return {
       ready: cause === '' || hasFallback,

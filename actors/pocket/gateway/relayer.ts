@@ -3,7 +3,6 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import type { ParsedRequest } from '../chain/json-rpc/json-rpc.ts';
 import { encodeHttpRequest } from '../chain/relays/relay.ts';
-import type { Account } from './accounts/account.ts';
 import type { Accounts } from './accounts/accounts.ts';
 import { KnownRequests } from './core/known-requests.ts';
 import { Latencies } from './core/latency.ts';
@@ -17,15 +16,19 @@ import type { BatchSender } from './io/batch-sender.ts';
 import { Decompressor } from './io/compression.ts';
 import type { Fallbacks } from './io/fallback.ts';
 import type { GatewayMetrics } from './metrics.ts';
-import { Probes } from './probes.ts';
+import type { RelayCall, RelayResult } from './relay-call.ts';
 import { type RoutePicker, SESSION_CODES, type Seat } from './route-picker.ts';
-import type { RelaySuccess } from './transport/types.ts';
+import { Probes } from './tracker/probes.ts';
+import { type GuideParts, RequestGuide } from './tracker/request-guide.ts';
+import type { RelayFailure } from './transport/types.ts';
 
 /** Tries per request, including hedges. Each goes to a servicer with a different owner. */
 const MAX_TRIES = 3;
 /** If every servicer rejects the session, the gateway's node or theirs may be about to catch up. */
 const SESSION_RETRY_MS = 200;
 const MAX_SESSION_RETRIES = 15;
+/** If no backend that can be reached has a block, one usually has it a moment later. */
+const BLOCK_WAITS_MS = [250, 750];
 /** With a fallback URL, the wait for an unreachable node, and the part of a read's time that servicers get. */
 const SESSION_WAIT_BEFORE_FALLBACK_MS = 1_000;
 const SERVICERS_TIME_SHARE = 2 / 3;
@@ -43,28 +46,6 @@ export interface RelayerOptions {
   readonly clock: Clock;
 }
 
-export interface RelayCall {
-  /** The paying application, 40 hex digits. */
-  readonly application: string;
-  /** The account that the relays are charged to. By default, the gateway's own. */
-  readonly account?: Account | undefined;
-  readonly service: string;
-  readonly request: ParsedRequest;
-  /** Cancels the try in progress, and prevents further ones. */
-  readonly signal?: AbortSignal | undefined;
-  /** The monotonic time by which all tries end. The default is the service's `timeout_ms` from now. */
-  readonly untilMs?: number | undefined;
-  /** If set, only the servicer with this address is asked, once. */
-  readonly servicer?: string | undefined;
-  /** True if the client chose the servicer. It gets the relay's record, and the outcome does not change the servicer's score. */
-  readonly isClientsChoice?: boolean | undefined;
-}
-
-export interface RelayResult extends RelaySuccess {
-  /** The address of the servicer that responded, or `fallback`. */
-  readonly servicer: string;
-}
-
 /** One request on its way through its tries. */
 interface Delivery {
   readonly call: RelayCall;
@@ -76,7 +57,7 @@ interface Delivery {
   readonly isRead: boolean;
   /** Requests of one kind are expected to take about equally long. */
   readonly kind: string;
-  readonly payload: Uint8Array;
+  readonly guide: RequestGuide;
   /** The owners of the servicers that have been tried. */
   readonly owners: Set<string>;
   /** For each servicer that has rejected a session: the height of that session. */
@@ -92,22 +73,42 @@ interface Delivery {
 
 /** Relays a request. It tries other servicers after a failure, unless the request may have written something. */
 export class Relayer {
+  readonly probes: Probes;
   readonly #parts: RelayerOptions;
   readonly #latencies = new Latencies();
   readonly #known = new KnownRequests();
   readonly #decompressor = new Decompressor();
-  readonly #probes: Probes;
+  readonly #guideParts: GuideParts;
 
   constructor(parts: RelayerOptions) {
     this.#parts = parts;
-    this.#probes = new Probes({ ...parts, relayer: this });
+    this.probes = new Probes({ ...parts, relayer: this });
+    this.#guideParts = { ...parts, probes: this.probes };
   }
 
-  /** @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_ANSWER_TOO_LARGE, GATEWAY_SERVICER_UNKNOWN, GATEWAY_CANCELLED */
+  /** @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_ANSWER_TOO_LARGE, GATEWAY_SERVICER_UNKNOWN, GATEWAY_BLOCK_UNAVAILABLE, GATEWAY_CANCELLED */
   async relay(call: RelayCall): Promise<RelayResult> {
-    const delivery = this.#begin(call);
-    if (call.servicer === undefined) this.#probes.noteTraffic(call.application, call.service);
-    const result = (await this.#askServicers(delivery)) ?? (await this.#askFallback(delivery)) ?? delivery.poorResult;
+    let delivery = this.#begin(call);
+    for (let waits = 0; ; waits++) {
+      try {
+        return await this.#deliver(delivery);
+      } catch (error) {
+        const waitMs = BLOCK_WAITS_MS[waits] ?? Number.POSITIVE_INFINITY;
+        const canWait = maySend(delivery) && 2 * waitMs < this.#leftMs(delivery);
+        if (!canWait || !hasCode(error, 'GATEWAY_BLOCK_UNAVAILABLE')) throw error;
+        await sleep(waitMs);
+        delivery = this.#begin({ ...call, untilMs: delivery.untilMs });
+      }
+    }
+  }
+
+  async #deliver(delivery: Delivery): Promise<RelayResult> {
+    const { call } = delivery;
+    const result =
+      (await this.#askServicers(delivery)) ??
+      (await this.#askFallback(delivery)) ??
+      delivery.guide.conclude() ??
+      delivery.poorResult;
     if (result !== undefined) return result;
     if (call.signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
     if (delivery.lastFailure === 'RELAY_REQUEST_FORBIDDEN' && !delivery.mayBeDone) {
@@ -132,7 +133,7 @@ export class Relayer {
       hasFallback,
       isRead: canRepeat,
       kind: `${service} ${kindOf(request)}`,
-      payload: encodeHttpRequest(request),
+      guide: new RequestGuide(this.#guideParts, call, settings),
       owners: new Set(),
       rejections: new Map(),
       withoutStreams: call.servicer === undefined && acceptsStream(request) ? new Set() : undefined,
@@ -151,6 +152,7 @@ export class Relayer {
         delivery.withoutStreams = undefined;
         continue;
       }
+      if (seat === undefined && delivery.guide.relax()) continue;
       if (seat === undefined) {
         if (rejections.size === 0 || owners.size > 0 || ++sessionRetries > MAX_SESSION_RETRIES) break;
         // No session has this height, so they are all asked again.
@@ -169,13 +171,16 @@ export class Relayer {
     const { fallbacks, metrics, clock } = this.#parts;
     const { service, request, signal } = delivery.call;
     const timeoutMs = Math.floor(delivery.untilMs - clock.monotonicMs());
-    if (!delivery.hasFallback || !maySend(delivery) || timeoutMs <= 0) return undefined;
+    if (!delivery.hasFallback || !maySend(delivery) || timeoutMs <= 0 || !delivery.guide.wantsFallback)
+      return undefined;
     const outcome = await fallbacks.send(delivery.settings.fallback_url, request, { timeoutMs, signal });
     const isAnswer = 'response' in outcome && checkResponse(request.rpc, outcome.response).isAnswer;
     metrics.fallbacks.inc({ service, result: isAnswer ? 'answered' : 'failed' });
     if ('response' in outcome) {
-      delivery.poorResult = { ...outcome, servicer: FALLBACK };
-      return isAnswer ? delivery.poorResult : undefined;
+      const result = { ...outcome, servicer: FALLBACK, owner: FALLBACK };
+      if (isAnswer) return delivery.guide.reviewFallback(result);
+      delivery.poorResult = result;
+      return undefined;
     }
     if (outcome.reason === 'RELAY_ANSWER_TOO_LARGE') throw gatewayError('GATEWAY_ANSWER_TOO_LARGE');
     delivery.mayBeDone ||= outcome.mayBeDone;
@@ -196,7 +201,7 @@ export class Relayer {
 
   async #pick(delivery: Delivery): Promise<Seat | undefined> {
     const { picker, clock } = this.#parts;
-    const { call, owners, rejections, hasFallback } = delivery;
+    const { call, owners, rejections, hasFallback, guide } = delivery;
     const { application, service, request, servicer, signal } = call;
     const isFirst = owners.size === 0 && rejections.size === 0;
     const waitMs = Math.min(
@@ -206,14 +211,16 @@ export class Relayer {
     let seat: Seat | undefined;
     try {
       seat = await picker.pick(application, service, {
-        exclude: ({ address, owner, route }) =>
-          (servicer !== undefined && address !== servicer) ||
-          owners.has(owner) ||
-          delivery.withoutStreams?.has(address) === true ||
-          rejections.get(address) === route.session.session_height,
+        wishes: (seats) => guide.wishes(seats),
+        exclude: (one) =>
+          (servicer !== undefined && one.address !== servicer) ||
+          owners.has(one.owner) ||
+          delivery.withoutStreams?.has(one.address) === true ||
+          rejections.get(one.address) === one.route.session.session_height ||
+          guide.excludes(one),
         trials: !isFirst ? 'none' : delivery.isRead ? 'hidden' : 'noticeable',
         slowAboveMs: this.#latencies.slowAboveMs(delivery.kind),
-        isArchival: this.#probes.isArchival(service, request.rpc),
+        isArchival: this.probes.isArchival(service, request.rpc),
         untilMs: clock.monotonicMs() + waitMs,
         signal,
       });
@@ -222,6 +229,8 @@ export class Relayer {
       delivery.lastFailure = 'GATEWAY_NO_SESSION';
     }
     if (seat === undefined && servicer !== undefined && isFirst) throw gatewayError('GATEWAY_SERVICER_UNKNOWN');
+    if (seat !== undefined && !(await guide.admits(seat)))
+      return this.#canTry(delivery) ? this.#pick(delivery) : undefined;
     // The wait for the session may have used up the time.
     if (seat === undefined || !this.#canTry(delivery)) return undefined;
     // Otherwise a client could steer everybody's traffic, by sending its slow or failing requests to one servicer.
@@ -267,8 +276,9 @@ export class Relayer {
   /** Returns undefined after a failure, which it records in `delivery`. @throws GATEWAY_ANSWER_TOO_LARGE, GATEWAY_PRICE_TOO_HIGH, GATEWAY_BUDGET_SPENT */
   async #try(delivery: Delivery, seat: Seat, signal: AbortSignal | undefined): Promise<RelayResult | undefined> {
     const { accounts, picker, sender, settings, clock } = this.#parts;
-    const { application, service, request, isClientsChoice: wantsRecord } = delivery.call;
+    const { application, service, isClientsChoice: wantsRecord } = delivery.call;
     const payer = delivery.call.account ?? accounts.own(application);
+    const { request } = delivery.guide;
     const timeoutMs = Math.min(delivery.settings.try_timeout_ms, this.#leftMs(delivery));
     const units = priceWithin(delivery.settings.max_compute_units, request.body, seat.route.session.prices);
     payer.requireUnits(units);
@@ -276,7 +286,7 @@ export class Relayer {
     delivery.owners.add(seat.owner);
     seat.reputation.begin(begunMs);
     const needsStream = delivery.withoutStreams !== undefined;
-    const sent = await sender.send(seat.route, delivery.payload, units, {
+    const sent = await sender.send(seat.route, encodeHttpRequest(request), units, {
       timeoutMs,
       signal,
       wantsRecord,
@@ -290,11 +300,11 @@ export class Relayer {
     if ('reason' in outcome) {
       if (isSlow || outcome.reason === 'HTTP_TIMEOUT') seat.reputation.recordLatency(latencyMs, true);
       delivery.mayBeDone ||= outcome.mayBeDone;
-      await this.#fail(delivery, seat, outcome.reason);
+      await this.#fail(delivery, seat, outcome);
       return undefined;
     }
     delivery.mayBeDone = true;
-    const result = { ...outcome, servicer: seat.address };
+    const result = { ...outcome, servicer: seat.address, owner: seat.owner };
     const { isAnswer, fault } = outcome.stream
       ? { isAnswer: true, fault: null }
       : checkResponse(request.rpc, outcome.response);
@@ -303,25 +313,26 @@ export class Relayer {
     const isUsual = delivery.isRead && request.path === '/' && request.rpc.form === 'json-rpc';
     if (fault !== null) {
       const isDoubtful = !isUsual && !OUTAGES.has(status) && !this.#known.has(service, request);
-      await picker.reportFailure(seat, fault, { wasNoticed: isAnswer, isDoubtful });
-      delivery.poorResult = result;
-      return isAnswer ? result : undefined;
+      // A refusal in JSON-RPC form is about the backend too.
+      const isDelivered = isAnswer && !(delivery.isRead && request.rpc.form === 'json-rpc');
+      await picker.reportFailure(seat, fault, { wasNoticed: isDelivered, isDoubtful, cause: `status ${status}` });
+      if (request === delivery.call.request) delivery.poorResult = result;
+      return isDelivered ? result : undefined;
     }
     if (!isUsual && status < 300) this.#known.add(service, request);
-    picker.reportSuccess(seat);
     seat.reputation.recordLatency(latencyMs, isSlow);
     this.#latencies.add(delivery.kind, latencyMs);
-    return result;
+    return delivery.guide.review(seat, request, result);
   }
 
-  async #fail(delivery: Delivery, seat: Seat, reason: string): Promise<void> {
+  async #fail(delivery: Delivery, seat: Seat, { reason, cause }: RelayFailure): Promise<void> {
     if (reason === 'RELAY_STREAMS_UNSUPPORTED') {
       delivery.owners.delete(seat.owner);
       delivery.withoutStreams?.add(seat.address);
       return;
     }
     delivery.lastFailure = reason;
-    await this.#parts.picker.reportFailure(seat, reason);
+    if (!delivery.guide.excuses(seat, reason)) await this.#parts.picker.reportFailure(seat, reason, { cause });
     // Every backend would produce the same large answer.
     if (reason === 'RELAY_ANSWER_TOO_LARGE') throw gatewayError('GATEWAY_ANSWER_TOO_LARGE');
     if (!SESSION_CODES.has(reason)) return;

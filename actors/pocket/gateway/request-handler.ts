@@ -21,7 +21,7 @@ import { gatewayError } from './errors.ts';
 import { compressResponse, Decompressor } from './io/compression.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { Readiness } from './readiness.ts';
-import type { RelayCall, Relayer } from './relayer.ts';
+import type { CallRelayer, RelayCall } from './relay-call.ts';
 import { reportError } from './report-error.ts';
 
 /** A request that is rejected by its head alone gets its ids back only up to this size, because parsing costs CPU time. */
@@ -42,7 +42,7 @@ export interface RequestHandlerOptions {
   readonly settings: Settings;
   readonly accounts: Accounts;
   readonly admission: Admission;
-  readonly relayer: Pick<Relayer, 'relay'>;
+  readonly relayer: CallRelayer;
   readonly readiness: Readiness;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
@@ -130,7 +130,7 @@ export class RequestHandler implements Handler {
 
   async #relay(incoming: IncomingMessage, head: ClientHead, call: ClientCall, begunMs: number): Promise<ServerReply> {
     const { relayer, metrics, clock } = this.#parts;
-    const { response, servicer, record, stream } = await relayer.relay(call);
+    const { response, servicer, record, stream, cacheStatus } = await relayer.relay(call);
     if (stream !== undefined) holdStream(call, stream);
     const { status, headers, body } = await compressResponse(response, incoming.headers['accept-encoding']?.toString());
     // Clients can name any service, so it becomes a label only if somebody has served it.
@@ -138,6 +138,7 @@ export class RequestHandler implements Handler {
     metrics.duration.observe({ service }, (clock.monotonicMs() - begunMs) / 1e3);
     metrics.requests.inc({ service, status: String(status) });
     const list = rebaseLinks(headers, head).flatMap(({ name, value }) => [name, value]);
+    if (cacheStatus !== undefined) list.push('relay-cache', cacheStatus);
     if (record !== undefined) list.push('relay-record', Buffer.from(record).toString('base64'));
     return { ...this.#reply(incoming, status, list, body), ...(stream && { stream }) };
   }

@@ -8,12 +8,14 @@ import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { LoadedKey } from '../keys/keystore.ts';
 import type { Session } from '../node-api/session-api.ts';
 import { blame, type Circumstances, Scoreboard } from './core/scoreboard.ts';
-import { type Candidate, type SelectionOptions, selectServicer } from './core/selection.ts';
+import { type Candidate, type SelectionOptions, selectServicer, type Wishes } from './core/selection.ts';
 import type { ServiceSettings, Settings } from './core/settings.ts';
 import { GATEWAY_ERRORS } from './errors.ts';
 import type { Route } from './io/batch-sender.ts';
 import type { SessionCache } from './io/session-cache.ts';
 import type { GatewayMetrics } from './metrics.ts';
+import type { BackendView } from './tracker/core/backend-view.ts';
+import { ChainTracker } from './tracker/core/chain-tracker.ts';
 
 /** With these codes a servicer claims that the gateway has the wrong session. */
 export const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
@@ -23,6 +25,14 @@ const NODE_WAIT_MS = 2_000;
 /** Warnings for each service and reason. The metric counts every failure. */
 const WARNING_RATE = { perSecond: 1 / 60, burst: 3 };
 const MAX_WARNING_KEYS = 1_000;
+const WARNINGS: Readonly<Record<string, string>> = {
+  HTTP_ADDRESS_BLOCKED:
+    'skipped a servicer with a non-public address; if you trust it, add it to gateway.allowed_private_addresses',
+  CHAIN_ID_DISPUTED: "servicers are on different chains, and none has a majority; set the service's chain_id",
+};
+const AVOIDED = 'a servicer failed; it is avoided until it recovers';
+/** A servicer below this score has failed repeatedly, and does not count towards a majority. */
+const MIN_VOTING_SCORE = 50;
 
 export interface RoutePickerOptions {
   readonly sessions: SessionCache;
@@ -40,6 +50,9 @@ export interface Seat extends Candidate {
   /** The servicer's address and its output address, 40 hex digits each. */
   readonly address: string;
   readonly owner: string;
+  /** The service's chain tracker, and what it knows about this servicer. */
+  readonly tracker: ChainTracker;
+  readonly view: BackendView;
   /** True if the application has used up this servicer's allowance in this session. Other applications can still use the servicer. */
   isSpent: boolean;
 }
@@ -47,6 +60,8 @@ export interface Seat extends Candidate {
 export interface PickOptions extends Partial<Pick<SelectionOptions, 'slowAboveMs' | 'isArchival' | 'trials'>> {
   /** Returns true for a seat that must not be picked. */
   readonly exclude?: (seat: Seat) => boolean;
+  /** Receives all seats of the session, before `exclude` is called. */
+  readonly wishes?: (seats: readonly Seat[]) => Wishes;
   /** Until this monotonic time, an unreachable node is asked again. By default it is asked once. */
   readonly untilMs?: number;
   readonly signal?: AbortSignal | undefined;
@@ -57,6 +72,8 @@ export class RoutePicker {
   readonly #parts: RoutePickerOptions;
   readonly #scoreboard = new Scoreboard();
   readonly #seats = new WeakMap<Session, { readonly settings: ServiceSettings; readonly seats: readonly Seat[] }>();
+  /** For each service that has had a session. */
+  readonly #trackers = new Map<string, ChainTracker>();
   readonly #warnings = new RateLimiter(WARNING_RATE, MAX_WARNING_KEYS);
 
   constructor(parts: RoutePickerOptions) {
@@ -68,9 +85,12 @@ export class RoutePicker {
     const { exclude, slowAboveMs = Number.POSITIVE_INFINITY, isArchival = false, trials = 'none' } = options;
     const { clock, random } = this.#parts;
     const seats = await this.seats(application, service, options);
+    this.#configureTracker(seats);
+    const wishes = options.wishes?.(seats);
     const candidates = exclude === undefined ? seats : seats.filter((seat) => !exclude(seat));
     const unspent = candidates.filter(({ isSpent }) => !isSpent);
     return selectServicer(unspent.length > 0 ? unspent : candidates, {
+      ...wishes,
       nowMs: clock.monotonicMs(),
       chance: random.fraction(),
       slowAboveMs,
@@ -88,7 +108,39 @@ export class RoutePicker {
     if (cached?.settings === settings) return cached.seats;
     const seats = this.#listSeats(session, service, settings);
     this.#seats.set(session, { settings, seats });
+    this.#configureTracker(seats);
     return seats;
+  }
+
+  findTracker(service: string): ChainTracker | undefined {
+    return this.#trackers.get(service);
+  }
+
+  /** Lowers the servicer's score for one method. @param method undefined to count the failure in the metrics only */
+  reportMethodFailure(seat: Seat, method: string | undefined, reason: string, detail?: string): void {
+    this.#parts.metrics.failures.inc({ reason });
+    if (method === undefined) return;
+    blame(seat.reputation.method(method), this.#parts.clock.monotonicMs(), reason);
+    this.#warn(seat, reason, { method, cause: detail });
+  }
+
+  /** Counts a failure that has been reported for a method against the whole servicer. */
+  blame(seat: Seat, reason: string): void {
+    blame(seat.reputation, this.#parts.clock.monotonicMs(), reason);
+  }
+
+  /** Logs a backend that the tracker has set aside, or a tie between chains. */
+  reportChain(seat: Seat): void {
+    const { view, tracker } = seat;
+    const details = { chain_id: view.chainId?.toString(), height: view.height.toString() };
+    if (!view.isCredible) this.#warn(seat, view.isForeign ? 'BACKEND_WRONG_CHAIN' : 'BACKEND_TOO_FAR_AHEAD', details);
+    else if (tracker.isSplit) this.#warn(seat, 'CHAIN_ID_DISPUTED', details);
+  }
+
+  /** Counts and logs the failure of a WebSocket, which does not lower the servicer's score. */
+  reportSocketFailure(seat: Seat, reason: string, cause: string | undefined): void {
+    this.#parts.metrics.failures.inc({ reason });
+    if (cause !== undefined) this.#warn(seat, reason, { cause }, 'cannot open a WebSocket through a servicer');
   }
 
   reportSuccess(seat: Seat): void {
@@ -109,18 +161,33 @@ export class RoutePicker {
       seat.isSpent = true;
       seat.reputation.lastFailure = reason;
     } else if (!blame(seat.reputation, clock.monotonicMs(), reason, circumstances)) return;
-    this.#warn(seat, reason);
+    this.#warn(seat, reason, { cause: circumstances.cause });
   }
 
-  #warn({ route, address }: Seat, reason: string): void {
+  #warn({ route, address }: Seat, reason: string, details: object, message = AVOIDED): void {
     const { log, clock } = this.#parts;
     if (!this.#warnings.take(route.service + reason, 1, clock.monotonicMs())) return;
     log.warn(
-      { service: route.service, servicer: address, url: route.servicer.service_url, reason },
-      reason === 'HTTP_ADDRESS_BLOCKED'
-        ? 'skipped a servicer with a non-public address; if you trust it, add it to gateway.allowed_private_addresses'
-        : 'a servicer failed; it is avoided until it recovers',
+      { service: route.service, servicer: address, url: route.servicer.service_url, reason, ...details },
+      WARNINGS[reason] ?? message,
     );
+  }
+
+  #configureTracker(seats: readonly Seat[]): void {
+    const [first] = seats;
+    if (first === undefined) return;
+    const { chain_id, sync_allowance } = this.#parts.settings.service(first.route.service);
+    const voters = new Set<string>();
+    for (const { owner, view, reputation } of seats) {
+      if (!view.isForeign && reputation.score >= MIN_VOTING_SCORE) voters.add(owner);
+    }
+    const rules = {
+      chainId: chain_id === undefined ? undefined : BigInt(chain_id),
+      allowance: BigInt(sync_allowance),
+      owners: voters.size,
+      hasOneOwner: seats.every(({ owner }) => owner === first.owner),
+    };
+    first.tracker.configure(rules, this.#parts.clock.monotonicMs());
   }
 
   /** Retries while the node is unreachable, because it may be restarting. */
@@ -149,6 +216,8 @@ export class RoutePicker {
   #listSeats(session: Session, service: string, settings: ServiceSettings): Seat[] {
     const { allowed_servicers, denied_servicers, preferred_servicers } = settings;
     const signer = this.#findSigner(session);
+    const tracker = this.#trackers.get(service) ?? new ChainTracker();
+    this.#trackers.set(service, tracker);
     return session.servicers.flatMap((servicer) => {
       const [address, owner] = [toHex(servicer.address), toHex(servicer.output_addr)];
       const isNamed = (entry: string): boolean => entry === address || entry === owner;
@@ -159,7 +228,8 @@ export class RoutePicker {
       const reputation = this.#scoreboard.get(service, address);
       // A reload may have turned the check off.
       reputation.isBehind &&= settings.sync_check;
-      return { route: { session, service, servicer, signer }, address, owner, preference, reputation, isSpent: false };
+      const [route, view] = [{ session, service, servicer, signer }, tracker.view(address, owner)];
+      return { route, address, owner, tracker, view, preference, reputation, isSpent: false };
     });
   }
 

@@ -1,63 +1,72 @@
 import { CodedError } from '../../../runtime/errors.ts';
-import { type ParsedRequest, parseRequest } from '../chain/json-rpc/json-rpc.ts';
+import { parseRequest } from '../chain/json-rpc/json-rpc.ts';
 import { decodeText, isObject, parseJson } from '../chain/json-rpc/json-text.ts';
-import type { Account } from './accounts/account.ts';
+import type { HttpHeader } from '../chain/relays/relay.ts';
 import { VIA } from './core/client-request.ts';
+import { JSON_HEADERS, memberText } from './core/rpc/rpc-exchange.ts';
 import { gatewayError } from './errors.ts';
-import type { RelaySuccess } from './transport/types.ts';
+import type { CallContext, CallRelayer } from './relay-call.ts';
 
-const HEADERS = [{ name: 'content-type', value: 'application/json' }, VIA];
+const HEADERS = [...JSON_HEADERS, VIA];
 /** The code of an error that the service returned. Its `data.error` is the JSON-RPC error. It never reaches a client as such. */
 export const SERVICE_ERROR = 'SERVICE_ERROR';
 
-/** Who pays for the calls, and when they end. See `RelayCall`. */
-interface RpcContext {
-  readonly application: string;
-  readonly account?: Account | undefined;
-  readonly service: string;
-  readonly untilMs: number;
-  readonly signal?: AbortSignal | undefined;
-  readonly servicer?: string | undefined;
+export interface RpcClientOptions {
+  readonly path?: string;
+  readonly headers?: readonly HttpHeader[];
+  /** By default, all calls go to the servicer that answered the first one, so that they see one view of the chain. */
+  readonly isPinned?: boolean;
 }
 
-/** The part of the relayer that is needed here. The relayer itself makes such calls, for its probes. */
-export interface RpcRelayer {
-  relay(call: RpcContext & { readonly request: ParsedRequest }): Promise<RelaySuccess & { readonly servicer: string }>;
-}
-
-/**
- * Makes the gateway's own JSON-RPC calls, which the application pays for. All calls go to the servicer that answered the first one,
- * so that they see one view of the chain.
- */
+/** Makes the gateway's own JSON-RPC calls, which the application pays for. */
 export class RpcClient {
-  /** The servicer that gets the calls, once it is known. */
+  /** The servicer that answered last. */
   servicer: string | undefined;
-  readonly #relayer: RpcRelayer;
-  readonly #context: RpcContext;
-  readonly #path: string;
+  /** The owners of all servicers that answered. */
+  readonly owners = new Set<string | undefined>();
+  readonly #relayer: CallRelayer;
+  readonly #context: CallContext;
+  readonly #options: RpcClientOptions;
 
-  constructor(relayer: RpcRelayer, context: RpcContext, path = '/') {
+  constructor(relayer: CallRelayer, context: CallContext, options: RpcClientOptions = {}) {
     this.servicer = context.servicer;
     this.#relayer = relayer;
     this.#context = context;
-    this.#path = path;
+    this.#options = options;
+  }
+
+  /** True if the chain tracker, and not the caller, selects the first servicer. */
+  get isGuided(): boolean {
+    return this.#context.servicer === undefined;
   }
 
   /** Returns the call's result. @throws SERVICE_ERROR, and the errors of `Relayer.relay` */
   async call(method: string, params: readonly unknown[]): Promise<unknown> {
+    return (await this.#send(method, params)).result;
+  }
+
+  /** Returns the source text of the call's result. @throws as `call` does */
+  async callForText(method: string, params: readonly unknown[]): Promise<string> {
+    return memberText((await this.#send(method, params)).text, 'result') ?? 'null';
+  }
+
+  async #send(method: string, params: readonly unknown[]): Promise<{ text: string; result: unknown }> {
+    const { path = '/', headers = HEADERS, isPinned = true } = this.#options;
     const body = Buffer.from(JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }));
-    const request = parseRequest({ method: 'POST', path: this.#path, headers: HEADERS, body });
-    const { response, servicer, stream } = await this.#relayer.relay({
+    const { response, servicer, owner, stream } = await this.#relayer.relay({
       ...this.#context,
-      request,
-      servicer: this.servicer,
+      request: parseRequest({ method: 'POST', path, headers, body }),
+      [isPinned ? 'servicer' : 'preferred']: this.servicer,
     });
     stream?.destroy();
     this.servicer = servicer;
-    const json = parseJson(decodeText(response.body));
+    this.owners.add(owner);
+    const text = decodeText(response.body);
+    const json = parseJson(text);
     if (isObject(json) && isObject(json.error))
       throw new CodedError(SERVICE_ERROR, `${method} failed.`, { error: json.error });
-    if (isObject(json) && json.result !== undefined) return json.result;
+    if (isObject(json) && json.result !== undefined) return { text, result: json.result };
+    if (response.status === 413) throw gatewayError('GATEWAY_ANSWER_TOO_LARGE');
     throw gatewayError('GATEWAY_NO_ANSWER', `The response to ${method} has status ${response.status} and no result.`);
   }
 }

@@ -50,11 +50,39 @@ export const serviceConfigSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe('If true, a read that takes longer than usual is also sent to a second servicer. Both may be paid.'),
+  chain_id: z
+    .int()
+    .min(0)
+    .optional()
+    .describe("The Ethereum chain ID. If set, a paid probe checks each servicer's backend before it gets traffic."),
+  coalesce: z.boolean().default(true).describe('If true, equal JSON-RPC reads that are in progress share one relay.'),
+  cache: z.boolean().default(false).describe('If true, Ethereum answers that cannot change are cached.'),
+  cache_ttl_ms: z
+    .int()
+    .min(100)
+    .max(30 * 86_400_000)
+    .default(3_600_000)
+    .describe('How long an answer is cached once two owners have given it. With one owner, it is at most 60 s.'),
+  cache_tip_ms: z
+    .int()
+    .min(0)
+    .max(60_000)
+    .default(0)
+    .describe(
+      'Answers about blocks that are not final are cached until the gateway sees the next head, and at most this long.',
+    ),
+  finality_depth: z.int().min(1).default(64).describe('A block with this many blocks after it counts as final.'),
+  subscription_check_ms: z
+    .int()
+    .min(100)
+    .max(300_000)
+    .default(60_000)
+    .describe("The longest time between two paid comparisons of a subscription with another servicer's chain."),
   sync_check: z
     .boolean()
     .default(false)
     .describe('If true, paid probes find servicers whose backend is behind the others, and those are avoided.'),
-  sync_allowance: z.int().min(0).default(5).describe('How many blocks a backend may be behind the median.'),
+  sync_allowance: z.int().min(0).default(5).describe('How many blocks a backend may be behind or ahead of the others.'),
   height_method: z
     .string()
     .min(1)

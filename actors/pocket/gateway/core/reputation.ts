@@ -14,8 +14,14 @@ const NOTICEABLE_TRIAL_EVERY = 250;
 const SLOW_STRIKES = 3;
 const VERY_SLOW_MS = 1_000;
 
-/** From best to worst. A backend that is behind is worst, because its wrong answers are not retried. */
-export const STATES = ['healthy', 'slow', 'failing', 'behind'] as const;
+/** Methods with a score of their own. The oldest is dropped. */
+const MAX_METHODS = 128;
+/** After this many unrecognized errors in a row, another servicer is asked. If it fails too, more are accepted first. */
+const MAX_ERRORS = 3;
+const EXCUSED_ERRORS = 30;
+
+/** From best to worst. A backend with another view of the chain is worst, because its wrong answers are not retried. */
+export const STATES = ['healthy', 'slow', 'failing', 'behind', 'ahead', 'wrong_chain'] as const;
 export type ServicerState = (typeof STATES)[number];
 
 /** What a gateway knows about one servicer's quality for one service. Times are monotonic. */
@@ -27,6 +33,9 @@ export class Reputation {
   isBehind = false;
   isArchival: boolean | undefined;
   nextArchivalCheckMs = 0;
+  /** The reputation for single methods. A method is here from its first error until it has recovered. */
+  readonly methods = new Map<string, Reputation>();
+  #errors = 0;
   #failures = 0;
   #excuses = 0;
   #slowStrikes = 0;
@@ -50,7 +59,34 @@ export class Reputation {
 
   /** True if the latest try failed, and recently. A gateway that a load balancer has taken out must become ready again without traffic. */
   isDown(nowMs: number): boolean {
-    return this.#failures > 0 && nowMs - this.#lastTryMs < DOWN_MS;
+    // One client can keep every servicer busy.
+    return this.#failures > 0 && nowMs - this.#lastTryMs < DOWN_MS && this.lastFailure !== 'RELAY_BUSY';
+  }
+
+  isBackingOff(nowMs: number, reason: string): boolean {
+    return this.#failures > 0 && this.lastFailure === reason && nowMs < this.#backoffUntilMs;
+  }
+
+  method(name: string): Reputation {
+    const reputation = this.methods.get(name) ?? new Reputation();
+    if (this.methods.set(name, reputation).size > MAX_METHODS) this.methods.delete(this.methods.keys().next().value!);
+    return reputation;
+  }
+
+  recordMethodSuccess(name: string, nowMs: number): void {
+    const reputation = this.methods.get(name);
+    reputation?.recordSuccess(nowMs);
+    if (reputation?.score === MAX_SCORE) this.methods.delete(name);
+  }
+
+  /** Counts an error of unknown kind. Returns true if there have been suspiciously many in a row. */
+  countError(): boolean {
+    return ++this.#errors >= MAX_ERRORS;
+  }
+
+  /** Another servicer has returned an error for the same call. */
+  excuseErrors(): void {
+    this.#errors = -EXCUSED_ERRORS;
   }
 
   /**
@@ -85,6 +121,7 @@ export class Reputation {
     const isOnTrial = this.#failures > 0 || this.score < PROBATION_SCORE;
     this.score = Math.min(MAX_SCORE, this.score + (isOnTrial ? TRIAL_REWARD : SUCCESS_REWARD));
     this.#failures = 0;
+    this.#errors = 0;
     this.#excuses = 0;
     this.#wasNoticed = false;
     this.#silentSinceMs = nowMs;

@@ -4,11 +4,12 @@ import { parseRequest } from '../../chain/json-rpc/json-rpc.ts';
 import { MethodPolicy } from '../../chain/json-rpc/method-policy.ts';
 import { NamePatterns } from '../../chain/json-rpc/name-patterns.ts';
 import { gatewayError } from '../errors.ts';
-import { needsArchive, parseHeight } from './block-number.ts';
 import { toErrorResponse } from './error-response.ts';
 import { rebaseLinks } from './links.ts';
 import { isRead } from './read-calls.ts';
 import { checkResponse } from './response-check.ts';
+import { parseHeight } from './rpc/block-number.ts';
+import { needsArchive } from './rpc/named-block.ts';
 
 const bytesOf = (body: unknown): Uint8Array =>
   body instanceof Uint8Array ? body : Buffer.from(typeof body === 'string' ? body : JSON.stringify(body));

@@ -1,4 +1,5 @@
 import { Reputation } from './reputation.ts';
+import { BACKEND_ERRORS } from './rpc/error-kind.ts';
 
 /** The most pairs of service and servicer that are tracked. The oldest is dropped. */
 const MAX_TRACKED = 20_000;
@@ -8,6 +9,7 @@ const MINOR_PENALTY = 10;
 const MAJOR_FAULTS: ReadonlySet<string> = new Set([
   ...['BACKEND_REFUSED', 'ANSWER_FAULTY', 'RELAY_ANSWER_INVALID'],
   ...['RELAY_SESSION_OVER', 'HTTP_ADDRESS_BLOCKED'],
+  ...Object.values(BACKEND_ERRORS),
 ]);
 /** Failures that say nothing about the servicer. */
 const NO_FAULTS: ReadonlySet<string> = new Set(['RELAY_CANCELLED', 'GATEWAY_FULL', 'RELAY_STREAMS_UNSUPPORTED']);
@@ -24,6 +26,8 @@ export interface Circumstances {
   readonly wasNoticed?: boolean;
   /** True if the request may have caused the failure. That counts as an excuse. */
   readonly isDoubtful?: boolean;
+  /** The underlying error, for the log. */
+  readonly cause?: string | undefined;
 }
 
 /** Counts a failure against a servicer. Returns false if it is not at fault. */

@@ -1,13 +1,28 @@
-import { type Reputation, STATES } from './reputation.ts';
+import { type Reputation, type ServicerState, STATES } from './reputation.ts';
+import { max } from './rpc/block-number.ts';
 
 /** A servicer that a request may go to. */
 export interface Candidate {
   readonly reputation: Reputation;
+  /** What the chain tracker knows about its backend. */
+  readonly view: { readonly usableHeight: bigint; readonly isAhead: boolean; readonly isForeign: boolean };
   /** The position in `preferred_servicers`. Infinity if it is not listed. */
   readonly preference: number;
 }
 
-export interface SelectionOptions {
+/** What suits one request. None of these rules out the last servicer. */
+export interface Wishes {
+  /** The methods whose scores count. */
+  readonly topics?: readonly string[];
+  /** Of the servicers in the best state, those with this block, or else those that are closest to it. */
+  readonly minHeight?: bigint;
+  /** The servicers with this block, whatever their state. */
+  readonly requiredHeight?: bigint;
+  readonly favorite?: Candidate | undefined;
+  readonly avoided?: readonly Candidate[] | undefined;
+}
+
+export interface SelectionOptions extends Wishes {
   readonly nowMs: number;
   /** A random number in [0, 1). */
   readonly chance: number;
@@ -17,22 +32,60 @@ export interface SelectionOptions {
   readonly trials: 'hidden' | 'noticeable' | 'none';
 }
 
-/** Picks at random among the most preferred servicers in the best state, or one in a worse state that is due for a trial. */
+export function stateOf({ reputation, view }: Candidate, nowMs: number, slowAboveMs?: number): ServicerState {
+  return view.isForeign ? 'wrong_chain' : view.isAhead ? 'ahead' : reputation.state(nowMs, slowAboveMs);
+}
+
+/** Picks at random among the most suitable servicers in the best state, or one in a worse state that is due for a trial. */
 export function selectServicer<T extends Candidate>(all: readonly T[], options: SelectionOptions): T | undefined {
-  const { nowMs, chance, slowAboveMs, isArchival, trials } = options;
-  const archives = isArchival ? all.filter(({ reputation }) => reputation.isArchival === true) : [];
-  const candidates = archives.length > 0 ? archives : all;
-  const ranks = candidates.map(({ reputation }) => STATES.indexOf(reputation.state(nowMs, slowAboveMs)));
-  const bestRank = Math.min(...ranks);
-  const isOnTrial = ({ reputation }: T, i: number): boolean =>
-    ranks[i]! > bestRank && reputation.claimTrial(nowMs, trials === 'hidden');
-  const trial = trials === 'none' ? undefined : candidates.find(isOnTrial);
-  if (trial !== undefined) return trial;
-  const best = candidates.filter((_, i) => ranks[i] === bestRank);
+  const {
+    nowMs,
+    chance,
+    slowAboveMs,
+    isArchival,
+    trials,
+    topics = [],
+    minHeight = -1n,
+    requiredHeight = -1n,
+  } = options;
+  const has = ({ view }: T, height: bigint): boolean => view.usableHeight >= height && !view.isAhead;
+  const archives = isArchival ? narrow(all, ({ reputation }) => reputation.isArchival === true) : all;
+  const candidates = requiredHeight < 0n ? archives : narrow(archives, (one) => has(one, requiredHeight));
+  const standings = candidates.map((candidate) => {
+    const own = STATES.indexOf(stateOf(candidate, nowMs, slowAboveMs));
+    const method = findFailingMethod(candidate.reputation, topics, nowMs);
+    return { candidate, own, method, rank: method === undefined ? own : Math.max(own, STATES.indexOf('failing')) };
+  });
+  const bestRank = Math.min(...standings.map(({ rank }) => rank));
+  const best = narrow(
+    standings.filter(({ rank }) => rank === bestRank),
+    ({ candidate }) => !options.avoided?.includes(candidate),
+  );
+  const top = best.reduce((height, { candidate }) => max(height, candidate.view.usableHeight), -1n);
+  const height = minHeight < top ? minHeight : top;
+  const isOnTrial = ({ candidate, own, method, rank }: (typeof standings)[number]): boolean =>
+    rank > bestRank &&
+    has(candidate, height) &&
+    (own > bestRank ? candidate.reputation : method!).claimTrial(nowMs, trials === 'hidden');
+  const trial = trials === 'none' ? undefined : standings.find(isOnTrial);
+  if (trial !== undefined) return trial.candidate;
+  const suitable = best.filter(({ candidate }) => candidate.view.usableHeight >= height);
   // If all are failing, the score says which has failed least.
-  const weigh = ({ reputation, preference }: T): number =>
-    STATES[bestRank] === 'failing' ? -reputation.score : preference;
-  const least = Math.min(...best.map(weigh));
-  const finalists = best.filter((candidate) => weigh(candidate) === least);
-  return finalists[Math.floor(chance * finalists.length)];
+  const weigh = ({ candidate, method }: (typeof standings)[number]): number => {
+    if (STATES[bestRank] === 'failing') return -Math.min(candidate.reputation.score, method?.score ?? Infinity);
+    return candidate === options.favorite ? -1 : candidate.preference;
+  };
+  const least = Math.min(...suitable.map(weigh));
+  const finalists = suitable.filter((standing) => weigh(standing) === least);
+  return finalists[Math.floor(chance * finalists.length)]?.candidate;
+}
+
+function findFailingMethod({ methods }: Reputation, topics: readonly string[], nowMs: number): Reputation | undefined {
+  return topics.map((topic) => methods.get(topic)).find((method) => method?.state(nowMs) === 'failing');
+}
+
+/** Keeps the matching items, or all if none matches. */
+function narrow<T>(items: readonly T[], matches: (item: T) => boolean): readonly T[] {
+  const matching = items.filter(matches);
+  return matching.length > 0 ? matching : items;
 }

@@ -4,9 +4,12 @@ import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RpcCall } from '../../chain/json-rpc/json-rpc.ts';
+import type { JsonObject } from '../../chain/json-rpc/json-text.ts';
 import type { Settings } from '../core/settings.ts';
+import { catchUp, startHistory } from '../events/catch-up.ts';
+import { keptBytesFor } from '../events/core/event-history.ts';
+import type { CallContext } from '../relay-call.ts';
 import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
-import { createCursor, type LogCriteria, pollBlocks, pollLogs } from './chain-cursor.ts';
 import { type Filter, type FilterOwner, FilterStore } from './filter-store.ts';
 
 const PENDING_FILTER = 'eth_newPendingTransactionFilter';
@@ -41,12 +44,14 @@ const criteriaSchema = z
 
 /** The request that a filter call is part of. */
 export interface FilterContext extends FilterOwner {
-  /** Returns a client for paid calls. @param servicer by default, any good one */
-  connect(servicer?: string): RpcClient;
+  /** Returns a client for paid calls, by default to any good servicer. */
+  connect(choice?: Pick<CallContext, 'servicer' | 'avoided'>): RpcClient;
 }
 
-/** Returns a call's result, and moves its filter on. It runs only if the client is still there to get the result. */
-export type Commit = () => unknown;
+type ChainFilter = Extract<Filter, { kind: 'chain' }>;
+
+/** Returns the source text of a call's result, and moves its filter on. It runs only if the client is still there to get the result. */
+export type Commit = () => string;
 
 /** Implements Ethereum's filter methods, so that a filter outlives sessions and servicers. */
 export class FilterMethods {
@@ -77,27 +82,41 @@ export class FilterMethods {
       this.#store.expire(this.#clock.monotonicMs());
       // Creating a filter costs a relay.
       if (!context.account.hasRoom('filters')) throw tooManyFilters();
-      const filter = await createFilter(method!, params, context);
-      return () => this.#add(filter, context);
+      const filter = await createFilter(method!, params, context, () => keptBytesFor(this.count));
+      return () => `"${this.#add(filter, context)}"`;
     }
     const id = typeof params[0] === 'string' ? params[0].toLowerCase() : '';
     const filter = this.#store.use(id, context, this.#clock.monotonicMs());
     if (method === 'eth_uninstallFilter') {
       if (filter !== undefined) this.#store.delete(id);
-      return () => filter !== undefined;
+      return () => String(filter !== undefined);
     }
-    if (filter === undefined || (method === 'eth_getFilterLogs' && filter.kind === 'blocks')) throw filterNotFound();
+    if (filter === undefined) throw filterNotFound();
     if (filter.kind === 'remote') return callRemote(method!, filter, context);
-    if (method === 'eth_getFilterChanges' || filter.kind === 'blocks') return this.#pollOnce(filter, context);
-    const logs = await context.connect().call('eth_getLogs', [filter.criteria]);
+    if (method === 'eth_getFilterChanges') return this.#pollOnce(id, filter, context);
+    if (typeof filter.topic === 'string') throw filterNotFound();
+    const logs = await context.connect().callForText('eth_getLogs', [filter.topic]);
     return () => logs;
   }
 
   /** Concurrent polls of one filter would pay for the same events. All but the first get none. */
-  async #pollOnce(filter: Exclude<Filter, { kind: 'remote' }>, context: FilterContext): Promise<Commit> {
-    if (this.#polling.has(filter)) return () => [];
+  async #pollOnce(id: string, filter: ChainFilter, context: FilterContext): Promise<Commit> {
+    if (this.#polling.has(filter)) return () => '[]';
     this.#polling.add(filter);
-    return poll(filter, context).finally(() => this.#polling.delete(filter));
+    try {
+      if (filter.undelivered.length === 0) filter.undelivered = await poll(filter, context);
+    } catch (error) {
+      if (!hasCode(error, 'GATEWAY_EVENTS_LOST')) throw error;
+      this.#store.delete(id);
+      throw filterNotFound();
+    } finally {
+      this.#polling.delete(filter);
+    }
+    return () => {
+      const events = filter.undelivered;
+      filter.undelivered = [];
+      return `[${events.join(',')}]`;
+    };
   }
 
   #add(filter: Filter, owner: FilterOwner): string {
@@ -108,14 +127,17 @@ export class FilterMethods {
   }
 }
 
-async function createFilter(method: string, params: unknown[], context: FilterContext): Promise<Filter> {
-  const criteria = method === 'eth_newFilter' ? parseCriteria(params[0]) : undefined;
+async function createFilter(
+  method: string,
+  params: unknown[],
+  context: FilterContext,
+  maxKeptBytes: () => number,
+): Promise<Filter> {
+  const topic = method === 'eth_newFilter' ? parseCriteria(params[0]) : 'hashes';
   const rpc = context.connect();
   try {
-    if (method !== PENDING_FILTER) {
-      const cursor = await createCursor(rpc);
-      return criteria === undefined ? { kind: 'blocks', cursor } : { kind: 'logs', cursor, criteria };
-    }
+    if (method !== PENDING_FILTER)
+      return { kind: 'chain', topic, history: await startHistory(rpc, maxKeptBytes), undelivered: [] };
   } catch (error) {
     // A backend that does not serve blocks may still have filters of its own.
     if (!hasCode(error, SERVICE_ERROR)) throw error;
@@ -138,7 +160,7 @@ async function createRemote(
   return { id, servicer: rpc.servicer! };
 }
 
-function parseCriteria(value: unknown): LogCriteria {
+function parseCriteria(value: unknown): JsonObject {
   const { data } = criteriaSchema.safeParse(value);
   if (data !== undefined) return data;
   throw rpcError(
@@ -147,20 +169,17 @@ function parseCriteria(value: unknown): LogCriteria {
   );
 }
 
-async function poll(filter: Exclude<Filter, { kind: 'remote' }>, context: FilterContext): Promise<Commit> {
-  const { cursor } = filter;
-  for (let tries = 1; ; tries++) {
-    const rpc = context.connect();
+async function poll({ history, topic }: ChainFilter, context: FilterContext): Promise<readonly string[]> {
+  const avoided: string[] = [];
+  for (;;) {
+    const rpc = context.connect({ avoided });
     try {
-      const next = await (filter.kind === 'logs' ? pollLogs(rpc, cursor, filter.criteria) : pollBlocks(rpc, cursor));
-      return () => {
-        // A concurrent poll has delivered these events already.
-        if (filter.cursor !== cursor) return [];
-        filter.cursor = next.cursor;
-        return next.events;
-      };
+      return (await catchUp(rpc, history, topic)).events;
     } catch (error) {
-      if (tries === MAX_POLL_TRIES || rpc.servicer === undefined || !isServicerLost(error)) throw error;
+      // The backends that can be reached have nothing that is new to clients.
+      if (hasCode(error, 'GATEWAY_BLOCK_UNAVAILABLE')) return [];
+      const mayHelp = isServicerLost(error) || hasCode(error, SERVICE_ERROR) || hasCode(error, 'GATEWAY_EVENTS_LOST');
+      if (!mayHelp || rpc.servicer === undefined || avoided.push(rpc.servicer) === MAX_POLL_TRIES) throw error;
     }
   }
 }
@@ -171,14 +190,14 @@ async function callRemote(
   context: FilterContext,
 ): Promise<Commit> {
   try {
-    const result = await context.connect(filter.servicer).call(method, [filter.id]);
+    const result = await context.connect({ servicer: filter.servicer }).callForText(method, [filter.id]);
     return () => result;
   } catch (error) {
     if (filter.method !== PENDING_FILTER) throw isServicerLost(error) ? filterNotFound() : error;
     if (!isServicerLost(error) && !hasCode(error, SERVICE_ERROR)) throw error;
     // Each backend has its own view of pending transactions, so there is nothing to catch up on.
     Object.assign(filter, await createRemote(context.connect(), filter.method, filter.wantsTransactions ? [true] : []));
-    return () => [];
+    return () => '[]';
   }
 }
 

@@ -7,17 +7,16 @@ import { decodeText, splitJson } from '../../chain/json-rpc/json-text.ts';
 import type { Account } from '../accounts/account.ts';
 import { toErrorResponse } from '../core/error-response.ts';
 import { checkResponse } from '../core/response-check.ts';
+import { formatResult, JSON_HEADERS } from '../core/rpc/rpc-exchange.ts';
 import type { Settings } from '../core/settings.ts';
 import { gatewayError } from '../errors.ts';
 import type { GatewayMetrics } from '../metrics.ts';
-import type { RelayCall, Relayer, RelayResult } from '../relayer.ts';
+import type { CallRelayer, RelayCall, RelayResult } from '../relay-call.ts';
 import { RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
-import { type Commit, FILTER_METHODS, FilterMethods } from './filter-methods.ts';
-
-const JSON_HEADERS = [{ name: 'content-type', value: 'application/json' }];
+import { type Commit, FILTER_METHODS, type FilterContext, FilterMethods } from './filter-methods.ts';
 
 export interface FilterRelayerOptions {
-  readonly relayer: Pick<Relayer, 'relay'>;
+  readonly relayer: CallRelayer;
   readonly settings: Settings;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
@@ -50,13 +49,13 @@ export class FilterRelayer {
 
   async #answer(call: RelayCall, account: Account): Promise<RelayResult> {
     const { relayer, settings, clock } = this.#parts;
-    const { application, service, request, signal } = call;
+    const { service, request, signal } = call;
     const untilMs = call.untilMs ?? clock.monotonicMs() + settings.service(service).timeout_ms;
     // Many paid calls may wait on the client's signal at once.
     if (signal !== undefined) setMaxListeners(0, signal);
     const clients: RpcClient[] = [];
-    const connect = (servicer?: string): RpcClient => {
-      clients.push(new RpcClient(relayer, { account, application, service, signal, untilMs, servicer }, request.path));
+    const connect: FilterContext['connect'] = (choice) => {
+      clients.push(new RpcClient(relayer, { ...call, ...choice, untilMs, skipsCache: true }, { path: request.path }));
       return clients.at(-1)!;
     };
     // A filter call without an id has no effect that its sender could see.
@@ -115,7 +114,7 @@ function toFailingCommit(error: unknown): Commit {
 /** @throws the gateway's error for a single call, so that it gets its HTTP status */
 function respond(call: RpcCall, commit: Commit, isBatch: boolean): string {
   try {
-    return formatRpcResponse(call.id!, { result: commit() });
+    return formatResult(call, commit());
   } catch (error) {
     const { code, data } = toErrorRecord(error);
     if (code === SERVICE_ERROR) return formatRpcResponse(call.id!, { error: data.error });

@@ -1,13 +1,19 @@
 import type { Account } from '../accounts/account.ts';
-import type { Cursor, LogCriteria } from './chain-cursor.ts';
+import type { Topic } from '../events/catch-up.ts';
+import type { EventHistory } from '../events/core/event-history.ts';
 
 /** A filter that is not polled for this long is dropped, as in geth. */
 const IDLE_MS = 5 * 60_000;
 
 /** The gateway follows the chain for logs and blocks. Other filters live on one backend. */
 export type Filter =
-  | { readonly kind: 'blocks'; cursor: Cursor }
-  | { readonly kind: 'logs'; cursor: Cursor; readonly criteria: LogCriteria }
+  | {
+      readonly kind: 'chain';
+      readonly topic: Topic;
+      readonly history: EventHistory;
+      /** The source text of the events that a poll has fetched, until a client has received them. */
+      undelivered: readonly string[];
+    }
   | {
       readonly kind: 'remote';
       readonly method: string;

@@ -2,8 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Account } from '../accounts/account.ts';
 import type { ClientHead } from '../core/client-request.ts';
+import type { Wishes } from '../core/selection.ts';
+import { sharingKey } from '../core/sharing-key.ts';
 import { gatewayError } from '../errors.ts';
+import type { CallContext } from '../relay-call.ts';
 import { SESSION_CODES, type Seat } from '../route-picker.ts';
+import { RpcClient } from '../rpc-client.ts';
 import type { RelaySocket } from '../transport/types.ts';
 import type { SocketParts } from './parts.ts';
 
@@ -18,7 +22,14 @@ export interface PaidSocket {
   readonly socket: RelaySocket;
 }
 
-/** Opens backend WebSockets for one client. */
+export interface DialOptions {
+  /** If true, servicers that have failed are tried again until the service's timeout. */
+  readonly isPatient?: boolean;
+  /** Used only if no other servicer is as good. */
+  readonly avoided?: Seat | undefined;
+}
+
+/** Opens backend WebSockets, and makes the calls that go with them, as one client's handshake says. */
 export class BackendDialer {
   readonly #parts: SocketParts;
   readonly #account: Account;
@@ -33,6 +44,36 @@ export class BackendDialer {
     this.#signal = signal;
   }
 
+  withSignal(signal: AbortSignal): BackendDialer {
+    return new BackendDialer(this.#parts, this.#account, this.#head, signal);
+  }
+
+  /** Equal subscriptions share a feed if this is equal. Undefined if they must not. */
+  get sharingScope(): string | undefined {
+    const { service, servicer, key = '', headers } = this.#head;
+    if (servicer !== undefined || !this.#parts.settings.service(service).coalesce) return undefined;
+    return JSON.stringify([this.#application, key, service, sharingKey(headers)]);
+  }
+
+  /** False if the client chose the servicer. Such a client must not steer the traffic of others. */
+  get isTracked(): boolean {
+    return this.#head.servicer === undefined;
+  }
+
+  get checkIntervalMs(): number {
+    return this.#parts.settings.service(this.#head.service).subscription_check_ms;
+  }
+
+  /** Returns a client for ordinary relays to the servicer. A backend's WebSocket may serve nothing but subscriptions. */
+  connect({ address }: Seat): RpcClient {
+    return this.#connect({ servicer: address });
+  }
+
+  /** Returns a client for another servicer, if a good one has the latest block. */
+  connectElsewhere({ owner }: Seat): RpcClient {
+    return this.#connect({ servicer: this.#head.servicer, avoided: [owner] });
+  }
+
   /** The timeout for one call on a socket. */
   get callTimeoutMs(): number {
     return this.#parts.settings.service(this.#head.service).try_timeout_ms;
@@ -40,36 +81,45 @@ export class BackendDialer {
 
   /**
    * Tries the servicers of the session until a socket is open and `prepare` has succeeded with it.
-   * @param isPatient if true, servicers that have failed are tried again until the service's timeout
    * @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_BUDGET_SPENT, GATEWAY_CANCELLED
    */
-  async dial<T>(prepare: (backend: PaidSocket) => Promise<T>, isPatient = false): Promise<T> {
-    const { picker, settings, clock } = this.#parts;
+  async dial<T>(
+    prepare: (backend: PaidSocket) => Promise<T>,
+    { isPatient = false, avoided }: DialOptions = {},
+  ): Promise<T> {
+    const { picker, probes, settings, clock } = this.#parts;
     const { service, servicer } = this.#head;
     const signal = this.#signal;
     const untilMs = clock.monotonicMs() + settings.service(service).timeout_ms;
     const failed = new Set<string>();
-    const exclude = ({ address }: Seat): boolean => failed.has(address) || (servicer ?? address) !== address;
+    const exclude = (seat: Seat): boolean =>
+      failed.has(seat.address) || (servicer ?? seat.address) !== seat.address || this.isForeign(seat);
+    const wishes = (seats: readonly Seat[]): Wishes => {
+      if (this.isTracked && seats.length > 0) probes.noteTraffic(this.#application, seats, -1n);
+      return { avoided: seats.filter(({ address }) => address === avoided?.address) };
+    };
     let reason = 'no servicer is available';
     let rounds = 0;
     for (let tries = 0; tries < MAX_TRIES && clock.monotonicMs() < untilMs && !signal.aborted; ) {
-      const seat = await picker.pick(this.#account.client.application, service, { exclude, untilMs, signal });
+      const seat = await picker.pick(this.#application, service, { exclude, wishes, untilMs, signal });
       if (seat === undefined) {
         if (!isPatient && !SESSION_CODES.has(reason)) break;
         failed.clear();
         await sleep(Math.max(0, Math.min(RETRY_MS * 2 ** rounds++, untilMs - clock.monotonicMs())));
         continue;
       }
+      let cause: string | undefined;
       try {
         return await this.#try(seat, prepare, untilMs);
       } catch (error) {
-        reason = toErrorRecord(error).code;
+        const { code, data } = toErrorRecord(error);
+        [reason, cause] = [code, typeof data.cause === 'string' ? data.cause : undefined];
       }
       if (reason === 'GATEWAY_BUDGET_SPENT') throw gatewayError(reason);
       // A servicer without WebSockets is skipped at no cost.
       if (reason !== 'RELAY_STREAMS_UNSUPPORTED') tries++;
       failed.add(seat.address);
-      await this.reportFailure(seat, reason);
+      await this.reportFailure(seat, reason, cause);
     }
     if (signal.aborted) throw gatewayError('GATEWAY_CANCELLED');
     throw gatewayError('GATEWAY_NO_ANSWER', `No WebSocket to a backend could be opened. Last failure: ${reason}.`);
@@ -77,32 +127,54 @@ export class BackendDialer {
 
   /** False once the current session, or the service's lists, no longer include the servicer. True while that is unknown. */
   async isSeated({ address }: Seat): Promise<boolean> {
-    const seats = await this.#parts.picker
-      .seats(this.#account.client.application, this.#head.service)
-      .catch(() => undefined);
-    return seats?.some((seat) => seat.address === address) ?? true;
+    return (await this.#listSeats())?.some((seat) => seat.address === address) ?? true;
   }
 
-  /** True if the sync check has found the servicer's backend behind, and the client has not chosen that servicer. */
-  isBehind({ reputation }: Seat): boolean {
-    return reputation.isBehind && this.#head.servicer === undefined;
+  async findSeat(servicer: string | undefined): Promise<Seat | undefined> {
+    return (await this.#listSeats())?.find(({ address }) => address === servicer);
+  }
+
+  /** True if the servicer's backend is behind or claims blocks that do not exist, and the client has not chosen it. */
+  isBehind({ reputation, view }: Seat): boolean {
+    return this.isTracked && (reputation.isBehind || view.isAhead);
+  }
+
+  isForeign({ view }: Seat): boolean {
+    return this.isTracked && view.isForeign;
   }
 
   /** The client chooses the path, and a backend may serve HTTP only, so a failed WebSocket does not lower the servicer's score. */
-  async reportFailure(seat: Seat, reason: string): Promise<void> {
+  async reportFailure(seat: Seat, reason: string, cause?: string): Promise<void> {
     if (SESSION_CODES.has(reason)) await this.#parts.picker.reportFailure(seat, reason);
-    else if (reason !== 'RELAY_CANCELLED') this.#parts.metrics.failures.inc({ reason });
+    else if (reason !== 'RELAY_CANCELLED') this.#parts.picker.reportSocketFailure(seat, reason, cause);
+  }
+
+  get #application(): string {
+    return this.#account.client.application;
+  }
+
+  #listSeats(): Promise<readonly Seat[] | undefined> {
+    return this.#parts.picker.seats(this.#application, this.#head.service).catch(() => undefined);
+  }
+
+  #connect(choice: Pick<CallContext, 'servicer' | 'avoided'>): RpcClient {
+    const payment = { account: this.#account, application: this.#application, service: this.#head.service };
+    const context = { ...payment, ...choice, signal: this.#signal, isClientsChoice: !this.isTracked, skipsCache: true };
+    return new RpcClient(this.#parts.relayer, context);
   }
 
   async #try<T>(seat: Seat, prepare: (backend: PaidSocket) => Promise<T>, untilMs: number): Promise<T> {
-    const { sender, clock } = this.#parts;
+    const { sender, probes, clock } = this.#parts;
+    if (this.isTracked && !(await probes.verifyChain(this.#application, seat)))
+      throw new CodedError('BACKEND_WRONG_CHAIN', "The backend has not shown the service's chain ID.");
     const timeoutMs = Math.max(1, Math.floor(Math.min(this.callTimeoutMs, untilMs - clock.monotonicMs())));
     const outcome = await sender.openSocket(seat.route, this.#head, {
       timeoutMs,
       signal: this.#signal,
       payer: this.#account,
     });
-    if ('reason' in outcome) throw new CodedError(outcome.reason, 'The WebSocket could not be opened.');
+    if ('reason' in outcome)
+      throw new CodedError(outcome.reason, 'The WebSocket could not be opened.', { cause: outcome.cause });
     const { socket } = outcome;
     const close = (): void => socket.close();
     this.#signal.addEventListener('abort', close);

@@ -18,6 +18,7 @@ import type { BackendDialer, PaidSocket } from './backend-dialer.ts';
 import type { ClientSocket } from './client-socket.ts';
 import { CLOSE, toClientCloseCode } from './core/close-code.ts';
 import { classifyMessage, hasValidParams, isManagedCall, MAX_CALL_LENGTH } from './core/message-kind.ts';
+import type { FeedRegistry } from './feed-registry.ts';
 import type { SocketParts } from './parts.ts';
 import { SubscriptionSet } from './subscription-set.ts';
 import { Tunnel } from './tunnel.ts';
@@ -54,17 +55,18 @@ export class ClientConnection {
   /** Messages are admitted one at a time, which keeps them in order. */
   #admissions: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: SocketParts, client: AcceptedClient) {
+  constructor(parts: SocketParts, feeds: FeedRegistry, client: AcceptedClient) {
     this.#parts = parts;
     this.#client = client;
     this.socket = client.socket;
     this.#silentUntilMs = parts.clock.monotonicMs() + SILENCE_MS;
-    this.#subscriptions = new SubscriptionSet(parts, client.dialer, {
+    this.#subscriptions = new SubscriptionSet(parts, feeds, client.dialer, {
       onEvent: (id, event) => this.#sendEvent(id, event),
       onLost: (error) => this.#closeIfAccountEnded() || this.#close(CLOSE.TRY_AGAIN_LATER, error),
     });
     if (client.backend !== undefined) this.#tunnel = Promise.resolve(this.#toTunnel(client.backend));
     client.signal.addEventListener('abort', () => this.#closeIfAccountEnded());
+    client.signal.addEventListener('abort', () => this.#subscriptions.close());
     this.socket.onMessage((message) => this.#handle(message));
   }
 
@@ -75,7 +77,6 @@ export class ClientConnection {
   /** Call this about once a second. */
   check(): void {
     if (this.#closeIfAccountEnded()) return;
-    this.#subscriptions.check();
     if (this.#parts.clock.monotonicMs() < this.#silentUntilMs) return;
     this.#silentUntilMs = Number.POSITIVE_INFINITY;
     this.#openTunnel().catch(() => undefined);
@@ -122,7 +123,7 @@ export class ClientConnection {
     const { application } = account.client;
     const { service, servicer } = head;
     const call = { account, application, service, request, signal, servicer, isClientsChoice: servicer !== undefined };
-    const { response, stream } = await this.#parts.relayer.relay(call);
+    const { response, stream } = await this.#parts.relayer.relay({ ...call, preferred: this.#subscriptions.servicer });
     stream?.destroy();
     if (request.rpc.calls.every(({ id }) => id === undefined)) return '';
     // A WebSocket has no statuses, so its client could not match a redirect or an error page to its call.
@@ -151,17 +152,19 @@ export class ClientConnection {
       if (!hasValidParams(call)) return formatRpcResponse(id, { error: INVALID_PARAMS });
       const answer =
         method === 'eth_subscribe'
-          ? await this.#subscriptions.subscribe(params, announced)
-          : { result: await this.#subscriptions.unsubscribe((params as string[])[0]!) };
+          ? await this.#subscriptions.subscribe(params as unknown[], announced)
+          : { result: this.#subscriptions.unsubscribe((params as string[])[0]!) };
       return formatRpcResponse(id, answer);
     } catch (error) {
       return this.#errorText(error, request.rpc);
     }
   }
 
-  #sendEvent(subscription: string, result: unknown): void {
+  #sendEvent(subscription: string, event: string): void {
     this.#parts.metrics.subscriptionEvents.inc();
-    this.#reply(JSON.stringify({ jsonrpc: '2.0', method: 'eth_subscription', params: { subscription, result } }));
+    this.#reply(
+      `{"jsonrpc":"2.0","method":"eth_subscription","params":{"subscription":"${subscription}","result":${event}}}`,
+    );
   }
 
   #openTunnel(): Promise<Tunnel> {

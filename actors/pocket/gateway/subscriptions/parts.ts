@@ -6,8 +6,9 @@ import type { Admission } from '../admission.ts';
 import type { Settings } from '../core/settings.ts';
 import type { BatchSender } from '../io/batch-sender.ts';
 import type { GatewayMetrics } from '../metrics.ts';
-import type { Relayer } from '../relayer.ts';
+import type { CallRelayer } from '../relay-call.ts';
 import type { RoutePicker } from '../route-picker.ts';
+import type { Probes } from '../tracker/probes.ts';
 
 /** The parts of the gateway that all WebSocket clients share. */
 export interface SocketParts {
@@ -15,7 +16,8 @@ export interface SocketParts {
   readonly accounts: Accounts;
   readonly admission: Admission;
   readonly picker: RoutePicker;
-  readonly relayer: Pick<Relayer, 'relay'>;
+  readonly relayer: CallRelayer;
+  readonly probes: Probes;
   readonly sender: Pick<BatchSender, 'openSocket'>;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;

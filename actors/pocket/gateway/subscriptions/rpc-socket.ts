@@ -1,13 +1,17 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeText, isObject, parseJson } from '../../chain/json-rpc/json-text.ts';
+import { isShallow } from '../core/rpc/json-depth.ts';
+import { memberText } from '../core/rpc/rpc-exchange.ts';
 import type { Seat } from '../route-picker.ts';
 import type { PaidSocket } from './backend-dialer.ts';
-import { isShallow } from './core/ethereum.ts';
 
 export type RpcAnswer = { readonly result: unknown } | { readonly error: unknown };
-/** @param bytes the size of the message that carried the event */
-export type EventListener = (event: unknown, bytes: number) => void;
+export interface SocketEvent {
+  readonly json: unknown;
+  readonly text: string;
+}
+type EventListener = (event: SocketEvent) => void;
 
 /** A JSON-RPC client on a backend's WebSocket. The backend is not trusted. */
 export class RpcSocket {
@@ -36,19 +40,14 @@ export class RpcSocket {
     return this.#backend.seat;
   }
 
-  /** @throws HTTP_TIMEOUT, or the reason why the socket ended */
-  call(method: string, params: unknown): Promise<RpcAnswer> {
-    return this.#call(method, params, () => undefined);
-  }
-
-  /** The result is the backend's subscription id. @throws as `call` does */
+  /** The result is the backend's subscription id. @throws HTTP_TIMEOUT, or the reason why the socket ended */
   subscribe(params: unknown, listener: EventListener): Promise<RpcAnswer> {
     // The first event can follow the answer before a promise would resolve.
     return this.#call('eth_subscribe', params, (id) => this.#listeners.set(id, listener));
   }
 
   unsubscribe(id: unknown): void {
-    if (this.#listeners.delete(id)) this.call('eth_unsubscribe', [id]).catch(() => this.close());
+    if (this.#listeners.delete(id)) this.#call('eth_unsubscribe', [id], () => undefined).catch(() => this.close());
   }
 
   close(): void {
@@ -78,11 +77,13 @@ export class RpcSocket {
   }
 
   #receive(data: Uint8Array): void {
-    const message = parseJson(decodeText(data));
+    const source = decodeText(data);
+    const message = parseJson(source);
     if (!isObject(message) || !isShallow(message)) return;
     const { id, method, params, result = null, error = null } = message;
     if (method === 'eth_subscription' && isObject(params)) {
-      this.#listeners.get(params.subscription)?.(params.result, data.length);
+      const text = memberText(memberText(source, 'params') ?? '{}', 'result');
+      if (text !== undefined) this.#listeners.get(params.subscription)?.({ json: params.result, text });
     } else if (typeof id === 'number') {
       this.#calls.get(id)?.(error === null ? { result } : { error });
     }

@@ -12,6 +12,7 @@ import { BackendDialer } from './backend-dialer.ts';
 import { type AcceptedClient, ClientConnection } from './client-connection.ts';
 import { ClientSocket } from './client-socket.ts';
 import { CLOSE } from './core/close-code.ts';
+import { FeedRegistry } from './feed-registry.ts';
 import type { SocketParts } from './parts.ts';
 
 /** How often memory is checked. Connections are checked every fourth time, and pinged every 30 s. */
@@ -24,6 +25,7 @@ type Admitted = Omit<AcceptedClient, 'socket'>;
 /** Accepts the WebSockets of clients, and limits the memory that they hold together. */
 export class ClientSocketServer {
   readonly #parts: SocketParts;
+  readonly #feeds: FeedRegistry;
   readonly #server: WebSocketServer;
   /** Each with a promise that resolves when it has closed. */
   readonly #connections = new Map<ClientConnection, Promise<void>>();
@@ -34,6 +36,7 @@ export class ClientSocketServer {
 
   constructor(server: Server, parts: SocketParts) {
     this.#parts = parts;
+    this.#feeds = new FeedRegistry(parts);
     this.#server = new WebSocketServer({
       noServer: true,
       clientTracking: false,
@@ -56,7 +59,7 @@ export class ClientSocketServer {
       if (this.#isDraining) throw gatewayError('GATEWAY_FULL');
       this.#protocols.set(request, client.backend?.socket.protocol ?? '');
       this.#server.handleUpgrade(request, socket, early, (webSocket) => {
-        const connection = new ClientConnection(this.#parts, {
+        const connection = new ClientConnection(this.#parts, this.#feeds, {
           ...client,
           socket: new ClientSocket(webSocket, socket),
         });
@@ -118,6 +121,7 @@ export class ClientSocketServer {
       if (count % TICKS_PER_PING === 0) connection.socket.ping();
       subscriptions += connection.subscriptionCount;
     }
+    if (count % TICKS_PER_CHECK === 0) this.#feeds.check();
     metrics.sockets.set(connections.length);
     metrics.subscriptions.set(subscriptions);
     this.#cancelTick = clock.after(TICK_MS, () => this.#tick(count + 1));

@@ -118,8 +118,8 @@ test('calls are answered with their ids, and errors leave the connection open', 
   for (const json of ['{', `${'['.repeat(20_000)}${']'.repeat(20_000)}`, '"0xaa"', '"0xaa"', '"0xbb"']) {
     backend.emit('newPendingTransactions', json);
   }
-  await until('the events', () => client.events(id).length === 2);
-  assert.deepEqual(client.events(id), ['0xaa', '0xbb']);
+  await until('the events', () => client.events(id).length === 3);
+  assert.deepEqual(client.events(id), ['0xaa', '0xaa', '0xbb']);
   assert.equal((await client.call('eth_unsubscribe', id)).result, true);
   await findActive(1);
 });

@@ -1,3 +1,4 @@
+import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { ANSWER } from '../../chain/relays/relay.ts';
 import { SERVICER_ERRORS } from '../../servicer/protocol.ts';
 import type { RelayFailure } from './types.ts';
@@ -7,9 +8,16 @@ const NOT_DONE: ReadonlySet<number> = new Set([
   ...[ANSWER.REPEATED, ANSWER.UNITS_TOO_LOW, ANSWER.ALLOWANCE_SPENT, ANSWER.BUSY, ANSWER.BACKEND_DOWN],
   ANSWER.REQUEST_FORBIDDEN,
 ]);
+const MAX_CAUSE_LENGTH = 300;
 const NAMES = Object.fromEntries(Object.entries(ANSWER).map(([name, code]) => [code, `RELAY_${name}`]));
 
 export const INVALID_ANSWER: RelayFailure = { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true };
+
+/** Describes an error of a connection for the log. */
+export function describeCause(error: unknown): string {
+  const { code, message, data } = toErrorRecord(error);
+  return `${data.cause ?? code}: ${message}`.slice(0, MAX_CAUSE_LENGTH);
+}
 
 /** @param code an answer's code other than SERVED */
 export function failureOfCode(code: number): RelayFailure {

@@ -95,9 +95,9 @@ export class PendingRelay {
   }
 
   /** Fails the relay, and stops the work on it. */
-  abandon(reason: string): void {
+  abandon(reason: string, cause?: string): void {
     if (this.isSettled) return;
-    this.settle({ reason, mayBeDone: this.isSent });
+    this.settle({ reason, mayBeDone: this.isSent, ...(cause && { cause }) });
     this.onAbandon?.();
   }
 }

@@ -6,7 +6,7 @@ import { HttpClient } from '../../../../runtime/http/client.ts';
 import { MAX_ANSWER_HEADER, PART_BYTES, RELAYS_PATH } from '../../chain/relays/frames.ts';
 import { ANSWER, decodeRelayAnswers, encodeRelayResult } from '../../chain/relays/relay.ts';
 import { sha256Each } from '../../chain/relays/relay-leaves.ts';
-import { failureOfCode, failureOfRefusal, INVALID_ANSWER } from './failures.ts';
+import { describeCause, failureOfCode, failureOfRefusal, INVALID_ANSWER } from './failures.ts';
 import type { TransportParts } from './parts.ts';
 import type { PendingRelay } from './pending-relay.ts';
 import { recordOf, type SignedRelay } from './relay-signer.ts';
@@ -66,7 +66,8 @@ export class PostTransport {
       await this.#deliver(id, relays, await this.#readBody(stream!, received));
     } catch (error) {
       const { code } = toErrorRecord(error);
-      for (const relay of pending) relay.settle({ reason: code, mayBeDone: !NOT_SENT.has(code) });
+      for (const relay of pending)
+        relay.settle({ reason: code, mayBeDone: !NOT_SENT.has(code), cause: describeCause(error) });
     } finally {
       this.#requests--;
       budget.release(received.bytes);

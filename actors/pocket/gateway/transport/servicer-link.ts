@@ -1,6 +1,7 @@
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { SessionServicer } from '../../node-api/session-api.ts';
 import { dialServicer } from './dial.ts';
+import { describeCause } from './failures.ts';
 import type { TransportParts } from './parts.ts';
 import type { PendingRelay } from './pending-relay.ts';
 import { PostTransport } from './post-transport.ts';
@@ -86,7 +87,7 @@ export class ServicerLink {
         for (const relay of relays) relay.abandon(this.#isClosed ? 'HTTP_UNREACHABLE' : 'RELAY_STREAMS_UNSUPPORTED');
       }
     } catch (error) {
-      for (const relay of batch) relay.abandon(toErrorRecord(error).code);
+      for (const relay of batch) relay.abandon(toErrorRecord(error).code, describeCause(error));
     }
   }
 

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { WebSocket } from 'ws';
+import { createCertificate } from '../../../../test/support/certificate.ts';
 import { until } from '../../../../test/support/command.ts';
 import {
   countLoggedRelays,
@@ -253,10 +257,21 @@ test('a message that is rejected closes the socket before any later one reaches 
 
 test('the address guard also applies to sockets', async (t) => {
   const { sender, route } = await start(t, { guard: async () => false });
-  assert.deepEqual(await sender.openSocket(route, { path: '/', headers: [] }, OPTIONS), {
-    reason: 'HTTP_ADDRESS_BLOCKED',
-    mayBeDone: false,
-  });
+  const outcome = await sender.openSocket(route, { path: '/', headers: [] }, OPTIONS);
+  assert.ok('reason' in outcome);
+  assert.deepEqual([outcome.reason, outcome.mayBeDone], ['HTTP_ADDRESS_BLOCKED', false]);
+  assert.match(outcome.cause!, /not a public address/);
+});
+
+test('a failure names its cause, such as a bad certificate', async (t) => {
+  const { sender, route } = await start(t);
+  const { certFile, keyFile } = createCertificate(t);
+  const server = createHttpsServer({ cert: readFileSync(certFile), key: readFileSync(keyFile) }).listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  const servicer = { ...route.servicer, service_url: `https://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  const outcome = await sender.send({ ...route, servicer }, requestOf('/', 'POST', Buffer.from('x')), 1n, OPTIONS);
+  assert.match((outcome as RelayFailure).cause!, /self.signed certificate/);
 });
 
 test('a client that accepts a stream gets a servicer with a WebSocket, and one with POST only if there is no other', async (t) => {

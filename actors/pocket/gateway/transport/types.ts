@@ -47,6 +47,8 @@ export interface RelayFailure {
   readonly reason: string;
   /** True if the backend may have executed the request. */
   readonly mayBeDone: boolean;
+  /** The underlying error, such as an expired certificate. It is for the log only. */
+  readonly cause?: string | undefined;
 }
 
 export type RelayOutcome = RelaySuccess | RelayFailure;

@@ -1,5 +1,5 @@
 import type { RpcBody, RpcCall } from '../../../chain/json-rpc/json-rpc.ts';
-import { isShallow } from './ethereum.ts';
+import { isShallow } from '../../core/rpc/json-depth.ts';
 
 /**
  * How a client's WebSocket message is served:

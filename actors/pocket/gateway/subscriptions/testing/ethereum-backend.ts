@@ -100,7 +100,8 @@ export class EthereumBackend {
   #result(method: string, [first]: never[] = [], socket?: WebSocket): unknown {
     if (method === 'eth_blockNumber') return hex(this.head);
     if (method === 'eth_chainId') return '0x1';
-    if (method === 'eth_getBlockByNumber') return { ...headerAt(Number(first)), transactions: [] };
+    if (method === 'eth_getBlockByNumber')
+      return { ...headerAt(first === 'latest' ? this.head : Number(first)), transactions: [] };
     if (method === 'eth_unsubscribe') return this.#subscriptions.delete(first!);
     if (method === 'eth_getLogs') {
       const { fromBlock, toBlock } = first! as { fromBlock: string; toBlock: string };

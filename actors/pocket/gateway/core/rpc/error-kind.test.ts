@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { classifyError, type ErrorKind } from './error-kind.ts';
+
+const CASES: readonly (readonly [ErrorKind, string, number, string])[] = [
+  ['call', 'eth_call', 3, 'anything'],
+  ['call', 'eth_call', -32_000, 'execution reverted: rate limit exceeded'],
+  ['call', 'eth_estimateGas', -32_000, 'insufficient funds for transfer'],
+  ['call', 'eth_getBalance', -32_602, 'missing value for required argument 1'],
+  ['quota', 'eth_getBalance', -32_005, 'limit exceeded'],
+  ['quota', 'eth_getLogs', -32_005, 'daily request limit exceeded'],
+  ['quota', 'eth_call', 429, 'Your app has exceeded its compute units per second capacity'],
+  ['unsupported', 'trace_block', -32_601, ''],
+  ['unsupported', 'trace_block', -32_000, 'the method trace_block does not exist/is not available'],
+  ['pruned', 'eth_getBalance', -32_000, 'missing trie node 1a2b (path )'],
+  ['pruned', 'eth_getLogs', 4444, 'pruned history unavailable'],
+  ['syncing', 'getSlot', -32_005, 'Node is behind by 42 slots'],
+  ['no-block', 'eth_call', -32_000, 'header not found'],
+  ['no-block', 'eth_getLogs', -32_602, 'block range extends beyond current head block'],
+  ['range', 'eth_getLogs', -32_005, 'query returned more than 10000 results'],
+  ['range', 'eth_getLogs', -32_602, 'the range is limited to 50 blocks'],
+  ['unknown', 'eth_getLogs', -32_005, 'limit exceeded'],
+  ['unknown', 'eth_call', -32_603, 'internal error'],
+];
+
+test('errors are told apart by their code and wording', () => {
+  for (const [kind, method, code, message] of CASES)
+    assert.equal(classifyError(method, { code, message }), kind, message);
+  assert.deepEqual(
+    [null, 5, [], { message: {} }].map((error) => classifyError(null, error)),
+    Array(4).fill('unknown'),
+  );
+});

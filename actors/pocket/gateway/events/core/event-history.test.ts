@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EventHistory, type Log, parseLog } from './event-history.ts';
+
+const block = (number: number, fork = 0) => ({ number: BigInt(number), hash: `0x${fork}${number}`, parentHash: null });
+const create = (maxKeptBytes = 10_000): EventHistory => new EventHistory([block(4)], () => maxKeptBytes);
+
+function log(blockNumber: number, logIndex: number, { fork = 0, removed = false, transactionIndex = 0 } = {}): Log {
+  const json = { blockNumber, blockHash: block(blockNumber, fork).hash, transactionIndex, logIndex, removed };
+  return parseLog(json, JSON.stringify(json))!;
+}
+
+test('a reorganization that two backends report is delivered once, and so is the return of a block', () => {
+  const history = create();
+  const removed = log(5, 0, { removed: true });
+  const events = [
+    log(5, 0),
+    removed,
+    log(5, 0, { fork: 1 }),
+    log(5, 0, { fork: 1, removed: true }),
+    log(5, 0),
+    removed,
+  ];
+  for (const event of events) assert.deepEqual([history.addLog(event), history.addLog(event)], [[event.text], []]);
+  assert.deepEqual(history.addLog(log(6, 0, { removed: true })), [], 'the client never had this log');
+});
+
+test('a log of another branch removes the replaced ones, even if no backend reports that', () => {
+  const history = create();
+  history.addLog(log(5, 0));
+  const other = log(5, 0, { fork: 1 });
+  assert.deepEqual(history.addLog(other), [log(5, 0, { removed: true }).text, other.text]);
+});
+
+test('a catch-up completes a block, also if logs are counted within each transaction', () => {
+  const history = create();
+  const logs = [0, 1].flatMap((transactionIndex) => [0, 1].map((i) => log(5, i, { transactionIndex })));
+  history.addLog(logs[0]!);
+  assert.deepEqual(
+    history.replaceLogs(4n, 5n, block(5), logs),
+    logs.slice(1).map(({ text }) => text),
+  );
+  assert.deepEqual(
+    logs.flatMap((one) => history.addLog(one)),
+    [],
+  );
+});
+
+test('logs that did not fit in memory are fetched again before they are reported as removed', () => {
+  const history = create(0);
+  history.addLog(log(5, 0));
+  assert.equal(history.addLog(log(5, 0, { fork: 1 })), null);
+  assert.deepEqual(history.findUnreportable(4n, 5n, []), [block(5).hash]);
+  history.restore(block(5).hash, [log(5, 0), log(5, 1)]);
+  assert.deepEqual(history.replaceLogs(4n, 5n, block(5, 1), []), [log(5, 0, { removed: true }).text]);
+});
+
+test('only the next header is delivered without a catch-up', () => {
+  const history = create();
+  const headers = [block(4), block(6), { ...block(5), parentHash: '0xbad' }, block(5), block(5), block(5, 1)];
+  assert.deepEqual(
+    headers.map((header) => history.addHeader(header, 'text')),
+    [[], null, null, ['text'], [], null],
+  );
+});

@@ -1,0 +1,204 @@
+import { isObject } from '../../../chain/json-rpc/json-text.ts';
+import { type BlockId, max, min, parseBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
+import { withoutMembers } from '../../core/rpc/rpc-exchange.ts';
+import { REORG_DEPTH } from '../../tracker/core/chain-tracker.ts';
+
+/** Blocks with logs that are remembered. Only a backend that invents blocks reaches this between two catch-ups. */
+const MAX_BLOCKS = 4_096;
+/** Each history keeps its latest logs, in order to report them as removed. All histories of a kind share the total. */
+const KEPT_BYTES = { total: 64 * 2 ** 20, min: 16 * 1024, max: 4 * 2 ** 20 };
+const UTF8 = { encoder: new TextEncoder(), decoder: new TextDecoder() };
+
+/** A block up to which every event has been delivered. */
+export interface Anchor {
+  readonly number: bigint;
+  readonly hash: string;
+}
+
+export interface Log extends Anchor {
+  /** Orders the logs of a block. Some chains count `logIndex` within each transaction. */
+  readonly position: bigint | null;
+  readonly isRemoved: boolean;
+  readonly text: string;
+}
+
+interface DeliveredBlock extends Anchor {
+  /** The highest position that was delivered. Backends report the logs of a block in order. */
+  lastPosition: bigint;
+  /** The logs that the client has, by position. Null once they no longer fit. */
+  logs: Map<bigint, string> | null;
+  /** True once a backend has begun to report the block's logs as removed. */
+  isRemoved: boolean;
+}
+
+/** The bytes of logs that each of this many histories may keep. */
+export function keptBytesFor(histories: number): number {
+  return Math.max(KEPT_BYTES.min, Math.min(KEPT_BYTES.max, KEPT_BYTES.total / histories));
+}
+
+/** Returns null for a value that belongs to no block, such as a pending log. */
+export function parseLog(log: unknown, text: string): Log | null {
+  if (!isObject(log)) return null;
+  const [number, hash] = [parseBlockNumber(log.blockNumber), parseHash(log.blockHash)];
+  if (number === null || hash === null) return null;
+  const index = parseBlockNumber(log.logIndex);
+  const position = index === null ? null : ((parseBlockNumber(log.transactionIndex) ?? 0n) << 64n) + index;
+  return { number, hash, position, isRemoved: log.removed === true, text };
+}
+
+/**
+ * What a filter or a subscription has delivered. It needs no state at a backend, so any servicer can continue where another one
+ * stopped. The methods return the source text of the events to deliver.
+ */
+export class EventHistory {
+  /** Oldest first, and never empty. */
+  #anchors: Anchor[] = [];
+  /** By block hash, oldest first. */
+  readonly #blocks = new Map<string, DeliveredBlock>();
+  readonly #maxKeptBytes: () => number;
+  #keptBytes = 0;
+  /** The lowest block whose logs a backend has withdrawn since the last catch-up. */
+  #withdrawnFrom: bigint | undefined;
+
+  /** @param blocks oldest first. Events start after the last one. */
+  constructor(blocks: readonly BlockId[], maxKeptBytes: () => number) {
+    this.#maxKeptBytes = maxKeptBytes;
+    for (const block of blocks) this.addAnchor(block);
+  }
+
+  get tip(): Anchor {
+    return this.#anchors.at(-1)!;
+  }
+
+  /** The highest block of which anything has been delivered. Live logs go beyond the tip. */
+  get highest(): bigint {
+    return [...this.#blocks.values()].reduce((top, { number }) => max(top, number), this.tip.number);
+  }
+
+  /** Newest first. The blocks of withdrawn logs must be read again, even if they return. */
+  get anchors(): Anchor[] {
+    const usable = this.#anchors.filter(({ number }) => number < (this.#withdrawnFrom ?? number + 1n));
+    return (usable.length > 0 ? usable : this.#anchors).toReversed();
+  }
+
+  hashAt(number: bigint): string | undefined {
+    return this.#anchors.findLast((anchor) => anchor.number === number)?.hash;
+  }
+
+  /** Makes the block the tip. @param base the last block that is known to be in its branch */
+  addAnchor({ number, hash, parentHash }: BlockId, base = number - 1n): void {
+    const kept = this.#anchors.filter((anchor) => anchor.number <= base);
+    if (parentHash !== null && number > 0n && kept.at(-1)?.number !== number - 1n) {
+      kept.push({ number: number - 1n, hash: parentHash });
+    }
+    const firstRecent = [...kept, { number }].findIndex((anchor) => anchor.number > number - REORG_DEPTH);
+    this.#anchors = [...kept.slice(Math.max(0, firstRecent - 1)), { number, hash }];
+    for (const block of this.#blocks.values()) if (block.number <= number - REORG_DEPTH) this.#forget(block);
+  }
+
+  /** Takes a header from a subscription. Returns null if only a catch-up can tell where it belongs. */
+  addHeader(block: BlockId, text: string): string[] | null {
+    if (this.hashAt(block.number) === block.hash) return [];
+    const { number, hash } = this.tip;
+    if (block.number !== number + 1n || (block.parentHash ?? hash) !== hash) return null;
+    this.addAnchor(block);
+    return [text];
+  }
+
+  /** Takes a log from a subscription. Returns null if only a catch-up can tell whether it is new. */
+  addLog(log: Log): string[] | null {
+    const block = this.#blocks.get(log.hash);
+    if (log.isRemoved) return block === undefined ? [] : this.#withdraw(block, log);
+    if (block !== undefined && !block.isRemoved) return this.#append(log);
+    if (log.number <= this.tip.number)
+      return this.#withdrawnFrom === undefined && this.hashAt(log.number) === log.hash ? [] : null;
+    const replaced = [...this.#blocks.values()].filter(({ number, isRemoved }) => isRemoved || number >= log.number);
+    return replaced.some(isUnreportable) ? null : [...this.#remove(replaced), ...this.#append(log)];
+  }
+
+  /** The hashes of the blocks that `replaceLogs` would remove, and whose logs are no longer kept. */
+  findUnreportable(base: bigint, last: bigint, logs: readonly Log[]): string[] {
+    return this.#findReplaced(base, last, logs).flatMap((block) => (isUnreportable(block) ? block.hash : []));
+  }
+
+  /** Provides the logs of a block that are no longer kept. */
+  restore(hash: string, logs: readonly Log[]): void {
+    const block = this.#blocks.get(hash)!;
+    const delivered = logs.filter(({ position }) => (position ?? 0n) <= block.lastPosition);
+    block.logs = new Map(delivered.map(({ text }, i) => [BigInt(i), text]));
+    for (const { text } of delivered) this.#keptBytes += text.length;
+  }
+
+  /**
+   * Returns the delivered logs that are no longer in the chain, marked as removed, and then the new ones.
+   * @param logs all logs of the blocks after `base`, up to `end`
+   * @param last the last block whose delivered logs are replaced. It is beyond `end` if the chain has become shorter.
+   */
+  replaceLogs(base: bigint, last: bigint, end: BlockId, logs: readonly Log[]): string[] {
+    const removed = this.#remove(this.#findReplaced(base, last, logs));
+    const known = new Set(this.#blocks.keys());
+    const added = logs.flatMap((log) => (log.position === null && known.has(log.hash) ? [] : this.#append(log)));
+    this.#withdrawnFrom = undefined;
+    this.addAnchor(end, base);
+    return [...removed, ...added];
+  }
+
+  #findReplaced(base: bigint, last: bigint, logs: readonly Log[]): DeliveredBlock[] {
+    const canonical = new Set(logs.map(({ hash }) => hash));
+    return [...this.#blocks.values()].filter(
+      ({ number, hash, isRemoved }) => number > base && number <= last && (isRemoved || !canonical.has(hash)),
+    );
+  }
+
+  #append({ number, hash, position: given, text }: Log): string[] {
+    const block = this.#blocks.get(hash) ?? { number, hash, lastPosition: -1n, logs: new Map(), isRemoved: false };
+    const position = given ?? block.lastPosition + 1n;
+    if (position <= block.lastPosition) return [];
+    block.lastPosition = position;
+    if (this.#blocks.set(hash, block).size > MAX_BLOCKS) this.#forget(this.#blocks.values().next().value!);
+    if (block.logs !== null) {
+      // The copy does not keep the text of a whole response alive.
+      block.logs.set(position, UTF8.decoder.decode(UTF8.encoder.encode(text)));
+      this.#keptBytes += text.length;
+    }
+    for (const oldest of this.#blocks.values()) {
+      if (this.#keptBytes <= this.#maxKeptBytes()) break;
+      this.#release(oldest);
+    }
+    return [text];
+  }
+
+  #withdraw(block: DeliveredBlock, { position, text }: Log): string[] {
+    const kept = block.logs?.get(position ?? -1n);
+    if (block.logs === null ? (position ?? 0n) > block.lastPosition : kept === undefined) return [];
+    block.logs?.delete(position!);
+    this.#keptBytes -= kept?.length ?? 0;
+    block.isRemoved = true;
+    this.#withdrawnFrom = min(block.number, this.#withdrawnFrom ?? block.number);
+    return [text];
+  }
+
+  #remove(blocks: readonly DeliveredBlock[]): string[] {
+    const texts = blocks.flatMap(({ logs }) => [...(logs?.values() ?? [])].map(markRemoved));
+    for (const block of blocks) this.#forget(block);
+    return texts;
+  }
+
+  #forget(block: DeliveredBlock): void {
+    this.#release(block);
+    this.#blocks.delete(block.hash);
+  }
+
+  #release(block: DeliveredBlock): void {
+    for (const text of block.logs?.values() ?? []) this.#keptBytes -= text.length;
+    block.logs = null;
+  }
+}
+
+function isUnreportable({ logs, isRemoved }: DeliveredBlock): boolean {
+  return logs === null && !isRemoved;
+}
+
+function markRemoved(log: string): string {
+  return withoutMembers(log, ['"removed"']).replace(/\}$/, ',"removed":true}');
+}

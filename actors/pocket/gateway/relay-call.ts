@@ -1,0 +1,48 @@
+import type { ParsedRequest } from '../chain/json-rpc/json-rpc.ts';
+import type { Account } from './accounts/account.ts';
+import type { RelaySuccess } from './transport/types.ts';
+
+/** Who pays for a request, when it ends, and which servicers may get it. */
+export interface CallContext {
+  /** The paying application, 40 hex digits. */
+  readonly application: string;
+  /** The account that the relays are charged to. By default, the gateway's own. */
+  readonly account?: Account | undefined;
+  readonly service: string;
+  /** Cancels the try in progress, and prevents further ones. */
+  readonly signal?: AbortSignal | undefined;
+  /** The monotonic time by which all tries end. The default is the service's `timeout_ms` from now. */
+  readonly untilMs?: number | undefined;
+  /** If set, only the servicer with this address is asked, once. */
+  readonly servicer?: string | undefined;
+  /** True if the client chose the servicer. It gets the relay's record, and the outcome does not change the servicer's score. */
+  readonly isClientsChoice?: boolean | undefined;
+  /** The address of the servicer to use if it is as good as any. */
+  readonly preferred?: string | undefined;
+  /** Servicers or owners to use only if no other is in the same state. */
+  readonly avoided?: readonly string[] | undefined;
+  /** The backend must have this block too, which shows that it is on the right branch. */
+  readonly minHeight?: bigint | undefined;
+  /** If true, the call may share a relay that is under way, but gets no cached answer. */
+  readonly skipsCache?: boolean | undefined;
+}
+
+export interface RelayCall extends CallContext {
+  readonly request: ParsedRequest;
+}
+
+/** The value of the `relay-cache` header. `partial` is a batch whose calls differ. */
+export type CacheStatus = 'hit' | 'coalesced' | 'miss' | 'partial' | 'bypass';
+
+export interface RelayResult extends RelaySuccess {
+  /** The address of the servicer that responded, or `fallback`. */
+  readonly servicer: string;
+  /** That servicer's output address. Undefined if the response has parts from several owners. */
+  readonly owner?: string | undefined;
+  readonly cacheStatus?: CacheStatus;
+}
+
+/** The relayer, or one of the layers in front of it. */
+export interface CallRelayer {
+  relay(call: RelayCall): Promise<RelayResult>;
+}

@@ -1,0 +1,228 @@
+import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { isObject } from '../../chain/json-rpc/json-text.ts';
+import { parseBlockId } from '../core/rpc/block-number.ts';
+import { gatewayError } from '../errors.ts';
+import { catchUp, fetchBlock, startHistory, type Topic } from '../events/catch-up.ts';
+import { type EventHistory, parseLog } from '../events/core/event-history.ts';
+import type { Seat } from '../route-picker.ts';
+import type { RpcClient } from '../rpc-client.ts';
+import { observeEvent } from '../tracker/core/observe.ts';
+import type { BackendDialer } from './backend-dialer.ts';
+import { RecentTransactions } from './core/recent-transactions.ts';
+import { SilenceWatch } from './core/silence-watch.ts';
+import type { SocketParts } from './parts.ts';
+import type { RpcAnswer, RpcSocket, SocketEvent } from './rpc-socket.ts';
+
+/** Live events that wait while missed ones are fetched. */
+export const MAX_HELD_BYTES = 4 * 2 ** 20;
+/** A gap may have about 1,000 headers, or 32,000 blocks of logs. */
+const MAX_STEPS = 32;
+/** A subscription to headers is checked early once clients have seen this many later blocks. */
+const MAX_LAG = 3n;
+
+export interface FeedListener {
+  /** @param event source text */
+  onEvent(event: string): void;
+  /** No servicer could continue the feed, so the client must learn that it is missing events. */
+  onLost(error: unknown): void;
+}
+
+/** The state of a feed of headers or logs, which are the events that can be fetched again. */
+interface Chain {
+  readonly topic: Topic;
+  readonly history: EventHistory;
+  readonly watch: SilenceWatch;
+}
+
+/** The events of one `eth_subscribe`, for all clients that share it. It outlives the backend sockets that supply it. */
+export class Feed {
+  readonly listeners = new Set<FeedListener>();
+  readonly #parts: SocketParts;
+  readonly #dialer: BackendDialer;
+  readonly #params: readonly unknown[];
+  readonly #maxKeptBytes: () => number;
+  #chain: Chain | undefined;
+  readonly #transactions: RecentTransactions | undefined;
+  /** The backend's id for this subscription on each socket. */
+  readonly #backendIds = new WeakMap<RpcSocket, unknown>();
+  #inbox: { readonly socket: RpcSocket; readonly event: SocketEvent }[] = [];
+  #inboxBytes = 0;
+  /** Catch-ups and live events change the history, so they take turns. */
+  #turns: Promise<unknown> = Promise.resolve();
+  #isChecking = false;
+  #reorganizations = 0;
+
+  constructor(parts: SocketParts, dialer: BackendDialer, params: readonly unknown[], maxKeptBytes: () => number) {
+    this.#parts = parts;
+    this.#dialer = dialer;
+    this.#params = params;
+    this.#maxKeptBytes = maxKeptBytes;
+    this.#transactions = params[0] === 'newPendingTransactions' ? new RecentTransactions() : undefined;
+  }
+
+  /** True if a check has found events that the socket has not sent, or if pending transactions have stopped arriving. */
+  get isSilent(): boolean {
+    const nowMs = this.#parts.clock.monotonicMs();
+    return (
+      this.#chain?.watch.isSilent(nowMs) ?? this.#transactions?.isSilent(nowMs, this.#dialer.checkIntervalMs) ?? false
+    );
+  }
+
+  /** Subscribes for the first time, and returns the backend's answer. @throws the errors of the socket and of `RpcClient.call` */
+  start(socket: RpcSocket): Promise<RpcAnswer> {
+    return this.#subscribe(socket, async (answer) => {
+      const topic = topicOf(this.#params);
+      if ('error' in answer || topic === undefined) return;
+      const history = await startHistory(this.#dialer.connect(socket.seat), this.#maxKeptBytes);
+      const watch = new SilenceWatch(this.#dialer.checkIntervalMs, this.#parts.clock.monotonicMs());
+      this.#chain = { topic, history, watch };
+      this.#reorganizations = socket.seat.tracker.reorganizations;
+    });
+  }
+
+  /**
+   * Subscribes on another socket, and delivers what was missed before any live event. The previous socket may still deliver.
+   * @throws GATEWAY_EVENTS_LOST, ANSWER_FAULTY, and the errors of the socket and of `RpcClient.call`
+   */
+  async resume(socket: RpcSocket): Promise<void> {
+    await this.#subscribe(socket, async (answer) => {
+      if ('error' in answer) throw new CodedError('ANSWER_FAULTY', 'The backend refused the subscription.');
+      await this.#catchUp(this.#dialer.connect(socket.seat));
+      const nowMs = this.#parts.clock.monotonicMs();
+      this.#chain?.watch.noteMove(nowMs);
+      this.#transactions?.noteMove(nowMs);
+    });
+  }
+
+  stop(socket: RpcSocket): void {
+    socket.unsubscribe(this.#backendIds.get(socket));
+  }
+
+  /** Compares the delivered events with another servicer's chain, if that is due. Call this about once a second. */
+  check({ seat }: RpcSocket): void {
+    if (this.#chain === undefined || this.#isChecking) return;
+    const { clock } = this.#parts;
+    const { topic, history, watch } = this.#chain;
+    const { announced, reorganizations } = seat.tracker;
+    const isLogs = typeof topic === 'object';
+    if (isLogs ? reorganizations !== this.#reorganizations : announced > history.tip.number + MAX_LAG) watch.doubt();
+    this.#reorganizations = reorganizations;
+    if (watch.isDue(clock.monotonicMs())) void this.#compare(this.#chain, seat);
+  }
+
+  lose(error: unknown): void {
+    for (const listener of [...this.listeners]) listener.onLost(error);
+  }
+
+  async #compare({ history, watch }: Chain, seat: Seat): Promise<void> {
+    const { clock } = this.#parts;
+    const rpc = this.#dialer.connectElsewhere(seat);
+    const beganMs = clock.monotonicMs();
+    let hasFoundEvents = false;
+    this.#isChecking = true;
+    watch.beginCheck();
+    try {
+      // Live events do not wait for this call, which may have to find a servicer that responds.
+      const head = await fetchBlock(rpc, 'latest');
+      if (history.hashAt(head.number) !== head.hash) hasFoundEvents = await this.#takeTurn(() => this.#catchUp(rpc));
+    } catch (error) {
+      if (hasCode(error, 'GATEWAY_EVENTS_LOST')) this.lose(error);
+      watch.doubt();
+    }
+    watch.endCheck(hasFoundEvents, beganMs, clock.monotonicMs());
+    this.#isChecking = false;
+  }
+
+  /** Live events wait until `prepare` has ended, and are dropped if it fails. */
+  #subscribe(socket: RpcSocket, prepare: (answer: RpcAnswer) => Promise<void>): Promise<RpcAnswer> {
+    return this.#takeTurn(async () => {
+      try {
+        const answer = await socket.subscribe(this.#params, (event) => this.#receive(socket, event));
+        if ('result' in answer) this.#backendIds.set(socket, answer.result);
+        await prepare(answer);
+        return answer;
+      } catch (error) {
+        this.stop(socket);
+        this.#inbox = this.#inbox.filter((one) => one.socket !== socket);
+        throw error;
+      }
+    });
+  }
+
+  #receive(socket: RpcSocket, event: SocketEvent): void {
+    this.#chain?.watch.noteEvent(this.#parts.clock.monotonicMs());
+    // The catch-up on the next socket fetches what is dropped here.
+    if (this.#inboxBytes > MAX_HELD_BYTES) {
+      socket.close();
+      return;
+    }
+    this.#inboxBytes += event.text.length;
+    if (this.#inbox.push({ socket, event }) === 1) void this.#takeTurn(() => this.#drain());
+  }
+
+  async #drain(): Promise<void> {
+    const inbox = this.#inbox;
+    [this.#inbox, this.#inboxBytes] = [[], 0];
+    /** One catch-up covers all events that arrived before it. */
+    const asked = new Set<RpcSocket>();
+    const failed = new Set<RpcSocket>();
+    for (const { socket, event } of inbox) {
+      if (failed.has(socket) || this.#accept(socket, event)) continue;
+      try {
+        if (!asked.has(socket)) await this.#catchUp(this.#dialer.connect(socket.seat));
+        asked.add(socket);
+        if (!this.#accept(socket, event)) this.#chain!.watch.doubt();
+      } catch {
+        failed.add(socket);
+        socket.close();
+      }
+    }
+  }
+
+  /** Returns false if only a catch-up can tell where the event belongs. */
+  #accept({ seat }: RpcSocket, { json, text }: SocketEvent): boolean {
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (this.#transactions?.isRepeat(json, nowMs)) return true;
+    const { topic, history } = this.#chain ?? {};
+    const header = topic === 'headers' ? parseBlockId(json) : null;
+    const log = typeof topic === 'object' ? parseLog(json, text) : null;
+    const events = header ? history!.addHeader(header, text) : log ? history!.addLog(log) : [text];
+    if (events === null) return false;
+    const block = header ?? (log?.isRemoved === false ? log : null);
+    if (block !== null && this.#dialer.isTracked) observeEvent(seat, block, nowMs);
+    this.#emit(events);
+    return true;
+  }
+
+  /** Returns true if there were events. @throws GATEWAY_EVENTS_LOST, and the errors of `RpcClient.call` */
+  async #catchUp(rpc: RpcClient): Promise<boolean> {
+    if (this.#chain === undefined) return false;
+    let hasEvents = false;
+    const { topic, history, watch } = this.#chain;
+    for (let steps = 0; steps < MAX_STEPS; steps++) {
+      const { events, head } = await catchUp(rpc, history, topic);
+      const seat = this.#dialer.isTracked && events.length > 0 ? await this.#dialer.findSeat(rpc.servicer) : undefined;
+      if (seat !== undefined) observeEvent(seat, history.tip, this.#parts.clock.monotonicMs());
+      this.#emit(events);
+      if (head < history.highest) watch.doubt();
+      hasEvents ||= events.length > 0;
+      if (head <= history.tip.number) return hasEvents;
+    }
+    throw gatewayError('GATEWAY_EVENTS_LOST', 'The gap is too long.');
+  }
+
+  #emit(events: readonly string[]): void {
+    for (const event of events) for (const listener of this.listeners) listener.onEvent(event);
+  }
+
+  #takeTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#turns.then(work);
+    this.#turns = result.catch(() => undefined);
+    return result;
+  }
+}
+
+function topicOf([kind, filter]: readonly unknown[]): Topic | undefined {
+  if (kind === 'logs') return isObject(filter) ? filter : {};
+  return kind === 'newHeads' ? 'headers' : undefined;
+}

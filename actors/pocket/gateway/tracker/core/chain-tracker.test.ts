@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import type { BackendView } from './backend-view.ts';
+import { ChainTracker } from './chain-tracker.ts';
+
+const SEED = Number(process.env.SEED ?? 1);
+const ALLOWANCE = 5n;
+
+function create(owners = ['a', 'b', 'c'], chainId?: bigint) {
+  const tracker = new ChainTracker();
+  tracker.configure({ chainId, allowance: ALLOWANCE, owners: new Set(owners).size, hasOneOwner: false }, 0);
+  const views = owners.map((owner, i) => tracker.view(String(i), owner)) as [BackendView, BackendView, BackendView];
+  const serve = (view: BackendView, height: bigint, nowMs = 0): void => {
+    tracker.reportHead(view, height, nowMs);
+    tracker.announce(view, height, nowMs);
+  };
+  return { tracker, views, serve };
+}
+
+test('one owner cannot move the height by more than the allowance, however many servicers it has', () => {
+  const reports = fc.array(fc.tuple(fc.nat(3), fc.oneof(fc.bigInt(0n, 1_020n), fc.bigInt(0n, 2n ** 63n))), {
+    maxLength: 60,
+  });
+  fc.assert(
+    fc.property(reports, (list) => {
+      const { tracker, views, serve } = create(['a', 'b', 'liar', 'liar']);
+      for (const view of views.slice(0, 2)) serve(view, 1_000n);
+      for (const [i, [index, claim]] of list.entries()) {
+        const before = tracker.announced;
+        serve(views[index]!, index < 2 ? 1_000n : claim, 10 * i);
+        assert.equal(tracker.agreed, 1_000n);
+        assert.ok(tracker.announced >= before && tracker.announced <= 1_000n + ALLOWANCE);
+      }
+    }),
+    { seed: SEED },
+  );
+});
+
+test('a backend far ahead is set aside, and returns when the others have caught up', () => {
+  const { tracker, views, serve } = create();
+  for (const [i, height] of [5_000n, 100n, 100n].entries()) serve(views[i]!, height);
+  assert.deepEqual([views[0].isAhead, tracker.announced, tracker.highest], [true, 100n, 100n]);
+  serve(views[1], 5_000n);
+  assert.deepEqual([views[0].isAhead, tracker.announced], [false, 5_000n]);
+});
+
+test('the height falls only after every backend has denied it for some time', () => {
+  const { tracker, views, serve } = create();
+  for (const view of views) serve(view, 100n);
+  for (const view of views) serve(view, 90n, 1_000);
+  tracker.reportUnavailable(90n, 2_000);
+  assert.equal(tracker.announced, 100n);
+  tracker.reportUnavailable(90n, 7_000);
+  assert.equal(tracker.announced, 90n);
+});
+
+test('the chain ID is the configured one, or else that of most owners', () => {
+  for (const [configured, expected] of [
+    [undefined, [false, false, true]],
+    [5n, [true, true, false]],
+  ] as const) {
+    const { tracker, views } = create(undefined, configured);
+    for (const [i, id] of [1n, 1n, 5n].entries()) tracker.reportChainId(views[i]!, id, 0);
+    assert.deepEqual(
+      views.map(({ isForeign }) => isForeign),
+      expected,
+    );
+  }
+  const { tracker, views } = create(['a', 'b', 'b']);
+  for (const [i, id] of [1n, 5n, 5n].entries()) tracker.reportChainId(views[i]!, id, 0);
+  assert.equal(tracker.isSplit, true);
+});
+
+test('after a reorganization, a backend on the replaced branch is not trusted with its blocks', () => {
+  const { tracker, views, serve } = create();
+  for (const view of views) {
+    serve(view, 100n);
+    tracker.reportBlock(view, { number: 100n, hash: '0xa', parentHash: '0x9' }, 0);
+  }
+  tracker.reportBlock(views[0], { number: 100n, hash: '0xf', parentHash: '0x9' }, 0);
+  assert.equal(tracker.reorganizations, 0, "one servicer's word does not replace a block");
+  serve(views[1], 101n);
+  tracker.reportBlock(views[1], { number: 101n, hash: '0xc', parentHash: '0xb' }, 0);
+  assert.deepEqual([tracker.reorganizations, views[1].usableHeight, views[2].usableHeight], [1, 101n, 99n]);
+});

@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict';
+import { after, before, beforeEach, describe, test } from 'node:test';
+import { until } from '../../../../test/support/command.ts';
+import { hex } from '../testing/forking-chain.ts';
+import { ThreeNodes } from '../testing/three-nodes.ts';
+import { callOf, post } from '../testing/three-servicers.ts';
+
+let three: ThreeNodes;
+before(async () => {
+  three = await ThreeNodes.start();
+});
+beforeEach(() => three.reset());
+after(() => three.world.stop());
+
+const refuse = (code: number, message: string) => ({ error: { code, message } });
+
+describe('heights', () => {
+  test('a call for a new block finds the backend that has it, and the height never falls', async () => {
+    const { call } = await three.gateway();
+    const { chain } = three;
+    let seen = 0;
+    for (let round = 0; round < 6; round++) {
+      chain.mine();
+      three.follow([0, 1, 2].map((i) => (i === round % 3 ? 0 : 1)));
+      const { header, logs } = chain.blocks().at(-1)!;
+      const reads = [
+        async () => assert.equal((await call('eth_getBlockByHash', header.hash, false)).json.result?.hash, header.hash),
+        async () => assert.equal((await call('eth_getBalance', '0x0', header.number)).json.result, header.hash),
+        async () =>
+          assert.deepEqual(
+            (await call('eth_getLogs', { fromBlock: header.number, toBlock: header.number })).json.result,
+            logs,
+          ),
+      ];
+      await reads[round % reads.length]!();
+      for (let i = 0; i < 3; i++) {
+        const height = Number((await call('eth_blockNumber')).json.result);
+        assert.ok(height >= seen);
+        seen = height;
+      }
+    }
+    assert.equal((await call('eth_getBlockByNumber', hex(chain.height + 1), false)).json.result, null);
+  });
+
+  test('the receipt of a log that a client has seen is found', async () => {
+    const { call } = await three.gateway({ preferred_servicers: three.addresses });
+    const { chain, nodes } = three;
+    await call('eth_blockNumber');
+    do chain.mine();
+    while (chain.logs(chain.height).length === 0);
+    three.follow([1, 1, 0]);
+    for (const node of nodes.slice(0, 2))
+      node.intercept = ({ method }) => (method === 'eth_getLogs' ? refuse(-32_601, 'not found') : undefined);
+    const [{ blockHash }] = (await call('eth_getLogs', {})).json.result;
+    assert.equal((await call('eth_getTransactionReceipt', blockHash)).json.result?.blockHash, blockHash);
+  });
+
+  test('logs of an announced block are refused while only backends without it can be reached', async () => {
+    const { call } = await three.gateway({ preferred_servicers: three.addresses, timeout_ms: 1_500 });
+    three.chain.mine();
+    three.follow([0, 1, 1]);
+    const { result: head } = (await call('eth_blockNumber')).json;
+    three.nodes[0]!.isDown = true;
+    const { status, json } = await call('eth_getLogs', { fromBlock: head, toBlock: head });
+    assert.deepEqual([status >= 502, json.result], [true, undefined]);
+  });
+
+  test("one servicer's false height never reaches a client", async () => {
+    const { call, servicers } = await three.gateway({ preferred_servicers: three.addresses });
+    three.nodes[0]!.intercept = ({ method }) => (method === 'eth_blockNumber' ? { result: '0xffffff' } : undefined);
+    for (let i = 0; i < 4; i++) assert.equal((await call('eth_blockNumber')).json.result, hex(three.chain.height));
+    assert.equal((await servicers())[0]!.state, 'ahead');
+  });
+
+  test('a servicer that claims a few blocks that it does not have is set aside', async () => {
+    const { call, servicers } = await three.gateway({ sync_check: true, check_interval_ms: 100 });
+    const result = hex(three.chain.height + 2);
+    three.nodes[0]!.intercept = ({ method }) => (method === 'eth_blockNumber' ? { result } : undefined);
+    await until('the audit', async () => (await call('eth_gasPrice')) && (await servicers())[0]!.state === 'ahead');
+  });
+
+  test('backends of another chain get nothing but the check, even as a majority', async () => {
+    const { call, servicers } = await three.gateway({ chain_id: 1, preferred_servicers: three.addresses });
+    const others = three.nodes.slice(0, 2);
+    for (const node of others) node.chainId = 5;
+    for (let i = 0; i < 4; i++) assert.equal((await call('eth_gasPrice')).json.result, 'eth_gasPrice');
+    assert.deepEqual(
+      new Set(others.flatMap(({ calls }) => calls.map(({ method }) => method))),
+      new Set(['eth_chainId']),
+    );
+    assert.deepEqual(
+      (await servicers()).map(({ state }) => state),
+      ['wrong_chain', 'wrong_chain', 'healthy'],
+    );
+  });
+});
+
+describe('errors', () => {
+  test("a revert is an answer, and a write is not repeated after a backend's error", async () => {
+    const { call, servicers } = await three.gateway();
+    for (const node of three.nodes) node.intercept = () => refuse(3, 'execution reverted: quota');
+    for (let i = 0; i < 10; i++) assert.equal((await call('eth_call', {})).json.error.code, 3);
+    assert.deepEqual(
+      (await servicers()).map(({ score }) => score),
+      [100, 100, 100],
+    );
+    for (const node of three.nodes) node.intercept = () => refuse(-32_005, 'rate limit');
+    assert.equal((await call('eth_sendRawTransaction', '0x0')).json.error.code, -32_005);
+    assert.equal(three.calls().length, 11);
+  });
+
+  test('a backend that lacks a method loses only that method, also within a batch', async () => {
+    const { url, call, servicers } = await three.gateway({ preferred_servicers: three.addresses });
+    three.nodes[0]!.intercept = ({ method }) => (method === 'trace_block' ? refuse(-32_601, 'not found') : undefined);
+    const { json } = await post(url, [callOf('eth_gasPrice', [], 1), callOf('trace_block', ['0x1'], 2)]);
+    assert.deepEqual(
+      json.map(({ result }: { result: string }) => result),
+      ['eth_gasPrice', 'trace_block'],
+    );
+    await call('eth_gasPrice');
+    assert.deepEqual(
+      three.nodes[1]!.calls.map(({ method }) => method),
+      ['trace_block'],
+    );
+    const [{ state, method_scores }] = (await servicers()) as [Awaited<ReturnType<typeof servicers>>[0]];
+    assert.deepEqual([state, method_scores], ['healthy', { trace_block: 75 }]);
+  });
+
+  test('a backend that has only errors of an unknown kind loses its traffic', async () => {
+    const { call } = await three.gateway({ preferred_servicers: three.addresses });
+    three.nodes[0]!.intercept = () => refuse(-32_000, 'something is wrong');
+    const failed: boolean[] = [];
+    for (let i = 0; i < 8; i++) failed.push('error' in (await call('eth_gasPrice')).json);
+    assert.deepEqual(failed, [true, true, ...Array(6).fill(false)]);
+  });
+
+  test("one client's slow calls leave the servicers usable", async () => {
+    const { call, servicers } = await three.gateway({ try_timeout_ms: 100 });
+    for (const node of three.nodes) node.intercept = () => new Promise(() => undefined);
+    assert.equal((await call('debug_traceTransaction', '0x1')).status, 502);
+    await until('three tries', () => three.calls().length === 3);
+    assert.deepEqual(
+      (await servicers()).map(({ score }) => score),
+      [100, 100, 100],
+    );
+  });
+});
+
+describe('log ranges', () => {
+  test('a refused range is fetched in parts, alone and in a batch', async () => {
+    const { url, call } = await three.gateway();
+    for (const node of three.nodes) node.maxLogRange = 20;
+    assert.deepEqual((await call('eth_getLogs', { fromBlock: '0x64' })).json.result, three.chain.logs(100));
+    const { json } = await post(url, [
+      callOf('eth_getLogs', [{ fromBlock: '0x0', toBlock: '0x20' }], 'a'),
+      callOf('eth_chainId'),
+    ]);
+    assert.deepEqual([json[0].id, json[0].result, json[1].result], ['a', three.chain.logs(0, 32), '0x1']);
+  });
+
+  test("a range that needs too many calls gets the backend's refusal, at a small cost", async () => {
+    const { call } = await three.gateway();
+    for (const node of three.nodes) node.maxLogRange = 1;
+    assert.match((await call('eth_getLogs', { fromBlock: '0x0', toBlock: '0xc0' })).json.error.message, /too wide/);
+    assert.ok(three.calls().length < 15);
+  });
+});
