@@ -29,6 +29,7 @@ const CHECK = defineScript('return 1');
 export class Valkey {
   readonly #location: ValkeyLocation;
   readonly #log: Logger;
+  readonly #isCache: boolean;
   #connection: Connection | undefined;
   #problem: ValkeyErrorCode | null = null;
   /** In a cluster the check reaches only one node, so a problem ends only after an interval in which no command has failed. */
@@ -36,14 +37,19 @@ export class Valkey {
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  private constructor(location: ValkeyLocation, log: Logger) {
+  private constructor(location: ValkeyLocation, log: Logger, isCache: boolean) {
+    this.#isCache = isCache;
     this.#location = location;
     this.#log = log.child({ valkey: location.addresses.map(({ host, port }) => `${host}:${port}`).join() });
   }
 
-  /** Resolves after the first attempt to connect, even if it failed. @param url valid by `valkeyUrlSchema` */
-  static async open(url: string, log: Logger): Promise<Valkey> {
-    const valkey = new Valkey(parseValkeyUrl(url)!, log);
+  /**
+   * Resolves after the first attempt to connect, even if it failed.
+   * @param url valid by `valkeyUrlSchema`
+   * @param isCache true if the server may evict keys
+   */
+  static async open(url: string, log: Logger, { isCache = false } = {}): Promise<Valkey> {
+    const valkey = new Valkey(parseValkeyUrl(url)!, log, isCache);
     await valkey.#watch();
     return valkey;
   }
@@ -106,7 +112,7 @@ export class Valkey {
         continue;
       }
       this.#hasFailedSinceCheck = false;
-      if (this.#connection.canEvict)
+      if (this.#connection.canEvict && !this.#isCache)
         this.#log.warn(
           'Valkey deletes keys when its memory is full, which loses relays: set maxmemory-policy to noeviction',
         );

@@ -60,7 +60,8 @@ async function sendTraffic(network: LocalNetwork): Promise<number> {
     const { status } = await gateway.call({
       method: 'POST',
       path: `/v1/${SERVICE}`,
-      headers: [],
+      // Equal calls would otherwise share a relay.
+      headers: ['cache-control', 'no-cache'],
       body: CALL,
       timeoutMs: 30_000,
     });

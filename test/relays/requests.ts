@@ -5,7 +5,8 @@ import { encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
 import { VIA } from '../../actors/pocket/gateway/core/client-request.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 
-const HEADERS = { 'content-type': 'application/json' };
+/** Equal calls would share a relay without `no-cache`. */
+const HEADERS = { 'cache-control': 'no-cache', 'content-type': 'application/json' };
 /** Longer than the gateway tries. */
 const TIMEOUT_MS = 40_000;
 /** Every so many requests one is a call that writes, and one a batch. */
@@ -56,7 +57,7 @@ export class Requests {
   async #ask(): Promise<void> {
     const id = ++this.#id;
     const writes = id % ROUND === 0;
-    const call = (one: number) => ({ jsonrpc: '2.0', id: `${id}.${one}`, method: 'eth_blockNumber', params: [] });
+    const call = (one: number) => ({ jsonrpc: '2.0', id: `${id}.${one}`, method: 'eth_gasPrice', params: [] });
     // Anvil refuses it, which is an answer like any other.
     const writing = { ...call(0), method: 'eth_sendRawTransaction', params: ['0x00'] };
     const calls = id % ROUND === 1 ? Array.from({ length: BATCH }, (_, one) => call(one)) : writes ? writing : call(0);

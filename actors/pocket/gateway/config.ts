@@ -97,6 +97,15 @@ export const gatewayConfigSchema = z.strictObject({
   valkey_url: valkeyUrlSchema.describe(
     'Valkey or Redis server or cluster on which several gateways share their rate limits and budgets. If empty, each has its own.',
   ),
+  cache_bytes: z
+    .int()
+    .min(65_536)
+    .max(2 ** 30)
+    .default(64 * 2 ** 20)
+    .describe('Memory for the cached answers of all services.'),
+  cache_valkey_url: valkeyUrlSchema.describe(
+    'Valkey or Redis server or cluster on which several gateways share cached answers. Give it maxmemory and an eviction policy.',
+  ),
   cors_origins: z
     .array(
       z

@@ -13,6 +13,8 @@ import { SharedBudgets } from './accounts/io/shared-budgets.ts';
 import { UsageFiles } from './accounts/io/usage-files.ts';
 import { UsageRecorder } from './accounts/usage-recorder.ts';
 import { Admission } from './admission.ts';
+import { CachingRelayer } from './cache/caching-relayer.ts';
+import { SharedCache } from './cache/shared-cache.ts';
 import type { GatewayConfig, GatewayStart } from './config.ts';
 import { Settings } from './core/settings.ts';
 import { LogSplitter } from './events/log-splitter.ts';
@@ -70,7 +72,19 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   const plainRelayer = new Relayer({ accounts, picker, sender, fallbacks, settings, metrics, clock });
   const { probes } = plainRelayer;
   const splitter = new LogSplitter({ relayer: plainRelayer, settings, metrics, clock });
-  const relayer = new FilterRelayer({ relayer: splitter, settings, metrics, clock, random });
+  const cacheValkey =
+    gateway.cache_valkey_url === '' ? undefined : await Valkey.open(gateway.cache_valkey_url, log, { isCache: true });
+  const sharedCache = cacheValkey && new SharedCache(cacheValkey);
+  const cache = new CachingRelayer({
+    relayer: splitter,
+    picker,
+    probes,
+    shared: sharedCache,
+    settings,
+    metrics,
+    clock,
+  });
+  const relayer = new FilterRelayer({ relayer: cache, settings, metrics, clock, random });
   const gateways = keys.map(({ address }) => address);
   const monitor = new ApplicationMonitor({ api, settings, gateways, clock, log });
   const readiness = new Readiness({ chain, monitor, picker, settings, clock });
@@ -108,6 +122,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
       monitor.stop();
       await Promise.all([drainHttp(server, gateway.drain_timeout_ms), sockets.drain(gateway.drain_timeout_ms)]);
       chain.stop();
+      cacheValkey?.close();
       await Promise.all([sender.close(), fallbacks.close(), api.close()]);
       await usage.stop();
       valkey?.close();

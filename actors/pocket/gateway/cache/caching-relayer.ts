@@ -1,0 +1,235 @@
+import { toErrorRecord } from '../../../../runtime/errors.ts';
+import type { ParsedRequest, RpcCall } from '../../chain/json-rpc/json-rpc.ts';
+import { isRead } from '../core/read-calls.ts';
+import {
+  formatResult,
+  isPlainCall,
+  joinResponses,
+  memberText,
+  readResponses,
+  withCalls,
+  withoutMembers,
+} from '../core/rpc/rpc-exchange.ts';
+import type { ServiceSettings } from '../core/settings.ts';
+import { sharingKey } from '../core/sharing-key.ts';
+import { gatewayError } from '../errors.ts';
+import type { CacheStatus, CallRelayer, RelayCall, RelayResult } from '../relay-call.ts';
+import { AnswerCache, type AnswerCacheOptions, type CacheSlot } from './answer-cache.ts';
+import { findDependency } from './core/cache-policy.ts';
+
+/** A longer call is neither cached nor shared. */
+const MAX_CALL_LENGTH = 65_536;
+/** A call whose shared relay was cancelled joins another one this often, and is then sent by itself. */
+const MAX_JOINS = 2;
+/** These would happen to every caller. Other errors are about the first caller only. */
+const SHARED_ERRORS: ReadonlySet<string> = new Set([
+  'GATEWAY_NO_ANSWER',
+  'GATEWAY_ANSWER_TOO_LARGE',
+  'GATEWAY_BLOCK_UNAVAILABLE',
+]);
+
+export interface CachingRelayerOptions extends AnswerCacheOptions {
+  readonly relayer: CallRelayer;
+}
+
+interface Answer {
+  readonly text: string;
+  readonly status: CacheStatus;
+  readonly servicer: string;
+  /** True if it holds whatever has happened since it was requested. */
+  readonly isFinal?: boolean;
+}
+
+/** A call on its way, which equal calls can wait for. */
+interface Flight {
+  /** The tracker's epoch when it was sent. */
+  readonly epoch: number;
+  readonly waiters: ((outcome: Answer | Error | undefined) => void)[];
+}
+
+/** One client request. */
+interface Job {
+  readonly call: RelayCall;
+  readonly settings: ServiceSettings;
+  /** The wait for other clients' relays counts towards the deadline. */
+  readonly untilMs: number;
+  /** For the calls whose answers can be shared. */
+  readonly slots: Map<RpcCall, CacheSlot>;
+  readonly answers: Map<RpcCall, Answer>;
+}
+
+/** A relayer that answers reads from the cache, and lets equal reads share one relay. */
+export class CachingRelayer {
+  readonly #parts: CachingRelayerOptions;
+  readonly #cache: AnswerCache;
+  /** By application and cache key. */
+  readonly #flights = new Map<string, Flight>();
+
+  constructor(parts: CachingRelayerOptions) {
+    this.#parts = parts;
+    this.#cache = new AnswerCache(parts);
+  }
+
+  async relay(call: RelayCall): Promise<RelayResult> {
+    const { relayer, picker, clock } = this.#parts;
+    const { service, request } = call;
+    const given = this.#parts.settings.service(service);
+    const settings = call.skipsCache ? { ...given, cache: false } : given;
+    if (request.rpc.form !== 'json-rpc' || !(settings.cache || settings.coalesce)) return relayer.relay(call);
+    const isReading = isRead(request, settings.reads);
+    const slots = isReading ? findSlots(call, settings) : undefined;
+    if (slots?.size) {
+      const untilMs = call.untilMs ?? clock.monotonicMs() + settings.timeout_ms;
+      return this.#answer({ call, settings, untilMs, slots, answers: new Map() });
+    }
+    try {
+      const result = await relayer.relay(call);
+      return settings.cache ? this.#label(service, result, 'bypass') : result;
+    } finally {
+      // A client must see its own write, so later reads share nothing with earlier ones.
+      if (!isReading) picker.findTracker(service)?.noteWrite();
+    }
+  }
+
+  async #answer(job: Job): Promise<RelayResult> {
+    const { call, settings, slots, answers } = job;
+    const { service, request } = call;
+    let open = this.#takeCached(job, request.rpc.calls);
+    const loading = settings.cache && this.#cache.load(open.flatMap((one) => slots.get(one) ?? []));
+    if (loading) open = await loading.then(() => this.#takeCached(job, open));
+    for (let round = 0; open.length > 0; round++) {
+      const epoch = this.#parts.picker.findTracker(service)?.epoch ?? 0;
+      const own = new Map<RpcCall, Flight>();
+      const joins: Promise<void>[] = [];
+      for (const one of open) {
+        const flight = round < MAX_JOINS ? this.#findFlight(job, one, epoch) : undefined;
+        if (flight === undefined) own.set(one, this.#startFlight(job, one, epoch));
+        else joins.push(this.#join(job, one, flight, epoch));
+      }
+      const [whole] = await Promise.all([own.size > 0 ? this.#send(job, own, epoch) : undefined, ...joins]);
+      if (whole !== undefined) return settings.cache ? this.#label(service, whole, 'miss') : whole;
+      open = open.filter((one) => !answers.has(one));
+    }
+    const all = request.rpc.calls.map((one) => answers.get(one)!);
+    const { status, servicer } = all[0]!;
+    const response = joinResponses(
+      request,
+      all.map(({ text }) => text),
+    );
+    return this.#label(service, { response, servicer }, all.every((one) => one.status === status) ? status : 'partial');
+  }
+
+  /** Returns the calls that the cache cannot answer. */
+  #takeCached({ call, settings, slots, answers }: Job, calls: readonly RpcCall[]): readonly RpcCall[] {
+    if (!settings.cache) return calls;
+    return calls.filter((one) => {
+      const slot = slots.get(one);
+      const entry = slot && this.#cache.take(call.service, slot);
+      if (entry) answers.set(one, { text: formatResult(one, entry.result), status: 'hit', servicer: entry.servicer });
+      return entry === undefined;
+    });
+  }
+
+  #findFlight({ call, settings, slots }: Job, one: RpcCall, epoch: number): Flight | undefined {
+    const slot = slots.get(one);
+    const flight = slot && settings.coalesce ? this.#flights.get(call.application + slot.key) : undefined;
+    const mayBeFinal = settings.cache && slot?.dependency !== 'tip' && slot?.dependency !== 'unknown';
+    return flight?.epoch === epoch || mayBeFinal ? flight : undefined;
+  }
+
+  #startFlight({ call, slots }: Job, one: RpcCall, epoch: number): Flight {
+    const flight = { epoch, waiters: [] };
+    const slot = slots.get(one);
+    if (slot !== undefined) this.#flights.set(call.application + slot.key, flight);
+    return flight;
+  }
+
+  /** Leaves the call unanswered if the flight's outcome does not suit it. */
+  async #join({ call, answers }: Job, one: RpcCall, flight: Flight, epoch: number): Promise<void> {
+    const { signal } = call;
+    let leave = (): void => undefined;
+    const outcome = await new Promise<Answer | Error | undefined>((resolve) => {
+      leave = () => resolve(undefined);
+      signal?.addEventListener('abort', leave);
+      flight.waiters.push(resolve);
+    });
+    signal?.removeEventListener('abort', leave);
+    if (signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
+    if (outcome instanceof Error) throw outcome;
+    if (outcome === undefined || (flight.epoch !== epoch && !outcome.isFinal)) return;
+    answers.set(one, { ...outcome, text: `{"id":${one.id},${outcome.text.slice(1)}`, status: 'coalesced' });
+  }
+
+  /** Relays some calls. Returns the result if they are the whole request, and otherwise adds their answers to the job. */
+  async #send(job: Job, own: Map<RpcCall, Flight>, epoch: number): Promise<RelayResult | undefined> {
+    const { call, settings, untilMs, answers } = job;
+    const request = withCalls(call.request, [...own.keys()]);
+    const isWhole = request === call.request;
+    const owners = [...own.keys()].map((one) => this.#findOwners(job, one)).find(({ length }) => length > 0);
+    let failure: Error | undefined;
+    try {
+      const result = await this.#parts.relayer.relay({ ...call, request, untilMs, avoided: owners ?? call.avoided });
+      const isWanted = !isWhole || settings.cache || [...own.values()].some(({ waiters }) => waiters.length > 0);
+      if (isWanted) await this.#takeApart(job, request, result, epoch);
+      if (isWhole) return result;
+      result.stream?.destroy();
+      if (request.rpc.calls.every((one) => answers.has(one))) return undefined;
+      throw gatewayError('GATEWAY_NO_ANSWER', `The response to the batch has status ${result.response.status}.`);
+    } catch (error) {
+      // The failure of a batch may be due to another of its calls.
+      if (own.size === 1 && SHARED_ERRORS.has(toErrorRecord(error).code)) failure = error as Error;
+      throw error;
+    } finally {
+      for (const [one, flight] of own) this.#land(job, one, flight, failure);
+    }
+  }
+
+  #findOwners({ settings, slots }: Job, one: RpcCall): string[] {
+    const slot = settings.cache ? slots.get(one) : undefined;
+    return slot === undefined ? [] : this.#cache.findOwners(slot);
+  }
+
+  async #takeApart(job: Job, request: ParsedRequest, result: RelayResult, epoch: number): Promise<void> {
+    const { call, settings, slots, answers } = job;
+    const { response, servicer, owner } = result;
+    const responses = response.status === 200 ? readResponses(request, response.body) : undefined;
+    for (const [one, answer] of responses ?? []) {
+      if (!('result' in answer.json || 'error' in answer.json)) continue;
+      const slot = settings.cache ? slots.get(one) : undefined;
+      const isFinal = slot !== undefined && (await this.#cache.store(call, slot, answer, { servicer, owner, epoch }));
+      answers.set(one, { text: answer.text, status: 'miss', servicer, isFinal });
+    }
+  }
+
+  #land({ call, slots, answers }: Job, one: RpcCall, flight: Flight, failure: Error | undefined): void {
+    const key = call.application + slots.get(one)?.key;
+    if (this.#flights.get(key) === flight) this.#flights.delete(key);
+    const answer = flight.waiters.length > 0 ? answers.get(one) : undefined;
+    const outcome = answer === undefined ? failure : { ...answer, text: withoutMembers(answer.text, ['"id"']) };
+    for (const resolve of flight.waiters) resolve(outcome);
+  }
+
+  #label(service: string, result: RelayResult, status: CacheStatus): RelayResult {
+    this.#parts.metrics.cacheRequests.inc({ service, status });
+    return { ...result, cacheStatus: status };
+  }
+}
+
+/** Returns undefined for a request that must be relayed as it is. */
+function findSlots(call: RelayCall, { cache, chain_id }: ServiceSettings): Map<RpcCall, CacheSlot> | undefined {
+  const { method, path, headers, rpc } = call.request;
+  const wantsFresh = headers.some(({ name, value }) => name === 'cache-control' && /no-cache|no-store/i.test(value));
+  if (call.servicer !== undefined || method !== 'POST' || wantsFresh) return undefined;
+  // Taking a batch apart pays off only with the cache.
+  if (rpc.isBatch && (!cache || new Set(rpc.calls.map(({ id }) => id)).size < rpc.calls.length)) return undefined;
+  if (!rpc.calls.every(isPlainCall)) return undefined;
+  const scope = `${call.service} ${chain_id} ${path}\n${sharingKey(headers)}\n`;
+  const slots = new Map<RpcCall, CacheSlot>();
+  for (const one of rpc.calls) {
+    if (one.text.length > MAX_CALL_LENGTH || one.text.includes('"pending"')) continue;
+    // The source text decides, so that no two calls that a backend tells apart have one key.
+    const key = `${scope}${one.method} ${memberText(one.text, 'jsonrpc')} ${memberText(one.text, 'params') ?? '[]'}`;
+    slots.set(one, { key, dependency: path === '/' ? findDependency(one) : 'unknown' });
+  }
+  return slots;
+}

@@ -1,0 +1,91 @@
+import type { RpcCall } from '../../../chain/json-rpc/json-rpc.ts';
+import { isObject, parseJson } from '../../../chain/json-rpc/json-text.ts';
+import { parseQuantity } from '../../core/rpc/block-number.ts';
+import { isShallow } from '../../core/rpc/json-depth.ts';
+import { findNamedBlock, parseNamedBlock, TRANSACTION_METHODS } from '../../core/rpc/named-block.ts';
+
+/** An answer that only one owner has given is served for this long, and this often. */
+const UNCONFIRMED_MS = 60_000;
+const UNCONFIRMED_HITS = 150;
+const CONSTANTS: ReadonlySet<string | null> = new Set(['eth_chainId', 'net_version']);
+
+/**
+ * What a call's result depends on:
+ * - `nothing`: it is a constant, or is about a block that the call names by hash;
+ * - a block number, or `transaction` for the block that the result names;
+ * - `tip`: the latest block;
+ * - `unknown`: anything else. It is never cached.
+ */
+export type Dependency = 'nothing' | bigint | 'transaction' | 'tip' | 'unknown';
+
+export interface CacheEntry {
+  /** The source text of the result. */
+  readonly result: string;
+  readonly servicer: string;
+  /** Undefined if the result has parts from several owners. */
+  readonly owner: string | undefined;
+  /** The owner of the previous result, if that was another one. */
+  readonly rival?: string | undefined;
+  /** True once two owners have given this result. */
+  readonly isConfirmed: boolean;
+  /** For a result near the tip: the tracker's epoch, with which it expires. */
+  readonly epoch?: number;
+  /** A monotonic time. An expired entry stays for a while, to be compared with the next answer. */
+  readonly untilMs: number;
+  hitsLeft: number;
+}
+
+export function findDependency(call: RpcCall): Dependency {
+  if (CONSTANTS.has(call.method)) return 'nothing';
+  if (TRANSACTION_METHODS.has(call.method)) return 'transaction';
+  const block = findNamedBlock(call);
+  if (block === undefined || block === 'pending') return 'unknown';
+  if (typeof block === 'object') return call.text.includes('requireCanonical') ? 'tip' : 'nothing';
+  if (typeof block !== 'bigint') return 'tip';
+  const [filter] = call.params as unknown[];
+  const isRange = call.method === 'eth_getLogs' || call.method === 'trace_filter';
+  return isRange && isObject(filter) && typeof parseNamedBlock(filter.fromBlock) !== 'bigint' ? 'tip' : block;
+}
+
+/** Replaces `transaction` with the block that the result names. */
+export function resolveDependency(dependency: Dependency, result: unknown): Exclude<Dependency, 'transaction'> {
+  if (result === null || result === undefined) return 'unknown';
+  if (dependency !== 'transaction') return dependency;
+  return (isObject(result) ? parseQuantity(result.blockNumber) : null) ?? 'unknown';
+}
+
+export function isFresh(entry: CacheEntry, epoch: number, nowMs: number): boolean {
+  return nowMs < entry.untilMs && entry.hitsLeft > 0 && (entry.epoch ?? epoch) === epoch;
+}
+
+export function hitsFor(isConfirmed: boolean): number {
+  return isConfirmed ? Number.POSITIVE_INFINITY : UNCONFIRMED_HITS;
+}
+
+/** The entry for an answer that cannot change. If it contradicts the previous one, it is not served until another owner repeats it. */
+export function toFinalEntry(
+  answer: Pick<CacheEntry, 'result' | 'servicer' | 'owner'>,
+  previous: CacheEntry | undefined,
+  ttlMs: number,
+  nowMs: number,
+): CacheEntry {
+  const earlier = previous?.epoch === undefined ? previous : undefined;
+  if (earlier !== undefined && !isSameResult(earlier.result, answer.result)) {
+    return { ...answer, rival: earlier.owner, isConfirmed: false, untilMs: nowMs, hitsLeft: 0 };
+  }
+  const isConfirmed = earlier?.owner !== undefined && answer.owner !== undefined && earlier.owner !== answer.owner;
+  const untilMs = nowMs + (isConfirmed ? ttlMs : Math.min(ttlMs, UNCONFIRMED_MS));
+  return { ...answer, isConfirmed, untilMs, hitsLeft: hitsFor(isConfirmed) };
+}
+
+/** Each node software has its own order of members. */
+function isSameResult(a: string, b: string): boolean {
+  if (a === b) return true;
+  const [first, second] = [parseJson(a), parseJson(b)];
+  if (first === undefined || !isShallow([first, second])) return false;
+  return JSON.stringify(first, sortMembers) === JSON.stringify(second, sortMembers);
+}
+
+function sortMembers(_key: string, value: unknown): unknown {
+  return isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
+}
