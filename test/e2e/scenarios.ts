@@ -244,6 +244,15 @@ export const SCENARIOS: readonly Scenario[] = [
     cores: 1,
   },
   {
+    name: 'reorganizations',
+    summary: 'Clients get exactly the canonical logs from Ethereum nodes that lag, reorganize and fail',
+    when: RELAYS,
+    command: ['dist/test/relays/reorganizations.js'],
+    short: { seconds: 40 },
+    full: { seconds: 120, args: ['--steps', '300'] },
+    cores: 1,
+  },
+  {
     name: 'quality',
     summary: 'The gateway avoids a bad servicer, and filters survive a killed one',
     when: [...pocket('gateway/'), 'test/relays/quality.ts'],

@@ -127,7 +127,7 @@ export async function waitForFirstSession({ url }: Deployment): Promise<void> {
 }
 
 /** The program itself: its npm package starts it from a script, which would be killed in its place. */
-function anvil(): string {
+export function anvil(): string {
   const { platform, arch } = process;
   const name = `@foundry-rs/anvil-${platform}-${arch === 'x64' ? 'amd64' : arch}`;
   return createRequire(join(CLIENTS, 'package.json')).resolve(`${name}/bin/anvil`);

@@ -1,0 +1,171 @@
+/**
+ * `npm run test:e2e -- reorganizations -- [--steps 60] [--seed S]`
+ *
+ * Three anvil nodes build the same chain, each with its own lag and faults. viem follows it through two gateways: see README.md.
+ */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { callOf, post } from '../../actors/pocket/gateway/testing/three-servicers.ts';
+import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
+import { seededRandom } from '../../runtime/random.ts';
+import { RelayWorld } from '../support/relays/relay-world.ts';
+import { anvil, CLIENTS, installJavaScriptClients } from './deployment.ts';
+import { ManagedProcess } from './managed-process.ts';
+
+const CONTRACT = `0x${'c'.repeat(40)}`;
+/** PUSH1 1, PUSH0, PUSH0, LOG1: emits one log for every call. */
+const CODE = '0x60015f5fa1';
+const GENESIS_S = 1_700_000_000;
+const STEP_MS = 250;
+const MAX_LAG = 3;
+const AS_JSON = { headers: { 'content-type': 'application/json' } };
+const MAX_START_STEPS = 200;
+
+const { values: flags } = parseArgs({
+  options: {
+    steps: { type: 'string', default: '60' },
+    seed: { type: 'string', default: String(Math.floor(Math.random() * 1e6)) },
+  },
+});
+const random = seededRandom(BigInt(flags.seed));
+const below = (limit: number): number => Math.floor(random.fraction() * limit);
+
+/** Replaces the latest blocks with a branch that is one block longer. It has the number of logs in each new block. */
+type Step = readonly number[];
+
+/** An anvil node, and the proxy that gives it a provider's limits and faults. */
+class Backend {
+  fault: 'down' | 'quota' | undefined;
+  readonly url: string;
+  readonly #maxRange: number;
+  #applied = 0;
+  #timeS = GENESIS_S;
+  /** A real node changes its branch at once, so calls wait while anvil does it block by block. */
+  #changing: Promise<void> = Promise.resolve();
+
+  constructor(port: number, maxRange: number) {
+    this.url = `http://127.0.0.1:${port}`;
+    this.#maxRange = maxRange;
+  }
+
+  async start(world: RelayWorld, number: number): Promise<void> {
+    const command = [anvil(), '--port', new URL(this.url).port, '--no-mining', '--timestamp', String(GENESIS_S)];
+    const node = new ManagedProcess(command, { log: join(world.folder, `anvil-${number}.log`), url: this.url });
+    world.ending(() => node.end('SIGKILL'));
+    await node.start();
+    await this.call('anvil_setCode', CONTRACT, CODE);
+    const url = await world.backend((request, response) => {
+      text(request)
+        .then((body) => this.#answer(body))
+        .then((body) => response.setHeader('content-type', 'application/json').end(body))
+        .catch(() => response.writeHead(502).end());
+    });
+    const ws_url = this.url.replace('http', 'ws');
+    await world.servicer(number, url, { services: { '0021': { url, ws_url, backend_batch: 1 } } });
+  }
+
+  async call(method: string, ...params: unknown[]) {
+    const { result, error } = (await post(this.url, callOf(method, params), AS_JSON)).json;
+    assert.equal(error, undefined, method);
+    return result;
+  }
+
+  follow(steps: readonly Step[], lag: number): Promise<void> {
+    this.#changing = this.#apply(steps.slice(this.#applied, Math.max(0, steps.length - lag)));
+    return this.#changing;
+  }
+
+  /** Equal steps give equal hashes on every node. */
+  async #apply(steps: readonly Step[]): Promise<void> {
+    const [from] = await this.call('eth_accounts');
+    for (const step of steps) {
+      if (step.length > 1) await this.call('anvil_rollback', step.length - 1);
+      for (const logs of step) {
+        const fees = { gas: '0x10000', gasPrice: '0x100000000', data: `0x${(++this.#timeS).toString(16)}` };
+        for (let i = 0; i < logs; i++) await this.call('eth_sendTransaction', { from, to: CONTRACT, ...fees });
+        await this.call('evm_mine', this.#timeS);
+      }
+      this.#applied++;
+    }
+  }
+
+  async #answer(body: string): Promise<string> {
+    const { id, method, params } = JSON.parse(body);
+    const refuse = (message: string): string =>
+      JSON.stringify({ jsonrpc: '2.0', id, error: { code: -32_005, message } });
+    if (this.fault === 'down') throw new Error('The node is down.');
+    if (this.fault === 'quota') return refuse('daily request limit exceeded');
+    if (method === 'eth_getLogs' && Number(params[0].toBlock) - Number(params[0].fromBlock) >= this.#maxRange)
+      return refuse(`the block range is limited to ${this.#maxRange}`);
+    for (;;) {
+      const changing = this.#changing;
+      await changing;
+      const { json } = await post(this.url, JSON.parse(body), AS_JSON);
+      if (changing === this.#changing) return JSON.stringify(json);
+    }
+  }
+}
+
+async function run(world: RelayWorld): Promise<number> {
+  const backends = (await chooseAdditionalPorts([], 3)).map((port, i) => new Backend(port, [2, 4, 50][i]!));
+  await Promise.all(backends.map((backend, i) => backend.start(world, i + 1)));
+  const steps: Step[] = [];
+  const follow = (lags: readonly number[]) => Promise.all(backends.map((one, i) => one.follow(steps, lags[i] ?? 0)));
+  const listLogs = async (): Promise<string[]> => {
+    const logs: { blockHash: string; logIndex: string }[] = await backends[0]!.call('eth_getLogs', {
+      fromBlock: '0x0',
+    });
+    return logs.map(({ blockHash, logIndex }) => `${blockHash} ${Number(logIndex)}`);
+  };
+  const urls: string[] = [];
+  for (const cache of [false, true]) {
+    const service = { cache, cache_tip_ms: 10_000, finality_depth: 10, subscription_check_ms: 3_000 };
+    urls.push(`${await world.gateway({ services: { '0021': service } })}/v1/0021`);
+  }
+  const clients = spawn(process.execPath, ['reorganizations.js', CONTRACT, ...urls], {
+    cwd: CLIENTS,
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  world.ending(async () => clients.kill());
+  const exited = once(clients, 'exit');
+  let isFollowing = false;
+  clients.stdin.on('error', () => undefined);
+  clients.stdout.on('data', (chunk) => {
+    isFollowing = true;
+    process.stderr.write(chunk);
+  });
+  while (!isFollowing) {
+    assert.ok(steps.push([1]) < MAX_START_STEPS, 'the clients got no logs');
+    await Promise.all([follow([]), sleep(STEP_MS)]);
+  }
+  const earlier = await listLogs();
+
+  let lags = [0, 0, 0];
+  let reorganizations = 0;
+  for (let step = 0; step < Number(flags.steps); step++) {
+    const replaced = below(4) === 0 ? Math.min(step, 1 + below(3)) : 0;
+    reorganizations += Math.sign(replaced);
+    steps.push(Array.from({ length: replaced + 1 }, () => below(3)));
+    lags = lags.map((lag) => Math.min(lag + 1, below(MAX_LAG + 1)));
+    const [victim, fault] = [below(3), (['down', 'quota'] as const)[below(6)]];
+    for (const [i, backend] of backends.entries()) backend.fault = i === victim ? fault : undefined;
+    await Promise.all([follow(lags), sleep(STEP_MS)]);
+  }
+  for (const backend of backends) backend.fault = undefined;
+  await follow([]);
+  const heads = await Promise.all(backends.map((backend) => backend.call('eth_getBlockByNumber', 'latest', false)));
+  assert.equal(new Set(heads.map(({ hash }) => hash)).size, 1, 'the nodes have built different chains');
+  process.stderr.write(`${flags.steps} blocks, ${reorganizations} reorganizations\n`);
+  clients.stdin.end(JSON.stringify({ earlier, expected: (await listLogs()).slice(earlier.length) }));
+  return (await exited)[0] ?? 1;
+}
+
+process.stderr.write(`seed ${flags.seed}\n`);
+installJavaScriptClients();
+const world = await RelayWorld.start();
+process.exit(await run(world).finally(() => world.stop()));
