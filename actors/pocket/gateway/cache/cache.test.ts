@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
+import { HttpClient } from '../../../../runtime/http/client.ts';
 import { NO_VALKEY, ValkeyServer } from '../../../../runtime/valkey/testing/server.ts';
 import { until } from '../../../../test/support/command.ts';
 import { hex } from '../testing/forking-chain.ts';
@@ -18,17 +19,22 @@ const statusOf = ({ headers }: RpcReply): string | null => headers.get('relay-ca
 const hashAt = (number: number): string => three.chain.blocks()[number]!.header.hash;
 const balanceAt = (number: number, id: unknown = 7) => callOf('eth_getBalance', ['0x0', hex(number)], id);
 
-test('of 2,000 calls drawn from 20 final reads, at most 40 are relayed', async () => {
-  const { url } = await three.gateway({ cache: true });
+test('of 2,000 calls drawn from 20 final reads, at most 40 are relayed', async (t) => {
+  const { origin, pathname: path } = new URL((await three.gateway({ cache: true })).url);
+  const client = new HttpClient(origin, { connections: 8, maxBytes: 1_000 });
+  t.after(() => client.close());
   let sent = 0;
   const ask = async (): Promise<void> => {
     while (sent < 2_000) {
       const [id, number] = [sent++, Math.floor(20 * three.random.fraction())];
-      assert.deepEqual((await post(url, balanceAt(number, id))).json, { jsonrpc: '2.0', id, result: hashAt(number) });
+      const body = Buffer.from(JSON.stringify(balanceAt(number, id)));
+      const reply = await client.call({ method: 'POST', path, headers: [], body, timeoutMs: 60_000 });
+      assert.deepEqual(JSON.parse(Buffer.from(reply.body).toString()), { jsonrpc: '2.0', id, result: hashAt(number) });
     }
   };
   await Promise.all(Array.from({ length: 8 }, ask));
-  assert.ok(three.calls().length <= 40, `${three.calls().length} calls were relayed`);
+  t.diagnostic(`${three.calls().length} calls were relayed`);
+  assert.ok(three.calls().length <= 40);
 });
 
 test('equal reads in flight share one relay, and are answered even if the first client leaves', async () => {
@@ -95,15 +101,17 @@ test('an answer near the tip lasts until the next head', async () => {
   assert.equal((await ask()).json.result, hashAt(three.chain.height));
 });
 
-test("one owner's wrong answer is replaced by that of two others", async () => {
-  const { url } = await three.gateway({ cache: true, cache_ttl_ms: 200, preferred_servicers: three.addresses });
-  three.nodes[0]!.intercept = ({ method }) => (method === 'eth_getBalance' ? { result: 'wrong' } : undefined);
-  assert.equal((await post(url, balanceAt(5))).json.result, 'wrong');
-  await until('the right answer from the cache', async () => {
-    const reply = await post(url, balanceAt(5));
-    return statusOf(reply) === 'hit' && reply.json.result === hashAt(5);
-  });
-  assert.equal(three.nodes[0]!.calls.filter(({ method }) => method === 'eth_getBalance').length, 1);
+test("one owner's wrong answer is served 150 times, and then replaced by that of two others", async () => {
+  const { url } = await three.gateway({ cache: true, preferred_servicers: three.addresses });
+  three.nodes[0]!.intercept = () => ({ result: 'wrong' });
+  const read = (id: number) => callOf('eth_getBalance', ['0x0', hashAt(5)], id);
+  assert.equal((await post(url, read(0))).json.result, 'wrong');
+  const batch = Array.from({ length: 150 }, (_, id) => read(id));
+  assert.equal(statusOf(await post(url, batch)), 'hit');
+  for (const status of ['miss', 'miss', 'hit']) {
+    const reply = await post(url, read(0));
+    assert.deepEqual([statusOf(reply), reply.json.result], [status, hashAt(5)]);
+  }
 });
 
 test('gateways share answers on Valkey, and work without it', { skip: NO_VALKEY }, async (t) => {

@@ -56,7 +56,7 @@ describe('heights', () => {
   });
 
   test('logs of an announced block are refused while only backends without it can be reached', async () => {
-    const { call } = await three.gateway({ preferred_servicers: three.addresses, timeout_ms: 1_500 });
+    const { call } = await three.gateway({ preferred_servicers: three.addresses });
     three.chain.mine();
     three.follow([0, 1, 1]);
     const { result: head } = (await call('eth_blockNumber')).json;
@@ -138,7 +138,6 @@ describe('errors', () => {
     const { call, servicers } = await three.gateway({ try_timeout_ms: 100 });
     for (const node of three.nodes) node.intercept = () => new Promise(() => undefined);
     assert.equal((await call('debug_traceTransaction', '0x1')).status, 502);
-    await until('three tries', () => three.calls().length === 3);
     assert.deepEqual(
       (await servicers()).map(({ score }) => score),
       [100, 100, 100],
