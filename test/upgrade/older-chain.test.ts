@@ -40,6 +40,7 @@ const older = JSON.parse(gunzipSync(readFileSync(FILE)).toString()) as OlderChai
 const HEIGHT = 57n;
 const BEGIN = 60n;
 const SCHEMA_OF_0_5 = 20;
+const LONG_CHAIN_BLOCKS = 50_000;
 const STAKE = 15_000_000_000n;
 const [owner, leaver, sleeper] = [5, 12, 14].map(testKey) as [TestKey, TestKey, TestKey];
 
@@ -282,15 +283,19 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   await sql.end();
 });
 
-test('migrations after 0.5.0 scan no stored rows, because SQL readers wait for their locks', async (t) => {
+test('migrations after 0.5.0 scan no table of a long chain, because SQL readers wait for their locks', async (t) => {
   await restore('quick');
   await migrateSchema(server.url, 'quick', SCHEMA_OF_0_5);
   const sql = connect(server.url, 'quick');
   t.after(() => sql.end());
+  await sql`
+    insert into block (height, hash, header, state_hash, parent_hash, proposer, timestamp_ms, transactions, size_bytes)
+    select n, sha256(int8send(n)), '', '', '', '', n, 0, 0 from generate_series(100, ${LONG_CHAIN_BLOCKS}::bigint) n`;
   await sql.unsafe('begin; set local enable_seqscan = off');
   for (const migration of MIGRATIONS.slice(SCHEMA_OF_0_5)) await sql.unsafe(migration.sql);
-  // A lookup of the tip reads one row.
   const scanned = await sql`
-    select relname from pg_stat_xact_user_tables where seq_tup_read > 0 or idx_tup_fetch > idx_scan`;
+    select relname from pg_stat_xact_user_tables
+    where case when relname = 'block' then seq_tup_read + idx_tup_fetch > ${LONG_CHAIN_BLOCKS / 2}
+      else seq_tup_read > 0 or idx_tup_fetch > idx_scan end`;
   assert.deepEqual([...scanned], []);
 });
