@@ -8,6 +8,7 @@ import { type Deployment, withDeployment } from './relays/deployment.ts';
 import { nowUs, type Period, type ProfileRow, summarizeProfiles } from './relays/profile.ts';
 import {
   AT_ONCE,
+  CACHED,
   COMPARISONS,
   CONCURRENT,
   type Comparison,
@@ -35,7 +36,7 @@ const WORKLOADS = [
   ...COMPARISONS.flatMap(({ backend, proxy, gateway }) => [backend, proxy, gateway]),
   ...SERVICER_WORKLOADS,
 ];
-const PROFILED = [CONCURRENT.gateway, SEQUENTIAL.gateway, LOGS.gateway, SERVICER_WORKLOADS[1]!];
+const PROFILED = [CONCURRENT.gateway, SEQUENTIAL.gateway, LOGS.gateway, CACHED.gateway, SERVICER_WORKLOADS[1]!];
 const PROFILE_ROWS = 15;
 
 interface Figures {
@@ -177,7 +178,8 @@ const text = `# Relays
 ${COMPARISONS.map(formatComparison).join('\n')}
 
 Added latency is the median latency less that of the same calls sent straight to the backend. With several calls at a time, it is mostly
-the wait for a core. The small calls are \`eth_getBalance\`. No two calls are equal, so each is a relay of its own.
+the wait for a core. The small calls are \`eth_getBalance\`. In the first three rows no two calls are equal, so each is a relay of its own.
+The cached calls repeat 20 reads. With one servicer, no second owner confirms an answer, so about one call in 150 is still relayed.
 
 ## The servicer alone
 

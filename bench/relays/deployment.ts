@@ -26,6 +26,8 @@ export interface Deployment extends Readonly<Record<Role, Server>> {
 export const SERVICER_KEY = testKey(1);
 /** A second service with the same backend, of whose relays a tenth count. */
 export const MINED_SERVICE = '0010';
+/** A third one, for which the gateway has a cache. */
+export const CACHED_SERVICE = '0011';
 const PLAIN = fileURLToPath(new URL('./plain.js', import.meta.url));
 
 /**
@@ -71,11 +73,12 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
     const backend = await startPlain();
     const proxy = await startPlain(backend.url);
     const servicer = await start('servicer', SERVICER_KEY.seed, {
-      services: { '0021': { url: backend.url }, [MINED_SERVICE]: { url: backend.url } },
+      services: Object.fromEntries(['0021', MINED_SERVICE, CACHED_SERVICE].map((id) => [id, { url: backend.url }])),
     });
     node.stake_servicer(SERVICER_KEY, servicer.url);
     const gateway = await start('gateway', node.delegate.seed, {
       applications: [{ address: toHex(node.application.address) }],
+      services: { [CACHED_SERVICE]: { cache: true } },
     });
     return await use({ node, backend, proxy, servicer, gateway });
   } finally {

@@ -11,11 +11,12 @@ import {
 import { ANSWER, decodeRelayAnswers, encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
 import { HttpClient } from '../../runtime/http/client.ts';
 import { signedBatchOf } from '../../test/support/relays/relay-transport.ts';
-import { type Deployment, MINED_SERVICE, type Role, SERVICER_KEY } from './deployment.ts';
+import { CACHED_SERVICE, type Deployment, MINED_SERVICE, type Role, SERVICER_KEY } from './deployment.ts';
 
 /** Concurrent requests or batches, typical of a moderately loaded gateway. */
 export const AT_ONCE = 32;
 const LOGS_AT_ONCE = 8;
+const CACHED_CALLS = 20;
 const JSON_TYPE = { name: 'content-type', value: 'application/json' };
 const PARAMS = '["0x5e9c4ab5ae2e2d4f","latest"]';
 let addresses = 0;
@@ -43,7 +44,8 @@ interface ClientLoad {
   readonly atOnce: number;
   /** The part of the usual number of calls that is sent. */
   readonly share: number;
-  call(): Uint8Array;
+  readonly service?: string;
+  call(index: number): Uint8Array;
 }
 
 export const CONCURRENT = compare(`${AT_ONCE} calls at a time`, { atOnce: AT_ONCE, share: 1, call: nextBalanceCall });
@@ -53,7 +55,13 @@ export const LOGS = compare(`90 kB of logs, ${LOGS_AT_ONCE} calls at a time`, {
   share: 1 / 10,
   call: nextLogsCall,
 });
-export const COMPARISONS: readonly Comparison[] = [CONCURRENT, SEQUENTIAL, LOGS];
+export const CACHED = compare(`cache hits, ${AT_ONCE} calls at a time`, {
+  atOnce: AT_ONCE,
+  share: 1,
+  service: CACHED_SERVICE,
+  call: finalBalanceCall,
+});
+export const COMPARISONS: readonly Comparison[] = [CONCURRENT, SEQUENTIAL, LOGS, CACHED];
 
 /** The servicer joins calls of `eth_getBalance` into JSON-RPC batches, and sends each `eth_call` alone. */
 export const SERVICER_WORKLOADS: readonly Workload[] = [
@@ -79,18 +87,27 @@ function nextBalanceCall(): Uint8Array {
   return callOf('eth_getBalance', `[${nextAddress()},"latest"]`);
 }
 
+/** The call names its block by hash, so its answer cannot change. */
+function finalBalanceCall(index: number): Uint8Array {
+  const address = (index % CACHED_CALLS).toString(16).padStart(40, '0');
+  return callOf('eth_getBalance', `["0x${address}",{"blockHash":"0x${'5e'.repeat(32)}"}]`);
+}
+
 function nextLogsCall(): Uint8Array {
   return callOf('eth_getLogs', `[{"address":${nextAddress()},"fromBlock":"0x1000","toBlock":"0x1010"}]`);
 }
 
-function compare(name: string, { atOnce, share, call }: ClientLoad): Comparison {
+function compare(name: string, { atOnce, share, service = '0021', call }: ClientLoad): Comparison {
   const check = (body: Uint8Array): boolean => Buffer.from(body.subarray(0, 64)).includes('"result"');
   const through = (server: Role, roles: readonly Role[]): Workload => ({
     name,
     roles,
     prepare(deployment, count) {
-      const bodies = Array.from({ length: Math.ceil(count * share) }, call);
-      return { relays: bodies.length, run: () => post(deployment[server].url, '/v1/0021', bodies, check, atOnce) };
+      const bodies = Array.from({ length: Math.ceil(count * share) }, (_, i) => call(i));
+      return {
+        relays: bodies.length,
+        run: () => post(deployment[server].url, `/v1/${service}`, bodies, check, atOnce),
+      };
     },
   });
   return {
