@@ -7,6 +7,7 @@ import { buildProgram } from './programs.ts';
 import { auditWorld } from './scenarios/audit.ts';
 import { testFalseCheckpoints } from './scenarios/false-checkpoints.ts';
 import { testGeneratedProofs } from './scenarios/proofs.ts';
+import { testRateLimits } from './scenarios/rate-limits.ts';
 import { testRecovery } from './scenarios/recovery.ts';
 import { testRelayerManual } from './scenarios/relayer-manual.ts';
 import { testThirdChain } from './scenarios/third-chain.ts';
@@ -18,6 +19,7 @@ import { type World, withWorld } from './world.ts';
 /** They share one set of chains, and run in this order. The last one leaves the links frozen. */
 const SCENARIOS: Record<string, (world: World) => Promise<void>> = {
   transfers: testTransfers,
+  'rate-limits': testRateLimits,
   'wrong-packets': testWrongPackets,
   'third-chain': testThirdChain,
   recovery: testRecovery,
