@@ -4,6 +4,7 @@ import type { Validator } from '../chain/consensus/validators.ts';
 import type { HashList } from '../chain/encoding/hash-list.ts';
 import type { IbcChange, IbcEntry, IbcKey } from '../chain/ibc/entries.ts';
 import type { Actor } from '../chain/state/actor.ts';
+import type { AccountHistory } from '../chain/state/balance-changes.ts';
 import type { AmountList, BalanceList } from '../chain/state/balance-list.ts';
 import type { Claim, ClaimId } from '../chain/state/claim.ts';
 import type { Group } from '../chain/state/groups/group.ts';
@@ -43,6 +44,8 @@ export interface ChangeSet {
   values: ValueChange[];
   /** The tries `ibc` and `token`, each key at most once. Absent if neither changes. */
   ibc?: IbcChange[] | undefined;
+  /** Absent in a proposal that an earlier release stored. */
+  history?: AccountHistory | undefined;
 }
 
 /** A new value in a state trie. */
@@ -560,8 +563,10 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ['address', 'amount'],
     ['hashes', 'replayKeys', 'validUntil', 'parties', 'details'],
     ['index', 'code', 'error', 'signer', 'recipient', 'messageType'],
-    ['pools', 'actors', 'removedActors', 'values'],
-    ['pools', 'actors', 'removedActors', 'values', 'ibc'],
+    ['pools', 'actors', 'removedActors', 'values', 'history'],
+    ['pools', 'actors', 'removedActors', 'values', 'ibc', 'history'],
+    ['balanceChanges', 'newAddresses'],
+    ['index', 'address', 'amount', 'reason', 'counterparty', 'detail', 'burned'],
     ['tree', 'key', 'value'],
     ['tree', 'key'],
     ['type', 'address'],

@@ -5,6 +5,7 @@ import type { CheckpointRecord } from './checkpoints/record.ts';
 import type { GroupOverlay } from './groups/group-view.ts';
 import type { WriteJournal } from './growth/write-journal.ts';
 import type { IbcOverlay } from './ibc/overlay.ts';
+import type { RecordedAccounts } from './recorded-accounts.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
 
@@ -17,7 +18,7 @@ export interface BlockState {
   readonly journal: WriteJournal;
   /** The parameters that this block has changed so far. */
   readonly changedParams: Map<string, string>;
-  readonly accounts: Funds;
+  readonly accounts: RecordedAccounts;
   readonly pools: Funds;
   readonly validators: ActorOverlay;
   /** The hex addresses of the validators that the header proves present. Null at height 1. */

@@ -3,6 +3,7 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
 import { hasFeature } from '../../chain/governance/protocol-state.ts';
 import type { Actor } from '../../chain/state/actor.ts';
+import { type BalanceChange, NO_TRANSACTION } from '../../chain/state/balance-changes.ts';
 import type { Claim, ClaimId } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import type { Report } from '../../chain/state/report.ts';
@@ -42,6 +43,7 @@ import { applyIbcMessage } from './ibc/messages.ts';
 import { IbcOverlay } from './ibc/overlay.ts';
 import { accountPrice, maxFeeError } from './max-fee.ts';
 import { checkStatelessRules, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
+import { RecordedAccounts } from './recorded-accounts.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
 import { setRevenueShares } from './relays/revenue-shares.ts';
@@ -98,7 +100,7 @@ export class BlockLedger {
       timestamp_ms,
       changedParams: new Map(rules.activated),
       journal,
-      accounts: journaledAccounts(accounts, journal),
+      accounts: new RecordedAccounts(journaledAccounts(accounts, journal), journal),
       pools: journaledPools(this.#pools, journal),
       validators: new ActorOverlay(view.validators, view.validators.size, journal),
       signers: parentSigners,
@@ -110,6 +112,11 @@ export class BlockLedger {
     this.#verified = view.validators;
     if (this.#state.relays?.startsSession) retargetServices(this.#state.relays);
     if (parentSigners !== null) countMissedBlocks(this.#state, view.voters, parentSigners);
+  }
+
+  /** The changes of balances so far, with their reasons. */
+  get balanceChanges(): readonly BalanceChange[] {
+    return this.#state.accounts.changes;
   }
 
   /** Adds fees that were taken from their payers. */
@@ -163,12 +170,16 @@ export class BlockLedger {
     this.#judged = prepared.claim === null ? null : validateSubmission(relays!, prepared, height);
   }
 
-  /** Applies an admitted transaction. The fee is charged first and is kept even if the message fails. */
-  apply(prepared: PreparedTransaction): ReceiptRow {
+  /**
+   * Applies an admitted transaction. The fee is charged first and is kept even if the message fails.
+   * @param index its position in the block
+   */
+  apply(prepared: PreparedTransaction, index: number): ReceiptRow {
     const { message, validUntilHeight } = prepared.transaction;
+    this.#state.accounts.attributeTo(index, message.type);
     if (prepared.payer !== null) {
       const fee = feeOf(this.#state.rules, prepared);
-      this.#state.accounts.add(prepared.sender, -fee);
+      this.#state.accounts.add(prepared.sender, -fee, { reason: 'fee' });
       this.collectFees(fee);
       if (isUnbound(prepared)) this.budget.take(ENTRY_BYTES);
     }
@@ -211,7 +222,7 @@ export class BlockLedger {
       if (bytes <= 0) return text;
       const price = this.budget.quote(bytes);
       this.#requireMaxFee(prepared, price);
-      payIntoPool(this.#state, FEES, prepared.payer!, price);
+      payIntoPool(this.#state, FEES, prepared.payer!, price, { reason: 'state_growth' });
       this.budget.take(bytes);
       return text;
     });
@@ -229,11 +240,12 @@ export class BlockLedger {
    */
   end(proposer: Uint8Array): LedgerChanges {
     const { rules, accounts, pools, validators, relays, groups } = this.#state;
+    accounts.attributeTo(NO_TRANSACTION);
     const fees = pools.get(FEES);
     const reward = (fees * rules.proposerPercentage) / 100n;
     pools.add(FEES, -fees);
     if (!hasFeature(rules.params, 'burn_fees')) pools.add(DAO, fees - reward);
-    accounts.add(toHex(proposer), reward);
+    accounts.add(toHex(proposer), reward, { reason: 'block_reward' });
     if (relays !== null) {
       rewardProposer(this.#state, relays, toHex(proposer));
       settleDue(this.#state, relays);
@@ -313,8 +325,8 @@ function send({ accounts }: BlockState, { from, to, amount }: MessageSend): void
       { address: payer },
     );
   }
-  accounts.add(payer, -amount);
-  accounts.add(toHex(to), amount);
+  accounts.add(payer, -amount, { reason: 'transfer', counterparty: toHex(to) });
+  accounts.add(toHex(to), amount, { reason: 'transfer', counterparty: payer });
 }
 
 /**

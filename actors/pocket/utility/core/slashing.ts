@@ -5,6 +5,7 @@ import { type Actor, isActive, NO_HEIGHT } from '../../chain/state/actor.ts';
 import { type EvidenceMessage, offenceOf } from '../../chain/transactions/messages.ts';
 import type { BlockState } from './block-state.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
+import type { Offence } from './recorded-accounts.ts';
 import { stakingRules } from './rules.ts';
 import { beginUnstaking } from './staking.ts';
 
@@ -30,7 +31,7 @@ function miss(state: BlockState, actor: Actor): void {
     state.validators.put({ ...actor, missedBlocks });
     return;
   }
-  punish(state, { ...actor, missedBlocks: 0n }, state.rules.missedBlocksBurnPercentage);
+  punish(state, { ...actor, missedBlocks: 0n }, state.rules.missedBlocksBurnPercentage, 'missed_blocks');
 }
 
 /**
@@ -67,15 +68,16 @@ export function slash(state: BlockState, evidence: EvidenceMessage): void {
   const offender = state.validators.get(toHex(offenceOf(evidence).address))!;
   if ('vote' in evidence) state.checkpoints!.markSlashed(evidence.vote);
   const { height, rules } = state;
+  const offence = 'vote' in evidence ? 'false_checkpoint' : 'double_sign';
   if (!hasRule(rules.version, 'singleSlash')) {
     const punishedHeight = offenceHeight(evidence, state.checkpoints);
-    punish(state, { ...offender, punishedHeight }, rules.doubleSignBurnPercentage);
+    punish(state, { ...offender, punishedHeight }, rules.doubleSignBurnPercentage, offence);
     return;
   }
   // An unstaking validator is paused too, which marks it as serving this slash.
   const isUnstakingOnly = offender.unstakingHeight !== NO_HEIGHT && offender.pausedHeight === NO_HEIGHT;
   const pausedHeight = isUnstakingOnly ? height : offender.pausedHeight;
-  punish(state, { ...offender, punishedHeight: height, pausedHeight }, rules.doubleSignBurnPercentage);
+  punish(state, { ...offender, punishedHeight: height, pausedHeight }, rules.doubleSignBurnPercentage, offence);
 }
 
 /** A vote for a future height counts as an offence in this block. Otherwise one slash would excuse all until that height. */
@@ -88,7 +90,7 @@ function offenceHeight(evidence: EvidenceMessage, record: CheckpointRecord | nul
  * Burns part of the stake, pauses the validator, and unstakes it if it falls below the minimum. The last active
  * validator is neither paused nor unstaked, because the chain would halt.
  */
-function punish(state: BlockState, actor: Actor, percentage: bigint): void {
+function punish(state: BlockState, actor: Actor, percentage: bigint, offence: Offence): void {
   const { pool, minimumStake } = stakingRules(state.rules, actor.type);
   const isLast = state.validators.isLastActive(actor);
   const share = (actor.stakedAmount * percentage) / 100n;
@@ -96,6 +98,7 @@ function punish(state: BlockState, actor: Actor, percentage: bigint): void {
   const burned = isLast && share > 0n && share === actor.stakedAmount ? share - 1n : share;
   const stakedAmount = actor.stakedAmount - burned;
   state.pools.add(pool, -burned);
+  state.accounts.recordSlash(toHex(actor.address), burned, offence);
   const pausedHeight = isLast || !isActive(actor) ? actor.pausedHeight : state.height;
   const punished = { ...actor, stakedAmount, pausedHeight };
   state.validators.put(punished);

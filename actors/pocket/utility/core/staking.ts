@@ -13,6 +13,7 @@ import {
   NO_HEIGHT,
 } from '../../chain/state/actor.ts';
 import { actorOptions } from '../../chain/state/actor-options.ts';
+import type { BalanceCause } from '../../chain/state/balance-changes.ts';
 import type {
   MessageEditStake,
   MessagePause,
@@ -59,7 +60,7 @@ export function stake(state: BlockState, message: MessageStake): void {
       `cannot stake: the limit of ${rules.maxActors} actors is reached. Retry after one has unstaked`,
     );
   }
-  payIntoPool(state, rules.pool, message.signer, message.amount);
+  payIntoPool(state, rules.pool, message.signer, message.amount, stakeCause('stake', actor));
   const { publicKey, chains, serviceUrl, amount, output, geoZone } = message;
   book.put({
     ...NEW_ACTOR,
@@ -80,7 +81,8 @@ export function editStake(state: BlockState, message: MessageEditStake): void {
   if (message.amount < actor.stakedAmount) {
     throw refuse('STAKE_LOWERED', actor, `has staked ${actor.stakedAmount} uPOKT, and a stake cannot be lowered`);
   }
-  payIntoPool(state, stakingRules(state.rules, actor.type).pool, message.signer, message.amount - actor.stakedAmount);
+  const { pool } = stakingRules(state.rules, actor.type);
+  payIntoPool(state, pool, message.signer, message.amount - actor.stakedAmount, stakeCause('stake', actor));
   const { chains, serviceUrl, amount, geoZone } = message;
   actorsOfType(state, actor.type).put({
     ...actor,
@@ -143,7 +145,7 @@ export function payOutStakes(state: BlockState): void {
     for (const actor of dueActors(book.list(), state.height)) {
       const { pool } = stakingRules(state.rules, actor.type);
       state.pools.add(pool, -actor.stakedAmount);
-      state.accounts.add(toHex(actor.output), actor.stakedAmount);
+      state.accounts.add(toHex(actor.output), actor.stakedAmount, stakeCause('stake_payout', actor));
       book.remove(actor.address);
       if (actor.type === ACTOR_SERVICER) removeCards(state.relays!.cards, actor.address);
     }
@@ -194,7 +196,13 @@ function requireOthers(state: BlockState, actor: Actor): void {
 }
 
 /** @throws INSUFFICIENT_FUNDS */
-export function payIntoPool(state: BlockState, pool: string, signer: Uint8Array, amount: bigint): void {
+export function payIntoPool(
+  state: BlockState,
+  pool: string,
+  signer: Uint8Array,
+  amount: bigint,
+  cause: BalanceCause,
+): void {
   const payer = toHex(signer);
   const balance = state.accounts.get(payer);
   if (balance < amount) {
@@ -208,8 +216,12 @@ export function payIntoPool(state: BlockState, pool: string, signer: Uint8Array,
       },
     );
   }
-  state.accounts.add(payer, -amount);
+  state.accounts.add(payer, -amount, cause);
   state.pools.add(pool, amount);
+}
+
+function stakeCause(reason: 'stake' | 'stake_payout', { type, address }: ActorKey): BalanceCause {
+  return { reason, counterparty: toHex(address), detail: ACTOR_TYPE_NAMES[type]! };
 }
 
 function refuse(code: string, { type, address }: ActorKey, reason: string): CodedError {

@@ -1,9 +1,12 @@
+import assert from 'node:assert/strict';
 import { compareBytes } from '../../../../wasm/bytes.ts';
 import { hashSlices } from '../../../../wasm/hash/hash-slices.ts';
 import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import type { AccountHistory } from '../../chain/state/balance-changes.ts';
 import { packAmounts, unpackBalances } from '../../chain/state/balance-list.ts';
+import type { MessageSend } from '../../chain/transactions/messages.ts';
 import { unpackReceipts } from '../../chain/transactions/receipts.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
 import { Balances } from '../core/balances.ts';
@@ -15,7 +18,7 @@ import { IbcReader } from '../core/ibc/reads.ts';
 import { BlockLedger, type BlockTerms } from '../core/ledger.ts';
 import type { PreparedTransaction } from '../core/prepared-transaction.ts';
 import { relayPayees } from '../core/relays/relay-view.ts';
-import type { LedgerRules } from '../core/rules.ts';
+import { feeOf, type LedgerRules } from '../core/rules.ts';
 import { dueActors } from '../core/staking.ts';
 import type { StateView } from '../core/state-view.ts';
 import { NETWORK } from './fixtures.ts';
@@ -64,9 +67,36 @@ export function applyBlock(state: MapState, block: LedgerBlock, rules: LedgerRul
 }
 
 export function applyBatch(state: MapState, batch: TransactionBatch, terms: BlockTerms, rules: LedgerRules): BlockRows {
-  const { balances, changes, receipts } = ledgerOf(state, batch, terms, rules).applyAll();
+  const { balances, changes: all, receipts } = ledgerOf(state, batch, terms, rules).applyAll();
+  const { history, ...changes } = all;
   const accounts = unpackBalances(balances).sort((a, b) => compareBytes(a.address, b.address));
-  return { changes: { accounts, ...changes }, receipts: unpackReceipts(receipts) };
+  const rows = { changes: { accounts, ...changes }, receipts: unpackReceipts(receipts) };
+  assertExplained(state, batch, rules, rows, history!);
+  return rows;
+}
+
+/** Every ledger test also checks that the recorded reasons, with the transfers, add up to the change of each balance. */
+function assertExplained(
+  state: MapState,
+  batch: TransactionBatch,
+  rules: LedgerRules,
+  { changes, receipts }: BlockRows,
+  { balanceChanges, newAddresses }: AccountHistory,
+): void {
+  const explained = new Balances(state.accounts);
+  for (const { address, amount } of balanceChanges) explained.add(address, amount);
+  for (const [index, { messageType, code }] of receipts.entries()) {
+    if (messageType !== 'utility.MessageSend') continue;
+    const prepared = batch.decode(index);
+    const { to, amount } = prepared.transaction.message as MessageSend;
+    const paid = code === 0 ? amount : 0n;
+    explained.add(prepared.sender, -feeOf(rules, prepared) - paid);
+    explained.add(toHex(to), paid);
+  }
+  const listed = (rows: ChangeSet['accounts']) => rows.map(({ address, amount }) => `${toHex(address)} ${amount}`);
+  assert.deepEqual(listed(explained.changes()), listed(changes.accounts));
+  const created = changes.accounts.map(({ address }) => toHex(address)).filter((one) => !state.accounts.has(one));
+  for (const address of created) assert.ok(toHex(newAddresses).includes(address), `${address} is new`);
 }
 
 export function selectTransactions(
@@ -85,10 +115,10 @@ export function applyGenerally(state: MapState, block: LedgerBlock, rules: Ledge
   const accounts = new Balances(state.accounts);
   const ledger = new BlockLedger(state, accounts, rules, block);
   const replayed = new Set(state.replayed);
-  const receipts = block.transactions.map((prepared) => {
+  const receipts = block.transactions.map((prepared, index) => {
     ledger.admit(prepared, replayed.has(toHex(prepared.replayKey)));
     replayed.add(toHex(prepared.replayKey));
-    return ledger.apply(prepared);
+    return ledger.apply(prepared, index);
   });
   const changes = ledger.end(block.proposer);
   return { changes: { accounts: accounts.changes(), ...changes }, receipts };

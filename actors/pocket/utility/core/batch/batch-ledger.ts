@@ -101,7 +101,8 @@ export class BatchLedger {
     this.#general.collectFees(this.#transferRules.fee * BigInt(this.#fastTransfers));
     const changes = this.#general.end(this.#proposer);
     const receipts = { hashes, replayKeys, validUntil: packLastHeights(this.#batch), parties, details: this.#details };
-    return { receipts, balances: this.#accounts.changes(), changes };
+    const history = { balanceChanges: this.#general.balanceChanges, newAddresses: this.#accounts.newAddresses() };
+    return { receipts, balances: this.#accounts.changes(), changes: { ...changes, history } };
   }
 
   /** Applies a plain transfer that is valid and fully funded, unless its recipient's account has a price. Otherwise changes nothing and returns false. */
@@ -141,7 +142,7 @@ export class BatchLedger {
 
   #applyAdmitted(index: number): void {
     this.#useKey(index);
-    const detail = detailOf(this.#general.apply(this.#batch.decode(index)), index);
+    const detail = detailOf(this.#general.apply(this.#batch.decode(index), index), index);
     if (detail !== null) this.#details.push(detail);
   }
 

@@ -33,6 +33,8 @@ export class BlockBalances implements Accounts {
   /** By entry, 1 if the account exists. */
   #exists: Uint8Array = new Uint8Array();
   #loaded = 0;
+  /** The entries that have no account in the parent's state. */
+  readonly #absent: number[] = [];
 
   /** Names the proposer and the accounts of the transactions. All must be decodable. */
   constructor(batch: TransactionBatch, proposer: Uint8Array) {
@@ -71,6 +73,7 @@ export class BlockBalances implements Accounts {
   load({ amounts, stored }: { amounts: AmountList; stored: Uint8Array }): void {
     this.#fit();
     this.#exists.set(stored, this.#loaded);
+    for (let at = stored.indexOf(0); at >= 0; at = stored.indexOf(0, at + 1)) this.#absent.push(this.#loaded + at);
     this.#parent.set(amounts, this.#loaded * AMOUNT_BYTES);
     this.#current.set(amounts, this.#loaded * AMOUNT_BYTES);
     this.#loaded += amounts.length / AMOUNT_BYTES;
@@ -120,6 +123,13 @@ export class BlockBalances implements Accounts {
       at = copyBytes(this.#current, start, start + AMOUNT_BYTES, list, at + ADDRESS_BYTES);
     }
     return list.subarray(0, at);
+  }
+
+  /** The concatenated addresses that were read, and had no account in the parent's state. */
+  newAddresses(): Uint8Array {
+    const addresses = new Uint8Array(this.#absent.length * ADDRESS_BYTES);
+    for (const [at, entry] of this.#absent.entries()) this.#accounts.copyKey(entry, addresses, at * ADDRESS_BYTES);
+    return addresses;
   }
 
   /** An account that was not read is empty. */

@@ -62,7 +62,7 @@ export function applyGovernanceMessage(state: BlockState, message: GovernanceMes
   if (message.type === 'utility.MessageRateLimit') setRateLimit(ibcContextOf(state), message);
   if (message.type !== 'utility.MessageDaoTreasury') return;
   pools.add(DAO, -message.amount);
-  if (message.action === 'send') accounts.add(toHex(message.to), message.amount);
+  if (message.action === 'send') accounts.add(toHex(message.to), message.amount, { reason: 'dao_payment' });
 }
 
 /**

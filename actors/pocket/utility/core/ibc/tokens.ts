@@ -18,6 +18,7 @@ import {
 } from '../../../chain/ibc/packet.ts';
 import { balanceKey, type ChannelEnd, denomKey, escrowKey } from '../../../chain/ibc/paths.ts';
 import { decodeDenom, decodeTokenAmount, encodeDenom, encodeTokenAmount } from '../../../chain/ibc/values.ts';
+import type { BalanceCause } from '../../../chain/state/balance-changes.ts';
 import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
 import type { MessageTransfer, MessageVoucherSend } from '../../../chain/transactions/ibc-messages.ts';
 import { isPool, type LedgerRules } from '../rules.ts';
@@ -68,7 +69,7 @@ export function sendTokens(context: IbcContext, own: ChannelEnd, transfer: Messa
   const { version, addressPrefix } = context.rules;
   const account = toHex(transfer.from);
   const sender = hasRule(version, 'bech32Packets') ? toBech32(account, addressPrefix) : account;
-  debit(context, account, denom, amount);
+  debit(context, account, denom, amount, { reason: 'ibc_send', detail: own.channelId });
   const path = denom === NATIVE_DENOM ? denom : decodeDenom(context.store.token.get(denomKey(denom))!).path;
   const data = { amount, denom: path, memo, receiver, sender };
   const movement = sentOn(own, account, data);
@@ -88,7 +89,7 @@ export function receiveTokens(context: IbcContext, packet: Packet): AckError | n
   if (amount > available || !admitInflow(context, movement)) return 'IBC_AMOUNT_INVALID';
   if (isEscrowed) addEscrow(context, movement, -amount);
   else addSupply(context, movement, amount);
-  addBalance(context, account, denom, amount);
+  addBalance(context, account, denom, amount, { reason: 'ibc_receive', detail: movement.channelId });
   return null;
 }
 
@@ -108,13 +109,13 @@ export function refundTokens(context: IbcContext, packet: Packet): void {
   }
   settleOutflow(context, movement, packet.sequence, 'refunded');
   if (isEscrowed) addEscrow(context, movement, -amount);
-  addBalance(context, account, denom, amount);
+  addBalance(context, account, denom, amount, { reason: 'ibc_refund', detail: channelId });
 }
 
 /** @throws INSUFFICIENT_FUNDS */
 export function sendVoucher(context: IbcContext, { from, to, amount, denom }: MessageVoucherSend): void {
-  debit(context, toHex(from), denom, amount);
-  addBalance(context, toHex(to), denom, amount);
+  debit(context, toHex(from), denom, amount, { reason: 'transfer' });
+  addBalance(context, toHex(to), denom, amount, { reason: 'transfer' });
 }
 
 function sentOn(own: ChannelEnd, account: string, { denom: path, amount }: TransferData): Movement {
@@ -122,17 +123,17 @@ function sentOn(own: ChannelEnd, account: string, { denom: path, amount }: Trans
   return { account, channelId: own.channelId, path, denom: denomOf(path), amount, isEscrowed };
 }
 
-function debit(context: IbcContext, account: string, denom: string, amount: bigint): void {
+function debit(context: IbcContext, account: string, denom: string, amount: bigint, cause: BalanceCause): void {
   const isNative = denom === NATIVE_DENOM;
   const balance = isNative ? context.accounts.get(account) : amountAt(context, balanceKey(account, denom));
   if (balance < amount) {
     throw new CodedError('INSUFFICIENT_FUNDS', `The fee was paid, but the account has only ${balance} ${denom}.`);
   }
-  addBalance(context, account, denom, -amount);
+  addBalance(context, account, denom, -amount, cause);
 }
 
-function addBalance(context: IbcContext, account: string, denom: string, amount: bigint): void {
-  if (denom === NATIVE_DENOM) context.accounts.add(account, amount);
+function addBalance(context: IbcContext, account: string, denom: string, amount: bigint, cause: BalanceCause): void {
+  if (denom === NATIVE_DENOM) context.accounts.add(account, amount, cause);
   else addAt(context, balanceKey(account, denom), amount);
 }
 

@@ -26,7 +26,10 @@ export function putService(state: BlockState, message: MessageService): void {
   const service = book.service(id);
   if (service.owner === null) {
     requireFree(state, message);
-    payIntoPool(state, DAO, signer, integerParam(state.rules.params, 'add_service_fee'));
+    payIntoPool(state, DAO, signer, integerParam(state.rules.params, 'add_service_fee'), {
+      reason: 'service_fee',
+      detail: id,
+    });
   } else if (!equalBytes(service.owner, signer)) {
     const owner = toHex(service.owner);
     throw new CodedError('SERVICE_TAKEN', `service ${id} belongs to ${owner}. Only its owner can change it`, { owner });

@@ -37,7 +37,7 @@ export function reserve(state: BlockState, { application, amount }: Claim): void
 export function rewardProposer(state: BlockState, book: RelayOverlay, proposer: string): void {
   const reward = state.pools.get(REWARDS) / book.sessions.at(-1)!.blocks;
   state.pools.add(REWARDS, -reward);
-  state.accounts.add(proposer, reward);
+  state.accounts.add(proposer, reward, { reason: 'relay_reward' });
 }
 
 /** At the end of a block, settles the reports and claims that are due. Reports go first, so they affect these claims. */
@@ -55,7 +55,8 @@ function settleReport(state: BlockState, book: RelayOverlay, report: Report): vo
   if (!acceptOrFine(state, fisherman, { isNeeded, ...report }, missingProofFine(reportPay(report), rules))) return;
   const pay = minAmount(reportPay(report), state.pools.get(DAO));
   state.pools.add(DAO, -pay);
-  state.accounts.add(toHex(fisherman.output), pay);
+  const source = { counterparty: toHex(report.fisherman), detail: report.service };
+  state.accounts.add(toHex(fisherman.output), pay, { reason: 'report_pay', ...source });
   addReport(state, book, report);
 }
 
@@ -81,6 +82,7 @@ function acceptOrFine(
   if (proved) return true;
   const burned = minAmount(fine, actor.stakedAmount);
   state.pools.add(stakingRules(state.rules, actor.type).pool, -burned);
+  state.accounts.recordSlash(toHex(actor.address), burned, 'missing_proof');
   lowerStake(state, actor, burned);
   return false;
 }
@@ -88,17 +90,18 @@ function acceptOrFine(
 function payClaim(state: BlockState, book: RelayOverlay, claim: Claim, servicer: Actor): void {
   const { dao, proposer, owner, servicer: earned } = splitPayment(claim.amount);
   const service = book.service(claim.service);
+  const source = { counterparty: toHex(claim.servicer), detail: claim.service };
   state.pools.add(APP_STAKES, -claim.amount);
   state.pools.add(DAO, dao);
   state.pools.add(REWARDS, proposer);
   if (service.owner === null) state.pools.add(DAO, owner);
-  else state.accounts.add(toHex(service.owner), owner);
+  else state.accounts.add(toHex(service.owner), owner, { reason: 'owner_pay', ...source });
   const card = currentCards(state, book, claim.servicer)?.cards.find((one) => one.service === claim.service);
   // This block's writes do not affect past sessions.
   const before = actorsOfType(state, ACTOR_SERVICER).before(toHex(claim.servicer))!;
   const { revenueShares = [] } = termAt(before, claim.sessionHeight);
   for (const { address, amount } of splitEarnings(earned, card, revenueShares, servicer.output)) {
-    state.accounts.add(toHex(address), amount);
+    state.accounts.add(toHex(address), amount, { reason: 'relay_pay', ...source });
   }
   if (hasRule(state.rules.version, 'relayMining')) {
     book.services.put({ ...service, paid: minAmount(service.paid + countedAmount(state, book, claim), MAX_AMOUNT) });

@@ -1,0 +1,46 @@
+import { type BalanceCause, type BalanceChange, NO_TRANSACTION } from '../../chain/state/balance-changes.ts';
+import type { Funds } from './balances.ts';
+import type { WriteJournal } from './growth/write-journal.ts';
+
+/** The balances of accounts during a block. No balance changes without a reason, so every history adds up. */
+export class RecordedAccounts {
+  readonly changes: BalanceChange[] = [];
+  readonly #funds: Funds;
+  readonly #journal: WriteJournal;
+  #index = NO_TRANSACTION;
+  #isSend = false;
+
+  constructor(funds: Funds, journal: WriteJournal) {
+    this.#funds = funds;
+    this.#journal = journal;
+  }
+
+  /** Attributes the following changes to a transaction, or to the block itself. */
+  attributeTo(index: number, messageType = ''): void {
+    this.#index = index;
+    this.#isSend = messageType === 'utility.MessageSend';
+  }
+
+  get(address: string): bigint {
+    return this.#funds.get(address);
+  }
+
+  add(address: string, amount: bigint, cause: BalanceCause): void {
+    this.#funds.add(address, amount);
+    const isInBytes = this.#isSend && (cause.reason === 'fee' || cause.reason === 'transfer');
+    if (amount !== 0n && !isInBytes) this.#record(address, amount, cause);
+  }
+
+  /** Records the loss of stake in the history of an actor. Its balance does not change. */
+  recordSlash(address: string, burned: bigint, offence: Offence): void {
+    if (burned > 0n) this.#record(address, 0n, { reason: 'slash', detail: offence, burned });
+  }
+
+  #record(address: string, amount: bigint, cause: BalanceCause): void {
+    const { reason, counterparty = '', detail = '', burned = 0n } = cause;
+    this.changes.push({ index: this.#index, address, amount, reason, counterparty, detail, burned });
+    this.#journal.record(() => this.changes.pop());
+  }
+}
+
+export type Offence = 'double_sign' | 'false_checkpoint' | 'missed_blocks' | 'missing_proof';
