@@ -20,6 +20,7 @@ import type { P2pStart } from '../pocket/p2p/config.ts';
 import type { PersistenceStart } from '../pocket/persistence/config.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../pocket/persistence/io/server/embedded.ts';
 import { findDataDirectory } from '../pocket/persistence/io/server/location.ts';
+import { SQL_ROWS_SETTINGS } from '../pocket/persistence/io/server/settings.ts';
 import type { RpcStart } from '../pocket/rpc/config.ts';
 import type { SignerStart } from '../pocket/signer/config.ts';
 import type { UtilityStart } from '../pocket/utility/config.ts';
@@ -74,9 +75,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   // Checked before the database is started.
   const schedule = scheduleOf(genesisFile.genesis, config);
   if (config.signer.remote === '') await checkKey(config.signer);
-  const { url, programs } = config.database;
+  const { url, programs, sql_rows } = config.database;
   if (url === '') clearLibpqEnvironment();
-  const embedded = url === '' ? await startEmbedded({ home, log, programs }) : undefined;
+  const settings = sql_rows ? SQL_ROWS_SETTINGS : {};
+  const embedded = url === '' ? await startEmbedded({ home, log, programs, settings }) : undefined;
   const databaseUrl = embedded?.url ?? url;
   const watcher = new HaltWatcher(schedule, (params) =>
     supervisor.setActive('checkpointer', isIbcEnabled(params, genesisFile.genesis)),

@@ -3,12 +3,14 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cliReference } from './cli.ts';
 import { configReference, configSchemaReference } from './config.ts';
+import { CHAIN_DASHBOARD } from './dashboards/chain.ts';
 import { DASHBOARDS } from './dashboards/dashboards.ts';
 import { grafanaJson } from './dashboards/panels.ts';
 import { errorsReference } from './errors.ts';
 import { chartValuesSchema, chartYaml } from './helm-chart.ts';
 import { metricsReference } from './metrics.ts';
 import { openapiReference } from './openapi.ts';
+import { sqlReference } from './sql.ts';
 
 /**
  * Generates docs/reference, the dashboards and parts of the Helm chart from the code (`npm run docs`). With --check it writes nothing and exits
@@ -28,6 +30,9 @@ const GENERATED: Readonly<Record<string, Generator>> = {
   'docs/reference/config.md': configReference,
   'docs/reference/config.schema.json': configSchemaReference,
   'docs/reference/cli.md': cliReference,
+  'docs/reference/sql.md': sqlReference,
+  // Not in the chart, which sets up no PostgreSQL data source.
+  'deploy/grafana/chain.json': () => grafanaJson('chain', CHAIN_DASHBOARD),
   'deploy/helm/potoroo/Chart.yaml': chartYaml,
   'deploy/helm/potoroo/values.schema.json': chartValuesSchema,
   ...Object.fromEntries(

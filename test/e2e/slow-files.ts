@@ -55,6 +55,8 @@ export const SLOW_FILES: readonly string[] = [
   'test/simulation/leaders.test.ts',
   'test/simulation/lives.test.ts',
   'test/simulation/report.test.ts',
+  'test/sql/history.test.ts',
+  'test/sql/questions.test.ts',
   'test/upgrade/older-chain.test.ts',
   'wasm/ed25519/kernel.test.ts',
 ];

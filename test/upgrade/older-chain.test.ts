@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
@@ -19,7 +22,7 @@ import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.ts';
 import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
-import { migrateSchema } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
+import { migrateSchema, withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { connect, silent, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../../actors/pocket/rpc/testing/node.ts';
 import { ledgerRules } from '../../actors/pocket/utility/core/rules.ts';
@@ -27,6 +30,8 @@ import { NETWORK, type TestKey, testKey } from '../../actors/pocket/utility/test
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { type ActivationHeights, fetchActivationHeights } from '../../cli/commands/init/activation-heights.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { assertHistoriesAddUp, readViews, untilRowsFilled } from '../sql/views.ts';
+import { until } from '../support/command.ts';
 import { RealLedger } from '../support/real-ledger.ts';
 
 interface OlderChain {
@@ -143,6 +148,52 @@ test('a chain from an earlier release continues, including past the activation h
   assert.equal(journaled!.left, 0, 'what waited is committed');
   await sql.end();
 });
+
+/** Migrates in another process, and kills it when it has run the statements of one migration. */
+async function killMigration(schema: string, version: number): Promise<void> {
+  const sql = connect(server.url, schema);
+  await sql.unsafe(`
+    create function hold() returns trigger language plpgsql as 'begin perform pg_advisory_xact_lock(1); return new; end';
+    create trigger hold before insert on migration for each row when (new.version = ${version}) execute function hold();
+    select pg_advisory_lock(1)`);
+  const script = fileURLToPath(new URL('../../actors/pocket/persistence/testing/migrator.js', import.meta.url));
+  const child = spawn(process.execPath, [script, server.url, schema], { stdio: 'inherit' });
+  await until(
+    `migration ${version}`,
+    async () => (await sql`select from pg_locks where not granted and objid = 1`).length > 0,
+  );
+  child.kill('SIGKILL');
+  await once(child, 'exit');
+  await sql`select pg_advisory_unlock(1)`;
+  await sql`drop function hold cascade`;
+  await sql.end();
+}
+
+for (const [release, version] of Object.entries({ '407996e': 6, '836d28e': 10, f55cd62b: 20 })) {
+  test(`the schema of release ${release} migrates, also when killed halfway, and its histories add up`, async (t) => {
+    const schema = `release_${release}`;
+    await restore(schema);
+    await migrateSchema(server.url, schema, version);
+    for (const killed of [16, 21, MIGRATIONS.length]) if (killed > version) await killMigration(schema, killed);
+    await migrateSchema(server.url, schema);
+    const sql = connect(server.url, schema);
+    t.after(() => sql.end());
+    await assertHistoriesAddUp(sql);
+    const views = await readViews(sql);
+    assert.equal(views.v_transactions!.length, older.tables.tx!.length);
+
+    const ledger = await RealLedger.start(server.url, { schema, genesis: older.genesis, sqlRows: true });
+    t.after(() => ledger.stop());
+    await untilRowsFilled(sql);
+    assert.deepEqual(await readViews(sql), views);
+    await ledger.advance();
+    await assertHistoriesAddUp(sql);
+    const { faults } = await withDatabase(server.url, schema, (database) =>
+      database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)),
+    );
+    assert.deepEqual(faults, []);
+  });
+}
 
 test("an earlier release's blocks lead to the same states, whether relays are activated later or never", async () => {
   await restore('origin');

@@ -67,6 +67,13 @@ export const databaseConfigSchema = z
         'History to keep: `archive` for every block that the node has had, or the number of latest blocks. Older blocks, transactions and states are deleted ' +
           'permanently while the node runs',
       ),
+    sql_rows: z
+      .boolean()
+      .default(false)
+      .describe(
+        'Also store each transaction and account as an indexed row, so that conditions on the SQL views are fast on a long chain. The rows are ' +
+          'filled in the background, and deleted when this is turned off. The node itself does not need them. The embedded server then caches 256 MB instead of 32 MB',
+      ),
     start_from: z
       .enum(['snapshot', 'genesis'])
       .default('snapshot')

@@ -11,6 +11,7 @@ export interface PersistenceMetrics {
   readonly readSeconds: Histogram;
   readonly height: Gauge;
   readonly indexedHeight: Gauge;
+  readonly sqlRowsHeight: Gauge;
   readonly unindexed: Gauge;
   readonly indexSegments: Gauge;
   readonly rows: Counter;
@@ -57,6 +58,10 @@ export function persistenceMetrics(registry: Registry): PersistenceMetrics {
     indexedHeight: gauge(
       'indexed_height',
       'Height up to which the index is merged. Later blocks are found too, but more slowly',
+    ),
+    sqlRowsHeight: gauge(
+      'sql_rows_height',
+      'Height up to which database.sql_rows has filled its rows; 0 while it is off',
     ),
     unindexed: gauge(
       'unindexed_transactions',

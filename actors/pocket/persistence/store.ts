@@ -18,6 +18,7 @@ import { DiskGauges } from './io/pruning/disk-gauges.ts';
 import { DiskGuard } from './io/pruning/disk-guard.ts';
 import { Pruner } from './io/pruning/pruner.ts';
 import { Snapshots } from './io/snapshots/snapshots.ts';
+import { SqlIndexer } from './io/sql-rows/sql-indexer.ts';
 import { LiveChain } from './live-chain.ts';
 import { MemoryReserve } from './memory-reserve.ts';
 import { type PersistenceMetrics, persistenceMetrics } from './metrics.ts';
@@ -41,6 +42,7 @@ export interface Store {
   readonly sharedTip: SharedTip;
   readonly monitor: DatabaseMonitor;
   readonly indexer: Indexer;
+  readonly sqlIndexer: SqlIndexer;
   /** The staged blocks whose proposals and pages this incarnation has stored. */
   readonly saved: WeakSet<StagedBlock>;
   readonly snapshots: Snapshots;
@@ -108,6 +110,8 @@ export async function openStore(context: Store['context']): Promise<Store> {
       copyBalances: () => chain.state.copyBalances(),
     });
     indexer.start();
+    const sqlIndexer = new SqlIndexer({ settings, database, clock, log, metrics });
+    sqlIndexer.start();
     const saved = new WeakSet<StagedBlock>();
     const target = { settings, genesis, snapshots: config.snapshots, isEmbedded: config.dataDirectory !== undefined };
     const pruner = new Pruner({ target, diskGuard, clock, log, metrics, tip: () => chain.tip.height });
@@ -120,6 +124,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
       sharedTip,
       monitor,
       indexer,
+      sqlIndexer,
       saved,
       snapshots,
       disk,
@@ -142,6 +147,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
 export async function closeStore({
   monitor,
   indexer,
+  sqlIndexer,
   snapshots,
   disk,
   diskGuard,
@@ -153,6 +159,7 @@ export async function closeStore({
   await pruner.stop();
   monitor.stop();
   indexer.stop();
+  sqlIndexer.stop();
   await snapshots.stop();
   await database.close();
 }

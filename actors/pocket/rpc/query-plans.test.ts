@@ -5,6 +5,7 @@ import type postgres from 'postgres';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { documentedQueries } from '../../../test/support/sql-page.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import { indexAllAddresses } from '../persistence/io/history/account-history.ts';
 import { createReaderSchema } from '../persistence/io/reader/reader-schema.ts';
 import { migrateSchema, withDatabase } from '../persistence/testing/earlier-rows.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
@@ -58,6 +59,7 @@ before(async () => {
     analyze`);
   releasedClaims = await claimsDigest();
   await migrateSchema(server.url, 'potoroo');
+  await withDatabase(server.url, 'potoroo', (database) => database.run(Number.POSITIVE_INFINITY, indexAllAddresses));
   // 100 services and 100 servicers' cards with 50 versions each, and 2,000 open reports among 6,000.
   const prices = `'compute_units', 1, 'methods', '[]'::json, 'target', '', 'probability', 1`;
   await sql.unsafe(`
@@ -230,7 +232,7 @@ test('the queries of docs/operate/sql.md use the indexes through the reader sche
   const reader = connect(server.url, 'potoroo_reader');
   t.after(() => reader.end());
   const variables = { address: addressOf(7), servicer: addressOf(1_002), hash: hashOf(5_000), height: 5_000 };
-  for (const [question, query] of documentedQueries({ ...variables, time: '1970-01-01 00:00:05Z' })) {
+  for (const [question, query] of documentedQueries({ ...variables, time: '1970-01-01 00:00:00.05Z' })) {
     // This one returns all 19,000 servicers.
     if (question.startsWith('Who serves')) continue;
     await reader.unsafe(query);

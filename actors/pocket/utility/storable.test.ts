@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import fc from 'fast-check';
+import { assertHistoriesAddUp } from '../../../test/sql/views.ts';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { MAX_AMOUNT } from '../chain/encoding/amounts.ts';
 import { toHex } from '../chain/encoding/hex.ts';
@@ -211,9 +212,10 @@ async function commitEveryMessage(odd: OddValues): Promise<void> {
     assert.equal(new Set(stored.map((row) => row.message_type)).size, 11);
     const [genesisApp] = await sql`select service_url from actor_at('application', ${founder.hex}, 0)`;
     assert.equal(genesisApp?.service_url, odd.genesisUrl.toWellFormed());
-    for (const view of ['v_blocks', 'v_actors', 'v_sessions', 'v_pools', 'v_params']) {
+    for (const view of ['v_blocks', 'v_actors', 'v_sessions', 'v_pools', 'v_params', 'v_transactions', 'v_messages']) {
       assert.ok((await sql`select to_json(v) from ${sql(view)} v`).length > 0, view);
     }
+    await assertHistoriesAddUp(sql);
     for (const route of ['txs', 'blocks', 'block', 'apps', 'servicers', 'validators', 'supply', 'supported_chains']) {
       assert.equal((await api.post(`/v1/query/${route}`, {})).status, 200, route);
     }

@@ -27,6 +27,7 @@ import {
   serviceGenesis,
 } from '../../../actors/pocket/utility/testing/service-network.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { untilRowsFilled } from '../../../test/sql/views.ts';
 import { potoroo } from '../../../test/support/command.ts';
 import { ROOT } from '../../../test/support/pages.ts';
 import { RealLedger } from '../../../test/support/real-ledger.ts';
@@ -57,7 +58,7 @@ const onServicer = (type: 'utility.MessagePause' | 'utility.MessageUnpause', key
 /** A chain with a block every 500 ms, in the embedded server of a running node's home. */
 before(async () => {
   server = await testServer();
-  const ledger = await RealLedger.start(server.url, { genesis: GENESIS });
+  const ledger = await RealLedger.start(server.url, { genesis: GENESIS, sqlRows: true });
   const place = { application: APP.address, service: '0001', sessionHeight: 0n };
   const { id: sessionId } = await ledger.persistence.ask.session({
     application: APP.address,
@@ -84,6 +85,8 @@ before(async () => {
     await ledger.advance(blocks[height]);
     blockHashes.push(toHex((await ledger.persistence.ask.tip({})).blockHash));
   }
+  const sql = connect(server.url);
+  await untilRowsFilled(sql).finally(() => sql.end());
   await ledger.stop();
   const layout = homeLayout(server.home);
   writeFileSync(layout.config, '{}');
@@ -127,7 +130,10 @@ test('every query of docs/operate/sql.md gives the right answer to the reader', 
     'Which block was the latest at a given time?': [`7 ${blockHashes[7]}`],
     'Who proposed the last 1,000 blocks?': [`${VALIDATOR.hex} ${BLOCKS}`],
     'Did a transaction succeed?': ['4 2026-01-01T00:00:02.000Z utility.MessageSend 0'],
-    'What did an account send and receive before a height?': [`2 0 ${FIRST} ${OWNER.hex} ${PAYEE.hex} 0`],
+    'What did an account send and receive before a height?': [`2 0 ${FIRST} ${OWNER.hex} ${PAYEE.hex} 700 0`],
+    'What was the volume of each hour in the day before a time?': ['2026-01-01T00:00:00.000Z 2 750 20000'],
+    'Which parameters did the last 100 blocks try to change?': ['5 0 message_send_fee 20000'],
+    'What did each service pay for relays in the day before a time?': [],
     'Which deposits does a block contain?': [],
     'Which messages were sent in the last 100 blocks, and how many failed?': [
       'Send 2 0',
@@ -137,7 +143,8 @@ test('every query of docs/operate/sql.md gives the right answer to the reader', 
       'Unpause 1 1',
     ].map((row) => `utility.Message${row}`),
     "What is an account's balance now, and what was it at a height?": ['750 700'],
-    'What were the last ten changes of a balance?': ['4 750 50', '2 700 700'],
+    'What were the last ten balances of an account?': ['4 750', '2 700'],
+    'Why did a balance change?': [`4 transfer 50 ${OWNER.hex}`, `2 transfer 700 ${OWNER.hex}`],
     'Which accounts hold the most?': [
       ...holding(funds, APP, FISHERMAN),
       ...holding(funds - 1_000n, SERVICER),
@@ -166,10 +173,36 @@ test('every query of docs/operate/sql.md gives the right answer to the reader', 
   });
 });
 
-test('the reader has the views and functions of the README, can call each, and reaches nothing else', async () => {
-  const manual = readFileSync(join(ROOT, 'actors/pocket/persistence/README.md'), 'utf8');
-  const section = /## The public SQL interface\n(.*?)\n## /s.exec(manual)![1]!;
-  const documented = new Set([...section.matchAll(/`(v_\w+)`|`(\w+)\(/g)].map(([, view, name]) => view ?? name));
+test('every panel of the chain dashboard gives the right answer to the reader', async () => {
+  const { panels } = JSON.parse(readFileSync(join(ROOT, 'deploy/grafana/chain.json'), 'utf8')) as {
+    panels: { title: string; targets?: { rawSql: string }[] }[];
+  };
+  const answers: Record<string, string[]> = {};
+  for (const { title, targets = [] } of panels) {
+    for (const { rawSql } of targets) {
+      // As Grafana expands its macros, for one day in steps of an hour.
+      const query = rawSql
+        .replace('$__timeFilter(time)', `time BETWEEN '2026-01-01T00:00:00Z' AND '2026-01-02T00:00:00Z'`)
+        .replace('$__timeGroupAlias(time, $__interval)', 'floor(extract(epoch from time)/3600)*3600 AS "time"');
+      answers[title] = (await rowsOf(query)).map((row) => row.replace(`${Date.UTC(2026, 0, 1) / 1_000} `, ''));
+    }
+  }
+  const { 'Top holders': holders, ...others } = answers;
+  assert.deepEqual([holders!.length, holders!.at(-1)], [9, `${PAYEE.hex} 0.00075`]);
+  assert.deepEqual(others, {
+    'Transfer volume (POKT)': ['0.00075'],
+    Transactions: ['5 1'],
+    'Active accounts': ['5'],
+    'Fees (POKT)': ['0.051'],
+    'Relay pay by service (POKT)': [],
+  });
+});
+
+test('the reader has the views and functions of the reference, can call each, and reaches nothing else', async () => {
+  const reference = readFileSync(join(ROOT, 'docs/reference/sql.md'), 'utf8');
+  const documented = new Set(
+    [...reference.matchAll(/^### (v_\w+)|^\| `(\w+)\(/gm)].map(([, view, name]) => view ?? name),
+  );
   const offered = await reader`
     select relname as name, relname::text as call from pg_class where relnamespace = current_schema()::regnamespace
     union all

@@ -14,9 +14,17 @@ export interface Panel {
   readonly queries: readonly Query[];
 }
 
+/** A panel on the PostgreSQL data source. */
+interface SqlPanel extends Omit<Panel, 'queries'> {
+  readonly format: 'time_series' | 'table';
+  readonly sql: string;
+}
+
 export interface Dashboard {
   readonly title: string;
-  readonly rows: Readonly<Record<string, readonly Panel[]>>;
+  /** True if its panels read the SQL views instead of metrics. */
+  readonly isSql?: boolean;
+  readonly rows: Readonly<Record<string, readonly (Panel | SqlPanel)[]>>;
 }
 
 const WIDTH = 24;
@@ -24,6 +32,8 @@ const COLUMNS = 3;
 const HEIGHT = 8;
 // biome-ignore lint/suspicious/noTemplateCurlyInString: Grafana puts the name of the data source there
 const SOURCE = { type: 'prometheus', uid: '${source}' };
+// biome-ignore lint/suspicious/noTemplateCurlyInString: as above
+const SQL_SOURCE = { type: 'grafana-postgresql-datasource', uid: '${database}' };
 
 /** A panel of one or more lines over time. */
 export function panel(title: string, unit: string, help: string, ...queries: [expr: string, legend: string][]): Panel {
@@ -45,7 +55,7 @@ export function gauge(metric: string): string {
 }
 
 /** The file that Grafana imports. @param uid must stay stable, because links refer to it */
-export function grafanaJson(uid: string, { title, rows }: Dashboard): string {
+export function grafanaJson(uid: string, { title, isSql = false, rows }: Dashboard): string {
   const panels: object[] = [];
   let y = 0;
   for (const [row, members] of Object.entries(rows)) {
@@ -61,7 +71,8 @@ export function grafanaJson(uid: string, { title, rows }: Dashboard): string {
     members.forEach((member, index) => {
       const x = (index % COLUMNS) * (WIDTH / COLUMNS);
       const top = y + Math.floor(index / COLUMNS) * HEIGHT;
-      panels.push({ id: panels.length + 1, gridPos: { x, y: top, w: WIDTH / COLUMNS, h: HEIGHT }, ...lines(member) });
+      const content = 'sql' in member ? sqlContent(member) : lines(member);
+      panels.push({ id: panels.length + 1, gridPos: { x, y: top, w: WIDTH / COLUMNS, h: HEIGHT }, ...content });
     });
     y += Math.ceil(members.length / COLUMNS) * HEIGHT;
   }
@@ -71,19 +82,20 @@ export function grafanaJson(uid: string, { title, rows }: Dashboard): string {
     tags: ['potoroo'],
     editable: true,
     graphTooltip: 1,
-    refresh: '10s',
+    refresh: isSql ? '5m' : '10s',
     schemaVersion: 39,
     time: { from: 'now-1h', to: 'now' },
     links: [
       { type: 'dashboards', title: 'Potoroo', tags: ['potoroo'], asDropdown: true, keepTime: true, includeVars: true },
     ],
-    templating: { list: [sourceVariable, nodeVariable] },
+    templating: { list: isSql ? [databaseVariable] : [sourceVariable, nodeVariable] },
     panels,
   };
   return `${JSON.stringify(dashboard, null, 2)}\n`;
 }
 
 const sourceVariable = { name: 'source', label: 'Prometheus', type: 'datasource', query: 'prometheus' };
+const databaseVariable = { name: 'database', label: 'PostgreSQL', type: 'datasource', query: SQL_SOURCE.type };
 const nodeVariable = {
   name: 'node',
   label: 'Node',
@@ -111,5 +123,19 @@ function lines({ title, help, unit, queries }: Panel): object {
       expr,
       legendFormat: legend,
     })),
+  };
+}
+
+function sqlContent({ title, help, unit, format, sql }: SqlPanel): object {
+  const bars = { drawStyle: 'bars', fillOpacity: 80, stacking: { mode: 'normal' } };
+  return {
+    type: format === 'table' ? 'table' : 'timeseries',
+    title,
+    description: help,
+    datasource: SQL_SOURCE,
+    interval: '1m',
+    maxDataPoints: 100,
+    fieldConfig: { defaults: { unit, min: 0, custom: format === 'table' ? {} : bars }, overrides: [] },
+    targets: [{ refId: 'A', datasource: SQL_SOURCE, editorMode: 'code', rawQuery: true, format, rawSql: sql }],
   };
 }

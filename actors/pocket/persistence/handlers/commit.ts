@@ -72,6 +72,7 @@ async function write(store: Store, decided: readonly DecidedBlock[], { deadlineM
   for (const block of decided) applyCommitted(store, block, sinceNs, trace);
   emitDecided(store);
   indexer.committed(decided.map(({ block }) => ({ ...block, height: block.header.height })));
+  store.sqlIndexer.committed(decided.map(({ block }) => block));
   metrics.rows.inc(rows);
   updateGauges(store);
 }

@@ -35,6 +35,7 @@ export async function finishRestore(store: Store, { deadlineMs, trace }: Envelop
   context.emit('paramsChanged', {});
   emitDecided(store);
   indexer.start();
+  store.sqlIndexer.start();
   updateGauges(store);
   return { ...block, voters, commitQc };
 }

@@ -19,6 +19,7 @@ import type { ReplayWindowRow, SnapshotRows } from '../core/snapshot-rows.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
 import type { Transaction } from './database.ts';
+import { accountHistoryRows } from './history/account-history.ts';
 import { IBC_VALUES, ibcRows } from './ibc/ibc-rows.ts';
 import type { ColumnValue, CopyTarget } from './sql/copy.ts';
 import { insertRows, type TableRows } from './sql/insert.ts';
@@ -120,6 +121,7 @@ export function tablesOf(decided: readonly { block: StagedBlock; commitQc: Uint8
     },
     { target: PARAMS, rows: all(({ changes }) => paramRows(changedParams(changes))) },
     { target: IBC_VALUES, rows: all(({ changes }, height) => ibcRows(height, changes.ibc ?? [])) },
+    ...accountHistoryRows(blocks),
   ];
 }
 

@@ -155,6 +155,7 @@ export async function startActor(
     interval?: number;
     retention?: number;
     startFrom?: 'genesis';
+    sqlRows?: boolean;
     relaysFrom?: number | null;
     upgradeV2?: UpgradeV2 | undefined;
     skipUpgrades?: readonly number[] | undefined;
@@ -182,6 +183,7 @@ export async function startActor(
         proof_heights: options.proofHeights ?? 100,
         proof_memory_mb: 32,
         retention: options.retention ?? 'archive',
+        sql_rows: options.sqlRows ?? false,
         start_from: options.startFrom ?? 'snapshot',
         snapshot_interval_blocks: options.interval ?? 0,
       },

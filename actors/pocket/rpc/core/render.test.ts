@@ -20,7 +20,7 @@ const fees = new Map([
 ]);
 
 function indexed(bytes: Uint8Array, outcome = {}) {
-  const row = { height: 5n, index: 0, hash: bytesOf(32, 1), code: 0, error: '', messageType: '' };
+  const row = { height: 5n, index: 0, timestamp_ms: 7n, hash: bytesOf(32, 1), code: 0, error: '', messageType: '' };
   const answer = renderIndexed(
     { ...row, ...outcome, bytes, signer: bytesOf(20, 1), recipient: new Uint8Array() },
     fees,

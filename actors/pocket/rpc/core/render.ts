@@ -13,6 +13,8 @@ import type { BlockResponse, QuorumCertResponse, TransactionResponse, TxResponse
 export interface IndexedTransaction {
   readonly height: bigint;
   readonly index: number;
+  /** The time of its block. */
+  readonly timestamp_ms: bigint;
   readonly hash: Uint8Array;
   readonly bytes: Uint8Array;
   readonly code: number;
@@ -109,6 +111,7 @@ export function renderIndexed(row: IndexedTransaction, fees: Fees): TxResponse {
   return {
     height: row.height,
     index: row.index,
+    timestamp_ms: row.timestamp_ms,
     result_code: row.code,
     signer_addr: toHex(row.signer),
     recipient_addr: toHex(row.recipient),

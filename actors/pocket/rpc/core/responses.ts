@@ -383,6 +383,7 @@ export const txResponse = z
   .strictObject({
     height: integer('Height.'),
     index: z.int().describe('Index in the block.'),
+    timestamp_ms: integer('Time of its block, in milliseconds since 1970. Extension of V1.'),
     result_code: z.int().describe('0 on success, otherwise the error code. A failed transaction still pays its fee.'),
     signer_addr: hex('Signer.'),
     recipient_addr: hex(

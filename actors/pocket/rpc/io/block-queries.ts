@@ -71,7 +71,7 @@ async function blockAt(database: Database, at: bigint): Promise<BlockRecord> {
   const body = await database.query(
     'block_body',
     (sql) => sql<{ bytes: Uint8Array }[]>`
-      select bytes from v_transactions where height = ${at} and (${at === 0n} or require_block(${at})) order by index`,
+      select bytes from block_transactions(${at}) where ${at === 0n} or require_block(${at}) order by index`,
   );
   return {
     header: decodeHeader(row.header),

@@ -86,7 +86,8 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
         walk (n, ibc_bytes, found) as (
           select 0, 0, null::v_transactions
           union all
-          select n + 1, ibc_bytes + case when ${isIbcRow(sql)} then length(t.bytes) else 0 end, t::v_transactions
+          select n + 1, ibc_bytes + case when ${isIbcRow(sql)} then length(t.bytes) else 0 end,
+            (height, index, hash, code, error, signer, recipient, message_type, null, bytes, null, null, null, null, time)::v_transactions
           from walk, wanted, lateral (select * from transaction_at(heights[n + 1], indexes[n + 1]) offset 0) t
           where n < cardinality(heights) and ibc_bytes <= ${MAX_PAGE_IBC_BYTES})
         select ${transactionColumns(sql)}, ibc_bytes from (select n, ibc_bytes, (found).* from walk where n > 0) t order by n`,

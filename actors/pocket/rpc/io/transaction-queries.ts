@@ -20,6 +20,7 @@ export interface TransactionRow {
   recipient: string;
   message_type: string;
   bytes: Uint8Array;
+  timestamp_ms: bigint;
 }
 
 /** The SQL for committed transactions. */
@@ -82,7 +83,7 @@ export function transactionQueries(database: Database, { prunedBelow }: HeightQu
           }[]
         >`
         select b.height, b.hash, b.beacon, b.state_hash, b.timestamp_ms, coalesce((
-            select string_agg(t.hash, ',' order by t.index) from v_transactions t where t.height = b.height
+            select string_agg(t.hash, ',' order by t.index) from block_transactions(b.height) t
           ), '') as hashes
         from (
           select height, hash, beacon, state_hash, timestamp_ms, transactions,
@@ -110,6 +111,7 @@ export function isIbcRow(sql: Sql) {
 
 export function transactionColumns(sql: Sql) {
   return sql`height, index, hash, code, error, signer, recipient, message_type, bytes,
+    (extract(epoch from time) * 1000)::bigint as timestamp_ms,
     case when ${isIbcRow(sql)} or starts_with(message_type, 'utility.MessageGroup')
       then nullif(array_to_string(created_ids(height, index), ' '), '') end as created`;
 }
@@ -118,6 +120,7 @@ export function toIndexedTransaction(row: TransactionRow): IndexedTransaction {
   return {
     height: row.height,
     index: row.index,
+    timestamp_ms: row.timestamp_ms,
     hash: fromHex(row.hash),
     bytes: row.bytes,
     code: row.code,

@@ -6,6 +6,7 @@ import { GenesisState, genesisParams, genesisRecords, listedActors } from '../..
 import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
 import { recordRow } from '../../core/relays/value-rows.ts';
 import type { Transaction } from '../database.ts';
+import { queueAllAddresses } from '../history/account-history.ts';
 import { writeBaseCheckpoint } from '../history/checkpoints.ts';
 import { writeGenesisBlock, writeRows } from '../write-block.ts';
 import { readStateFile } from './read-state-file.ts';
@@ -36,6 +37,7 @@ export async function writeGenesis(tx: Transaction, genesis: FullGenesis, file: 
     state.release();
   }
   await writeBaseCheckpoint(tx, 0n, balances);
+  await queueAllAddresses(tx);
 }
 
 async function* partsOf(genesis: FullGenesis, file: string): AsyncGenerator<GenesisLists> {

@@ -1,14 +1,24 @@
 import type { Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
+import { dropRowsAbove, dropRowsUpTo } from '../sql-rows/rows.ts';
 
 /** The tables that hold transactions and account balances. */
-export const HISTORY_TABLES = ['block_page', 'checkpoint', 'checkpoint_page', 'index_segment', 'index_page'] as const;
+export const HISTORY_TABLES = [
+  'block_page',
+  'checkpoint',
+  'checkpoint_page',
+  'index_segment',
+  'index_page',
+  'balance_change',
+] as const;
 
 /** Removes the transactions and balances above a height. The indexer deletes the pages of the dropped segments later. */
 export async function dropHistoryAbove(tx: Transaction, height: bigint): Promise<void> {
-  for (const table of ['block_page', 'checkpoint', 'checkpoint_page']) {
+  for (const table of ['block_page', 'checkpoint', 'checkpoint_page', 'balance_change']) {
     await tx()`delete from ${tx()(table)} where height > ${height}`;
   }
+  await tx()`update reason_start set first_height = least(first_height, ${height + 1n})`;
+  await dropRowsAbove(tx(), height);
   await tx()`update index_segment set state = 'dropped' where first_height > ${height} or state = 'building'`;
   await tx()`update index_segment set last_height = ${height} where last_height > ${height} and state = 'ready'`;
 }
@@ -18,6 +28,8 @@ export async function dropHistoryAbove(tx: Transaction, height: bigint): Promise
  * Call it in a transaction, after `writeCheckpoint`.
  */
 export async function dropHistoryBelow(sql: Sql, height: bigint): Promise<void> {
+  await dropRowsUpTo(sql, height);
+  await sql`delete from balance_change where height <= ${height}`;
   await sql`delete from checkpoint where height < ${height}`;
   await sql`delete from checkpoint_page where height < ${height}`;
   // In the order in which a merge locks them.

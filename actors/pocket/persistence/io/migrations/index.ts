@@ -22,6 +22,9 @@ import { validatorChanges } from './021-validator-changes.ts';
 import { stateSize } from './022-state-size.ts';
 import { groups } from './023-groups.ts';
 import { memos } from './024-memos.ts';
+import { messages } from './025-messages.ts';
+import { accountHistory } from './026-account-history.ts';
+import { sqlRows } from './027-sql-rows.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -50,4 +53,7 @@ export const MIGRATIONS: readonly Migration[] = [
   stateSize,
   groups,
   memos,
+  messages,
+  accountHistory,
+  sqlRows,
 ];

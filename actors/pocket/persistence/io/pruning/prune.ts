@@ -33,6 +33,7 @@ const SMALL_WAL_BYTES = 32 * 2 ** 20;
 const COMPACTED = [
   'block',
   ...HISTORY_TABLES,
+  'tx_row',
   ...STATE_TABLES.map(({ name }) => name),
   'ibc_key',
   'remembered',

@@ -177,15 +177,27 @@ describe('a pruned chain', () => {
   });
 
   it('refuses a pruned height in every documented SQL function', async () => {
-    const readme = readFileSync('actors/pocket/persistence/README.md', 'utf8');
-    const calls = readme.match(/(?<=`)\w+\([\w, ]*\bheight\b[\w, ]*\)(?=`)/g)!;
+    const reference = readFileSync('docs/reference/sql.md', 'utf8');
+    const height = /^(at|up_to|wanted|\w+_height) bigint$/;
+    const signatures = [...reference.matchAll(/^\| `(\w+)\((.*?)\)`/gm)].map(([, name, list]) => [
+      name!,
+      ...list!.split(', '),
+    ]);
+    const calls = signatures.filter((parts) => parts.some((part) => height.test(part)));
     assert.ok(calls.length >= 17, calls.join());
-    const values: Record<string, string> = { type: `'validator'`, descending: 'true', index: '0', most: '1' };
-    for (const call of calls) {
-      const at = (height: number) => {
-        const filled = call.replace(/\w+(?=[,)])/g, (name) =>
-          name === 'height' ? `${height}` : (values[name] ?? `'${PAYEE}'`),
+    const values: Record<string, string> = {
+      kind: `'validator'`,
+      descending: 'true',
+      block_index: '0',
+      before_index: '0',
+      most: '1',
+    };
+    for (const [call, ...parameters] of calls) {
+      const at = (wanted: number) => {
+        const list = parameters.map((one) =>
+          height.test(one) ? wanted : (values[one.split(' ')[0]!] ?? `'${PAYEE}'`),
         );
+        const filled = `${call}(${list.join(', ')})`;
         return sql.unsafe(`select * from ${filled}`);
       };
       await assert.rejects(at(79), { code: 'PT410', message: /^HEIGHT_PRUNED: height 79 is pruned/ }, call);

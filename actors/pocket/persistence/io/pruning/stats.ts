@@ -13,11 +13,13 @@ const KINDS = {
   balances: /^checkpoint/,
   state: /^(pool|actor|param|flag|state_value|ibc_value|ibc_key)$/,
   replay_window: /^remembered/,
+  account_history: /^(balance_change|address|address_queue)$/,
+  sql_rows: /^(tx|account)_row$/,
   other: /^/,
 } as const;
 type Kind = keyof typeof KINDS;
 /** The kinds that shrink in proportion to the transactions that are pruned. */
-const PER_TRANSACTION: readonly Kind[] = ['transactions', 'index'];
+const PER_TRANSACTION: readonly Kind[] = ['transactions', 'index', 'sql_rows'];
 
 /** `db stats --json` prints it, so the field names are stable. */
 export interface DatabaseStats {

@@ -13,7 +13,9 @@ import { hasSoundIbcKeys } from '../ibc/ibc-rows.ts';
 import { isMigrated } from '../migrate.ts';
 import { validatorChanges } from '../migrations/021-validator-changes.ts';
 import { stateSize } from '../migrations/022-state-size.ts';
+import { sqlRows } from '../migrations/027-sql-rows.ts';
 import { readExtent } from '../read-chain.ts';
+import { findRowFaults } from '../sql-rows/rows.ts';
 import { findChangeFaults } from '../validator-changes/check.ts';
 import { decodeBlockPages, findCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
 import { findStateSizeFault } from './check-state-size.ts';
@@ -24,6 +26,7 @@ import { StateReplay } from './replay-state.ts';
 /** The first faults are enough to diagnose a badly damaged chain. */
 const MAX_FAULTS = 100;
 const INDEX_FAULT = 'the index does not match the transactions';
+const ROW_FAULT = 'the SQL rows do not match the blocks (start once with database.sql_rows off to delete them)';
 
 /** An inconsistency in the database. */
 interface ChainFault {
@@ -51,7 +54,8 @@ export interface ChainReport {
 /**
  * Checks the chain in one pass over one database snapshot. At each height, it checks the block against its hash, body,
  * parent and beacon proof, the index against the transactions, the state rebuilt from the rows against the header's state hash,
- * the tokens of IBC against what backs them, and the record of validator set changes. At the tip, it recounts `state_bytes`.
+ * the tokens of IBC against what backs them, and the record of validator set changes. At the tip, it recounts `state_bytes`,
+ * and compares the rows of `database.sql_rows` with the pages.
  * @param onProgress called after each height
  */
 export async function checkChain(
@@ -120,6 +124,9 @@ export async function checkChain(
     if (faults.list.length === 0 && (await isMigrated(tx(), stateSize))) {
       const fault = await findStateSizeFault(tx(), latest, state.fixedEntries);
       if (fault !== null) faults.add('state', fault, latest);
+    }
+    if (faults.list.length === 0 && (await isMigrated(tx(), sqlRows))) {
+      for (const height of await findRowFaults(tx(), MAX_FAULTS)) faults.add('index', ROW_FAULT, height);
     }
     if (await state.isLeft()) {
       faults.add('state', 'there are rows above the last block', latest + 1n);

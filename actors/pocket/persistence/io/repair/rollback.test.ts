@@ -107,12 +107,12 @@ describe('a stopped chain', () => {
     withDatabase((database) => rollBack(database, { blocks, genesis: parseGenesis(GENESIS) }));
   const check = (): Promise<ChainReport> =>
     withDatabase((database) => database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)));
-  /** Every row of every table, except pending data, schema metadata and the index, which `check` compares. */
+  /** Every row of every table, except pending data, schema metadata, known addresses, and the index, which `check` compares. */
   const rows = async (): Promise<Record<string, string[]>> => {
     const tables = await sql<{ name: string }[]>`
       select table_name as name from information_schema.tables
       where table_schema = ${schema} and table_type = 'BASE TABLE' and table_name not in ('journal', 'migration')
-        and table_name not like 'index%'`;
+        and table_name not like 'index%' and table_name not like 'address%'`;
     const entries = tables.map(async ({ name }) => {
       const found = await sql<{ row: string }[]>`select t::text as row from ${sql(name)} t order by 1`;
       return [name, found.map(({ row }) => row)] as const;
@@ -175,6 +175,9 @@ describe('a stopped chain', () => {
       'block_page',
       'checkpoint',
       'checkpoint_page',
+      'balance_change',
+      'tx_row',
+      'account_row',
       'ibc_checkpoint',
       'block',
       'proposal',

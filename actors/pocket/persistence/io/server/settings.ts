@@ -26,6 +26,9 @@ const SETTINGS: Readonly<Record<string, string>> = {
   log_line_prefix: '%m [%p] %a ',
 };
 
+/** For `database.sql_rows`. Each transaction goes to a random page of three indexes, which costs twice as much if it is not cached. */
+export const SQL_ROWS_SETTINGS: Readonly<Record<string, string>> = { shared_buffers: '256MB' };
+
 /** Parallel queries can exhaust the 64 MB that containers get by default. */
 const MIN_SHARED_MEMORY_BYTES = 256 * 2 ** 20;
 

@@ -10,10 +10,12 @@ import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts'
 import { SnapshotReader } from '../../core/snapshot-rows.ts';
 import type { ValidatorRules, Validators } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
+import { queueAllAddresses } from '../history/account-history.ts';
 import { writeBaseCheckpoint } from '../history/checkpoints.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
 import { loadState } from '../load-state.ts';
 import { lockSchema } from '../schema-lock.ts';
+import { dropRowsUpTo } from '../sql-rows/rows.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 import { insertChanges } from '../validator-changes/write.ts';
 import { recordStateSize, writeRows, writeSnapshotBase } from '../write-block.ts';
@@ -93,6 +95,7 @@ export function requireBelow(tip: bigint, height: bigint): void {
 
 async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: RelayRules | null): Promise<void> {
   const { header, commitQc, voters } = incoming.manifest;
+  await dropRowsUpTo(tx(), header.height);
   // Truncate would block readers for the whole restore.
   for (const table of EMPTIED) await tx()`delete from ${tx()(table)}`;
   await tx()`delete from block where height > 0`;
@@ -105,6 +108,7 @@ async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: R
     }
   }
   await writeBaseCheckpoint(tx, header.height, balances);
+  await queueAllAddresses(tx);
   await writeSnapshotBase(tx, { header, hash: blockHash(header), commitQc, voters: encodeValidatorSet(voters) });
   await tx()`delete from journal using remembered where journal.hash = remembered.hash`;
 }

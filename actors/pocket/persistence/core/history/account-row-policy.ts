@@ -1,0 +1,33 @@
+/** The changes of balances per second that `account_row` follows. Each costs the server about 10 µs. */
+const CHANGES_PER_SECOND = 1_000;
+/** It follows a burst of as many changes as this time allows. */
+const BURST_MS = 30_000;
+/** Rebuilding takes at most this share of the time, however often the load comes and goes. */
+const REBUILD_SHARE = 0.05;
+
+/**
+ * Decides when `database.sql_rows` keeps a row for each account. Under heavy load, that would cost as much again as the rows of the
+ * transactions. `v_accounts` then reads the pages, whose cost grows with the accounts but not with the chain.
+ */
+export class AccountRowPolicy {
+  /** When the changes so far would be written, at the allowed rate. */
+  #drainedMs = Number.NEGATIVE_INFINITY;
+  #nextRebuildMs = Number.NEGATIVE_INFINITY;
+
+  onChanges(count: number, nowMs: number): void {
+    const drainedMs = Math.max(this.#drainedMs, nowMs) + (count * 1_000) / CHANGES_PER_SECOND;
+    this.#drainedMs = Math.min(drainedMs, nowMs + 1.5 * BURST_MS);
+  }
+
+  onRebuilt(beganMs: number, nowMs: number): void {
+    this.#nextRebuildMs = beganMs + (nowMs - beganMs) / REBUILD_SHARE;
+  }
+
+  isOverloaded(nowMs: number): boolean {
+    return this.#drainedMs - nowMs > BURST_MS;
+  }
+
+  canRebuild(nowMs: number): boolean {
+    return this.#drainedMs - nowMs < 0.75 * BURST_MS && nowMs >= this.#nextRebuildMs;
+  }
+}

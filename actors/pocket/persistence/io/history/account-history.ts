@@ -1,0 +1,90 @@
+import { fromHex } from '../../../chain/encoding/hex.ts';
+import { unpackBalances } from '../../../chain/state/balance-list.ts';
+import type { ExecutedBlock } from '../../core/staging.ts';
+import type { Transaction } from '../database.ts';
+import type { Sql } from '../pool.ts';
+import type { ColumnValue, CopyTarget } from '../sql/copy.ts';
+import type { TableRows } from '../sql/insert.ts';
+
+const BALANCE_CHANGES: CopyTarget = {
+  table: 'balance_change',
+  columns: {
+    height: 'int8',
+    timestamp_ms: 'int8',
+    index: 'int4',
+    ordinal: 'int4',
+    address: 'text',
+    reason: 'text',
+    amount: 'numeric',
+    counterparty: 'text',
+    detail: 'text',
+    burned: 'numeric',
+  },
+};
+const ADDRESS_QUEUE: CopyTarget = { table: 'address_queue', columns: { addresses: 'bytea' } };
+/** One step moves queued addresses until it has this many bytes: about 0.1 s of work. */
+const STEP_BYTES = 200_000;
+const STEP_ROWS = 500;
+
+/** The rows that blocks add to the histories of accounts. A transfer between existing accounts adds none. */
+export function accountHistoryRows(blocks: readonly ExecutedBlock[]): TableRows[] {
+  const addresses = Buffer.concat(blocks.flatMap(addressesToQueue));
+  return [
+    { target: BALANCE_CHANGES, rows: blocks.flatMap(balanceChangeRows) },
+    { target: ADDRESS_QUEUE, rows: addresses.length > 0 ? [[addresses]] : [] },
+  ];
+}
+
+function balanceChangeRows({ header, changes }: ExecutedBlock): ColumnValue[][] {
+  return (changes.history?.balanceChanges ?? []).map((one, ordinal) => {
+    const { index, address, reason, amount, counterparty, detail, burned } = one;
+    return [header.height, header.timestamp_ms, index, ordinal, address, reason, amount, counterparty, detail, burned];
+  });
+}
+
+/** The addresses that may have had no history before this block. Some, such as a voucher's recipient, never get an account. */
+export function addressesToQueue({ receipts, balances, changes: { history } }: ExecutedBlock): Uint8Array[] {
+  if (history === undefined) return [receipts.parties, ...unpackBalances(balances).map(({ address }) => address)];
+  // An idle block reads only its proposer, which may have no account.
+  if (receipts.hashes.length === 0 && history.balanceChanges.length === 0) return [];
+  const slashed = history.balanceChanges.filter(({ burned }) => burned > 0n).map(({ address }) => fromHex(address));
+  return [history.newAddresses, ...receipts.details.map(({ recipient }) => recipient), ...slashed];
+}
+
+/** Queues all addresses of a chain that begins with genesis or a snapshot. */
+export async function queueAllAddresses(tx: Transaction): Promise<void> {
+  await tx()`insert into address_queue (addresses) values (null)`;
+}
+
+export async function hasQueuedAllAddresses(sql: Sql): Promise<boolean> {
+  return (await sql`select from address_queue where addresses is null limit 1`).length > 0;
+}
+
+/** Reads the whole index in one statement, which takes minutes on a long chain. */
+export async function indexAllAddresses(sql: Sql): Promise<void> {
+  await moveAddresses(sql, 'select id from address_queue where addresses is null');
+  await sql`analyze address`;
+}
+
+/** Moves some addresses from the queue to their table. @returns false if there were none */
+export function indexQueuedAddresses(sql: Sql): Promise<boolean> {
+  return moveAddresses(
+    sql,
+    `select id from (
+      select id, sum(length(addresses)) over (order by id) - length(addresses) as before from address_queue
+      where addresses is not null order by id limit ${STEP_ROWS}) q where before < ${STEP_BYTES}`,
+  );
+}
+
+async function moveAddresses(sql: Sql, ids: string): Promise<boolean> {
+  const [row] = await sql.unsafe<{ found: boolean }[]>(
+    `with taken as (delete from address_queue where id = any(array(${ids})) returning addresses),
+    added as (
+      insert into address select distinct a from (select distinct addresses from taken) t, addresses_in(t.addresses) a order by a
+      on conflict do nothing)
+    select exists (select from taken) as found, set_config('synchronous_commit', 'off', true)`,
+    [],
+    { prepare: true },
+  );
+  return row!.found;
+}

@@ -1,0 +1,163 @@
+import type { Transaction } from '../database.ts';
+import { isLockTimeout } from '../database-errors.ts';
+import { SEND } from '../migrations/026-account-history.ts';
+import type { Sql } from '../pool.ts';
+import { Statement } from '../sql/statement.ts';
+
+/**
+ * The tables of `database.sql_rows`. Whoever changes them locks the one row of table `sql_rows` first, and moves its heights in the
+ * same transaction. The views read the pages above those heights, so their answers never depend on the progress.
+ */
+const ROW_TABLES = ['tx_row', 'account_row'] as const;
+
+/** One step ends with the block that reaches this many transactions: about 0.2 s of work. */
+const STEP_TRANSACTIONS = 5_000;
+const STEP_BLOCKS = 2_000;
+/** New queries of a view wait this long at most while it is switched. */
+const SWITCH_WAIT_MS = 50;
+
+/** The public views, and the names of their sources without the ending `_pages` or `_rows`. */
+const SOURCES = {
+  v_transactions: 'transaction',
+  v_account_transactions: 'account_transaction',
+  v_balance_changes: 'balance_change',
+  v_accounts: 'account',
+} as const;
+
+/** The rows of `tx_row`, from the pages. */
+const TRANSACTIONS = `
+  select height, time, valid_until_height, index, code, decode(hash, 'hex') as hash, signer, recipient,
+    decode(payee, 'hex') as payee, nullif(message_type, ${SEND}) as message_type,
+    error, memo, max_fee, amount, fee
+  from block_transaction`;
+
+/** By the column of `sql_rows` that it advances: the write for the blocks that a condition selects. */
+const FILLS = {
+  transactions_height: (blocks: string) =>
+    `insert into tx_row select t.* from gate, (${TRANSACTIONS} where ${blocks}) t`,
+  accounts_height: (blocks: string) => `
+    insert into account_row select encode(address, 'hex'), amount_of(amount), height
+    from gate, (select distinct on (address) * from block_balance where ${blocks} order by address, height desc) b
+    on conflict (address) do update set amount = excluded.amount, height = excluded.height`,
+} as const;
+
+export interface RowProgress {
+  readonly state: 'off' | 'filling' | 'ready';
+  readonly transactions_height: bigint;
+  /** Null if `account_row` must be rebuilt. */
+  readonly accounts_height: bigint | null;
+  readonly latest: bigint;
+}
+
+export async function readProgress(sql: Sql): Promise<RowProgress> {
+  const [row] = await sql<RowProgress[]>`
+    select state, transactions_height, accounts_height, (select max(height) from block) as latest from sql_rows where id = 1`;
+  return row!;
+}
+
+/** Also notices that the views no longer read the rows, because a migration or `db restore` has created them again. */
+export async function beginFilling(sql: Sql): Promise<void> {
+  await sql`
+    update sql_rows set state = 'filling' where state <> 'filling' and not exists (
+      select from pg_rewrite r join pg_depend d on d.classid = 'pg_rewrite'::regclass and d.objid = r.oid
+      where r.ev_class = 'v_transactions'::regclass and d.refobjid = 'transaction_rows'::regclass)`;
+}
+
+/**
+ * Adds the next blocks to one of the tables. It does nothing while pruning or a restore holds the lock, or has moved the height.
+ * @returns the height that the table has reached, or null if it did nothing
+ */
+export async function fillStep(sql: Sql, column: keyof typeof FILLS, from: bigint): Promise<bigint | null> {
+  const [next] = await sql<{ height: bigint | null }[]>`
+    select max(height) as height from (
+      select height, sum(transactions) over (order by height rows between unbounded preceding and 1 preceding) as before
+      from block where height > ${from} order by height limit ${STEP_BLOCKS}) b
+    where coalesce(before, 0) < ${STEP_TRANSACTIONS}`;
+  const to = next!.height;
+  if (to === null) return null;
+  const statement = new Statement();
+  const [above, upTo] = [statement.value(from, 'bigint'), statement.value(to, 'bigint')];
+  statement.onlyIf(`exists (select from sql_rows where id = 1 and ${column} = ${above} for update skip locked)`);
+  statement.add(FILLS[column](`height > ${above} and height <= ${upTo}`));
+  statement.add(`update sql_rows set ${column} = ${upTo} from gate where id = 1`);
+  return (await statement.run(sql, 'lazy')) ? to : null;
+}
+
+/** Fills `account_row` with the balances of the last block. */
+export async function rebuildAccounts(tx: Transaction): Promise<void> {
+  await tx()`set local statement_timeout = 0`;
+  await tx()`select from sql_rows for update`;
+  const { latest } = await readProgress(tx());
+  await tx()`delete from account_row`;
+  await tx()`insert into account_row select * from accounts_at(${latest})`;
+  await tx()`analyze account_row`;
+  await tx()`update sql_rows set accounts_height = ${latest}`;
+}
+
+/** Lets `v_accounts` read the pages until the next rebuild. @returns false if pruning or a restore holds the lock */
+export async function abandonAccounts(sql: Sql): Promise<boolean> {
+  const { count } = await sql`
+    update sql_rows set accounts_height = null where id = (select id from sql_rows for update skip locked)`;
+  return count > 0;
+}
+
+export async function analyzeRows(sql: Sql): Promise<void> {
+  await sql`analyze tx_row`;
+}
+
+/** Lets the public views read the rows. @returns false if a query is in the way */
+export function useRows(sql: Sql): Promise<boolean> {
+  return switchViews(sql, 'rows', `update sql_rows set state = 'ready'`);
+}
+
+/** Lets the public views read only pages again, and frees the space of the rows. @returns false if a query is in the way */
+export function dropRows(sql: Sql): Promise<boolean> {
+  const reset = `update sql_rows set state = 'off', transactions_height = 0, accounts_height = null`;
+  return switchViews(sql, 'pages', `${reset}; truncate ${ROW_TABLES.join(', ')}`);
+}
+
+/** The statements of one message are one transaction. A replaced view keeps its grants, and what depends on it. */
+async function switchViews(sql: Sql, source: 'pages' | 'rows', statements: string): Promise<boolean> {
+  const views = Object.entries(SOURCES).map(
+    ([view, name]) => `create or replace view ${view} as select * from ${name}_${source};`,
+  );
+  try {
+    await sql.unsafe(`set local lock_timeout = ${SWITCH_WAIT_MS}; ${views.join(' ')} ${statements}`);
+    return true;
+  } catch (error) {
+    if (isLockTimeout(error)) return false;
+    throw error;
+  }
+}
+
+/** Follows a rollback to a height. */
+export async function dropRowsAbove(sql: Sql, height: bigint): Promise<void> {
+  await sql`
+    update sql_rows set transactions_height = least(transactions_height, ${height}),
+      accounts_height = case when accounts_height <= ${height} then accounts_height end`;
+  await sql`delete from tx_row where height > ${height}`;
+}
+
+/** Follows pruning or a restore, after which the history begins with the state of a height. Call it in that transaction. */
+export async function dropRowsUpTo(sql: Sql, height: bigint): Promise<void> {
+  await sql`
+    update sql_rows set transactions_height = greatest(transactions_height, ${height}),
+      accounts_height = case when accounts_height >= ${height} then accounts_height end`;
+  await sql`delete from tx_row where height <= ${height}`;
+}
+
+/** The heights at which the rows differ from the pages, the first `most` of them. It compares a checksum of each block. */
+export async function findRowFaults(sql: Sql, most: number): Promise<bigint[]> {
+  const sums = (rows: string) => `(select height, sum(hashtextextended(r::text, 0)) from (${rows}) r group by height)`;
+  const rows = await sql.unsafe<{ height: bigint }[]>(`
+    select height from ${sums('select * from tx_row')} stored
+    full join ${sums(`${TRANSACTIONS} where height <= (select transactions_height from sql_rows)`)} expected using (height)
+    where stored.sum is distinct from expected.sum
+    union
+    select accounts_height from sql_rows
+    where case when accounts_height is not null then
+      (select sum(hashtextextended(r::text, 0)) from account_row r)
+        is distinct from (select sum(hashtextextended(r::text, 0)) from accounts_at(accounts_height) r) end
+    order by height limit ${most}`);
+  return rows.map(({ height }) => height);
+}

@@ -1,0 +1,179 @@
+/** The text of docs/reference/sql.md, in its order. Columns, parameters and types come from the database. */
+
+type View = readonly [summary: string, notesByColumn?: Readonly<Record<string, string>>];
+
+const EMPTY = 'Empty if there is none';
+const NULL = 'Null if there is none';
+const BODY = 'Null if only the header is stored';
+const BLOCK_TIME = 'The time of the block';
+
+export const VIEWS: Readonly<Record<string, View>> = {
+  v_blocks: [
+    'The committed blocks.',
+    {
+      transactions: `Their number. ${BODY}`,
+      size_bytes: BODY,
+      header: 'Canonical bytes',
+      commit_qc: 'Canonical bytes. Null for genesis',
+      beacon: 'Null before protocol version 2',
+    },
+  ],
+  v_transactions: [
+    'The committed transactions, including failed ones.',
+    {
+      index: 'The position in the block, from 0',
+      code: '0 on success',
+      signer: 'Empty for evidence',
+      recipient: EMPTY,
+      bytes: 'Canonical protobuf',
+      memo: EMPTY,
+      max_fee: NULL,
+      amount: 'Of a `utility.MessageSend`, even if it failed. Null for other messages',
+      fee: 'What the signer paid, without the price of state growth',
+      time: BLOCK_TIME,
+    },
+  ],
+  v_messages: [
+    'The decoded message of each transaction.',
+    {
+      message:
+        'Has the field names of the `.proto` files. Bytes are hex. A message inside a group or IBC message is ' +
+        '`{"type": …, "value": …}`. The states and headers of IBC clients stay encoded',
+    },
+  ],
+  v_account_transactions: [
+    'Each transaction once for each of its parties: the signer, the recipient, and whom a group has paid. Filter it by `address`. ' +
+      'The other columns are those of `v_transactions`.',
+  ],
+  v_balance_changes: [
+    'Everything that changed a balance of uPOKT. The amounts of an address add up to its balance. Filter it by `address`, or by `reason` and `time`.',
+    {
+      index: 'Of the transaction. Null if the block itself caused the change',
+      hash: 'Of the transaction, or null',
+      reason: 'See [Reasons](#reasons)',
+      amount: 'Negative for a debit',
+      counterparty: EMPTY,
+      detail: EMPTY,
+      burned: 'The stake that a slash destroyed. Otherwise 0',
+    },
+  ],
+  v_balance_history: ['The balance of an account after each block that changed it. Filter it by `address`.'],
+  v_accounts: ['The current balances.'],
+  v_pools: ['The current balances of the pools.'],
+  v_actors: [
+    'The staked actors.',
+    {
+      actor_type: '`application`, `servicer`, `fisherman`, `validator` or `gateway`',
+      chains: 'Its services',
+      paused_height: '-1 if it is not paused',
+      unstaking_height: '-1 if it is not unstaking',
+    },
+  ],
+  v_sessions: ['The sessions whose claims are not all settled.', { proof_seed: 'Empty until its proofs are drawn' }],
+  v_claims: ['The claims that are not settled. They are indexed by `servicer` and by `application`.'],
+  v_services: ['The services.', { owner: EMPTY, target: 'Empty if every relay counts' }],
+  v_reports: ['The reports that are not settled. They are indexed by `fisherman` and by `servicer`.'],
+  v_report_cards: ['The report card of each servicer for each service.'],
+  v_groups: ['The groups.', { stored_proposals: 'Their IDs, including expired ones' }],
+  v_proposals: ['The open proposals of groups.', { executable_height: 'Null below the threshold' }],
+  v_params: ['The current parameters.'],
+  v_param_history: ['Every value that a parameter has had.'],
+  v_state_size: [
+    'The size of the state after each block, from protocol version 4 on.',
+    { byte_price: 'In the next block' },
+  ],
+  v_protocol: ['The protocol version, and the pending upgrade.', { upgrade_version: NULL, upgrade_height: NULL }],
+  v_features: ['The features.', { switch_height: 'Null if no switch is pending' }],
+  v_ibc_clients: [
+    'The IBC clients.',
+    {
+      chain_id: 'Whatever the creator of the client wrote',
+      status: '`active`, `expired`, `frozen` or `replaced`, at the time of the last block',
+      substitute: NULL,
+    },
+  ],
+  v_ibc_connections: ['The IBC connections.', { state: '`INIT`, `TRYOPEN` or `OPEN`' }],
+  v_ibc_channels: [
+    'The IBC channels.',
+    { client_id: 'The one in use, after substitutes', open_packets: 'Their number' },
+  ],
+  v_ibc_packets: ['The sent packets that are neither acknowledged nor timed out.'],
+  v_ibc_escrows: ['The tokens that are locked for each channel.'],
+  v_denoms: ['The IBC vouchers.'],
+  v_vouchers: ['The current balances of vouchers.'],
+  v_ibc_state: [
+    'The current raw entries of IBC. Conditions on `tree` and on a range of `key` use the index.',
+    { tree: '`ibc` or `token`' },
+  ],
+  v_extent: [
+    'The heights that this node has.',
+    {
+      state_from: 'The lowest height with a stored state. 0: all',
+      blocks_from: 'The lowest height with a full block. 0: all',
+      latest: 'The last block',
+    },
+  ],
+  v_retention: [
+    'The columns of `v_extent`, and why the first blocks are missing.',
+    {
+      pruned: 'True if the first blocks were deleted or never fetched',
+      from_snapshot: 'True if the chain begins at a restored snapshot',
+    },
+  ],
+  v_sql_rows: [
+    'The progress of `database.sql_rows`.',
+    {
+      state: '`off`, `filling`, or `ready` once the views use the rows',
+      height: 'The last block that has its rows. Null while it is off',
+      latest: 'The last block',
+    },
+  ],
+};
+
+/** The reasons that the view adds to those of the ledger. */
+export const DERIVED_REASONS = {
+  opening_balance:
+    'The balance in the first stored state: that of genesis, of a snapshot, or where pruning has stopped',
+  unrecorded: 'In a block that release 0.5 or earlier executed: the sum of all changes except transfers and their fees',
+} as const;
+
+const atHeight = (view: string) => `As \`${view}\`, at a height`;
+
+export const FUNCTIONS: Readonly<Record<string, string>> = {
+  block_by_hash: 'One block',
+  transaction_by_hash: 'One transaction, found by index on every node',
+  transaction_at: 'One transaction, without unpacking its whole block',
+  transactions_of: 'The transactions that an account sent or received, oldest first',
+  latest_of: 'The positions of its latest transactions. Fast even for a long history',
+  latest_before: 'The same, before a position: the next page of a history',
+  latest_transactions: "The positions of the chain's latest transactions",
+  transaction_count: 'The number of transactions, up to a limit',
+  created_ids: 'The IBC clients, connections, channels and packets that a transaction created, or its group events',
+  accounts_at: atHeight('v_accounts'),
+  account_at: 'One balance at a height, found by index on every node',
+  balances_of: "An account's balance after each block that changed it, oldest first",
+  latest_balances_of: 'The same, newest first, up to a height. Fast even for a long history',
+  pools_at: atHeight('v_pools'),
+  actors_at: atHeight('v_actors'),
+  actor_at: 'One actor. `kind` is its type',
+  actors_of: 'The actors of one type, ordered by address',
+  actor_count: 'The number of actors of one type',
+  params_at: atHeight('v_params'),
+  fees_at: 'The message fees, and `ibc_fee_per_byte`, that the block of that height charges',
+  sessions_at: atHeight('v_sessions'),
+  claims_at: atHeight('v_claims'),
+  claim_count: 'The number of open claims',
+  services_at: atHeight('v_services'),
+  service_at: 'One service',
+  reports_at: atHeight('v_reports'),
+  report_cards_at: atHeight('v_report_cards'),
+  report_cards_of: 'The report cards of one servicer',
+  groups_at: atHeight('v_groups'),
+  group_at: 'One group',
+  proposals_of: 'The open proposals of one group',
+  proposal_events:
+    "A group's history. `event` is `proposal`, `approval`, `revocation`, `execution`, `cancellation` or `expiry`",
+  vouchers_of: 'The vouchers of one account, ordered by denom. `after` skips up to that denom',
+  require_state: 'True, or `HEIGHT_PRUNED` if the state of that height is gone. For your own queries',
+  require_block: 'The same, for the full block of that height',
+};

@@ -1,0 +1,90 @@
+import { BALANCE_REASONS } from '../../actors/pocket/chain/state/balance-changes.ts';
+import { createReaderSchema, readerSchemaOf } from '../../actors/pocket/persistence/io/reader/reader-schema.ts';
+import { migrateSchema, withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
+import { testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { GENERATED, markdownTable } from './modules.ts';
+import { DERIVED_REASONS, FUNCTIONS, VIEWS } from './sql-descriptions.ts';
+
+const SCHEMA = 'potoroo';
+
+interface Catalog {
+  readonly columns: readonly { view: string; name: string; type: string }[];
+  readonly functions: readonly { name: string; parameters: string; result: string }[];
+}
+
+/** Lists what a reader finds in a new database. @throws if that differs from what sql-descriptions.ts describes */
+export async function sqlReference(): Promise<string> {
+  const { columns, functions } = await readCatalog();
+  const viewNames = columns.map(({ view }) => view);
+  requireSameNames([...viewNames, ...functions.map(({ name }) => name)], Object.keys({ ...VIEWS, ...FUNCTIONS }));
+  const views = Object.entries(VIEWS).map(([view, [summary, notes = {}]]) => {
+    const own = columns.filter((column) => column.view === view);
+    const names = own.map(({ name }) => name);
+    requireSameNames(names, [...names, ...Object.keys(notes)]);
+    const rows = own.map(({ name, type }) => [`\`${name}\``, type, notes[name] ?? '']);
+    return `### ${view}\n\n${summary}\n\n${markdownTable(['column', 'type', 'notes'], rows)}\n`;
+  });
+  const calls = Object.entries(FUNCTIONS).map(([wanted, summary]) => {
+    const { parameters, result } = functions.find(({ name }) => name === wanted)!;
+    return [`\`${wanted}(${parameters})\``, `\`${result}\``, summary];
+  });
+  const reasons = Object.entries({ ...BALANCE_REASONS, ...DERIVED_REASONS }).map(([name, text]) => [
+    `\`${name}\``,
+    text,
+  ]);
+  return `${GENERATED}# SQL views and functions
+
+These views and functions are stable: a release may add columns at the end, and changes no existing one. The tables behind them may change in any
+release. [Query the chain in SQL](../operate/sql.md) shows how to connect, and which queries are fast.
+
+- The schema is \`database.schema\` (default \`${SCHEMA}\`).
+- Hashes, addresses and keys are lower-case hex. Amounts are in uPOKT, or in the smallest unit of their \`denom\`.
+- In a view of the current state, \`height\` is that of the row's last change.
+- A NUL character in text is shown as U+FFFD.
+
+## Views
+
+${views.join('\n')}
+## Reasons
+
+The values of \`reason\` in \`v_balance_changes\`.
+
+${markdownTable(['reason', 'meaning'], reasons)}
+
+## Functions
+
+The parameter \`at\` is a height, and a null \`most\` means no limit. On a node that was pruned or started from a snapshot, a function that is given an
+earlier height fails with SQLSTATE \`PT410\` (\`HEIGHT_PRUNED\`).
+
+${markdownTable(['function', 'result', 'meaning'], calls)}
+`;
+}
+
+function requireSameNames(found: readonly string[], described: readonly string[]): void {
+  const odd = new Set([...found, ...described].filter((name) => found.includes(name) !== described.includes(name)));
+  if (odd.size > 0)
+    throw new Error(`scripts/docs/sql-descriptions.ts and the database disagree on: ${[...odd].join(', ')}`);
+}
+
+async function readCatalog(): Promise<Catalog> {
+  const server = await testServer();
+  const offered = readerSchemaOf(SCHEMA);
+  try {
+    await migrateSchema(server.url, SCHEMA);
+    return await withDatabase(server.url, SCHEMA, (database) =>
+      database.transaction(Number.POSITIVE_INFINITY, async (tx) => {
+        await createReaderSchema(tx, SCHEMA);
+        const columns = await tx()<Catalog['columns']>`
+          select c.relname as view, a.attname as name, format_type(a.atttypid, null) as type
+          from pg_class c join pg_attribute a on a.attrelid = c.oid
+          where c.relnamespace = ${offered}::text::regnamespace and a.attnum > 0 order by a.attnum`;
+        const functions = await tx()<Catalog['functions']>`
+          select proname as name, pg_get_function_arguments(oid) as parameters, pg_get_function_result(oid) as result
+          from pg_proc where pronamespace = ${offered}::text::regnamespace`;
+        return { columns, functions };
+      }),
+    );
+  } finally {
+    await server.stop();
+  }
+}

@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { compactIndex } from '../../actors/pocket/persistence/io/history/merge.ts';
+import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
+import { connect, startActor, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { until } from '../support/command.ts';
+import { measureQuery, obviousQuestions, type QueryCost } from './questions.ts';
+import { SyntheticChain } from './synthetic-chain.ts';
+import { untilRowsFilled } from './views.ts';
+
+const [BLOCKS, TRANSACTIONS] = [15, 100];
+
+test('no lookup reads twice as much on a chain that is ten times as long', async (t) => {
+  const server = await testServer({ autovacuum: 'off' });
+  const chain = new SyntheticChain(150);
+  const sql = connect(server.url);
+  const start = () => startActor(server.url, { genesis: chain.genesis, sqlRows: true });
+  t.after(() => sql.end().finally(server.stop));
+  const extendAndAsk = async (blocks: number): Promise<Map<string, QueryCost>> => {
+    let actor = await start();
+    await chain.extend(actor, blocks, TRANSACTIONS).finally(actor.stop);
+    // The number of index segments rises with each commit and falls with each merge. A start merges those of the last commits.
+    actor = await start();
+    const isMerged = async () =>
+      (await sql`select from index_segment where state = 'ready' and level = 0`).length === 0;
+    await Promise.all([untilRowsFilled(sql), until('a merge', isMerged)]).finally(actor.stop);
+    await withDatabase(server.url, 'potoroo', compactIndex);
+    await sql`vacuum analyze`;
+    const costs = new Map<string, QueryCost>();
+    for (const [name, query] of await obviousQuestions(sql, chain)) costs.set(name, await measureQuery(sql, query));
+    return costs;
+  };
+  const short = await extendAndAsk(BLOCKS);
+  const long = await extendAndAsk(9 * BLOCKS);
+  assert.equal(long.size, 20);
+  for (const [name, { rows, buffers }] of long) {
+    const before = short.get(name)!;
+    t.diagnostic(`${name}: ${before.buffers} and ${buffers} buffers`);
+    assert.equal(rows, before.rows, name);
+    assert.equal(rows === 0, name.includes('unknown'), name);
+    assert.ok(buffers <= 2 * before.buffers, `${name}: from ${before.buffers} to ${buffers} buffers`);
+  }
+});
