@@ -2,7 +2,7 @@ import type { Transaction } from '../data/api-types.ts';
 import { UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 import { Empty } from './query-result.tsx';
-import { Address, Amount, Height, Hex } from './values.tsx';
+import { Address, Amount, Height, Hex, Time } from './values.tsx';
 
 interface TransactionsProps {
   readonly transactions: readonly Transaction[];
@@ -20,6 +20,7 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
         <thead>
           <tr>
             {hasHeights && <th class="end">Block</th>}
+            {hasHeights && <th>Age</th>}
             <th>Transaction</th>
             <th>Type</th>
             <th class="wide">From</th>
@@ -33,6 +34,11 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
               {hasHeights && (
                 <td class="end" data-label="Block">
                   <Height value={one.height} />
+                </td>
+              )}
+              {hasHeights && (
+                <td>
+                  <Time atMs={one.timestamp_ms} />
                 </td>
               )}
               <td>

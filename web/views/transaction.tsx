@@ -7,7 +7,7 @@ import { Field } from '../parts/field.tsx';
 import { IbcMessages } from '../parts/ibc/ibc-messages.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
 import { Title } from '../parts/title.tsx';
-import { Amount, ChainText, Height, Hex } from '../parts/values.tsx';
+import { Amount, ChainText, Height, Hex, Time } from '../parts/values.tsx';
 import { formatNumber } from '../text/format.ts';
 import { fieldName, messageName } from '../text/message.ts';
 
@@ -25,7 +25,7 @@ export function Transaction({ id }: Route) {
 }
 
 function Contents({ transaction }: { transaction: TransactionAnswer }) {
-  const { height, index, result_code, error, created, tx } = transaction;
+  const { height, index, timestamp_ms, result_code, error, created, tx } = transaction;
   const { fee, max_fee, memo, message, nonce, signature, valid_until_height } = tx.txMsg;
   const shown = 'voucher' in message ? { ...message, ...message.voucher } : message;
   const denom = 'denom' in shown ? shown.denom : undefined;
@@ -61,6 +61,7 @@ function Contents({ transaction }: { transaction: TransactionAnswer }) {
                 <Height value={height} />, index {formatNumber(index)}
               </span>,
             ],
+            ['Time', <Time key="time" atMs={timestamp_ms} isWhole />],
             ...(memo ? [['Memo', <ChainText key="memo" value={memo} />] as const] : []),
             ...(created ? [['Created', <ChainText key="created" value={created.join(', ')} />] as const] : []),
             ['Fee', <Amount key="fee" value={fee.amount} />],

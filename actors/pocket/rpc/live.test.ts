@@ -153,6 +153,7 @@ test('a client receives the events that it subscribed to for each committed bloc
     ],
   );
   assert.deepEqual((await failed.has(1))[0], events[1]);
+  assert.equal(events[1].timestamp_ms, events[2].timestamp_ms);
   assert.deepEqual([events[1].sender, events[1].amount], [toHex(address(1)), '7']);
   // Told twice, as after a round that failed, a height comes once.
   heard(node).committed(height);

@@ -326,6 +326,7 @@ test('cursors walk the whole history of an account, across and within blocks', a
   const cursor = /--cursor (\S+),/.exec(first.stderr)![1]!;
   const rest = await potoroo('query', 'txs', address, '--node', node.url, '--limit', '9', '--cursor', cursor, '--all');
   assert.deepEqual((first.stdout + rest.stdout).match(/\b[0-9a-f]{64}\b/g), hashes.flat().reverse());
+  assert.match(rest.stdout, /^4 .* 2023-11-14T22:13:22\.000Z$/m);
 });
 
 test('validators are listed as of a given height, with pagination', async () => {
@@ -368,6 +369,7 @@ test('a transaction is found by its case-insensitive hash, with its result and f
   const { body } = await node.post('/v1/query/tx', { hash: `0X${hashes[4]![3]!.toUpperCase()}` });
   answers.txResponse.parse(body);
   assert.deepEqual([body.height, body.index, body.result_code, body.error], [4, 3, 41, 'insufficient amount']);
+  assert.equal(body.timestamp_ms, 1_700_000_002_000);
   assert.deepEqual(body.tx.txMsg.fee, { amount: '20000', denom: 'upokt' });
   assert.equal(body.tx.txMsg.message.amount, String(RICH + 3n));
   assert.equal(body.tx.txMsg.message.to_addr, toHex(BOB));

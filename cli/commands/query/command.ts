@@ -210,6 +210,7 @@ function showTransaction(answer: unknown): [string, string][] {
     .object({
       height: z.int(),
       index: z.int(),
+      timestamp_ms: z.int().optional(),
       result_code: z.int(),
       signer_addr: z.string(),
       recipient_addr: z.string(),
@@ -237,6 +238,7 @@ function showTransaction(answer: unknown): [string, string][] {
     ['amount', tx.tx.txMsg.message ?? ''],
     ['nonce', tx.tx.txMsg.nonce],
   ];
+  if (tx.timestamp_ms !== undefined) rows.push(['time', new Date(tx.timestamp_ms).toISOString()]);
   if (max_fee !== undefined) rows.push(['max_fee', max_fee.amount]);
   // In quotes, so that its padding cannot imitate a row.
   if (memo !== undefined) rows.push(['memo', JSON.stringify(memo)]);

@@ -33,6 +33,7 @@ interface History {
 const transaction = z
   .object({
     height: z.int(),
+    timestamp_ms: z.int().optional(),
     result_code: z.int(),
     signer_addr: z.string(),
     recipient_addr: z.string(),
@@ -47,6 +48,7 @@ const transaction = z
     row.recipient_addr || '-',
     tx.txMsg.message ?? '-',
     row.message_type,
+    row.timestamp_ms === undefined ? '-' : new Date(row.timestamp_ms).toISOString(),
   ]);
 
 const balance = z.object({ height: z.int(), amount: z.string() }).transform(({ height, amount }) => [height, amount]);
@@ -63,7 +65,8 @@ const HISTORIES: readonly History[] = [
       ['from', 40],
       ['to', 40],
       ['amount', 16],
-      ['type', 0],
+      ['type', 30],
+      ['time', 0],
     ],
     rows: z.object({ txs: z.array(transaction) }).transform(({ txs }) => txs),
   },

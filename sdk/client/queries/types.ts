@@ -44,6 +44,8 @@ export interface CommittedTransaction {
   readonly height: bigint;
   /** The index in its block. */
   readonly index: number;
+  /** The time of its block, in milliseconds since 1970. Absent if the node runs an earlier release. */
+  readonly timestampMs?: number;
   /** 0 on success. A failed transaction still pays its fee. */
   readonly resultCode: number;
   /** Empty on success. */
@@ -230,6 +232,8 @@ export interface TransactionEvent {
   readonly event: 'transaction';
   readonly height: bigint;
   readonly index: number;
+  /** The time of its block, in milliseconds since 1970. Absent if the node runs an earlier release. */
+  readonly timestampMs?: number;
   readonly hash: string;
   /** The full protobuf name of its message. */
   readonly type: string;

@@ -33,6 +33,7 @@ const transaction = z
     event: z.literal('transaction'),
     height: integer('Height.'),
     index: z.int().describe('Index in the block.'),
+    timestamp_ms: integer('Time of its block, ms since the epoch.'),
     hash: hex('SHA3-256 of the transaction.'),
     type: z.string().describe('Full protobuf name.'),
     sender: hex('Signer.'),

@@ -95,6 +95,7 @@ function transactionEvent(row: IndexedTransaction): TransactionEvent {
     event: 'transaction',
     height: row.height,
     index: row.index,
+    timestamp_ms: row.timestamp_ms,
     hash: toHex(row.hash),
     type: row.messageType,
     sender: toHex(row.signer),
