@@ -156,6 +156,7 @@ The exit code is 0 only if all nodes have the same blocks and states, and no acc
         fisherman: flags.fisherman,
         sampled: flags.sample,
         tree: flags.tree,
+        sqlRows: true,
         blocks: flags.blocks,
         seconds: flags.seconds,
         load: flags.load,

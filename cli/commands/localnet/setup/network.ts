@@ -70,6 +70,8 @@ export interface NetworkOptions {
   readonly sampled?: readonly string[] | undefined;
   /** Undefined keeps each node's `p2p.tree`. */
   readonly tree?: TreeMode | undefined;
+  /** True turns `database.sql_rows` on for the first node of a new network. */
+  readonly sqlRows?: boolean | undefined;
   /** Present if the network is one of an IBC pair. */
   readonly ibc?: IbcSide | undefined;
 }
@@ -202,7 +204,9 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
   );
   const slowdown = slowdownOf(options.ibc ? 2 * roles.length : roles.length);
   for (const [index, key] of keys.entries()) {
-    const config = { ...nodeConfig(status, status.nodes[index]!), ...scaledTimeouts(slowdown) };
+    const own = nodeConfig(status, status.nodes[index]!);
+    const database = { ...own.database, ...(options.sqlRows && index === 0 && { sql_rows: true }) };
+    const config = { ...own, database, ...scaledTimeouts(slowdown) };
     const validatorKey = await encodeKeyFile(key.seed, { unencrypted: true });
     createHome(layout.home(index + 1), { config, genesis, validatorKey });
   }
