@@ -11,6 +11,7 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
   wan: ['block interval, latency and traffic on slow links, compared with CometBFT', () => import('./wan.ts')],
   'catch-up': ['time for a wiped node to sync, from blocks or from a snapshot', () => import('./catch-up.ts')],
   state: ['cost of a block with a million accounts; memory and start time of a full state', () => import('./state.ts')],
+  sql: ['time of the obvious SQL queries on a long chain, and the cost of their rows', () => import('./sql.ts')],
   restarts: ['recovery time of each actor after a crash', () => import('./restarts.ts')],
   soak: ['growth of memory, threads, descriptors and files over an hour', () => import('./soak.ts')],
   relays: ['CPU cost of a relay, compared with a plain HTTP proxy', () => import('./relays.ts')],

@@ -1,0 +1,54 @@
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { editConfig } from '../../test/support/edit-config.ts';
+import { withNetwork } from '../cluster/network.ts';
+import { findBuild } from '../cluster/systems.ts';
+import { measureUnderLoad, type ValidatorUsage } from '../cluster/under-load.ts';
+import { potoroo, type System } from '../cluster/validator.ts';
+import { prepareWorkload } from '../cluster/workload.ts';
+import { ROOT } from '../support/measure.ts';
+
+/** As in the benchmark `cluster`. */
+const [PENDING, PRESIGNED_PER_SECOND] = [8_000, 7_000];
+
+/** The mean of two validators, with their databases. */
+interface NodeCost {
+  readonly cpu_us: number;
+  readonly database_us: number;
+  readonly memory_mb: number;
+}
+
+export interface WriteCost {
+  readonly transfers_per_s: number;
+  readonly off: NodeCost;
+  readonly on: NodeCost;
+}
+
+/** Saturates one network in which every second validator has `database.sql_rows`, so that other activity affects both kinds alike. */
+export async function measureWriteCost(accounts: number, seconds: number): Promise<WriteCost> {
+  const workload = await prepareWorkload(accounts, PRESIGNED_PER_SECOND * 2 * seconds, undefined);
+  const plain = potoroo([findBuild(ROOT, process.execPath)]);
+  const system: System = (site, all) => {
+    const sql_rows = site.number % 2 === 0;
+    editConfig(homeLayout(site.home), (config) => ({ ...config, database: { ...config.database, sql_rows } }));
+    return plain(site, all);
+  };
+  const run = { workload, pending: PENDING, windows: [{ from: seconds, to: 2 * seconds }] };
+  const [metrics] = await withNetwork({ system, workload }, (network) =>
+    measureUnderLoad(network, { rate: 'max', others: 0 }, run),
+  );
+  const { validators, payments_per_s: rate = Number.NaN } = metrics!;
+  const costOf = (first: number): NodeCost => {
+    const mean = (figure: (usage: ValidatorUsage) => number) =>
+      (figure(validators[first]!) + figure(validators[first + 2]!)) / 2;
+    return {
+      cpu_us: (1e6 * mean(({ cores }) => cores)) / rate,
+      database_us: (1e6 * mean(({ threads }) => databaseCores(threads))) / rate,
+      memory_mb: mean(({ memory_mb }) => memory_mb),
+    };
+  };
+  return { transfers_per_s: rate, off: costOf(0), on: costOf(1) };
+}
+
+function databaseCores(threads: ValidatorUsage['threads']): number {
+  return Object.entries(threads).reduce((sum, [name, cores]) => sum + (name.startsWith('postgres') ? cores : 0), 0);
+}
