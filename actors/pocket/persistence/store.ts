@@ -110,7 +110,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
       copyBalances: () => chain.state.copyBalances(),
     });
     indexer.start();
-    const sqlIndexer = new SqlIndexer({ settings, database, clock, log, metrics });
+    const sqlIndexer = new SqlIndexer({ settings, database, diskGuard, clock, log, metrics });
     sqlIndexer.start();
     const saved = new WeakSet<StagedBlock>();
     const target = { settings, genesis, snapshots: config.snapshots, isEmbedded: config.dataDirectory !== undefined };

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { keptText } from '../../../../../runtime/testing/kept-text.ts';
+import { until } from '../../../../../test/support/command.ts';
 import {
   address,
   advance,
@@ -32,8 +33,8 @@ describe('backups', () => {
     const database = new Database({ ...options, onRetry: () => undefined });
     return work(database).finally(() => database.close());
   }
-  const backUp = (directory: string, onBytes: OnBytes = () => undefined) =>
-    withDatabase('potoroo', (database) => createBackup(database, directory, { networkId: 'test', onBytes }));
+  const backUp = (directory: string, onBytes: OnBytes = () => undefined, schema = 'potoroo') =>
+    withDatabase(schema, (database) => createBackup(database, directory, { networkId: 'test', onBytes }));
   const restore = (directory: string, schema: string, genesis = testGenesis()) =>
     withDatabase(schema, async (database) => {
       const options = { directory, manifest: readManifest(directory), schema, genesis: keptText(genesis) };
@@ -104,6 +105,23 @@ describe('backups', () => {
     const report = await check('busy');
     assert.deepEqual([report.faults, report.height], [[], BigInt(height + 1)]);
     assert.equal((await sql`select from pg_trigger where tgenabled <> 'O'`).length, 0);
+  });
+
+  it('restore the rows of database.sql_rows, which the views then read again', async () => {
+    const useRows = async (schema: string): Promise<void> => {
+      const node = await startActor(server.url, { schema, sqlRows: true });
+      const isReady = async () => (await sql`select from ${sql(schema)}.v_sql_rows where state = 'ready'`).length > 0;
+      await until('the rows are ready', isReady).finally(() => node.stop());
+    };
+    const directory = join(server.home, 'rows');
+    await restore(first, 'filled');
+    await useRows('filled');
+    await backUp(directory, undefined, 'filled');
+    await restore(directory, 'refilled');
+    await useRows('refilled');
+    const plan = await sql`explain select hash from refilled.v_transactions`;
+    assert.match(JSON.stringify(plan), /tx_row/);
+    assert.deepEqual((await check('refilled')).faults, []);
   });
 
   it('never replace a chain or a directory', async () => {

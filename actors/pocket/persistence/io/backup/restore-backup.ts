@@ -46,6 +46,10 @@ export async function restoreBackup(database: Database, options: RestoreOptions)
       await restoreTable(tx, table, options);
       if (table.name === 'genesis') await requireGenesis(tx, genesis, log);
     }
+    // The views of a new schema read the pages. In this state, the node switches them to the rows.
+    if (tables.some(({ name }) => name === 'sql_rows')) {
+      await tx()`update sql_rows set state = 'filling' where state = 'ready'`;
+    }
     return manifest.tables.filter((table) => !tables.includes(table)).map(({ name }) => name);
   };
   return database.transaction(Number.POSITIVE_INFINITY, restore, BACKUP_LIMIT_MS);

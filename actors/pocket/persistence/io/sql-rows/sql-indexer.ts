@@ -12,6 +12,7 @@ import {
   indexAllAddresses,
   indexQueuedAddresses,
 } from '../history/account-history.ts';
+import type { DiskGuard } from '../pruning/disk-guard.ts';
 import { type Maintenance, withMaintenance } from '../pruning/maintenance.ts';
 import type { Runner } from '../sql/statement.ts';
 import { buildBlockIndexes, findMissingBlockIndexes } from './block-indexes.ts';
@@ -35,6 +36,7 @@ const PROGRESS_MS = 10_000;
 export interface SqlIndexerOptions {
   readonly settings: Pick<DatabaseConfig, 'url' | 'schema' | 'sql_rows'>;
   readonly database: Database;
+  readonly diskGuard: DiskGuard;
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: Pick<PersistenceMetrics, 'sqlRowsHeight'>;
@@ -138,7 +140,8 @@ export class SqlIndexer {
   }
 
   async #fillRows(): Promise<boolean> {
-    const { clock, log, metrics } = this.#options;
+    const { diskGuard, clock, log, metrics } = this.#options;
+    diskGuard.requireSpace();
     const progress = await this.#run(readProgress);
     const { state, latest } = progress;
     if (progress.accounts_height !== null && this.#accounts.isOverloaded(clock.monotonicMs())) {
