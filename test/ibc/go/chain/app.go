@@ -12,10 +12,12 @@ import (
 	dbm "github.com/cosmos/cosmos-db"
 	"github.com/cosmos/cosmos-sdk/baseapp"
 	"github.com/cosmos/cosmos-sdk/client"
+	nodeservice "github.com/cosmos/cosmos-sdk/client/grpc/node"
 	"github.com/cosmos/cosmos-sdk/codec"
 	"github.com/cosmos/cosmos-sdk/codec/address"
 	codectypes "github.com/cosmos/cosmos-sdk/codec/types"
 	"github.com/cosmos/cosmos-sdk/runtime"
+	serverconfig "github.com/cosmos/cosmos-sdk/server/config"
 	"github.com/cosmos/cosmos-sdk/std"
 	sdk "github.com/cosmos/cosmos-sdk/types"
 	"github.com/cosmos/cosmos-sdk/types/module"
@@ -45,7 +47,11 @@ type app struct {
 	basics    module.BasicManager
 }
 
-func newApp(chainID string) (*app, error) {
+// newApp takes the address that may do what governance does, or "" for nobody.
+func newApp(chainID, authority, minGasPrice string, signer *signer) (*app, error) {
+	if authority == "" {
+		authority = authtypes.NewModuleAddress("gov").String()
+	}
 	users, operators := address.NewBech32Codec("cosmos"), address.NewBech32Codec("cosmosvaloper")
 	registry, err := codectypes.NewInterfaceRegistryWithOptions(codectypes.InterfaceRegistryOptions{
 		ProtoFiles:     proto.HybridResolver,
@@ -58,10 +64,10 @@ func newApp(chainID string) (*app, error) {
 	cdc := codec.NewProtoCodec(registry)
 	txs := authtx.NewTxConfig(cdc, authtx.DefaultSignModes)
 	a := &app{
-		BaseApp:   baseapp.NewBaseApp("peer", log.NewNopLogger(), dbm.NewMemDB(), txs.TxDecoder(), baseapp.SetChainID(chainID)),
+		BaseApp:   baseapp.NewBaseApp("peer", log.NewNopLogger(), dbm.NewMemDB(), txs.TxDecoder(), baseapp.SetChainID(chainID), baseapp.SetMinGasPrices(minGasPrice)),
 		cdc:       cdc,
 		keys:      storetypes.NewKVStoreKeys("acc", "bank", "staking", "consensus", "capability", "ibc", "transfer"),
-		authority: authtypes.NewModuleAddress("gov").String(),
+		authority: authority,
 	}
 	a.SetInterfaceRegistry(registry)
 	a.SetTxEncoder(txs.TxEncoder())
@@ -88,13 +94,18 @@ func newApp(chainID string) (*app, error) {
 		return nil, err
 	}
 	authtx.RegisterTxService(a.GRPCQueryRouter(), client.Context{}.WithTxConfig(txs), a.Simulate, registry)
+	nodeservice.RegisterNodeService(client.Context{}, a.GRPCQueryRouter(), *serverconfig.DefaultConfig())
 	checks, err := ante.NewAnteHandler(ante.HandlerOptions{AccountKeeper: a.accounts, BankKeeper: a.bank, SignModeHandler: txs.SignModeHandler()})
 	if err != nil {
 		return nil, err
 	}
 	a.SetAnteHandler(checks)
 	a.SetBeginBlocker(modules.BeginBlock)
-	a.SetEndBlocker(modules.EndBlock)
+	a.SetEndBlocker(func(ctx sdk.Context) (sdk.EndBlock, error) {
+		result, err := modules.EndBlock(ctx)
+		signer.endBlock(result.ValidatorUpdates)
+		return result, err
+	})
 	a.SetInitChainer(func(ctx sdk.Context, request *abci.RequestInitChain) (*abci.ResponseInitChain, error) {
 		var state map[string]json.RawMessage
 		if err := json.Unmarshal(request.AppStateBytes, &state); err != nil {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"strconv"
 
 	"cosmossdk.io/math"
 	"github.com/cometbft/cometbft/crypto"
@@ -13,8 +14,8 @@ import (
 	staking "github.com/cosmos/cosmos-sdk/x/staking/types"
 )
 
-// genesisState gives one validator nearly all the power, and tokens to the funded addresses.
-func genesisState(cdc codec.Codec, state map[string]json.RawMessage, voter crypto.PubKey, absent int, funded []string) ([]byte, error) {
+// genesisState gives the first voter nearly all the power, and tokens to the funded addresses. Each of those can outbid it.
+func genesisState(cdc codec.Codec, state map[string]json.RawMessage, voters []crypto.PubKey, absent int, funded []string) ([]byte, error) {
 	var accounts auth.GenesisAccounts
 	banked := bank.DefaultGenesisState()
 	for _, text := range funded {
@@ -32,11 +33,14 @@ func genesisState(cdc codec.Codec, state map[string]json.RawMessage, voter crypt
 	staked.Params.MaxValidators = uint32(absent + 1)
 	for i := 0; i <= absent; i++ {
 		key, tokens := ed25519.GenPrivKey().PubKey(), math.NewInt(1e6)
+		if i < len(voters) {
+			key = &ed25519.PubKey{Key: voters[i].Bytes()}
+		}
 		if i == 0 {
-			key, tokens = &ed25519.PubKey{Key: voter.Bytes()}, math.NewInt(1e13)
+			tokens = math.NewInt(1e10)
 		}
 		operator := sdk.ValAddress(key.Address()).String()
-		validator, err := staking.NewValidator(operator, key, staking.Description{})
+		validator, err := staking.NewValidator(operator, key, staking.Description{Moniker: strconv.Itoa(i)})
 		if err != nil {
 			return nil, err
 		}

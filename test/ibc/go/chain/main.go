@@ -10,7 +10,6 @@ import (
 	"net"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
@@ -20,7 +19,6 @@ import (
 	cmtlog "github.com/cometbft/cometbft/libs/log"
 	"github.com/cometbft/cometbft/node"
 	"github.com/cometbft/cometbft/p2p"
-	"github.com/cometbft/cometbft/privval"
 	"github.com/cometbft/cometbft/proxy"
 	cmttypes "github.com/cometbft/cometbft/types"
 	"github.com/cosmos/cosmos-sdk/server"
@@ -30,7 +28,10 @@ var (
 	chainID   = flag.String("chain-id", "peer-1", "chain id")
 	port      = flag.Int("port", 0, "RPC port on 127.0.0.1; 0 takes a free one")
 	fund      = flag.String("fund", "", "addresses (cosmos1…, comma separated) that get 10^12 stake and 10^12 uatom")
-	absent    = flag.Int("absent", 3, "further validators of little power that never vote")
+	absent    = flag.Int("absent", 3, "further validators of little power that do not vote")
+	authority = flag.String("authority", "", "address that may sign the messages of governance, such as MsgRecoverClient")
+	gasPrice  = flag.String("min-gas-price", "", "lowest gas price that the mempool admits, such as 0.05stake")
+	maxGas    = flag.Int64("max-gas", -1, "most gas in a block")
 	blockTime = flag.Duration("block", 300*time.Millisecond, "pause between blocks")
 	lifetime  = flag.Duration("for", 10*time.Minute, "end after this time")
 )
@@ -53,13 +54,13 @@ func run() error {
 	if err != nil {
 		return err
 	}
-	app, err := newApp(*chainID)
+	validator := newSigner()
+	app, err := newApp(*chainID, *authority, *gasPrice, validator)
 	if err != nil {
 		return err
 	}
 
-	validator := privval.GenFilePV(filepath.Join(home, "key.json"), filepath.Join(home, "signed.json"))
-	state, err := genesisState(app.cdc, app.basics.DefaultGenesis(app.cdc), validator.Key.PubKey, *absent,
+	state, err := genesisState(app.cdc, app.basics.DefaultGenesis(app.cdc), validator.publicKeys(), *absent,
 		strings.FieldsFunc(*fund, func(r rune) bool { return r == ',' }))
 	if err != nil {
 		return err
@@ -68,6 +69,7 @@ func run() error {
 	if err := genesis.ValidateAndComplete(); err != nil {
 		return err
 	}
+	genesis.ConsensusParams.Block.MaxGas = *maxGas
 	logger := cmtlog.NewFilter(cmtlog.NewTMLogger(os.Stderr), cmtlog.AllowError())
 	comet, err := node.NewNode(config, validator, &p2p.NodeKey{PrivKey: ed25519.GenPrivKey()},
 		proxy.NewLocalClientCreator(server.NewCometABCIWrapper(app)),
