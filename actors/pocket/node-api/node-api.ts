@@ -49,7 +49,7 @@ export class NodeApi {
       throw new CodedError(
         code,
         error.success ? error.data.message : `The node responded to ${path} with status ${answer.status}.`,
-        { path },
+        { path, status: answer.status, retryAfter: answer.headers['retry-after'] },
       );
     }
     const result = shape.safeParse(json);

@@ -59,7 +59,12 @@ export type SessionServicer = Session['servicers'][number];
  * @param height any height in the session; 0 selects the session of the next block
  * @throws SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY, RELAYS_NOT_BEGUN, and the errors of NodeApi
  */
-export function fetchSession(api: NodeApi, application: string, service: string, height: bigint): Promise<Session> {
+export function fetchSession(
+  api: Pick<NodeApi, 'ask'>,
+  application: string,
+  service: string,
+  height: bigint,
+): Promise<Session> {
   const request = { app_address: application, chain: service, session_height: Number(height) };
   return api.ask('/v1/client/get_session', request, sessionSchema);
 }

@@ -24,10 +24,10 @@ export interface SignedSubmission {
 
 /** Signs, submits and finds the transactions of a session's claim and proof windows. All methods throw the errors of NodeApi. */
 export class Submitter {
-  readonly #api: NodeApi;
+  readonly #api: Pick<NodeApi, 'ask'>;
   #networkId: string | undefined;
 
-  constructor(api: NodeApi) {
+  constructor(api: Pick<NodeApi, 'ask'>) {
     this.#api = api;
   }
 
