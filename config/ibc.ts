@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import * as z from 'zod';
-import { ibcRelayerConfigSchema } from '../actors/pocket/ibc-relayer/config.ts';
+import { GAS_PRICE, ibcRelayerConfigSchema } from '../actors/pocket/ibc-relayer/config.ts';
+import { parseGasPrice } from '../actors/pocket/ibc-relayer/core/cosmos/gas-price.ts';
 import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
 import { CodedError, hasCode } from '../runtime/errors.ts';
 import { writeFileAtomically } from '../runtime/files/atomic-write.ts';
@@ -20,7 +21,24 @@ const ibcConfigSchema = ibcRelayerConfigSchema
       }),
     ),
   })
-  .superRefine(({ chains, links }, context) => {
+  .superRefine(({ chains, links, substitutes }, context) => {
+    for (const [name, chain] of Object.entries(chains)) {
+      if (
+        chain.type !== 'cosmos' ||
+        ![chain.gas_price, chain.max_gas_price ?? ''].every((text) => GAS_PRICE.test(text))
+      )
+        continue;
+      const [usual, highest] = [parseGasPrice(chain.gas_price), parseGasPrice(chain.max_gas_price!)];
+      if (highest.denom === usual.denom && highest.scaled >= usual.scaled) continue;
+      const message = 'must be at least gas_price, in the same denomination';
+      context.addIssue({ code: 'custom', path: ['chains', name, 'max_gas_price'], message });
+    }
+    for (const [i, substitute] of substitutes.entries()) {
+      for (const key of ['chain', 'follows'] as const) {
+        if (Object.hasOwn(chains, substitute[key])) continue;
+        context.addIssue({ code: 'custom', path: ['substitutes', i, key], message: 'must be a name in chains' });
+      }
+    }
     for (const [i, link] of links.entries()) {
       const refuse = (side: string, message: string) =>
         context.addIssue({ code: 'custom', path: ['links', i, side, 'chain'], message });

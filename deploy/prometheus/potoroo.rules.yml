@@ -364,3 +364,11 @@ groups:
         annotations:
           summary: "The IBC relayer {{ $labels.instance }} keeps failing for {{ $labels.id }} on {{ $labels.chain }}"
           page: docs/operate/troubleshooting.md#the-ibc-relayer-keeps-failing
+
+      - alert: PotorooIbcRelayerBalanceLow
+        expr: potoroo_ibc_relayer_balance < potoroo_ibc_relayer_min_balance
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The IBC relayer {{ $labels.instance }} has only {{ $value }} {{ $labels.denom }} on {{ $labels.chain }}"
+          page: docs/operate/troubleshooting.md#the-ibc-relayer-needs-funds

@@ -413,6 +413,14 @@ tests:
         values: 0x40
       - series: potoroo_ibc_relayer_failures_total{instance="good", chain="hub", id="channel-1", code="IBC_TX_FAILED"}
         values: 1x30 3x10
+      - series: potoroo_ibc_relayer_balance{instance="bad", chain="hub", denom="uatom"}
+        values: 370-10x37
+      - series: potoroo_ibc_relayer_min_balance{instance="bad", chain="hub", denom="uatom"}
+        values: 100x40
+      - series: potoroo_ibc_relayer_balance{instance="good", chain="hub", denom="uatom"}
+        values: 500x30 50x2 500x8
+      - series: potoroo_ibc_relayer_min_balance{instance="good", chain="hub", denom="uatom"}
+        values: 100x40
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 30m
@@ -422,6 +430,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="PotorooIbcClientExpiring", instance="bad"}', value: 1 }
           - { labels: '{alertname="PotorooIbcClientFrozen", instance="bad"}', value: 1 }
+          - { labels: '{alertname="PotorooIbcRelayerBalanceLow", instance="bad"}', value: 1 }
           - { labels: '{alertname="PotorooIbcRelayerFailing", instance="bad"}', value: 1 }
 
   - name: a state above half of its limit, and one without a limit

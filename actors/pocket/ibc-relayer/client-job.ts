@@ -1,8 +1,17 @@
 import { CodedError } from '../../../runtime/errors.ts';
+import type { Header } from '../chain/gen/ibc/cometbft_pb.ts';
 import { heightOf, revisionOf } from '../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS, toNs } from '../chain/ibc/tendermint/time.ts';
 import type { CommittedHeader, StoredState } from './core/chain.ts';
-import { type ClientView, clientStatus, contradicts, expiryNs, needsRefresh } from './core/client.ts';
+import {
+  type ClientView,
+  clientStatus,
+  contradicts,
+  expiryNs,
+  isAboutToBePruned,
+  needsRefresh,
+  trustsValidatorsOf,
+} from './core/client.ts';
 import { Failures } from './core/failures.ts';
 import type { Job, JobParts, Outcome } from './job.ts';
 import type { LightClient } from './light-client.ts';
@@ -15,6 +24,8 @@ const MAX_REMEMBERED = 200_000;
 const MAX_LOOKUPS = 3;
 /** An endpoint that hides the updates of an idle client gets at most this many paid for in a trusting period. */
 const MAX_REFRESHES = 30n;
+/** An endpoint that claims to prune gets at most one update paid for in this time. */
+const PRUNING_REFRESH_MS = 60_000;
 
 interface Conflict {
   readonly stored: StoredState;
@@ -30,7 +41,7 @@ export class ClientJob implements Job {
   /** The client and the chain that the fields below describe. A recovery replaces either. */
   #id = '';
   #cursor: string | null = null;
-  #nextRefreshMs = 0;
+  #refreshedAtMs = -Infinity;
   /** True once a pass over the stored states has ended. */
   #hasSeenAll = false;
   /**
@@ -67,16 +78,24 @@ export class ClientJob implements Job {
     }
     this.#client.requireActive(view);
     const nowMs = this.#parts.clock.monotonicMs();
-    if (!needsRefresh(view) || newest.header.height <= view.latest.height || nowMs < this.#nextRefreshMs) return 'idle';
+    if (!(await this.#isRefreshDue(view, newest.header, nowMs - this.#refreshedAtMs))) return 'idle';
     await this.#client.submit(await this.#client.updatesTo(view, newest));
-    this.#nextRefreshMs = nowMs + Number(toNs(view.state.trustingPeriod) / MAX_REFRESHES / NS_PER_MS);
+    this.#refreshedAtMs = nowMs;
     this.#parts.log.info({ ...this.subject, height: String(newest.header.height) }, 'updated an idle client');
     return 'idle';
   }
 
+  async #isRefreshDue(view: ClientView, newest: Header, sinceLastMs: number): Promise<boolean> {
+    if (newest.height <= view.latest.height) return false;
+    const shortestMs = Number(toNs(view.state.trustingPeriod) / MAX_REFRESHES / NS_PER_MS);
+    if (needsRefresh(view) && sinceLastMs >= shortestMs) return true;
+    if (sinceLastMs < PRUNING_REFRESH_MS || trustsValidatorsOf(view, newest)) return false;
+    return isAboutToBePruned(view, newest, (await this.#client.source.head()).earliestHeight);
+  }
+
   #reset(id: string): void {
     this.#id = id;
-    this.#nextRefreshMs = 0;
+    this.#refreshedAtMs = -Infinity;
     this.#cursor = null;
     this.#hasSeenAll = false;
     this.#compared.clear();
@@ -103,7 +122,11 @@ export class ClientJob implements Job {
     this.#cursor = next;
     let conflict: Conflict | null = null;
     for (const stored of [...items, view.latest].sort((a, b) => Number(a.height - b.height))) {
-      const truth = await this.#findContradiction(stored, newest);
+      // A request that fails for a later state must not delay the freeze.
+      const truth: CommittedHeader | null = await this.#findContradiction(stored, newest).catch((error: unknown) => {
+        if (conflict === null) throw error;
+        return null;
+      });
       if (truth !== null) conflict ??= { stored, truth };
       else if (this.#compared.get(stored.height) === 'suspect') await this.#reportEvidence(view, stored.height);
     }

@@ -13,11 +13,21 @@ export const ID_FORMATS = {
   channel: /^channel-\d{1,20}$/,
 } as const;
 
+const MAX_FALLBACK_URLS = 8;
+
+const url = z
+  .url({ protocol: /^https?$/ })
+  .refine((url) => !/^[^/]*\/\/[^/]*@|[?#]/.test(url), 'must have no user name, password or query');
+const gasPrice = z.string().regex(GAS_PRICE, 'must be an amount and a denomination, such as 0.025uatom');
+const clientId = z.string().regex(ID_FORMATS.client, 'must be an ID like 07-tendermint-0');
+
 const endpoint = {
-  url: z
-    .url({ protocol: /^https?$/ })
-    .refine((url) => !/^[^/]*\/\/[^/]*@|[?#]/.test(url), 'must have no user name, password or query')
-    .describe("A Potoroo node's HTTP API, or a Cosmos node's CometBFT RPC"),
+  url: url.describe("A Potoroo node's HTTP API, or a Cosmos node's CometBFT RPC"),
+  fallback_urls: z.array(url).max(MAX_FALLBACK_URLS).default([]).describe('Other nodes of the same chain'),
+  min_balance: z
+    .union([z.int().min(0), z.string().regex(/^\d{1,40}$/)])
+    .optional()
+    .describe("A lower balance raises the alert. In the fee token's smallest unit"),
   key_file: z.string().min(1).describe('Key of the account that pays the fees. Relative to ibc.json'),
   password_file: z.string().default('').describe('File with the password of the key. Empty if the key is unencrypted'),
 };
@@ -32,10 +42,8 @@ const cosmosChainSchema = z.strictObject({
     .regex(ADDRESS_PREFIX, 'must be lower-case letters and digits, such as cosmos')
     .default('cosmos')
     .describe('Bech32 prefix of account addresses'),
-  gas_price: z
-    .string()
-    .regex(GAS_PRICE, 'must be an amount and a denomination, such as 0.025uatom')
-    .describe('Fee per unit of gas'),
+  gas_price: gasPrice.describe('Fee per unit of gas'),
+  max_gas_price: gasPrice.optional().describe('The price follows the chain up to this. The default is gas_price'),
   gas_multiplier: z.number().min(1).max(10).default(1.5).describe('Gas limit as a multiple of the simulated gas'),
   max_gas: z.int().min(100_000).default(10_000_000).describe('Most gas that one transaction may pay for'),
   max_tx_bytes: z.int().min(16_384).max(4_194_304).default(262_144).describe('Largest transaction to send'),
@@ -43,13 +51,24 @@ const cosmosChainSchema = z.strictObject({
 
 const linkEndSchema = z.strictObject({
   chain: z.string(),
-  client: z.string().regex(ID_FORMATS.client, 'must be an ID like 07-tendermint-0').optional(),
+  client: clientId.optional(),
   connection: z.string().regex(ID_FORMATS.connection, 'must be an ID like connection-0').optional(),
   channel: z.string().regex(ID_FORMATS.channel, 'must be an ID like channel-0').optional(),
+  pending_tx: z
+    .string()
+    .regex(/^[0-9a-fA-F]{64}$/, 'must be the hash of a transaction')
+    .optional()
+    .describe('The transaction that creates the next ID, while `potoroo ibc link` waits for it'),
 });
 
 /** Each link has four loops that poll its chains. */
 const MAX_LINKS = 100;
+
+export const substitutesSchema = z
+  .array(z.strictObject({ chain: z.string(), client: clientId, follows: z.string() }))
+  .max(MAX_LINKS)
+  .default([])
+  .describe('Further clients to keep alive. `potoroo ibc create-client` writes them');
 
 export const ibcRelayerConfigSchema = z.strictObject({
   chains: z
@@ -60,16 +79,20 @@ export const ibcRelayerConfigSchema = z.strictObject({
     .max(MAX_LINKS)
     .default([])
     .describe('The channels to relay. `potoroo ibc link` writes them'),
+  substitutes: substitutesSchema,
+  max_packet_bytes: z.int().min(1).optional().describe('A packet with more data is not delivered, only refunded'),
   poll_interval_ms: z.int().min(50).max(600_000).default(1_000).describe('Pause after a round that found no work'),
 });
 
 export type IbcRelayerConfig = z.infer<typeof ibcRelayerConfigSchema>;
 export type ChainConfig = IbcRelayerConfig['chains'][string];
 export type CosmosChainConfig = z.infer<typeof cosmosChainSchema>;
+export type PotorooChainConfig = z.infer<typeof potorooChainSchema>;
+export type Substitute = IbcRelayerConfig['substitutes'][number];
 /** A link lacks IDs until its handshake is complete. */
 export type Link = IbcRelayerConfig['links'][number];
 export type LinkEnd = Link['a'];
-export type CompleteLink = Record<keyof Link, { [Key in keyof LinkEnd]-?: string }>;
+export type CompleteLink = Record<keyof Link, Record<Exclude<keyof LinkEnd, 'pending_tx'>, string>>;
 
 export function hasAllIds(link: Link): link is CompleteLink {
   return [link.a, link.b].every(({ client, connection, channel }) => client && connection && channel);

@@ -5,6 +5,14 @@ export const IBC_RELAYER_ERRORS = {
   IBC_LINK_INVALID:
     'A client, connection or channel in ibc.json does not exist, or leads to another chain. Check the URLs and the IDs.',
   IBC_TRUSTING_PERIOD: "The trusting period is not shorter than the chain's unstaking time, or is dangerously short.",
+  IBC_UNBONDING_UNKNOWN:
+    'A Cosmos chain has no staking module that tells its unbonding period. Pass --unbonding-period.',
+  IBC_CHECK_FAILED:
+    'A node, account or link lacks something that the relayer needs. Nothing was sent. The message gives the fix.',
+  IBC_RATE_LIMITED:
+    "A chain's endpoint limits the rate of requests. The relayer waits. Add fallback_urls, or use your own node.",
+  IBC_FAILOVER: 'An endpoint failed, stalled or lied, so the relayer uses the next one of its chain.',
+  IBC_BALANCE_LOW: "The relayer's account has less than min_balance. Send funds to it.",
   IBC_ENDPOINT_ERROR: "A chain's RPC endpoint returned an error. The message quotes it.",
   IBC_ENDPOINT_INVALID: "A chain's RPC endpoint returned a malformed or inconsistent response. Use another endpoint.",
   IBC_HEADER_UNAVAILABLE: 'A header or proof that the relayer needs is pruned or not there yet. Use a synced node.',

@@ -1,21 +1,54 @@
+import * as z from 'zod';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
 import { openResources } from '../../../runtime/actor/resources.ts';
-import type { IbcRelayerConfig } from './config.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { readText } from '../../../runtime/files/file.ts';
+import { parseJson } from '../../../runtime/files/text.ts';
+import { checkLinks } from './check/check.ts';
+import { CheckJob } from './check/check-job.ts';
+import { type IbcRelayerConfig, type Substitute, substitutesSchema } from './config.ts';
 import { Chains } from './io/chains.ts';
 import { ibcRelayerMetrics } from './metrics.ts';
 import { type IbcRelayerProtocol, ibcRelayerProtocol } from './protocol.ts';
-import { completeLinks, Relayer } from './relayer.ts';
+import { completeLinks, linkedChains, Relayer } from './relayer.ts';
 
-type RelayerContext = Context<IbcRelayerProtocol, IbcRelayerConfig>;
+interface ActorConfig extends Omit<IbcRelayerConfig, 'substitutes'> {
+  /** The path of ibc.json. */
+  readonly file: string;
+  /** The positions, among the complete links, of those that have not passed their checks. */
+  readonly held: readonly number[];
+}
+type RelayerContext = Context<IbcRelayerProtocol, ActorConfig>;
+
+const MAX_FILE_BYTES = 2 ** 20;
+const fileSchema = z.object({ substitutes: substitutesSchema });
+
+/** The only key of ibc.json that takes effect without a restart. @throws CONFIG_UNREADABLE, CONFIG_INVALID */
+function readSubstitutes(name: string): Substitute[] {
+  const file = { name, code: 'CONFIG_UNREADABLE', maxBytes: MAX_FILE_BYTES };
+  const parsed = fileSchema.safeParse(parseJson(readText(file), file));
+  if (parsed.success) return parsed.data.substitutes;
+  throw new CodedError('CONFIG_INVALID', `${name}: ${z.prettifyError(parsed.error)}`);
+}
 
 /** Needs no chain to be reachable. @throws IBC_LINK_MISSING, KEY_* */
 async function open(context: RelayerContext): Promise<{ stop(): Promise<void> }> {
   const { config, clock, log } = context;
   const links = completeLinks(config);
-  const chains = new Chains(config);
-  await chains.unlock(links);
+  const chains = new Chains(config, (code, message) => log.warn({ code }, message));
+  await chains.unlock(linkedChains(config));
   const metrics = ibcRelayerMetrics(context.metrics, () => clock.now());
-  const relayer = new Relayer(config, chains, { clock, log, metrics });
+  const parts = { clock, log, metrics };
+  const checks = new CheckJob(
+    config.held.map((i) => links[i]!),
+    (held) => checkLinks(chains, held),
+    parts,
+  );
+  const relayer = new Relayer(
+    { ...config, checks, readSubstitutes: () => readSubstitutes(config.file) },
+    chains,
+    parts,
+  );
   const running = relayer.run().catch((error: unknown) => context.fail(error));
   log.info({ links: links.length }, 'relaying');
   return {
@@ -27,12 +60,12 @@ async function open(context: RelayerContext): Promise<{ stop(): Promise<void> }>
   };
 }
 
-function start(context: RelayerContext): Behaviour<IbcRelayerProtocol, IbcRelayerConfig> {
+function start(context: RelayerContext): Behaviour<IbcRelayerProtocol, ActorConfig> {
   const { ready, stop } = openResources(context, false, () => open(context));
   return { tell: {}, ask: {}, ready, stop };
 }
 
-export default defineActor<IbcRelayerProtocol, IbcRelayerConfig>({
+export default defineActor<IbcRelayerProtocol, ActorConfig>({
   protocol: ibcRelayerProtocol,
   uses: [],
   listens: [],

@@ -28,7 +28,12 @@ export interface Job {
   runRound(): Promise<Outcome>;
 }
 
-export function reportFailure({ log, metrics }: JobParts, { subject }: Job, error: unknown, fields: object = {}): void {
+export function reportFailure(
+  { log, metrics }: JobParts,
+  { subject }: Pick<Job, 'subject'>,
+  error: unknown,
+  fields: object = {},
+): void {
   const record = toErrorRecord(error);
   metrics.failures.inc({ ...subject, code: COUNTED_CODES.has(record.code) ? record.code : 'OTHER' });
   log.warn({ ...subject, ...fields, error: record }, 'relaying failed; retrying');

@@ -1,25 +1,34 @@
 import { create } from '@bufbuild/protobuf';
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import { CodedError, hasCode, orNull } from '../../../runtime/errors.ts';
+import { equalBytes } from '../chain/encoding/hex.ts';
 import { MsgUpdateClientSchema } from '../chain/gen/ibc/client_pb.ts';
+import type { ValidatorSet } from '../chain/gen/ibc/cometbft_pb.ts';
 import { ClientStateSchema, ConsensusStateSchema, HeaderSchema } from '../chain/gen/ibc/tendermint_pb.ts';
 import { verifyMembership, verifyNonMembership } from '../chain/ibc/ics23/verify.ts';
 import { type IbcMessage, pack } from '../chain/ibc/messages.ts';
 import { COMMITMENT_PREFIX, clientStateKey, consensusStateKey } from '../chain/ibc/paths.ts';
+import { cometValidatorsHash } from '../chain/ibc/tendermint/hashes.ts';
 import { heightOf } from '../chain/ibc/tendermint/height.ts';
 import { verifyUpdate } from '../chain/ibc/tendermint/verify-header.ts';
 import type { Chain, CommittedHeader, CreatedIds, Proofs, StoredState } from './core/chain.ts';
 import { type ClientView, clientStatus, contradicts } from './core/client.ts';
-import { splitIntoTransactions } from './core/transactions.ts';
 import { decodeStored, invalidResponse, quote } from './core/untrusted.ts';
+import { sendMessages } from './send-batch.ts';
 
 /** Enough for a hundred complete changes of the validators between two updates. */
 const MAX_BISECTION_STEPS = 512;
+/** A node answers with these for a height that it has pruned. */
+const PRUNED = ['IBC_ENDPOINT_ERROR', 'HEIGHT_PRUNED', 'BLOCK_NOT_FOUND', 'CHECKPOINT_NOT_FOUND'];
+/** The node goes on pruning while it is asked. */
+const PRUNING_MARGIN_BLOCKS = 2n;
 
 /** A client on the chain `host` that follows the chain `source`. */
 export class LightClient {
   readonly host: Chain;
   readonly source: Chain;
   readonly id: string;
+  /** The validators of the last update that was built here. */
+  #lastValidators: ValidatorSet | undefined;
 
   constructor(host: Chain, source: Chain, id: string) {
     this.host = host;
@@ -58,15 +67,23 @@ export class LightClient {
     return stored === null ? null : { height, state: decodeStored(ConsensusStateSchema, stored) };
   }
 
-  /** Fetches proofs from the source, and verifies them against the header that comes with them. @throws IBC_PROOF_INVALID */
+  /**
+   * Fetches proofs of the first keys, or of all, and verifies them against the header that comes with them.
+   * @throws IBC_PROOF_INVALID
+   */
   async prove(keys: readonly string[]): Promise<Proofs> {
     const { signedHeader, values } = await this.source.prove(keys);
-    if (values.length !== keys.length) throw invalidResponse('it has not one proof for each key');
+    if (values.length === 0 || values.length > keys.length) throw invalidResponse('it has not one proof for each key');
     const [specs, root] = [this.source.proofSpecs, signedHeader.header.appHash];
     for (const [i, { value, proof }] of values.entries()) {
       const path = [Buffer.from(COMMITMENT_PREFIX), Buffer.from(keys[i]!)] as const;
-      if (value === null) verifyNonMembership(specs, root, path, proof);
-      else verifyMembership(specs, root, path, value, proof);
+      try {
+        if (value === null) verifyNonMembership(specs, root, path, proof);
+        else verifyMembership(specs, root, path, value, proof);
+      } catch (error) {
+        this.source.failOver();
+        throw error;
+      }
     }
     return { signedHeader, values };
   }
@@ -92,6 +109,7 @@ export class LightClient {
   /** @throws IBC_LINK_INVALID */
   requireSource({ id, state }: ClientView, chainId: string): void {
     if (chainId === state.chainId) return;
+    this.source.failOver();
     const followed = `The client ${id} on ${this.host.name} follows ${quote(state.chainId)}`;
     throw new CodedError(
       'IBC_LINK_INVALID',
@@ -110,35 +128,70 @@ export class LightClient {
     for (let step = 0; step < MAX_BISECTION_STEPS; step++) {
       const signedHeader = pending.at(-1)!;
       const { chainId, height } = signedHeader.header;
-      const [validatorSet, trustedValidators] = await Promise.all([
-        this.source.validators(height),
-        this.source.validators(trusted.height + 1n),
-      ]);
+      const validatorSet = await this.#findValidators(signedHeader.header.validatorsHash, height);
+      const trustedValidators = await this.#trustedValidators(view, trusted, validatorSet);
       const trustedHeight = heightOf(chainId, trusted.height);
       const update = create(HeaderSchema, { signedHeader, validatorSet, trustedHeight, trustedValidators });
       try {
         trusted = { height, state: verifyUpdate(view.state, trusted.state, update, view.hostTimeNs) };
       } catch (error) {
+        if (hasCode(error, 'IBC_HEADER_INVALID')) this.source.failOver();
         if (!hasCode(error, 'IBC_NOT_ENOUGH_TRUST')) throw error;
         pending.push(await this.#headerBetween(trusted.height, height));
         continue;
       }
       messages.push(create(MsgUpdateClientSchema, { clientId: view.id, clientMessage: pack(HeaderSchema, update) }));
+      this.#lastValidators = validatorSet;
       if (pending.pop() === target) return messages;
     }
     throw new CodedError('IBC_NOT_ENOUGH_TRUST', `Bisection from height ${from.height} got only to ${trusted.height}.`);
   }
 
-  /** Sends messages to the host in as few transactions as fit. Returns what the last one created. */
-  async submit(messages: readonly IbcMessage[]): Promise<CreatedIds> {
-    let created: CreatedIds = {};
-    for (const items of splitIntoTransactions(
-      messages.map((message) => ({ message })),
-      this.host.limits,
-    )) {
-      created = await this.host.submit(items.map(({ message }) => message));
+  /** Sends messages to the host in as few transactions as it takes. Returns what the last one created. */
+  submit(messages: readonly IbcMessage[], onSent?: (hash: string) => void): Promise<CreatedIds> {
+    return sendMessages(this.host, messages, onSent);
+  }
+
+  /** Updates the client to the source's latest header. Returns its height afterwards. */
+  async update(): Promise<bigint> {
+    const view = await this.loadActive();
+    const newest = await this.source.latestHeader();
+    await this.submit(await this.updatesTo(view, newest));
+    return newest.header.height;
+  }
+
+  async #trustedValidators(view: ClientView, trusted: StoredState, current: ValidatorSet): Promise<ValidatorSet> {
+    const hash = trusted.state.nextValidatorsHash;
+    if (hasHash(current, hash)) return current;
+    return this.#findValidators(hash, trusted.height + 1n, async () => {
+      const updates = await this.host.suspectUpdates(view.id, heightOf(view.state.chainId, trusted.height));
+      return updates.map(({ validatorSet }) => validatorSet);
+    });
+  }
+
+  /**
+   * The validators of a height. If the node has pruned it, any set with the same hash will do.
+   * @param readFromHost finds the sets in the transaction that brought the client to that height
+   */
+  async #findValidators(
+    hash: Uint8Array,
+    height: bigint,
+    readFromHost: () => Promise<(ValidatorSet | undefined)[]> = async () => [],
+  ): Promise<ValidatorSet> {
+    const served = await orNull(this.source.validators(height), ...PRUNED);
+    if (served !== null) return served;
+    const readOldest = async (): Promise<ValidatorSet[]> => {
+      const { height: latest, earliestHeight = latest } = await this.source.head();
+      const oldest = earliestHeight + PRUNING_MARGIN_BLOCKS;
+      return [await this.source.validators(oldest < latest ? oldest : latest)];
+    };
+    for (const read of [async () => [this.#lastValidators], readOldest, readFromHost]) {
+      const found = (await orNull(read(), ...PRUNED))?.find((set) => hasHash(set, hash));
+      if (found !== undefined) return found;
     }
-    return created;
+    const problem = `The node of ${this.source.name} has pruned the validators of height ${height}, which ${this.id} on ${this.host.name} needs`;
+    const fix = 'Add a node that has this height to fallback_urls, before the client expires';
+    throw new CodedError('IBC_HEADER_UNAVAILABLE', `${problem}. ${fix}.`);
   }
 
   async #headerBetween(low: bigint, high: bigint): Promise<CommittedHeader> {
@@ -146,4 +199,8 @@ export class LightClient {
     if (found !== null && found.header.height > low && found.header.height < high) return found;
     throw new CodedError('IBC_HEADER_UNAVAILABLE', `${this.source.name} has no header between ${low} and ${high}.`);
   }
+}
+
+function hasHash(set: ValidatorSet | undefined, hash: Uint8Array): boolean {
+  return set !== undefined && equalBytes(cometValidatorsHash(set.validators), hash);
 }

@@ -1,17 +1,22 @@
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import { CodedError, hasCode, orNull } from '../../../runtime/errors.ts';
+import type { ClientState } from '../chain/gen/ibc/tendermint_pb.ts';
+import { knownSpecs } from '../chain/ibc/ics23/specs.ts';
 import type { IbcMessage } from '../chain/ibc/messages.ts';
 import { heightOf } from '../chain/ibc/tendermint/height.ts';
 import type { Link, LinkEnd } from './config.ts';
 import type { Chain, CreatedIds } from './core/chain.ts';
-import { choosePeriods, createClientMessage, type TrustPeriods } from './core/client.ts';
+import { choosePeriods, createClientMessage, periodsLike, type TrustPeriods } from './core/client.ts';
 import { endKey, initMessage, type Layer, nextStep, replyMessage, type Step, stateOfEnd } from './core/handshake.ts';
 import { invalidResponse } from './core/untrusted.ts';
 import { poll } from './io/poll.ts';
 import { LightClient } from './light-client.ts';
 import type { ChainSource } from './relayer.ts';
+import { sendMessages } from './send-batch.ts';
 
 /** The time for a header that covers the previous step. */
 const PROOF_TIMEOUT_MS = 120_000;
+/** The wait for a transaction of an interrupted run. If it is committed later, it leaves an unused ID behind. */
+const PENDING_TIMEOUT_MS = 15_000;
 /** A handshake has four steps. More means that an endpoint does not show what it has committed. */
 const MAX_STEPS = 8;
 /** A node that has just started, or just activated IBC, answers with these until its next checkpoint. */
@@ -20,7 +25,9 @@ const NOT_YET = ['CHECKPOINT_NOT_FOUND', 'PROOF_PRUNED'];
 export interface LinkOptions {
   /** The default is half of each chain's unstaking time. */
   readonly trustingPeriodNs?: bigint | undefined;
-  /** Called after each new ID, so that an interrupted handshake can be resumed. */
+  /** For a chain that does not tell its own. */
+  readonly unbondingPeriodNs?: bigint | undefined;
+  /** Called for each new ID, and for the transaction that will create it, so that an interrupted handshake can be resumed. */
   save(link: Link): void;
   report(progress: string): void;
 }
@@ -31,16 +38,38 @@ export async function completeLink(start: Link, chains: ChainSource, options: Li
   const hosts = { a: chains.get(link.a.chain), b: chains.get(link.b.chain) };
   const record = (side: Step['side'], kind: keyof CreatedIds, id: string): void => {
     link[side][kind] = id;
+    delete link[side].pending_tx;
     options.save(link);
     options.report(`created ${id} on ${hosts[side].name}`);
   };
 
+  const rememberFor = (side: Step['side']) => (hash: string) => {
+    link[side].pending_tx = hash;
+    options.save(link);
+  };
+
+  for (const side of ['a', 'b'] as const) {
+    const { pending_tx: hash, ...end } = link[side];
+    const kind = (['client', 'connection', 'channel'] as const).find((kind) => end[kind] === undefined);
+    link[side] = end;
+    if (hash === undefined || kind === undefined) continue;
+    const id = (await poll(async () => (await hosts[side].createdBy(hash)) ?? undefined, PENDING_TIMEOUT_MS))?.[kind];
+    if (id !== undefined) record(side, kind, id);
+  }
+
   // Both periods are checked before the first fee is paid.
   const lacking = (['a', 'b'] as const).filter((side) => link[side].client === undefined);
-  const periods = await Promise.all(lacking.map((side) => periodsFor(hosts[opposite(side)], options.trustingPeriodNs)));
+  const periods = await Promise.all(
+    lacking.map(async (side) => {
+      const source = hosts[opposite(side)];
+      const ownNs = options.unbondingPeriodNs === undefined ? null : await reportedUnbondingNs(source);
+      return periodsFor(source, options.trustingPeriodNs, ownNs ?? options.unbondingPeriodNs);
+    }),
+  );
   for (const [i, side] of lacking.entries()) {
     options.report(`creating a client of ${hosts[opposite(side)].name} on ${hosts[side].name}`);
-    record(side, 'client', await createClient(hosts[side], hosts[opposite(side)], periods[i]!));
+    const client = await createClient(hosts[side], hosts[opposite(side)], periods[i]!, { onSent: rememberFor(side) });
+    record(side, 'client', client);
   }
 
   for (const layer of ['connection', 'channel'] as const) {
@@ -55,26 +84,65 @@ export async function completeLink(start: Link, chains: ChainSource, options: Li
       const { side, name } = step;
       options.report(`${layer} handshake: ${name} on ${hosts[side].name}`);
       const client = new LightClient(hosts[side], hosts[opposite(side)], link[side].client!);
-      const created = await takeStep(client, layer, name, link[side], link[opposite(side)]);
-      if (name === 'init' || name === 'try') record(side, layer, requireId(created, layer));
+      const createsId = name === 'init' || name === 'try';
+      const messages = await messagesOfStep(client, layer, name, link[side], link[opposite(side)]);
+      const created = await client.submit(messages, createsId ? rememberFor(side) : undefined);
+      if (createsId) record(side, layer, requireId(created, layer));
     }
   }
   return link;
 }
 
-/** @throws IBC_TRUSTING_PERIOD */
-export async function periodsFor(source: Chain, trustingPeriodNs: bigint | undefined): Promise<TrustPeriods> {
-  return choosePeriods(source.name, await source.unbondingPeriodNs(), trustingPeriodNs);
+/**
+ * @param unbondingPeriodNs replaces the chain's own in the client. The trusting period must be shorter than both.
+ * @throws IBC_TRUSTING_PERIOD, IBC_UNBONDING_UNKNOWN
+ */
+export async function periodsFor(
+  source: Chain,
+  trustingPeriodNs: bigint | undefined,
+  unbondingPeriodNs?: bigint,
+): Promise<TrustPeriods> {
+  const unbondingNs = unbondingPeriodNs ?? (await source.unbondingPeriodNs());
+  const ownNs = unbondingPeriodNs === undefined ? null : await reportedUnbondingNs(source);
+  const limitNs = ownNs !== null && ownNs < unbondingNs ? ownNs : unbondingNs;
+  return { ...choosePeriods(source.name, limitNs, trustingPeriodNs), unbondingNs };
+}
+
+function reportedUnbondingNs(source: Chain): Promise<bigint | null> {
+  return orNull(source.unbondingPeriodNs(), 'IBC_UNBONDING_UNKNOWN');
+}
+
+/** Creates a client that can replace this one, and returns its ID. @throws IBC_LINK_INVALID, IBC_TRUSTING_PERIOD */
+export async function createSubstitute(old: LightClient, trustingPeriodNs?: bigint): Promise<string> {
+  const { host, source } = old;
+  const { state } = await old.load();
+  // The chain ID may differ, because a chain that restarts gets a new one.
+  if (knownSpecs(state.proofSpecs) !== knownSpecs(source.proofSpecs)) {
+    throw new CodedError(
+      'IBC_LINK_INVALID',
+      `${old.id} on ${host.name} follows another kind of chain than ${source.name}.`,
+    );
+  }
+  const periods = periodsLike(source.name, state, await reportedUnbondingNs(source), trustingPeriodNs);
+  return createClient(host, source, periods, { like: state });
 }
 
 /** Creates a client of `source` on `host`, and returns its ID. It trusts the header that the source's endpoint serves. */
-export async function createClient(host: Chain, source: Chain, periods: TrustPeriods): Promise<string> {
+export async function createClient(
+  host: Chain,
+  source: Chain,
+  periods: TrustPeriods,
+  { like, onSent }: { like?: ClientState; onSent?: (hash: string) => void } = {},
+): Promise<string> {
   const { header } = await waitFor(source, async () => {
     const latest = await source.latestHeader();
     // The first header of a Cosmos chain may have no app hash.
     return latest.header.height > 1n ? latest : undefined;
   });
-  return requireId(await host.submit([createClientMessage(header, source.proofSpecs, periods)]), 'client');
+  return requireId(
+    await sendMessages(host, [createClientMessage(header, source.proofSpecs, periods, like)], onSent),
+    'client',
+  );
 }
 
 function opposite(side: Step['side']): Step['side'] {
@@ -98,16 +166,16 @@ async function readState(chain: Chain, layer: Layer, end: LinkEnd): Promise<numb
   );
 }
 
-async function takeStep(
+async function messagesOfStep(
   client: LightClient,
   layer: Layer,
   step: Step['name'],
   own: LinkEnd,
   other: LinkEnd,
-): Promise<CreatedIds> {
-  if (step === 'init') return client.host.submit([initMessage(layer, own, other)]);
+): Promise<IbcMessage[]> {
+  if (step === 'init') return [initMessage(layer, own, other)];
   const wanted = await readState(client.source, layer, other);
-  const messages = await waitFor(client.source, async (): Promise<IbcMessage[] | undefined> => {
+  return waitFor(client.source, async (): Promise<IbcMessage[] | undefined> => {
     const view = await client.loadActive();
     const { signedHeader, values } = await client.prove([endKey(layer, other[layer]!)]);
     const { value, proof } = values[0]!;
@@ -116,7 +184,6 @@ async function takeStep(
     const reply = replyMessage(layer, step, own, other, { value, proof, proofHeight });
     return [...(await client.updatesTo(view, signedHeader)), reply];
   });
-  return client.submit(messages);
 }
 
 async function waitFor<T>(source: Chain, look: () => Promise<T | undefined>): Promise<T> {

@@ -11,12 +11,19 @@ export function ibcRelayerMetrics(registry: Registry, nowMs: () => number) {
     labelNames,
     registers,
     collect() {
+      this.reset();
       for (const { labels, atMs } of expiries.values()) this.set(labels, (atMs - nowMs()) / 1_000);
     },
   });
   return {
     setExpiry(labels: { chain: string; client: string }, atMs: number): void {
       expiries.set(`${labels.chain}/${labels.client}`, { labels, atMs });
+    },
+    /** The client is no longer kept alive, so its expiry must raise no alert. */
+    forgetClient(labels: { chain: string; client: string }): void {
+      expiries.delete(`${labels.chain}/${labels.client}`);
+      this.trustingPeriod.remove(labels);
+      this.frozen.remove(labels);
     },
     trustingPeriod: new Gauge({
       name: 'potoroo_ibc_client_trusting_period_seconds',
@@ -34,6 +41,24 @@ export function ibcRelayerMetrics(registry: Registry, nowMs: () => number) {
       name: 'potoroo_ibc_open_packets',
       help: 'Packets that were sent on this channel, and are neither acknowledged nor timed out.',
       labelNames: ['chain', 'channel'] as const,
+      registers,
+    }),
+    filteredPackets: new Gauge({
+      name: 'potoroo_ibc_filtered_packets',
+      help: 'Open packets of this channel that exceed max_packet_bytes, and wait for their timeout.',
+      labelNames: ['chain', 'channel'] as const,
+      registers,
+    }),
+    balance: new Gauge({
+      name: 'potoroo_ibc_relayer_balance',
+      help: "Balance of the relayer's account on this chain, in the fee token's smallest unit.",
+      labelNames: ['chain', 'denom'] as const,
+      registers,
+    }),
+    minBalance: new Gauge({
+      name: 'potoroo_ibc_relayer_min_balance',
+      help: 'The balance below which the account needs funds: min_balance, or the fees of ten full transactions.',
+      labelNames: ['chain', 'denom'] as const,
       registers,
     }),
     packets: new Counter({

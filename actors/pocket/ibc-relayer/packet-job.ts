@@ -10,9 +10,10 @@ import type { Commitment, ProvenValue } from './core/chain.ts';
 import { Failures } from './core/failures.ts';
 import { isProven, keyToProve, packetMessage } from './core/packet-messages.ts';
 import { planRound, type Task, taskKey } from './core/plan.ts';
-import { splitIntoTransactions } from './core/transactions.ts';
+import { isOutage } from './io/endpoints.ts';
 import { type Job, type JobParts, type Outcome, reportFailure } from './job.ts';
 import type { LightClient } from './light-client.ts';
+import { type Item, sendBatch } from './send-batch.ts';
 
 /** The open packets that one round looks at: two full batches. The next round takes the next page, so none is starved. */
 const PAGE = 126;
@@ -29,12 +30,6 @@ export interface ChannelSide {
   readonly client: LightClient;
 }
 
-interface Item {
-  readonly message: IbcMessage;
-  /** Absent for a client update. */
-  readonly task?: Task;
-}
-
 /** Relays the packets of one direction of a channel, and their acknowledgements and timeouts. */
 export class PacketJob implements Job {
   readonly subject: Job['subject'];
@@ -42,30 +37,34 @@ export class PacketJob implements Job {
   readonly #to: ChannelSide;
   readonly #parts: JobParts;
   readonly #isBacklogOnly: boolean;
+  readonly #maxPacketBytes: number | undefined;
   readonly #failures = new Failures();
   readonly #packets = new Map<bigint, Packet>();
   #cursor: string | null = null;
   /** What the pages of the current pass have shown so far. */
-  #pass = { open: 0, stuck: 0, newest: 0n };
+  #pass = { open: 0, stuck: 0, filtered: 0, newest: 0n };
   #lastSequence: bigint | undefined;
 
   /** @param isBacklogOnly ignores the packets that are sent after the first pass */
-  constructor(from: ChannelSide, to: ChannelSide, parts: JobParts, isBacklogOnly: boolean) {
+  constructor(from: ChannelSide, to: ChannelSide, parts: JobParts, isBacklogOnly: boolean, maxPacketBytes?: number) {
     this.subject = { chain: from.client.host.name, id: from.channel };
     this.#from = from;
     this.#to = to;
     this.#parts = parts;
     this.#isBacklogOnly = isBacklogOnly;
+    this.#maxPacketBytes = maxPacketBytes;
   }
 
   async runRound(): Promise<Outcome> {
-    if (this.#cursor === null) this.#pass = { open: 0, stuck: 0, newest: 0n };
+    if (this.#cursor === null) this.#pass = { open: 0, stuck: 0, filtered: 0, newest: 0n };
     const commitments = await this.#nextPage();
     const hasWorked = commitments.length > 0 && (await this.#relay(commitments));
+    const { open, stuck, filtered } = this.#pass;
+    const labels = { chain: this.subject.chain, channel: this.subject.id };
+    if (this.#cursor === null) this.#parts.metrics.filteredPackets.set(labels, filtered);
     if (hasWorked) return 'worked';
-    const { open, stuck } = this.#pass;
-    if (this.#cursor !== null || stuck < open) return 'waiting';
-    return open === 0 ? 'idle' : 'stuck';
+    if (this.#cursor !== null || stuck + filtered < open) return 'waiting';
+    return open === filtered ? 'idle' : 'stuck';
   }
 
   async #nextPage(): Promise<Commitment[]> {
@@ -97,8 +96,10 @@ export class PacketJob implements Job {
       destination.head(),
     ]);
     const nowMs = this.#parts.clock.monotonicMs();
-    const plan = planRound({ open, received, destination: head, failures: this.#failures, nowMs });
+    const maxPacketBytes = this.#maxPacketBytes;
+    const plan = planRound({ open, received, destination: head, failures: this.#failures, nowMs, maxPacketBytes });
     this.#pass.stuck += plan.stuck;
+    this.#pass.filtered += plan.filtered;
     // Refunds go on while the destination's client is expired, and the other way round.
     const results = await Promise.allSettled([
       this.#deliverAll(this.#to.client, plan.toDestination),
@@ -107,6 +108,7 @@ export class PacketJob implements Job {
     const hasWorked = results.some((result) => result.status === 'fulfilled' && result.value);
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined && !hasWorked) throw failure.reason;
+    if (failure !== undefined) reportFailure(this.#parts, this, failure.reason);
     return hasWorked;
   }
 
@@ -121,16 +123,24 @@ export class PacketJob implements Job {
     this.#pass.stuck += unknown.filter(({ sequence }) => this.#failures.isStuck(lookupKey(sequence))).length;
     const wanted = unknown.filter(({ sequence }) => this.#failures.isDue(lookupKey(sequence), nowMs));
     if (wanted.length > 0) {
-      const found = await this.#from.client.host.packets(
-        this.#from.channel,
-        wanted.map(({ sequence }) => sequence),
-      );
-      for (const packet of found) if (this.#hasOwnEnds(packet)) this.#packets.set(packet.sequence, packet);
-      const missing = wanted.filter((commitment) => cached(commitment).length === 0);
-      this.#postponeLookups(
-        missing.map(({ sequence }) => sequence),
-        nowMs,
-      );
+      const found: Packet[] = [];
+      const sequences = wanted.map(({ sequence }) => sequence);
+      const keep = (packets: readonly Packet[]): void => {
+        for (const packet of packets) if (this.#hasOwnEnds(packet)) this.#packets.set(packet.sequence, packet);
+      };
+      try {
+        keep(await this.#from.client.host.packets(this.#from.channel, sequences, found));
+        const missing = wanted.filter((commitment) => cached(commitment).length === 0);
+        this.#postponeLookups(
+          missing.map(({ sequence }) => sequence),
+          nowMs,
+        );
+      } catch (error) {
+        // The round goes on with what is known.
+        keep(found);
+        if (commitments.flatMap(cached).length === 0) throw error;
+        reportFailure(this.#parts, this, error);
+      }
     }
     const packets = commitments.flatMap(cached);
     for (const sequence of [...this.#packets.keys()].slice(0, -MAX_CACHED_PACKETS)) this.#packets.delete(sequence);
@@ -154,42 +164,41 @@ export class PacketJob implements Job {
 
   async #deliverAll(client: LightClient, batches: readonly Task[][]): Promise<boolean> {
     let hasWorked = false;
-    for (const batch of batches) hasWorked = (await this.#deliver(client, batch)) || hasWorked;
+    const finish = (tasks: readonly Task[]): void => {
+      hasWorked = true;
+      this.#finish(tasks);
+    };
+    try {
+      for (const batch of batches) {
+        await sendBatch(client.host, await this.#prepare(client, batch), { finish, fail: this.#fail.bind(this) });
+      }
+    } catch (error) {
+      if (!hasWorked) throw error;
+      reportFailure(this.#parts, this, error);
+    }
     return hasWorked;
   }
 
-  /** Proves a batch at the latest header, and sends it to the client's host behind the update to that header. */
-  async #deliver(client: LightClient, batch: readonly Task[]): Promise<boolean> {
+  /** Proves a batch at the latest header. Returns its messages behind the update to that header. */
+  async #prepare(client: LightClient, batch: readonly Task[]): Promise<Item[]> {
     const view = await client.loadActive();
     const proofs = await client.prove(batch.map(keyToProve)).catch((error: unknown) => {
       if (!PROOF_FAILURES.some((code) => hasCode(error, code))) throw error;
       this.#fail(batch, error);
     });
-    if (proofs === undefined) return false;
+    if (proofs === undefined) return [];
     const { signedHeader, values } = proofs;
     const items: Item[] = [];
-    for (const [i, task] of batch.entries()) {
-      const message = await this.#toMessage(task, values[i]!, signedHeader.header);
-      if (message !== null) items.push({ message, task });
-    }
-    if (items.length === 0) return false;
-    const updates = (await client.updatesTo(view, signedHeader)).map((message): Item => ({ message }));
-
-    let hasWorked = false;
-    for (const transaction of splitIntoTransactions([...updates, ...items], client.host.limits)) {
-      const tasks = transaction.flatMap(({ task }) => task ?? []);
-      try {
-        await client.host.submit(transaction.map(({ message }) => message));
-      } catch (error) {
-        if (!hasCode(error, 'IBC_TX_FAILED') || tasks.length === 0) throw error;
-        this.#fail(tasks, error);
-        // The remaining transactions may depend on an update in this one.
-        return hasWorked;
+    try {
+      for (const [i, proven] of values.entries()) {
+        const message = await this.#toMessage(batch[i]!, proven, signedHeader.header);
+        if (message !== null) items.push({ message, task: batch[i]! });
       }
-      this.#finish(tasks);
-      hasWorked ||= tasks.length > 0;
+    } catch (error) {
+      if (items.length === 0) throw error;
     }
-    return hasWorked;
+    if (items.length === 0) return [];
+    return [...(await client.updatesTo(view, signedHeader)).map((message) => ({ message })), ...items];
   }
 
   /** Null if the task cannot be done at this header. */
@@ -199,6 +208,7 @@ export class PacketJob implements Job {
     try {
       return packetMessage(task, proven.proof, header, await this.#findAcknowledgement(task.packet, proven.value!));
     } catch (error) {
+      if (isOutage(error)) throw error;
       this.#fail([task], error);
       return null;
     }
@@ -219,7 +229,6 @@ export class PacketJob implements Job {
   }
 
   #finish(tasks: readonly Task[]): void {
-    if (tasks.length === 0) return;
     // If an endpoint keeps showing these tasks as undone, each repeat costs a fee. So a repeat backs off like a failure.
     for (const task of tasks) this.#failures.record([taskKey(task)], this.#parts.clock.monotonicMs());
     const labels = { chain: this.subject.chain, channel: this.subject.id };

@@ -1,7 +1,9 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { backoffMs } from '../../../runtime/libp2p/backoff.ts';
+import { BalanceJob } from './balance-job.ts';
+import type { CheckJob } from './check/check-job.ts';
 import { ClientJob } from './client-job.ts';
-import { type CompleteLink, hasAllIds, type IbcRelayerConfig } from './config.ts';
+import { type CompleteLink, hasAllIds, type IbcRelayerConfig, type Substitute } from './config.ts';
 import type { Chain } from './core/chain.ts';
 import { IBC_RELAYER_ERRORS } from './errors.ts';
 import { type Job, type JobParts, type Outcome, reportFailure } from './job.ts';
@@ -14,6 +16,13 @@ const MAX_BACKOFF_MS = 30_000;
 const MAX_FAILED_ROUNDS = 4;
 const MAX_WAIT_MS = 120_000;
 
+export type RelayerConfig = Pick<IbcRelayerConfig, 'links' | 'poll_interval_ms' | 'max_packet_bytes'> & {
+  /** Called repeatedly, so that a running relayer takes up a new substitute. */
+  readonly readSubstitutes?: () => readonly Substitute[];
+  /** The clients of a link that it holds are still updated and watched, because losing one costs more than a fee. */
+  readonly checks?: CheckJob;
+};
+
 export interface ChainSource {
   get(name: string): Chain;
 }
@@ -23,6 +32,11 @@ export function completeLinks({ links }: Pick<IbcRelayerConfig, 'links'>): Compl
   const complete = links.filter(hasAllIds);
   if (complete.length > 0) return complete;
   throw new CodedError('IBC_LINK_MISSING', IBC_RELAYER_ERRORS.IBC_LINK_MISSING);
+}
+
+/** The names of the chains that have a complete link. @throws IBC_LINK_MISSING */
+export function linkedChains(config: Pick<IbcRelayerConfig, 'links'>): string[] {
+  return [...new Set(completeLinks(config).flatMap(({ a, b }) => [a.chain, b.chain]))];
 }
 
 export function sidesOf({ a, b }: CompleteLink, chains: ChainSource): [ChannelSide, ChannelSide] {
@@ -35,13 +49,13 @@ export function sidesOf({ a, b }: CompleteLink, chains: ChainSource): [ChannelSi
 
 /** Runs four jobs for each link, each in its own loop, so that no failure or slow chain holds up another job. */
 export class Relayer {
-  readonly #config: Pick<IbcRelayerConfig, 'links' | 'poll_interval_ms'>;
+  readonly #config: RelayerConfig;
   readonly #chains: ChainSource;
   readonly #parts: JobParts;
   readonly #sleepers = new Set<() => void>();
   #isStopped = false;
 
-  constructor(config: Pick<IbcRelayerConfig, 'links' | 'poll_interval_ms'>, chains: ChainSource, parts: JobParts) {
+  constructor(config: RelayerConfig, chains: ChainSource, parts: JobParts) {
     this.#config = config;
     this.#chains = chains;
     this.#parts = parts;
@@ -49,14 +63,21 @@ export class Relayer {
 
   /** Relays until `stop` is called. */
   async run(): Promise<void> {
-    await Promise.all(this.#jobs(false).map((job) => this.#repeat(job, () => false)));
+    const balances = linkedChains(this.#config).map((name) => new BalanceJob(this.#chains.get(name), this.#parts));
+    const loops = [...this.#jobs(false), ...balances].map((job) => this.#repeat(job, () => false));
+    const { checks } = this.#config;
+    await Promise.all([
+      ...loops,
+      this.#serveSubstitutes(),
+      checks && this.#repeat(checks, (outcome) => outcome === 'idle'),
+    ]);
   }
 
   /** Relays the packets that are open now, to their end. Returns the jobs that could not finish. */
   async runOnce(): Promise<Job['subject'][]> {
     const { clock } = this.#parts;
     const unfinished = await Promise.all(
-      this.#jobs(true).map(async (job) => {
+      [...this.#jobs(true), ...this.#substitutes().values()].map(async (job) => {
         let deadlineMs = clock.monotonicMs() + MAX_WAIT_MS;
         const last = await this.#repeat(job, (outcome, failedRounds) => {
           if (outcome === 'worked') deadlineMs = clock.monotonicMs() + MAX_WAIT_MS;
@@ -78,13 +99,50 @@ export class Relayer {
   #jobs(isBacklogOnly: boolean): Job[] {
     return completeLinks(this.#config).flatMap((link) => {
       const [a, b] = sidesOf(link, this.#chains);
-      return [
-        new PacketJob(a, b, this.#parts, isBacklogOnly),
-        new PacketJob(b, a, this.#parts, isBacklogOnly),
-        new ClientJob(a.client, this.#parts),
-        new ClientJob(b.client, this.#parts),
-      ];
+      const packets = (from: ChannelSide, to: ChannelSide): Job => {
+        const job = new PacketJob(from, to, this.#parts, isBacklogOnly, this.#config.max_packet_bytes);
+        return {
+          subject: job.subject,
+          runRound: async () => (this.#config.checks?.isHeld(link) ? 'stuck' : job.runRound()),
+        };
+      };
+      return [packets(a, b), packets(b, a), new ClientJob(a.client, this.#parts), new ClientJob(b.client, this.#parts)];
     });
+  }
+
+  /** A job for each listed client that no link uses, by its chain and ID. */
+  #substitutes(): Map<string, Job> {
+    const ends = completeLinks(this.#config).flatMap(({ a, b }) => [a, b]);
+    const listed = this.#config.readSubstitutes?.() ?? [];
+    return new Map(
+      listed
+        .filter(({ chain, client }) => !ends.some((end) => end.chain === chain && end.client === client))
+        .map(({ chain, client, follows }) => [
+          `${chain}/${client}`,
+          new ClientJob(new LightClient(this.#chains.get(chain), this.#chains.get(follows), client), this.#parts),
+        ]),
+    );
+  }
+
+  /** Runs a loop for each substitute, for as long as it is listed. */
+  async #serveSubstitutes(): Promise<void> {
+    const loops = new Map<string, Promise<unknown>>();
+    let listed = new Map<string, Job>();
+    const runRound = async (): Promise<Outcome> => {
+      listed = this.#substitutes();
+      for (const [key, job] of listed) {
+        if (loops.has(key)) continue;
+        this.#parts.log.info(job.subject, 'keeping a substitute alive');
+        const loop = this.#repeat(job, () => !listed.has(key)).then(() => {
+          loops.delete(key);
+          this.#parts.metrics.forgetClient({ chain: job.subject.chain, client: job.subject.id });
+        });
+        loops.set(key, loop);
+      }
+      return 'idle';
+    };
+    await this.#repeat({ subject: { chain: '', id: 'substitutes' }, runRound }, () => false);
+    await Promise.all(loops.values());
   }
 
   /** Returns the outcome of the last round; null if it failed. */

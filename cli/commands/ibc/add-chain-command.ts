@@ -11,8 +11,12 @@ interface Flags extends ConfigFlags {
   keyFile: string;
   passwordFile?: string;
   gasPrice?: string;
+  maxGasPrice?: string;
   addressPrefix?: string;
+  fallbackUrl?: string[];
 }
+
+const parseGasPrice = matching(GAS_PRICE, 'an amount and a denomination, such as 0.025uatom');
 
 export function addChainCommand(): Command {
   return withConfig(new Command('add-chain'))
@@ -21,11 +25,12 @@ export function addChainCommand(): Command {
     .argument('<url>', "a Potoroo node's HTTP API, or a Cosmos node's CometBFT RPC")
     .requiredOption('--key-file <file>', 'key of the account that pays the fees on this chain')
     .option('--password-file <file>', 'file with the key password on its first line')
-    .option(
-      '--gas-price <price>',
-      'fee per unit of gas; marks the chain as a Cosmos chain',
-      matching(GAS_PRICE, 'an amount and a denomination, such as 0.025uatom'),
-    )
+    .option('--fallback-url <url>', 'another node of the same chain; can be repeated', (url, urls: string[] = []) => [
+      ...urls,
+      url,
+    ])
+    .option('--gas-price <price>', 'fee per unit of gas; marks the chain as a Cosmos chain', parseGasPrice)
+    .option('--max-gas-price <price>', "follow the chain's minimum gas price up to this", parseGasPrice)
     .option('--address-prefix <prefix>', 'Bech32 prefix on a Cosmos chain (default: cosmos)', parsePrefix)
     .addHelpText(
       'after',
@@ -39,17 +44,29 @@ Examples:
 }
 
 async function addChain(name: string, url: string, flags: Flags): Promise<void> {
-  const { config: file, keyFile, passwordFile, gasPrice, addressPrefix } = flags;
-  if (gasPrice === undefined && addressPrefix !== undefined) throw usageError('a Cosmos chain needs --gas-price');
+  const { config: file, keyFile, passwordFile, gasPrice, maxGasPrice, addressPrefix } = flags;
+  if (gasPrice === undefined && (addressPrefix ?? maxGasPrice) !== undefined)
+    throw usageError('a Cosmos chain needs --gas-price');
   if ((await readKeyInfo(keyFile)).encrypted && passwordFile === undefined) {
     throw usageError(`${keyFile} is encrypted. Pass --password-file, so that the relayer can start unattended`);
   }
   const fromFile = (path: string): string => (isAbsolute(path) ? path : relative(dirname(file), path));
-  const endpoint = { url, key_file: fromFile(keyFile), password_file: passwordFile && fromFile(passwordFile) };
+  const endpoint = {
+    url,
+    fallback_urls: flags.fallbackUrl,
+    key_file: fromFile(keyFile),
+    password_file: passwordFile && fromFile(passwordFile),
+  };
   const chain =
     gasPrice === undefined
       ? { type: 'potoroo' as const, ...endpoint }
-      : { type: 'cosmos' as const, ...endpoint, address_prefix: addressPrefix, gas_price: gasPrice };
+      : {
+          type: 'cosmos' as const,
+          ...endpoint,
+          address_prefix: addressPrefix,
+          gas_price: gasPrice,
+          max_gas_price: maxGasPrice,
+        };
   updateIbcConfig(file, (content) => {
     if (!Object.hasOwn(content.chains, name)) return { ...content, chains: { ...content.chains, [name]: chain } };
     throw new CodedError(

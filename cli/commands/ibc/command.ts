@@ -1,9 +1,11 @@
 import { Command } from 'commander';
 import { addChainCommand } from './add-chain-command.ts';
+import { checkCommand } from './check-command.ts';
+import { createClientCommand, updateClientCommand } from './client-commands.ts';
 import { evidenceCommand } from './evidence-command.ts';
 import { keyCommand } from './key-command.ts';
 import { limitsCommand } from './limits-command.ts';
-import { createClientCommand, linkCommand } from './link-commands.ts';
+import { linkCommand } from './link-command.ts';
 import { relayCommand } from './relay-command.ts';
 import { statusCommand } from './status-command.ts';
 import { recoverCommand, transferCommand } from './transaction-commands.ts';
@@ -25,9 +27,11 @@ Examples:
     .addCommand(limitsCommand())
     .addCommand(keyCommand())
     .addCommand(addChainCommand())
+    .addCommand(checkCommand())
     .addCommand(linkCommand())
     .addCommand(relayCommand())
     .addCommand(createClientCommand())
+    .addCommand(updateClientCommand())
     .addCommand(evidenceCommand())
     .addCommand(recoverCommand());
 }

@@ -1,5 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
+import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { ADDRESS_PREFIX, ID_FORMATS } from '../../../actors/pocket/ibc-relayer/config.ts';
+import { parseDuration } from '../peer/duration.ts';
 
 export interface ConfigFlags {
   config: string;
@@ -11,6 +13,24 @@ export function withConfig(command: Command): Command {
   return command
     .option('--config <file>', "the relayer's configuration", 'ibc.json')
     .option('--json', 'print JSON', false);
+}
+
+/** In nanoseconds. */
+export interface PeriodFlags {
+  trustingPeriod?: bigint;
+  unbondingPeriod?: bigint;
+}
+
+/** Adds the options of a command that creates clients. */
+export function withPeriods(command: Command, unbondingHelp: string): Command {
+  const parse = (text: string): bigint => BigInt(parseDuration(text)) * NS_PER_MS;
+  return command
+    .option(
+      '--trusting-period <duration>',
+      'how long a client stays usable without an update, such as 10m or 7d (default: half of the unstaking time, which must give a day or more)',
+      parse,
+    )
+    .option('--unbonding-period <duration>', unbondingHelp, parse);
 }
 
 /** Returns a parser that accepts only text of this format. */

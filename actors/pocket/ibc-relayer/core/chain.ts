@@ -11,6 +11,8 @@ export interface Head {
   readonly chainId: string;
   readonly height: bigint;
   readonly timeNs: bigint;
+  /** The oldest block whose validators the node has, if it prunes them. */
+  readonly earliestHeight?: bigint;
 }
 
 /** A header with its commit. */
@@ -25,7 +27,7 @@ export interface ProvenValue {
 
 export interface Proofs {
   readonly signedHeader: CommittedHeader;
-  /** In the order of the keys. */
+  /** In the order of the keys. If the endpoint fails or is slow, only those of the first keys. */
   readonly values: readonly ProvenValue[];
 }
 
@@ -47,6 +49,17 @@ export interface StoredState {
 
 export type CreatedIds = { readonly [Kind in IdKind]?: string };
 
+/** The account that pays the relayer's fees. Amounts are in the smallest unit of the fee token. */
+export interface Funds {
+  readonly address: string;
+  readonly denom: string;
+  readonly balance: bigint;
+  /** The usual fee for a client update with one packet. */
+  readonly fee: bigint;
+  /** A lower balance raises the alert. */
+  readonly minBalance: bigint;
+}
+
 export interface TransactionLimits {
   readonly maxMessages: number;
   /** For the messages alone. */
@@ -64,7 +77,7 @@ export interface Chain {
   readonly limits: TransactionLimits;
 
   head(): Promise<Head>;
-  /** How long a validator's stake stays at risk after it leaves. */
+  /** How long a validator's stake stays at risk after it leaves. @throws IBC_UNBONDING_UNKNOWN */
   unbondingPeriodNs(): Promise<bigint>;
   /** The newest header at which `prove` works. */
   latestHeader(): Promise<CommittedHeader>;
@@ -85,8 +98,8 @@ export interface Chain {
   consensusStates(clientId: string, revision: bigint, cursor: string | null, limit: number): Promise<Page<StoredState>>;
   /** The packets that were sent on the channel, and neither acknowledged nor timed out. */
   commitments(channel: string, cursor: string | null, limit: number): Promise<Page<Commitment>>;
-  /** The sent packets that can be found. */
-  packets(channel: string, sequences: readonly bigint[]): Promise<Packet[]>;
+  /** Adds the sent packets that can be found to `found`, and returns it. If a request fails, the caller still has the earlier ones. */
+  packets(channel: string, sequences: readonly bigint[], found?: Packet[]): Promise<Packet[]>;
   /** The sequences, among these, for which the channel has a receipt. */
   received(channel: string, sequences: readonly bigint[]): Promise<Set<bigint>>;
   /** Texts among which a received packet's acknowledgement can be found by its hash. */
@@ -96,9 +109,14 @@ export interface Chain {
 
   /**
    * Sends one transaction and waits until it is committed. It fills in the messages' `signer`.
-   * @throws IBC_TX_FAILED if the messages are at fault; IBC_TX_REJECTED, IBC_TX_UNCONFIRMED
+   * @throws IBC_TX_FAILED if the messages are at fault; IBC_TX_REJECTED, IBC_TX_UNCONFIRMED. See also `mayBeTooLarge`.
    */
-  submit(messages: readonly IbcMessage[]): Promise<CreatedIds>;
+  submit(messages: readonly IbcMessage[], onSent?: (hash: string) => void): Promise<CreatedIds>;
+  /** What an earlier transaction created. Null if it is not committed. */
+  createdBy(hash: string): Promise<CreatedIds | null>;
+  funds(): Promise<Funds>;
+  /** Turns to the next endpoint, because the current one has returned false data. */
+  failOver(): void;
   /** Reports a false header of this chain, and returns how many of its signers will be slashed. Only Potoroo takes it. */
   submitEvidence?(update: ClientUpdate): Promise<number>;
   /** Aborts requests and waits in progress. */

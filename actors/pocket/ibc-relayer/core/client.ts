@@ -47,6 +47,16 @@ export function needsRefresh({ state, latest, hostTimeNs }: ClientView): boolean
   return 3n * (hostTimeNs - toNs(latest.state.timestamp)) >= toNs(state.trustingPeriod);
 }
 
+/** True if the client's height is in the older half of a pruning node's history, or before it. */
+export function isAboutToBePruned({ latest }: ClientView, newest: Header, earliestHeight = 0n): boolean {
+  return earliestHeight > 1n && 2n * latest.height < earliestHeight + newest.height;
+}
+
+/** An update needs the validators that the client trusts. While they are the current ones, any node has them. */
+export function trustsValidatorsOf({ latest }: ClientView, header: Header): boolean {
+  return equalBytes(latest.state.nextValidatorsHash, header.nextValidatorsHash);
+}
+
 /** True if a stored state cannot be of the chain that has this header: it differs, or its time is out of order. */
 export function contradicts({ height, state }: StoredState, header: Header): boolean {
   if (height > header.height) return toNs(state.timestamp) <= toNs(header.time);
@@ -81,16 +91,34 @@ export function choosePeriods(chain: string, unbondingNs: bigint, wantedNs: bigi
   return { trustingNs, unbondingNs };
 }
 
-export function createClientMessage(header: Header, specs: ProofSpecs, periods: TrustPeriods): IbcMessage {
+/**
+ * The periods of a substitute. ibc-go accepts only the old unbonding period, but the trusting period must also suit today's.
+ * @throws IBC_TRUSTING_PERIOD
+ */
+export function periodsLike(chain: string, old: ClientState, todayNs: bigint | null, wantedNs?: bigint): TrustPeriods {
+  const [unbondingNs, oldNs] = [toNs(old.unbondingPeriod), toNs(old.trustingPeriod)];
+  const limitNs = todayNs !== null && todayNs < unbondingNs ? todayNs : unbondingNs;
+  const isOldSafe = limitNs === unbondingNs || 2n * oldNs <= limitNs;
+  return { ...choosePeriods(chain, limitNs, wantedNs ?? (isOldSafe ? oldNs : undefined)), unbondingNs };
+}
+
+/** @param like the client whose other parameters are copied */
+export function createClientMessage(
+  header: Header,
+  specs: ProofSpecs,
+  periods: TrustPeriods,
+  like?: ClientState,
+): IbcMessage {
   const clientState = pack(ClientStateSchema, {
     chainId: header.chainId,
-    trustLevel: TRUST_LEVEL,
+    trustLevel: like?.trustLevel ?? TRUST_LEVEL,
     trustingPeriod: fromNs(periods.trustingNs),
     unbondingPeriod: fromNs(periods.unbondingNs),
-    maxClockDrift: fromNs(MAX_CLOCK_DRIFT_NS),
+    maxClockDrift: like?.maxClockDrift ?? fromNs(MAX_CLOCK_DRIFT_NS),
     frozenHeight: {},
     latestHeight: heightOf(header.chainId, header.height),
-    proofSpecs: [...specs],
+    proofSpecs: like?.proofSpecs ?? [...specs],
+    upgradePath: like?.upgradePath ?? [],
   });
   const consensusState = pack(ConsensusStateSchema, consensusStateOf(header));
   return create(MsgCreateClientSchema, { clientState, consensusState });

@@ -7,7 +7,7 @@ import { packIbcMessage } from '../../chain/ibc/messages.ts';
 import { NS_PER_SECOND } from '../../chain/ibc/tendermint/time.ts';
 import { Failures } from './failures.ts';
 import { type Plan, planRound, type RoundState, taskKey } from './plan.ts';
-import { splitIntoTransactions } from './transactions.ts';
+import { countFitting } from './transactions.ts';
 
 const NOW_NS = 1_000n * NS_PER_SECOND;
 const destination = { chainId: 'hub-4', height: 100n, timeNs: NOW_NS };
@@ -80,20 +80,15 @@ test('a failing packet is retried ever more rarely, behind new packets, and its 
   assert.deepEqual(keysOf(plan({ open, failures, destination: later }).toSource), [['timeout/1', 'timeout/2']]);
 });
 
-test('transactions keep the order of their messages and stay within the limits', () => {
+test('a transaction takes at least one message, and more only within the limits', () => {
   const limits = { maxMessages: 4, maxBytes: 5_000 };
   fc.assert(
-    fc.property(fc.array(fc.oneof(fc.nat(300), fc.nat(6_000))), (sizes) => {
-      const items = sizes.map((size) => ({
-        message: create(MsgRecvPacketSchema, { proofCommitment: new Uint8Array(size) }),
-      }));
-      const transactions = splitIntoTransactions(items, limits);
-      assert.deepEqual(transactions.flat(), items);
-      for (const transaction of transactions) {
-        const packed = transaction.map(({ message }) => packIbcMessage(message));
-        const bytes = packed.reduce((sum, { typeUrl, value }) => sum + typeUrl.length + value.length, 0);
-        assert.ok(packed.length === 1 || (packed.length > 1 && packed.length <= 4 && bytes <= limits.maxBytes));
-      }
+    fc.property(fc.array(fc.oneof(fc.nat(300), fc.nat(6_000)), { minLength: 1 }), (sizes) => {
+      const messages = sizes.map((size) => create(MsgRecvPacketSchema, { proofCommitment: new Uint8Array(size) }));
+      const packed = messages.slice(0, countFitting(messages, limits)).map(packIbcMessage);
+      const bytes = packed.reduce((sum, { typeUrl, value }) => sum + typeUrl.length + value.length, 0);
+      assert.ok(packed.length === 1 || (packed.length > 1 && packed.length <= 4 && bytes <= limits.maxBytes));
+      if (sizes.every((size) => size <= 300)) assert.equal(packed.length, Math.min(sizes.length, 4));
     }),
     { numRuns: 50 },
   );

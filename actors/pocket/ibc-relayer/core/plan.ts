@@ -27,6 +27,8 @@ export interface RoundState {
   readonly destination: Head;
   readonly failures: Failures;
   readonly nowMs: number;
+  /** A larger packet is not delivered. It is still acknowledged or refunded. */
+  readonly maxPacketBytes?: number | undefined;
 }
 
 export interface Plan {
@@ -35,6 +37,8 @@ export interface Plan {
   readonly toSource: Task[][];
   /** The number of packets that have failed alone several times. */
   readonly stuck: number;
+  /** The number of packets that are too large, and wait for their timeout. */
+  readonly filtered: number;
 }
 
 /** A packet's failures count for each action, so that a packet that cannot be received is still refunded on time. */
@@ -42,13 +46,21 @@ export function taskKey({ action, packet }: Task): string {
   return `${action}/${packet.sequence}`;
 }
 
-export function planRound({ open, received, destination, failures, nowMs }: RoundState): Plan {
-  const tasks = open
+export function planRound({
+  open,
+  received,
+  destination,
+  failures,
+  nowMs,
+  maxPacketBytes = Infinity,
+}: RoundState): Plan {
+  const all = open
     .toSorted((a, b) => Number(a.sequence - b.sequence))
     .flatMap((packet) => {
       const action = received.has(packet.sequence) ? 'acknowledge' : actionOfUnreceived(packet, destination);
       return action === null ? [] : { action, packet };
     });
+  const tasks = all.filter(({ action, packet }) => action !== 'receive' || packet.data.length <= maxPacketBytes);
   const due = tasks.filter((task) => failures.isDue(taskKey(task), nowMs));
   return {
     toDestination: toBatches(
@@ -60,7 +72,18 @@ export function planRound({ open, received, destination, failures, nowMs }: Roun
       failures,
     ),
     stuck: tasks.filter((task) => failures.isStuck(taskKey(task))).length,
+    filtered: all.length - tasks.length,
   };
+}
+
+/**
+ * True if the packet times out before a transaction that is sent now can be committed.
+ * @param before the destination's head before the last attempt. The next one is given twice as long.
+ */
+export function wouldArriveLate({ action, packet }: Task, now: Head, before: Head = now): boolean {
+  const height = now.height + 2n * (now.height - before.height);
+  const timeNs = now.timeNs + 2n * (now.timeNs - before.timeNs);
+  return action === 'receive' && actionOfUnreceived(packet, { ...now, height, timeNs }) !== 'receive';
 }
 
 function actionOfUnreceived(packet: Packet, { chainId, height, timeNs }: Head): Action | null {

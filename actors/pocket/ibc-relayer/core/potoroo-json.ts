@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../chain/encoding/sizes.ts';
 import { SignedHeaderSchema } from '../../chain/gen/ibc/cometbft_pb.ts';
 import { IBC_KEY } from '../../chain/ibc/entries.ts';
+import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
 import { ID_FORMATS } from '../config.ts';
 import type { CommittedHeader, CreatedIds, Proofs } from './chain.ts';
 import { decodeResponse, hexBytes, invalidResponse, parsedWith, uint64 } from './untrusted.ts';
@@ -10,7 +11,14 @@ import { decodeResponse, hexBytes, invalidResponse, parsedWith, uint64 } from '.
 export const health = z.object({
   height: z.int().min(0).transform(BigInt),
   block_time: z.string().transform(Date.parse).pipe(z.int()),
+  network_id: z.string().max(200).optional(),
 });
+
+export const syncState = z.object({ sync_state: z.string().catch('') }).transform(({ sync_state }) => sync_state);
+
+export const enabledFeatures = z
+  .object({ features: z.array(z.object({ name: z.string(), enabled: z.boolean() })) })
+  .transform(({ features }) => features.flatMap(({ name, enabled }) => (enabled ? name : [])));
 
 export const integerParam = z.object({ parameter_value: uint64 }).transform((param) => param.parameter_value);
 
@@ -61,3 +69,6 @@ export const receipt = z
 export const acceptedEvidence = z
   .object({ results: z.array(z.object({ code: z.int() })) })
   .transform(({ results }) => results.filter(({ code }) => code === 0).length);
+
+/** False for a transaction that the node already has, or refuses. */
+export const isNewlyAdmitted = z.object({ code: z.int() }).transform(({ code }) => code === RESULT_OK);

@@ -18,8 +18,8 @@ export function quote(text: string): string {
   return text.slice(0, MAX_QUOTE_LENGTH).replace(/\p{Cc}/gu, ' ');
 }
 
-export function invalidResponse(problem: string): CodedError {
-  return new CodedError('IBC_ENDPOINT_INVALID', `The endpoint's response is invalid: ${quote(problem)}`);
+export function invalidResponse(problem: string, data: Record<string, unknown> = {}): CodedError {
+  return new CodedError('IBC_ENDPOINT_INVALID', `The endpoint's response is invalid: ${quote(problem)}`, data);
 }
 
 /** A string that `parse` converts. Whatever it throws becomes an issue of the schema. */

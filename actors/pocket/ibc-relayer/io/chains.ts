@@ -1,39 +1,61 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { loadKey, readPasswords } from '../../keys/keystore.ts';
-import type { ChainConfig, IbcRelayerConfig, Link } from '../config.ts';
-import type { Chain } from '../core/chain.ts';
+import type { ChainConfig, IbcRelayerConfig } from '../config.ts';
 import { CosmosChain } from './cosmos-chain.ts';
+import type { Warn } from './endpoints.ts';
 import { PotorooChain } from './potoroo-chain.ts';
 
 /** The chains of ibc.json. Each is connected when it is first used, and its key is read when it is first needed. */
 export class Chains {
   readonly #configs: ReadonlyMap<string, ChainConfig>;
-  readonly #open = new Map<string, Chain>();
+  readonly #open = new Map<string, CosmosChain | PotorooChain>();
+  readonly #warn: Warn | undefined;
   readonly #keys = new Map<string, Promise<Uint8Array>>();
 
-  constructor({ chains }: Pick<IbcRelayerConfig, 'chains'>) {
+  /** @param warn hears of rate limits and failovers */
+  constructor({ chains }: Pick<IbcRelayerConfig, 'chains'>, warn?: Warn) {
     this.#configs = new Map(Object.entries(chains));
+    this.#warn = warn;
   }
 
   /** @throws IBC_CHAIN_UNKNOWN */
-  get(name: string): Chain {
-    const config = this.#config(name);
-    const key = (): Promise<Uint8Array> => this.#key(name);
-    const chain =
-      this.#open.get(name) ??
-      (config.type === 'cosmos' ? new CosmosChain(name, config, key) : new PotorooChain(name, config.url, key));
-    this.#open.set(name, chain);
-    return chain;
+  get(name: string): CosmosChain | PotorooChain {
+    return this.#connect(name, name, this.#config(name));
   }
 
-  /** Reads the keys for these links now, so that a bad one is reported before any work begins. @throws KEY_* */
-  async unlock(links: readonly Link[]): Promise<void> {
+  /** The chain as each of its endpoints alone shows it. @throws IBC_CHAIN_UNKNOWN */
+  eachEndpoint(name: string): { host: string; chain: CosmosChain | PotorooChain }[] {
+    const config = this.#config(name);
+    return [config.url, ...config.fallback_urls].map((url, i) => ({
+      host: new URL(url).host,
+      chain: this.#connect(config.fallback_urls.length === 0 ? name : `${name}/${i}`, name, {
+        ...config,
+        url,
+        fallback_urls: [],
+      }),
+    }));
+  }
+
+  /** Reads the keys of these chains now, so that a bad one is reported before any work begins. @throws KEY_* */
+  async unlock(names: readonly string[]): Promise<void> {
     // One at a time, because decrypting a key takes 128 MiB.
-    for (const { chain } of links.flatMap(({ a, b }) => [a, b])) await this.#key(chain);
+    for (const name of names) await this.#key(name);
   }
 
   async close(): Promise<void> {
     await Promise.all([...this.#open.values()].map((chain) => chain.close()));
+  }
+
+  #connect(id: string, name: string, config: ChainConfig): CosmosChain | PotorooChain {
+    const key = (): Promise<Uint8Array> => this.#key(name);
+    const warn: Warn = (code, message) => this.#warn?.(code, `${name}: ${message}`);
+    const chain =
+      this.#open.get(id) ??
+      (config.type === 'cosmos'
+        ? new CosmosChain(name, config, key, warn)
+        : new PotorooChain(name, config.url, key, config, warn));
+    this.#open.set(id, chain);
+    return chain;
   }
 
   #config(name: string): ChainConfig {

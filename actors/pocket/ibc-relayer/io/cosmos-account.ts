@@ -1,5 +1,5 @@
 import { create, toBinary } from '@bufbuild/protobuf';
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import {
@@ -11,65 +11,137 @@ import {
 import type { Packed } from '../../chain/ibc/messages.ts';
 import type { CosmosChainConfig } from '../config.ts';
 import { cosmosAddress } from '../core/cosmos/address.ts';
-import { broadcastResult, type CometEvent, statusResult } from '../core/cosmos/comet-json.ts';
+import {
+  type AbciResponse,
+  broadcastResult,
+  type CometEvent,
+  type IndexedTransaction,
+} from '../core/cosmos/comet-json.ts';
+import { raiseGasPrice } from '../core/cosmos/gas-price.ts';
+import { classifyRefusal, type Refusal } from '../core/cosmos/refusals.ts';
 import { type CosmosTransaction, expectedSequence, signCosmosTransaction } from '../core/cosmos/transaction.ts';
+import { MAX_READMISSIONS, MAY_BE_TOO_LARGE } from '../core/transactions.ts';
 import { decodeResponse, quote } from '../core/untrusted.ts';
 import type { CometRpc } from './comet-rpc.ts';
+import { isOutage } from './endpoints.ts';
 import { poll } from './poll.ts';
 
-/** Twenty blocks of a slow chain. */
-const COMMIT_TIMEOUT_MS = 120_000;
-/** Another user of the account can take a sequence between two attempts. */
-const MAX_SEQUENCE_ATTEMPTS = 8;
-/** ibc-go's mempool check refuses a transaction whose packets have all been delivered by another relayer. */
-const REDUNDANT = { codespace: 'channel', code: 22 };
+/** After this many blocks a transaction is invalid, so that its fate is known. */
+const VALID_BLOCKS = 20n;
+/** The wait on a chain that has halted, or is very slow. */
+const COMMIT_TIMEOUT_MS = 180_000;
+/** A transaction that is still missing after this many blocks is sent again. A node indexes a block within the same time. */
+const RESEND_BLOCKS = 2n;
+const STATUS_INTERVAL_MS = 1_000;
+/** Each corrects the sequence, the gas price or the timeout height. */
+const MAX_ATTEMPTS = 8;
+/** A raised gas price is offered for this long. The configured one is then tried again, which is free if it is refused. */
+const RAISED_PRICE_MS = 60_000;
 
-type Draft = Omit<CosmosTransaction, 'gasLimit'>;
+type Draft = Omit<CosmosTransaction, 'gasLimit' | 'timeoutHeight'>;
 
-/** Sends an account's transactions to a Cosmos chain, one at a time. */
+interface Refused {
+  readonly kind: Refusal;
+  readonly log: string;
+}
+
+interface Sent {
+  readonly transaction: CosmosTransaction;
+  readonly bytes: Uint8Array;
+  readonly hash: string;
+  /** The chain's height when it was sent. */
+  readonly height: bigint;
+}
+
+/** Sends an account's transactions to a Cosmos chain. They enter the mempool one at a time, and then wait together. */
 export class CosmosAccount {
   readonly address: string;
   readonly #rpc: CometRpc;
   readonly #config: CosmosChainConfig;
   readonly #secretKey: Uint8Array;
-  readonly #signal: AbortSignal;
   /** Each caller awaits its transaction, so the queue is no longer than the number of loops. */
   #queue: Promise<unknown> = Promise.resolve();
+  #raised = { gasPrice: '', untilMs: 0 };
 
-  constructor(rpc: CometRpc, config: CosmosChainConfig, secretKey: Uint8Array, signal: AbortSignal) {
+  constructor(rpc: CometRpc, config: CosmosChainConfig, secretKey: Uint8Array) {
     this.address = cosmosAddress(secretKey, config.address_prefix);
     this.#rpc = rpc;
     this.#config = config;
     this.#secretKey = secretKey;
-    this.#signal = signal;
+  }
+
+  /** The price of the next transaction. */
+  get gasPrice(): string {
+    return performance.now() < this.#raised.untilMs ? this.#raised.gasPrice : this.#config.gas_price;
   }
 
   /** Resolves with the events of the committed transaction. @throws IBC_TX_*, IBC_ACCOUNT_UNFUNDED */
-  send(messages: readonly Packed[]): Promise<CometEvent[]> {
-    const result = this.#queue.then(() => this.#send(messages));
-    this.#queue = result.catch(() => undefined);
-    return result;
+  async send(messages: readonly Packed[], onSent?: (hash: string) => void): Promise<CometEvent[]> {
+    const admission = this.#queue.then(() => this.#admit(messages));
+    this.#queue = admission.catch(() => undefined);
+    const sent = await admission;
+    if (sent === null) return [];
+    onSent?.(sent.hash);
+    const committed = await this.#confirm(sent);
+    if (committed === null) return [];
+    if (committed.code === 0) return committed.events;
+    const problem = `Transaction ${sent.hash} failed: ${quote(committed.log)}`;
+    if (classifyRefusal(committed) !== 'fee') throw new CodedError('IBC_TX_FAILED', problem);
+    // A fee market checks the fee again in the block.
+    this.#raisePrice(sent.transaction, committed.log);
+    throw new CodedError('IBC_TX_REJECTED', problem);
   }
 
-  async #send(messages: readonly Packed[]): Promise<CometEvent[]> {
-    const [{ chainId }, account] = await Promise.all([this.#rpc.call('status', {}, statusResult), this.#readAccount()]);
-    let draft: Draft = { messages, chainId, gasPrice: this.#config.gas_price, ...account };
+  /** Simulates a transaction, which costs nothing. Returns the node's error, or null. @throws IBC_ACCOUNT_UNFUNDED */
+  async tryOut(messages: readonly Packed[]): Promise<string | null> {
+    const { code, log } = await this.#simulate(await this.#draft(messages));
+    return code === 0 ? null : log;
+  }
+
+  async #draft(messages: readonly Packed[]): Promise<Draft> {
+    const [{ chainId }, account] = await Promise.all([this.#rpc.status(), this.#readAccount()]);
+    return { messages, chainId, gasPrice: this.gasPrice, ...account };
+  }
+
+  /** Gets a transaction into the mempool. Null if another relayer has done its work. */
+  async #admit(messages: readonly Packed[]): Promise<Sent | null> {
+    let draft = await this.#draft(messages);
+    let validBlocks = VALID_BLOCKS;
     for (let attempt = 1; ; attempt++) {
-      try {
-        return await this.#broadcast({ ...draft, gasLimit: await this.#estimateGas(draft) });
-      } catch (error) {
-        // The committed sequence does not count the account's transactions in the mempool.
-        const sequence = error instanceof CodedError ? expectedSequence(error.message) : null;
-        if (sequence === null) throw error;
-        if (attempt === MAX_SEQUENCE_ATTEMPTS) {
-          throw new CodedError(
-            'IBC_TX_REJECTED',
-            `Another program keeps using ${this.address}. Give each its own key.`,
-          );
-        }
+      const estimate = await this.#estimateGas(draft);
+      const sent = typeof estimate === 'bigint' ? await this.#sign(draft, estimate, validBlocks) : null;
+      const refused = sent === null ? (estimate as Refused) : await this.#broadcast(sent);
+      if (typeof refused === 'string') return sent;
+      if (refused.kind === 'redundant') return null;
+      // The committed sequence does not count the account's transactions in the mempool.
+      const sequence = expectedSequence(refused.log);
+      if (sequence !== null) {
+        // The first endpoint may have taken these bytes before it failed.
+        if (sent !== null && sequence > draft.sequence && (await this.#rpc.transaction(sent.hash))) return sent;
         draft = { ...draft, sequence };
+      } else if (refused.kind === 'fee') {
+        draft = { ...draft, gasPrice: this.#raisePrice(sent?.transaction ?? { ...draft, gasLimit: 1n }, refused.log) };
+      } else if (refused.kind === 'expired') {
+        validBlocks *= 2n;
+      } else {
+        throw toError(refused, sent === null);
       }
+      if (attempt < MAX_ATTEMPTS) continue;
+      if (sequence === null) throw toError(refused, false);
+      throw new CodedError('IBC_TX_REJECTED', `Another program keeps using ${this.address}. Give each its own key.`);
     }
+  }
+
+  /** @throws IBC_TX_REJECTED if the chain asks for more than max_gas_price */
+  #raisePrice({ gasPrice: offered, gasLimit }: Pick<CosmosTransaction, 'gasPrice' | 'gasLimit'>, log: string): string {
+    const { gas_price, max_gas_price = gas_price } = this.#config;
+    const gasPrice = raiseGasPrice(offered, max_gas_price, gasLimit, log);
+    if (gasPrice === null) {
+      const problem = `A gas price of ${max_gas_price} is too low. Raise max_gas_price, or change the token of gas_price`;
+      throw new CodedError('IBC_TX_REJECTED', `${problem}: ${quote(log)}`);
+    }
+    this.#raised = { gasPrice, untilMs: performance.now() + RAISED_PRICE_MS };
+    return gasPrice;
   }
 
   async #readAccount(): Promise<Pick<Draft, 'accountNumber' | 'sequence'>> {
@@ -84,41 +156,102 @@ export class CosmosAccount {
     throw new CodedError('IBC_ACCOUNT_UNFUNDED', message);
   }
 
-  async #estimateGas(draft: Draft): Promise<bigint> {
-    const { gas_multiplier, max_gas } = this.#config;
+  #simulate(draft: Draft): Promise<AbciResponse> {
     // With a gas limit of 1 the simulation includes the cost of paying a fee, and the transaction is useless to the endpoint.
     const txBytes = signCosmosTransaction({ ...draft, gasLimit: 1n }, this.#secretKey);
-    const { code, log, value } = await this.#rpc.query(
-      '/cosmos.tx.v1beta1.Service/Simulate',
-      toBinary(SimulateRequestSchema, create(SimulateRequestSchema, { txBytes })),
-    );
-    if (code !== 0) {
-      const isAboutFee = /insufficient funds/.test(log) && !/failed to execute message/.test(log);
-      throw new CodedError(isAboutFee ? 'IBC_TX_REJECTED' : 'IBC_TX_FAILED', `The simulation failed: ${quote(log)}`);
-    }
-    const gasUsed = Number(decodeResponse(SimulateResponseSchema, value).gasInfo?.gasUsed ?? 0n);
-    if (gasUsed <= max_gas) return BigInt(Math.min(Math.ceil(gasUsed * gas_multiplier), max_gas));
-    throw new CodedError('IBC_TX_FAILED', `The transaction needs ${gasUsed} gas, but max_gas is ${max_gas}.`);
+    const request = toBinary(SimulateRequestSchema, create(SimulateRequestSchema, { txBytes }));
+    return this.#rpc.query('/cosmos.tx.v1beta1.Service/Simulate', request);
   }
 
-  async #broadcast(transaction: CosmosTransaction): Promise<CometEvent[]> {
-    const bytes = signCosmosTransaction(transaction, this.#secretKey);
-    const params = { tx: Buffer.from(bytes).toString('base64') };
-    const admission = await this.#rpc.call('broadcast_tx_sync', params, broadcastResult).catch((error: unknown) => {
-      // Signatures are deterministic, so an earlier run, or a second relayer with this key, may have sent the same bytes.
-      if (error instanceof CodedError && error.message.includes('tx already exists in cache')) return null;
-      throw error;
+  async #estimateGas(draft: Draft): Promise<bigint | Refused> {
+    const { gas_multiplier, max_gas } = this.#config;
+    const response = await this.#simulate(draft).catch((error: unknown) => {
+      const { code, message } = toErrorRecord(error);
+      // Some proxies cut the connection instead of answering with status 413.
+      if (code === 'HTTP_BROKEN') throw new CodedError(code, message, MAY_BE_TOO_LARGE);
+      if (code !== 'HTTP_TOO_LARGE' && refusalIn(error).kind !== 'size') throw error;
+      throw toError({ kind: 'size', log: message }, true);
     });
-    if (admission?.codespace === REDUNDANT.codespace && admission.code === REDUNDANT.code) return [];
-    if (admission !== null && admission.code !== 0) {
-      throw new CodedError('IBC_TX_REJECTED', `The node rejected the transaction: ${quote(admission.log)}`);
-    }
-
-    const hash = toHex(sha256(bytes)).toUpperCase();
-    const find = async () => (await this.#rpc.search({ 'tx.hash': hash }))[0];
-    const committed = await poll(find, COMMIT_TIMEOUT_MS, this.#signal);
-    if (committed === undefined) throw new CodedError('IBC_TX_UNCONFIRMED', `Transaction ${hash} was not committed.`);
-    if (committed.code === 0) return committed.events;
-    throw new CodedError('IBC_TX_FAILED', `Transaction ${hash} failed: ${quote(committed.log)}`);
+    if (response.code !== 0) return { kind: classifyRefusal(response), log: response.log };
+    const gasUsed = Number(decodeResponse(SimulateResponseSchema, response.value).gasInfo?.gasUsed ?? 0n);
+    if (gasUsed <= max_gas) return BigInt(Math.min(Math.ceil(gasUsed * gas_multiplier), max_gas));
+    return { kind: 'size', log: `it needs ${gasUsed} gas, but max_gas is ${max_gas}` };
   }
+
+  async #sign(draft: Draft, gasLimit: bigint, validBlocks: bigint): Promise<Sent> {
+    const { height } = await this.#rpc.status();
+    const transaction = { ...draft, gasLimit, timeoutHeight: height + validBlocks };
+    const bytes = signCosmosTransaction(transaction, this.#secretKey);
+    return { transaction, bytes, hash: toHex(sha256(bytes)).toUpperCase(), height };
+  }
+
+  /** `pending` means that the mempool had the transaction already, or may have it. */
+  async #broadcast({ bytes }: Sent): Promise<Refused | 'admitted' | 'pending'> {
+    try {
+      const params = { tx: Buffer.from(bytes).toString('base64') };
+      const admission = await this.#rpc.call('broadcast_tx_sync', params, broadcastResult);
+      return admission.code === 0 ? 'admitted' : { kind: classifyRefusal(admission), log: admission.log };
+    } catch (error) {
+      const refused = refusalIn(error);
+      if (refused.kind === 'size') return refused;
+      if (hasCode(error, 'IBC_RATE_LIMITED') || hasCode(error, 'HTTP_UNREACHABLE')) throw error;
+      return isOutage(error) || refused.log.includes('tx already exists in cache') ? 'pending' : refused;
+    }
+  }
+
+  /**
+   * Waits for the block. A mempool drops a transaction silently, so it is sent again, and the answer shows whether it can still be
+   * committed. Null if another relayer has done its work. @throws IBC_TX_UNCONFIRMED
+   */
+  async #confirm(sent: Sent): Promise<IndexedTransaction | null> {
+    const { transaction, hash } = sent;
+    let lastHeight = transaction.timeoutHeight!;
+    let resendHeight = sent.height + RESEND_BLOCKS;
+    let readmissions = 0;
+    let statusDueMs = performance.now() + STATUS_INTERVAL_MS;
+    const look = async (): Promise<IndexedTransaction | 'dropped' | 'redundant' | undefined> => {
+      // The height is read first: a transaction that is missing afterwards is in no earlier block.
+      const height = performance.now() < statusDueMs ? 0n : (await this.#rpc.status()).height;
+      if (height > 0n) statusDueMs = performance.now() + STATUS_INTERVAL_MS;
+      const found = await this.#rpc.transaction(hash);
+      if (found !== undefined || height < resendHeight) return found;
+      if (height >= lastHeight + RESEND_BLOCKS) return 'dropped';
+      resendHeight = height + RESEND_BLOCKS;
+      const refused = await this.#broadcast(sent);
+      if (refused === 'admitted') return ++readmissions < MAX_READMISSIONS ? undefined : 'dropped';
+      if (refused === 'pending' || refused.kind === 'busy' || refused.kind === 'expired') return undefined;
+      if (refused.kind === 'redundant') return 'redundant';
+      if ((expectedSequence(refused.log) ?? 0n) <= transaction.sequence) return 'dropped';
+      // A transaction has used the sequence. If that is this one, the index will show it soon.
+      const isUsed = height < lastHeight && (await this.#readAccount()).sequence > transaction.sequence;
+      if (isUsed) lastHeight = height;
+      return undefined;
+    };
+    const lookAgain = (error: unknown): undefined => {
+      if (!isOutage(error)) throw error;
+    };
+    const result = await poll(() => look().catch(lookAgain), COMMIT_TIMEOUT_MS, this.#rpc.endpoints.signal);
+    if (result === 'redundant') return null;
+    if (typeof result === 'object') return result;
+    // CometBFT also drops, without an error, a transaction that wants more gas than a block has.
+    throw new CodedError(
+      'IBC_TX_UNCONFIRMED',
+      `Transaction ${hash} was not committed.`,
+      result === 'dropped' ? MAY_BE_TOO_LARGE : {},
+    );
+  }
+}
+
+/** CometBFT and proxies refuse a transaction with an error of the request, where the application returns a code. */
+function refusalIn(error: unknown): Refused {
+  const { message: log, data } = toErrorRecord(error);
+  return { kind: data.status === 413 ? 'size' : classifyRefusal({ log }), log };
+}
+
+function toError({ kind, log }: Refused, isSimulated: boolean): CodedError {
+  const problem = `${isSimulated ? 'The simulation failed' : 'The node rejected the transaction'}: ${quote(log)}`;
+  if (kind === 'size') return new CodedError('IBC_TX_FAILED', problem, MAY_BE_TOO_LARGE);
+  if (kind === 'message' || (kind === 'unknown' && isSimulated)) return new CodedError('IBC_TX_FAILED', problem);
+  // A chain can word its own limits in any way.
+  return new CodedError('IBC_TX_REJECTED', problem, kind === 'unknown' ? MAY_BE_TOO_LARGE : {});
 }

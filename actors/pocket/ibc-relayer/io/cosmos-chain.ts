@@ -1,6 +1,6 @@
 import { create, type DescMessage, type MessageInitShape, type MessageShape, toBinary } from '@bufbuild/protobuf';
 import { EmptySchema } from '@bufbuild/protobuf/wkt';
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode, orNull } from '../../../../runtime/errors.ts';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import * as sdk from '../../chain/gen/cosmos/sdk_pb.ts';
@@ -21,6 +21,7 @@ import type {
   Commitment,
   CommittedHeader,
   CreatedIds,
+  Funds,
   Head,
   Page,
   Proofs,
@@ -28,71 +29,83 @@ import type {
   StoredState,
   TransactionLimits,
 } from '../core/chain.ts';
-import { type AbciResponse, commitResult, statusResult, validatorsResult } from '../core/cosmos/comet-json.ts';
+import { commitResult, validatorsResult } from '../core/cosmos/comet-json.ts';
 import { createdIds, sentPackets, writtenAcknowledgements } from '../core/cosmos/events.ts';
-import { decodeResponse, invalidResponse, quote, updatesIn } from '../core/untrusted.ts';
+import { feeFor, parseGasPrice } from '../core/cosmos/gas-price.ts';
+import { decodeResponse, invalidResponse, updatesIn } from '../core/untrusted.ts';
 import { CometRpc } from './comet-rpc.ts';
 import { CosmosAccount } from './cosmos-account.ts';
+import type { Warn } from './endpoints.ts';
 
 const STORE_PATH = `store/${COMMITMENT_PREFIX}/key`;
 /** CometBFT's largest page. */
 const VALIDATORS_PER_PAGE = 100;
 /** A transaction's signature, key and fee. */
 const ENVELOPE_BYTES = 512;
+/** Few, so that the requests of other jobs get their turn. */
+const PROOFS_AT_ONCE = 4;
+/** After this time a batch goes with the proofs that it has, before the node prunes their height. */
+const PROVING_MS = 30_000;
+/** The gas limit for a client update with one packet, roughly. */
+const USUAL_GAS = 400_000n;
+/** By default, a balance is low if it pays for fewer transactions of max_gas. */
+const RESERVE_TRANSACTIONS = 10n;
 
 /** A Cosmos SDK chain with ibc-go 8.5 or later, through CometBFT's RPC alone. */
 export class CosmosChain implements Chain {
   readonly name: string;
   readonly proofSpecs = PROOF_SPECS.cosmos;
   readonly limits: TransactionLimits;
-  readonly #rpc: CometRpc;
-  readonly #account: () => Promise<CosmosAccount>;
-  readonly #closing = new AbortController();
+  readonly rpc: CometRpc;
+  readonly config: CosmosChainConfig;
+  readonly account: () => Promise<CosmosAccount>;
 
-  constructor(name: string, config: CosmosChainConfig, secretKey: () => Promise<Uint8Array>) {
+  constructor(name: string, config: CosmosChainConfig, secretKey: () => Promise<Uint8Array>, warn?: Warn) {
     this.name = name;
+    this.config = config;
     this.limits = { maxMessages: MAX_IBC_MESSAGES, maxBytes: config.max_tx_bytes - ENVELOPE_BYTES };
-    this.#rpc = new CometRpc(config.url);
+    this.rpc = new CometRpc([config.url, ...config.fallback_urls], warn);
     let account: CosmosAccount | undefined;
-    this.#account = async () => {
+    this.account = async () => {
       const key = await secretKey();
-      account ??= new CosmosAccount(this.#rpc, config, key, this.#closing.signal);
+      account ??= new CosmosAccount(this.rpc, config, key);
       return account;
     };
   }
 
   head(): Promise<Head> {
-    return this.#rpc.call('status', {}, statusResult);
+    return this.rpc.status();
   }
 
   async unbondingPeriodNs(): Promise<bigint> {
     const method = 'cosmos.staking.v1beta1.Query/Params';
-    const { params } = await this.#grpc(method, EmptySchema, {}, sdk.QueryStakingParamsResponseSchema);
-    return toNs(params?.unbondingTime);
+    const query = this.grpc(method, EmptySchema, {}, sdk.QueryStakingParamsResponseSchema);
+    const periodNs = toNs((await orNull(query, 'IBC_ENDPOINT_ERROR'))?.params?.unbondingTime);
+    if (periodNs > 0n) return periodNs;
+    const problem = `${this.name} does not answer the staking module's query, so its unbonding period is unknown`;
+    throw new CodedError('IBC_UNBONDING_UNKNOWN', `${problem}. Pass it with --unbonding-period.`);
   }
 
   latestHeader(): Promise<CommittedHeader> {
-    return this.#rpc.call('commit', {}, commitResult);
+    return this.rpc.call('commit', {}, commitResult);
   }
 
-  async header(height: bigint): Promise<CommittedHeader | null> {
-    try {
-      return await this.#rpc.call('commit', { height: String(height) }, commitResult);
-    } catch (error) {
-      if (hasCode(error, 'IBC_ENDPOINT_ERROR')) return null;
-      throw error;
-    }
+  header(height: bigint): Promise<CommittedHeader | null> {
+    return orNull(this.rpc.call('commit', { height: String(height) }, commitResult), 'IBC_ENDPOINT_ERROR');
   }
 
-  headerBetween(low: bigint, high: bigint): Promise<CommittedHeader | null> {
-    return this.header((low + high) / 2n);
+  /** Moves up from the middle, because a node prunes its oldest headers. */
+  async headerBetween(low: bigint, high: bigint): Promise<CommittedHeader | null> {
+    if (high - low < 2n) return null;
+    const middle = (low + high) / 2n;
+    return (await this.header(middle)) ?? this.headerBetween(middle, high);
   }
 
   async validators(height: bigint): Promise<ValidatorSet> {
     const validators: Validator[] = [];
     for (let page = 1; page <= MAX_VALIDATORS / VALIDATORS_PER_PAGE; page++) {
       const params = { height: String(height), page: String(page), per_page: String(VALIDATORS_PER_PAGE) };
-      const result = await this.#rpc.call('validators', params, validatorsResult);
+      const result = await this.rpc.call('validators', params, validatorsResult);
       for (const validator of result.validators) validators.push(validator);
       // No hash covers the proposer, but ibc-go requires one.
       if (validators.length >= result.total) return create(ValidatorSetSchema, { validators, proposer: validators[0] });
@@ -101,7 +114,7 @@ export class CosmosChain implements Chain {
   }
 
   async read(key: string): Promise<Uint8Array | null> {
-    const { value } = await this.#query(STORE_PATH, Buffer.from(key));
+    const { value } = await this.rpc.read(STORE_PATH, Buffer.from(key));
     return value.length === 0 ? null : value;
   }
 
@@ -109,11 +122,21 @@ export class CosmosChain implements Chain {
     const signedHeader = await this.latestHeader();
     // A header has the app hash of the block before it.
     const height = signedHeader.header.height - 1n;
-    return { signedHeader, values: await Promise.all(keys.map((key) => this.#proveKey(key, height))) };
+    const deadlineMs = performance.now() + PROVING_MS;
+    const values: ProvenValue[] = [];
+    while (values.length < keys.length && performance.now() < deadlineMs) {
+      const next = keys.slice(values.length, values.length + PROOFS_AT_ONCE);
+      for (const result of await Promise.allSettled(next.map((key) => this.#proveKey(key, height)))) {
+        if (result.status === 'fulfilled') values.push(result.value);
+        else if (values.length === 0) throw result.reason;
+        else return { signedHeader, values };
+      }
+    }
+    return { signedHeader, values };
   }
 
   async #proveKey(key: string, height: bigint): Promise<ProvenValue> {
-    const { value, proofs } = await this.#query(STORE_PATH, Buffer.from(key), height);
+    const { value, proofs } = await this.rpc.read(STORE_PATH, Buffer.from(key), height);
     const proof = create(MerkleProofSchema, { proofs: proofs.map((op) => decodeResponse(CommitmentProofSchema, op)) });
     return { value: value.length === 0 ? null : value, proof: toBinary(MerkleProofSchema, proof) };
   }
@@ -129,7 +152,7 @@ export class CosmosChain implements Chain {
     cursor: string | null,
     limit: number,
   ): Promise<Page<StoredState>> {
-    const { consensusStates, pagination } = await this.#grpc(
+    const { consensusStates, pagination } = await this.grpc(
       'ibc.core.client.v1.Query/ConsensusStates',
       sdk.QueryConsensusStatesRequestSchema,
       { clientId, pagination: pageRequest(cursor, limit) },
@@ -146,7 +169,7 @@ export class CosmosChain implements Chain {
   }
 
   async commitments(channel: string, cursor: string | null, limit: number): Promise<Page<Commitment>> {
-    const { commitments, pagination } = await this.#grpc(
+    const { commitments, pagination } = await this.grpc(
       'ibc.core.channel.v1.Query/PacketCommitments',
       sdk.QueryPacketCommitmentsRequestSchema,
       { portId: TRANSFER_PORT, channelId: channel, pagination: pageRequest(cursor, limit) },
@@ -156,13 +179,13 @@ export class CosmosChain implements Chain {
     return { items, next: nextCursor(pagination) };
   }
 
-  async packets(channel: string, sequences: readonly bigint[]): Promise<Packet[]> {
-    const found = new Map<bigint, Packet>();
+  async packets(channel: string, sequences: readonly bigint[], found: Packet[] = []): Promise<Packet[]> {
+    const missing = new Set(sequences);
     for (const sequence of sequences) {
-      if (found.has(sequence)) continue;
+      if (!missing.has(sequence)) continue;
       const conditions = { 'send_packet.packet_src_channel': channel, 'send_packet.packet_sequence': sequence };
       // A transaction that is too large to fetch must not hold up the other packets.
-      const transactions = await this.#rpc.search(conditions).catch((error: unknown) => {
+      const transactions = await this.rpc.search(conditions).catch((error: unknown) => {
         if (hasCode(error, 'HTTP_TOO_LARGE')) return [];
         throw error;
       });
@@ -170,13 +193,13 @@ export class CosmosChain implements Chain {
       const packets = transactions
         .flatMap(({ events }) => sentPackets(events, channel))
         .filter(({ data }) => data.length <= this.limits.maxBytes);
-      for (const packet of packets) if (sequences.includes(packet.sequence)) found.set(packet.sequence, packet);
+      for (const packet of packets) if (missing.delete(packet.sequence)) found.push(packet);
     }
-    return [...found.values()];
+    return found;
   }
 
   async received(channel: string, sequences: readonly bigint[]): Promise<Set<bigint>> {
-    const unreceived = await this.#grpc(
+    const unreceived = await this.grpc(
       'ibc.core.channel.v1.Query/UnreceivedPackets',
       sdk.QueryUnreceivedPacketsRequestSchema,
       { portId: TRANSFER_PORT, channelId: channel, packetCommitmentSequences: [...sequences] },
@@ -188,7 +211,7 @@ export class CosmosChain implements Chain {
   }
 
   async acknowledgements(channel: string, sequence: bigint): Promise<Uint8Array[]> {
-    const transactions = await this.#rpc.search({
+    const transactions = await this.rpc.search({
       'write_acknowledgement.packet_dst_channel': channel,
       'write_acknowledgement.packet_sequence': sequence,
     });
@@ -196,7 +219,7 @@ export class CosmosChain implements Chain {
   }
 
   async suspectUpdates(clientId: string, height?: IbcHeight): Promise<ClientUpdate[]> {
-    const transactions = await this.#rpc.search(
+    const transactions = await this.rpc.search(
       height === undefined
         ? { 'client_misbehaviour.client_id': clientId }
         : {
@@ -210,32 +233,55 @@ export class CosmosChain implements Chain {
     });
   }
 
-  async submit(messages: readonly IbcMessage[]): Promise<CreatedIds> {
-    const account = await this.#account();
+  async submit(messages: readonly IbcMessage[], onSent?: (hash: string) => void): Promise<CreatedIds> {
+    const account = await this.account();
     const signed = messages.map((message) => packIbcMessage({ ...message, signer: account.address }));
-    return createdIds(await account.send(signed));
+    return createdIds(await account.send(signed, onSent));
+  }
+
+  async createdBy(hash: string): Promise<CreatedIds | null> {
+    const [committed] = await this.rpc.search({ 'tx.hash': hash });
+    return committed === undefined ? null : createdIds(committed.events);
+  }
+
+  async funds(): Promise<Funds> {
+    const { address, gasPrice } = await this.account();
+    const { denom } = parseGasPrice(gasPrice);
+    const { balance } = await this.grpc(
+      'cosmos.bank.v1beta1.Query/Balance',
+      sdk.QueryBalanceRequestSchema,
+      { address, denom },
+      sdk.QueryBalanceResponseSchema,
+    );
+    const amount = balance?.amount || '0';
+    if (!/^\d{1,78}$/.test(amount)) throw invalidResponse('the balance is not a number');
+    const { max_gas, min_balance = feeFor(RESERVE_TRANSACTIONS * BigInt(max_gas), gasPrice) } = this.config;
+    return {
+      address,
+      denom,
+      balance: BigInt(amount),
+      fee: feeFor(USUAL_GAS, gasPrice),
+      minBalance: BigInt(min_balance),
+    };
+  }
+
+  failOver(): void {
+    this.rpc.endpoints.failOver();
   }
 
   close(): Promise<void> {
-    this.#closing.abort();
-    return this.#rpc.close();
+    return this.rpc.close();
   }
 
   /** Calls a gRPC method of the application through `abci_query`. */
-  async #grpc<Request extends DescMessage, Response extends DescMessage>(
+  async grpc<Request extends DescMessage, Response extends DescMessage>(
     method: string,
     requestSchema: Request,
     request: MessageInitShape<Request>,
     responseSchema: Response,
   ): Promise<MessageShape<Response>> {
-    const { value } = await this.#query(`/${method}`, toBinary(requestSchema, create(requestSchema, request)));
+    const { value } = await this.rpc.read(`/${method}`, toBinary(requestSchema, create(requestSchema, request)));
     return decodeResponse(responseSchema, value);
-  }
-
-  async #query(path: string, data: Uint8Array, provenAt?: bigint): Promise<AbciResponse> {
-    const response = await this.#rpc.query(path, data, provenAt);
-    if (response.code === 0) return response;
-    throw new CodedError('IBC_ENDPOINT_ERROR', `The query ${path} failed on ${this.name}: ${quote(response.log)}`);
   }
 }
 

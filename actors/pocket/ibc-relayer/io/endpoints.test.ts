@@ -1,176 +1,72 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { createServer, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { json } from 'node:stream/consumers';
-import { type TestContext, test } from 'node:test';
-import { create, toBinary } from '@bufbuild/protobuf';
-import { QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query';
-import { SimulateRequest, SimulateResponse } from 'cosmjs-types/cosmos/tx/v1beta1/service';
-import { Tx } from 'cosmjs-types/cosmos/tx/v1beta1/tx';
-import { QueryConsensusStatesResponseSchema } from '../../chain/gen/cosmos/sdk_pb.ts';
-import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
-import { type CosmosChainConfig, ibcRelayerConfigSchema } from '../config.ts';
-import { LightClient } from '../light-client.ts';
-import { COMET_RESULTS } from '../testing/comet-results.ts';
-import { CosmosChain } from './cosmos-chain.ts';
-import { PotorooChain } from './potoroo-chain.ts';
+import { test } from 'node:test';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
+import { rateLimitPauseMs } from '../core/retry-after.ts';
+import { Endpoints } from './endpoints.ts';
 
-interface Call {
-  readonly method: keyof typeof COMET_RESULTS | 'broadcast_tx_sync';
-  readonly params: Record<string, string>;
-}
-type Handler = (call: Call, response: ServerResponse) => unknown;
+const limited = (retryAfter: string) => new CodedError('IBC_ENDPOINT_INVALID', 'limited', { status: 429, retryAfter });
 
-const KEY = async (): Promise<Uint8Array> => new Uint8Array(32).fill(7);
-const COMMITMENT = 'commitments/ports/transfer/channels/channel-0/sequences/1';
-const UPDATE = [create(MsgUpdateClientSchema, { clientId: '07-tendermint-0' })];
-
-async function serve(context: TestContext, handle: Handler): Promise<string> {
-  const server = createServer(async (request, response) => {
-    await handle((await json(request).catch(() => ({}))) as Call, response);
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  context.after(() => server.close().closeAllConnections());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+/** Each host throws its errors in turn, and then returns its name. */
+function endpointsWith(errors: Record<string, Error[]>) {
+  const calls: string[] = [];
+  const warnings: string[] = [];
+  const urls = Object.keys(errors).map((host) => `http://${host}/secret`);
+  const connect = (url: string) => ({ host: new URL(url).host, close: async () => undefined });
+  const endpoints = new Endpoints(urls, connect, (code, message) => warnings.push(`${code}: ${message}`));
+  const call = () =>
+    endpoints.call(async ({ host }) => {
+      calls.push(host);
+      const error = errors[host]!.shift();
+      if (error !== undefined) throw error;
+      return host;
+    });
+  return { endpoints, call, calls, warnings };
 }
 
-async function cosmosAt(context: TestContext, handle: Handler): Promise<CosmosChain> {
-  const hub = { type: 'cosmos', url: await serve(context, handle), key_file: 'key', gas_price: '0.1uatom' };
-  const config = ibcRelayerConfigSchema.parse({ chains: { hub } }).chains.hub as CosmosChainConfig;
-  const chain = new CosmosChain('hub', config, KEY);
-  context.after(() => chain.close());
-  return chain;
-}
-
-/** Answers with what `results` returns, or else as the recorded node did. */
-const answering =
-  (results: (call: Call) => unknown): Handler =>
-  (call, response) =>
-    response.end(JSON.stringify({ result: results(call) ?? COMET_RESULTS[call.method as 'status'] }));
-
-test('a broken response is a coded error, and the next request works', async (context) => {
-  const faults: [string, Handler][] = [
-    ['IBC_ENDPOINT_INVALID', (_, response) => response.writeHead(502).end('<html>Bad Gateway</html>')],
-    ['IBC_ENDPOINT_INVALID', (_, response) => response.end('null')],
-    ['IBC_ENDPOINT_INVALID', answering(() => ({ signed_header: { header: [] } }))],
-    [
-      'IBC_ENDPOINT_ERROR',
-      (_, response) => response.end(JSON.stringify({ error: { message: '\x1b[2J\n'.repeat(999) } })),
-    ],
-    ['HTTP_BROKEN', (_, response) => response.write('{"result":', () => response.destroy())],
-    ['HTTP_TOO_LARGE', (_, response) => response.end(Buffer.alloc(17 * 2 ** 20))],
-  ];
-  let handle: Handler;
-  const chain = await cosmosAt(context, (call, response) => handle(call, response));
-  for (const [code, fault] of faults) {
-    handle = fault;
-    await assert.rejects(chain.latestHeader(), { code, message: /^\P{Cc}{1,600}$/u });
-  }
-  handle = answering(() => undefined);
-  assert.equal((await chain.head()).chainId, 'peer-1');
+test('Retry-After is seconds or a date, has a limit, and is guessed if it is useless', () => {
+  const nowMs = Date.parse('2030-01-01T00:00:00Z');
+  assert.equal(rateLimitPauseMs('7', 0, nowMs), 7_000);
+  assert.equal(rateLimitPauseMs('Tue, 01 Jan 2030 00:00:09 GMT', 0, nowMs), 9_000);
+  assert.equal(rateLimitPauseMs('9'.repeat(400), 0, nowMs), 3_600_000);
+  for (const header of [undefined, '0', '-1', 'soon']) assert.equal(rateLimitPauseMs(header, 2, nowMs), 4_000);
+  assert.equal(rateLimitPauseMs(undefined, 2_000, nowMs), 30_000);
 });
 
-test('closing a chain ends a request that gets no response', async (context) => {
-  const chain: CosmosChain = await cosmosAt(context, () => chain.close());
-  await assert.rejects(chain.head(), { code: 'HTTP_BROKEN' });
+test('a request waits as long as a rate limit asks, and the warning keeps the path secret', async () => {
+  const { call, warnings } = endpointsWith({ a: [limited('0.05'), limited('0.05')] });
+  const startMs = performance.now();
+  assert.equal(await call(), 'a');
+  assert.ok(performance.now() - startMs >= 100);
+  assert.deepEqual(warnings, ['IBC_RATE_LIMITED: a has a rate limit; pausing for 1 s']);
 });
 
-test('an endless list of validators is cut off', async (context) => {
-  const endless = { ...(COMET_RESULTS.validators as object), total: '1000000' };
-  const chain = await cosmosAt(
-    context,
-    answering(() => endless),
-  );
-  await assert.rejects(chain.validators(5n), { code: 'IBC_ENDPOINT_INVALID' });
+test('a long pause fails requests without sending them, unless another endpoint is free', async () => {
+  const alone = endpointsWith({ a: [limited('600')] });
+  for (const _ of [1, 2]) await assert.rejects(alone.call(), { code: 'IBC_RATE_LIMITED' });
+  assert.deepEqual(alone.calls, ['a']);
+  assert.equal(await endpointsWith({ a: [limited('600')], b: [] }).call(), 'b');
 });
 
-test('the states that a recovered client keeps of the old chain are not taken for those of the new one', async (context) => {
-  const consensusStates = [1n, 2n].map((revisionNumber) => ({
-    height: { revisionNumber, revisionHeight: 9n - revisionNumber },
+test('closing ends a pause', async () => {
+  const { endpoints, call } = endpointsWith({ a: [limited('60')] });
+  setImmediate(() => endpoints.close());
+  await assert.rejects(call(), { name: 'AbortError' });
+});
+
+test('an endpoint is left when it is down, but not when it only lacks history', async () => {
+  const down = endpointsWith({ a: [new CodedError('HTTP_UNREACHABLE', '')], b: [] });
+  assert.deepEqual([await down.call(), await down.call()], ['b', 'b']);
+  const pruned = endpointsWith({ a: [new CodedError('HEIGHT_PRUNED', '')], b: [] });
+  assert.deepEqual([await pruned.call(), await pruned.call()], ['b', 'a']);
+});
+
+test('a stalled endpoint is left for one of the same chain that is further', async () => {
+  const { endpoints, call } = endpointsWith({ stalled: [], foreign: [], good: [] });
+  const head = await endpoints.head(async ({ host }) => ({
+    chainId: host === 'foreign' ? 'other-1' : 'hub-1',
+    height: { stalled: 5n, foreign: 99n }[host] ?? 9n,
+    timeNs: BigInt(Date.now() - 60_000) * NS_PER_MS,
   }));
-  const schema = QueryConsensusStatesResponseSchema;
-  const value = Buffer.from(toBinary(schema, create(schema, { consensusStates }))).toString('base64');
-  const chain = await cosmosAt(
-    context,
-    answering(() => ({ response: { code: 0, value, height: '1' } })),
-  );
-  const { items } = await chain.consensusStates('07-tendermint-0', 2n, null, 10);
-  assert.deepEqual(
-    items.map(({ height }) => height),
-    [7n],
-  );
-});
-
-test('a real proof is accepted, but not for another key or value', async (context) => {
-  const { response } = COMET_RESULTS.abci_query as { response: object };
-  let lie = {};
-  const chain = await cosmosAt(
-    context,
-    answering(({ method }) => (method === 'abci_query' ? { response: { ...response, ...lie } } : undefined)),
-  );
-  const client = new LightClient(chain, chain, '07-tendermint-0');
-  assert.equal((await client.prove([COMMITMENT])).values[0]!.value!.length, 32);
-  await assert.rejects(client.prove([`${COMMITMENT}0`]), { code: 'IBC_PROOF_INVALID' });
-  for (lie of [{ value: 'AQ==' }, { value: null }, { proofOps: null }]) {
-    await assert.rejects(client.prove([COMMITMENT]), { code: 'IBC_PROOF_INVALID' });
-  }
-});
-
-/** A node whose mempool has two transactions of the account, and the transactions that it was sent. */
-async function busyNode(context: TestContext, gasUsed: bigint, admission: object) {
-  const sent: Tx[] = [];
-  const value = (bytes: Uint8Array) => ({ response: { code: 0, value: Buffer.from(bytes).toString('base64') } });
-  const results = ({ method, params }: Call): unknown => {
-    if (method === 'broadcast_tx_sync') {
-      sent.push(Tx.decode(Buffer.from(params.tx!, 'base64')));
-      return admission;
-    }
-    if (method !== 'abci_query') return undefined;
-    if (params.path!.endsWith('AccountInfo')) {
-      const info = QueryAccountInfoResponse.fromPartial({ info: { accountNumber: 1n, sequence: 3n } });
-      return value(QueryAccountInfoResponse.encode(info).finish());
-    }
-    const { txBytes } = SimulateRequest.decode(Buffer.from(params.data!, 'hex'));
-    const { sequence } = Tx.decode(txBytes).authInfo!.signerInfos[0]!;
-    if (sequence !== 5n)
-      return { response: { code: 6, log: `account sequence mismatch, expected 5, got ${sequence}` } };
-    return value(SimulateResponse.encode(SimulateResponse.fromPartial({ gasInfo: { gasUsed } })).finish());
-  };
-  return { sent, chain: await cosmosAt(context, answering(results)) };
-}
-
-test('a transaction takes the sequence that the node expects, and pays for the simulated gas', async (context) => {
-  const { chain, sent } = await busyNode(context, 100_000n, { code: 0 });
-  await chain.submit(UPDATE);
-  const paid = sent.map(({ authInfo }) => [
-    authInfo!.signerInfos[0]!.sequence,
-    authInfo!.fee!.gasLimit,
-    authInfo!.fee!.amount,
-  ]);
-  assert.deepEqual(paid, [[5n, 150_000n, [{ denom: 'uatom', amount: '15000' }]]]);
-});
-
-test('a node cannot make the relayer pay for more than max_gas, or retry for ever', async (context) => {
-  const greedy = await busyNode(context, 2n ** 63n, { code: 0 });
-  await assert.rejects(greedy.chain.submit(UPDATE), { code: 'IBC_TX_FAILED', message: /max_gas/ });
-  assert.deepEqual(greedy.sent, []);
-  const fickle = await busyNode(context, 1n, { code: 32, log: 'account sequence mismatch, expected 5, got 5' });
-  await assert.rejects(fickle.chain.submit(UPDATE), { code: 'IBC_TX_REJECTED' });
-});
-
-test('packets that another relayer delivered first are no failure, but a low fee is', async (context) => {
-  await (await busyNode(context, 1n, { code: 22, codespace: 'channel' })).chain.submit(UPDATE);
-  const { chain } = await busyNode(context, 1n, { code: 13, codespace: 'sdk', log: 'insufficient fee' });
-  await assert.rejects(chain.submit(UPDATE), { code: 'IBC_TX_REJECTED', message: /insufficient fee/ });
-});
-
-test('a Potoroo node cannot lead the relayer in circles, or pass off other bytes as a header', async (context) => {
-  const entries = [{ key: 'x', value: Buffer.from('07-tendermint-1').toString('hex'), height: 1 }];
-  const body = JSON.stringify({ entries, next_cursor: 'x', signed_header: 'ff' });
-  const chain = new PotorooChain('pocket', await serve(context, (_, response) => response.end(body)), KEY);
-  context.after(() => chain.close());
-  await assert.rejects(chain.clientInUse('07-tendermint-0'), { code: 'IBC_ENDPOINT_INVALID' });
-  await assert.rejects(chain.received('channel-0', [1n, 2n]), { code: 'IBC_ENDPOINT_INVALID' });
-  await assert.rejects(chain.latestHeader(), { code: 'NODE_ANSWER' });
+  assert.deepEqual([head.height, await call()], [9n, 'good']);
 });

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { toBinary } from '@bufbuild/protobuf';
 import type * as z from 'zod';
-import { CodedError, orNull } from '../../../../runtime/errors.ts';
+import { CodedError, orNull, toErrorRecord } from '../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
@@ -12,7 +12,7 @@ import { type Header as ClientUpdate, ConsensusStateSchema } from '../../chain/g
 import type { IbcTree } from '../../chain/ibc/entries.ts';
 import { PROOF_SPECS } from '../../chain/ibc/ics23/specs.ts';
 import { type IbcMessage, packIbcMessage } from '../../chain/ibc/messages.ts';
-import { ACK_ERRORS, encodeAck } from '../../chain/ibc/packet.ts';
+import { ACK_ERRORS, encodeAck, NATIVE_DENOM } from '../../chain/ibc/packet.ts';
 import {
   clientStateKey,
   commitmentKey,
@@ -29,11 +29,23 @@ import { MAX_IBC_MESSAGES } from '../../chain/transactions/ibc-messages.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
 import { NodeApi } from '../../node-api/node-api.ts';
 import { Submitter } from '../../node-api/submitter.ts';
-import { ID_FORMATS } from '../config.ts';
-import type { Chain, Commitment, CommittedHeader, CreatedIds, Head, Page, Proofs, StoredState } from '../core/chain.ts';
+import { ID_FORMATS, type PotorooChainConfig } from '../config.ts';
+import type {
+  Chain,
+  Commitment,
+  CommittedHeader,
+  CreatedIds,
+  Funds,
+  Head,
+  Page,
+  Proofs,
+  StoredState,
+} from '../core/chain.ts';
 import { reduceToEvidence } from '../core/evidence.ts';
 import * as json from '../core/potoroo-json.ts';
+import { MAX_READMISSIONS, MAY_BE_TOO_LARGE } from '../core/transactions.ts';
 import { decodeResponse, decodeStored, invalidResponse, quote, updatesIn } from '../core/untrusted.ts';
+import { Endpoints, isOutage, type Warn } from './endpoints.ts';
 import { poll } from './poll.ts';
 
 /** A transaction's signature, key, nonce and network ID. */
@@ -41,51 +53,69 @@ const ENVELOPE_BYTES = 512;
 /** About half a minute. A repeat after that is harmless. */
 const VALID_BLOCKS = 60n;
 const COMMIT_TIMEOUT_MS = 120_000;
+/** A transaction that is still missing is sent again, in case the endpoint has lost it. */
+const RESEND_MS = 2_000;
+/** By default, a balance is low if it pays for fewer full transactions. */
+const RESERVE_TRANSACTIONS = 10n;
 /** A substitute can be recovered in turn. */
 const MAX_SUBSTITUTES = 16;
 /** A genesis file with a million accounts, or a full block in hex. */
 const LARGE_RESPONSE_BYTES = 256 * 2 ** 20;
 const ACKNOWLEDGEMENTS = [null, ...ACK_ERRORS].map(encodeAck);
 
+type Receipt = z.infer<typeof json.receipt>;
+
 /** A Potoroo network, through a node's HTTP API. */
 export class PotorooChain implements Chain {
   readonly name: string;
   readonly proofSpecs = PROOF_SPECS.potoroo;
   readonly limits = { maxMessages: MAX_IBC_MESSAGES, maxBytes: MAX_IBC_TRANSACTION_BYTES - ENVELOPE_BYTES };
-  readonly #api: NodeApi;
+  readonly api: Pick<NodeApi, 'ask'>;
+  readonly #endpoints: Endpoints<NodeApi>;
   readonly #submitter: Submitter;
   readonly #seed: () => Promise<Uint8Array>;
-  readonly #closing = new AbortController();
+  readonly #minBalance: PotorooChainConfig['min_balance'];
 
-  constructor(name: string, url: string, seed: () => Promise<Uint8Array>) {
+  constructor(
+    name: string,
+    url: string,
+    seed: () => Promise<Uint8Array>,
+    { fallback_urls = [], min_balance }: Partial<PotorooChainConfig> = {},
+    warn?: Warn,
+  ) {
     this.name = name;
-    this.#api = new NodeApi({ url, address_file: '' });
-    this.#submitter = new Submitter(this.#api);
+    this.#endpoints = new Endpoints([url, ...fallback_urls], (url) => new NodeApi({ url, address_file: '' }), warn);
+    this.api = { ask: (...request) => this.#endpoints.call((api) => api.ask(...request)) };
+    this.#submitter = new Submitter(this.api);
     this.#seed = seed;
+    this.#minBalance = min_balance;
   }
 
   async head(): Promise<Head> {
-    const { height, block_time } = await this.#api.ask('/v1/health', null, json.health);
-    return { chainId: await this.#submitter.networkId(), height, timeNs: BigInt(block_time) * NS_PER_MS };
+    const chainId = await this.#submitter.networkId();
+    return this.#endpoints.head(async (api) => {
+      const { height, block_time, network_id = chainId } = await api.ask('/v1/health', null, json.health);
+      return { chainId: network_id, height, timeNs: BigInt(block_time) * NS_PER_MS };
+    });
   }
 
   /** Unstaking is counted in blocks, so this assumes the shortest block interval. */
   async unbondingPeriodNs(): Promise<bigint> {
-    const blocks = await this.#api.ask(
+    const blocks = await this.api.ask(
       '/v1/query/param',
       { param_name: 'validator_unstaking_blocks' },
       json.integerParam,
     );
-    const intervalMs = await this.#api.ask('/v1/genesis', null, json.shortestBlockIntervalMs, LARGE_RESPONSE_BYTES);
+    const intervalMs = await this.api.ask('/v1/genesis', null, json.shortestBlockIntervalMs, LARGE_RESPONSE_BYTES);
     return blocks * BigInt(intervalMs) * NS_PER_MS;
   }
 
   latestHeader(): Promise<CommittedHeader> {
-    return this.#api.ask('/v1/ibc/checkpoint', {}, json.checkpoint);
+    return this.api.ask('/v1/ibc/checkpoint', {}, json.checkpoint);
   }
 
   header(height: bigint): Promise<CommittedHeader | null> {
-    const answer = this.#api.ask('/v1/ibc/checkpoint', { height: Number(height) }, json.checkpoint);
+    const answer = this.api.ask('/v1/ibc/checkpoint', { height: Number(height) }, json.checkpoint);
     return orNull(answer, 'CHECKPOINT_NOT_FOUND');
   }
 
@@ -110,7 +140,7 @@ export class PotorooChain implements Chain {
   }
 
   #validatorSet(height: bigint): Promise<Uint8Array> {
-    return this.#api.ask('/v1/ibc/validators', { height: Number(height) }, json.validatorSet);
+    return this.api.ask('/v1/ibc/validators', { height: Number(height) }, json.validatorSet);
   }
 
   async read(key: string): Promise<Uint8Array | null> {
@@ -118,7 +148,7 @@ export class PotorooChain implements Chain {
   }
 
   prove(keys: readonly string[]): Promise<Proofs> {
-    return this.#api.ask('/v1/ibc/proofs', { keys }, json.proofs);
+    return this.api.ask('/v1/ibc/proofs', { keys }, json.proofs);
   }
 
   async clientInUse(clientId: string): Promise<string> {
@@ -151,9 +181,10 @@ export class PotorooChain implements Chain {
     return { items: items.map(({ key, value }) => ({ sequence: json.lastNumber(key), hash: value })), next };
   }
 
-  async packets(channel: string, sequences: readonly bigint[]): Promise<Packet[]> {
+  async packets(channel: string, sequences: readonly bigint[], found: Packet[] = []): Promise<Packet[]> {
     const keys = sequences.map((sequence) => packetKey(channel, sequence));
-    return (await this.#entries('token', keys)).map(({ value }) => decodeResponse(PacketSchema, value));
+    for (const { value } of await this.#entries('token', keys)) found.push(decodeResponse(PacketSchema, value));
+    return found;
   }
 
   async received(channelId: string, sequences: readonly bigint[]): Promise<Set<bigint>> {
@@ -170,7 +201,7 @@ export class PotorooChain implements Chain {
     const key = height === undefined ? clientStateKey(clientId) : consensusStateKey(clientId, height);
     const [entry] = await this.#entries('ibc', [key]);
     if (entry === undefined) return [];
-    const answer = this.#api.ask(
+    const answer = this.api.ask(
       '/v1/query/block',
       { height: entry.height },
       json.blockTransactions,
@@ -183,7 +214,7 @@ export class PotorooChain implements Chain {
     });
   }
 
-  async submit(messages: readonly IbcMessage[]): Promise<CreatedIds> {
+  async submit(messages: readonly IbcMessage[], onSent?: (hash: string) => void): Promise<CreatedIds> {
     const seed = await this.#seed();
     const message = {
       type: 'utility.MessageIbc' as const,
@@ -195,41 +226,89 @@ export class PotorooChain implements Chain {
       .sign(message, randomBytes(12).toString('hex'), lastHeight, seed)
       .catch((error: unknown) => {
         const isMalformed = error instanceof CodedError && error.code.startsWith('TX_');
-        throw isMalformed ? new CodedError('IBC_TX_FAILED', `${error.code}: ${error.message}`) : error;
+        throw isMalformed
+          ? new CodedError('IBC_TX_FAILED', `${error.code}: ${error.message}`, MAY_BE_TOO_LARGE)
+          : error;
       });
-    const refusal = await this.#submitter.submit(bytes);
+    const refusal = await this.#submitter.submit(bytes).catch((error: unknown) => {
+      const { code, message, data } = toErrorRecord(error);
+      if (data.status === 413) throw new CodedError('IBC_TX_FAILED', message, MAY_BE_TOO_LARGE);
+      // The node may have taken the transaction before the connection broke.
+      if (code !== 'HTTP_BROKEN' && code !== 'HTTP_TIMEOUT') throw error;
+      return null;
+    });
     if (refusal !== null) {
-      throw new CodedError('IBC_TX_REJECTED', `The node rejected the transaction: ${quote(refusal.message)}`);
+      // A smaller transaction also has a smaller fee.
+      const problem = `The node rejected the transaction: ${quote(refusal.message)}`;
+      throw new CodedError('IBC_TX_REJECTED', problem, MAY_BE_TOO_LARGE);
     }
+    onSent?.(toHex(hash));
 
-    const committed = await poll(() => this.#find(toHex(hash), lastHeight), COMMIT_TIMEOUT_MS, this.#closing.signal);
-    if (!committed) throw new CodedError('IBC_TX_UNCONFIRMED', `Transaction ${toHex(hash)} was not committed.`);
+    const committed = await this.#confirm(bytes, toHex(hash), lastHeight);
+    if (!committed)
+      throw new CodedError(
+        'IBC_TX_UNCONFIRMED',
+        `Transaction ${toHex(hash)} was not committed.`,
+        committed === null ? MAY_BE_TOO_LARGE : {},
+      );
     if (committed.code === 0) return committed.created;
     throw new CodedError('IBC_TX_FAILED', `Transaction ${toHex(hash)} failed: ${quote(committed.error)}`);
   }
 
-  /** Undefined while the transaction is pending, and null once it has expired. */
-  async #find(hash: string, lastHeight: bigint): Promise<z.infer<typeof json.receipt> | null | undefined> {
-    // The height is read first: a transaction that is missing afterwards is in no block up to that height.
-    const { height } = await this.head();
-    const found = await orNull(this.#api.ask('/v1/query/tx', { hash }, json.receipt), 'TX_NOT_FOUND');
-    return found ?? (height >= lastHeight ? null : undefined);
+  /** Null if the transaction has expired or the node keeps losing it, and undefined if the wait times out. */
+  #confirm(bytes: Uint8Array, hash: string, lastHeight: bigint): Promise<Receipt | null | undefined> {
+    let readmissions = 0;
+    let resendAtMs = performance.now() + RESEND_MS;
+    const look = async (): Promise<Receipt | null | undefined> => {
+      // The height is read first: a transaction that is missing afterwards is in no block up to that height.
+      const { height } = await this.head();
+      const found = await this.#receipt(hash);
+      if (found !== null || height >= lastHeight) return found;
+      if (performance.now() < resendAtMs) return undefined;
+      resendAtMs = performance.now() + RESEND_MS;
+      const request = { raw_hex_bytes: toHex(bytes) };
+      if (await this.api.ask('/v1/client/broadcast_tx_sync', request, json.isNewlyAdmitted)) readmissions++;
+      return readmissions < MAX_READMISSIONS ? undefined : null;
+    };
+    const lookAgain = (error: unknown): undefined => {
+      if (!isOutage(error)) throw error;
+    };
+    return poll(() => look().catch(lookAgain), COMMIT_TIMEOUT_MS, this.#endpoints.signal);
+  }
+
+  #receipt(hash: string): Promise<Receipt | null> {
+    return orNull(this.api.ask('/v1/query/tx', { hash }, json.receipt), 'TX_NOT_FOUND');
+  }
+
+  async createdBy(hash: string): Promise<CreatedIds | null> {
+    return (await this.#receipt(hash))?.created ?? null;
+  }
+
+  async funds(): Promise<Funds> {
+    const address = toHex(addressOf(publicKeyOf(await this.#seed())));
+    const perMessage = await this.api.ask('/v1/query/param', { param_name: 'message_ibc_fee' }, json.integerParam);
+    const minBalance = BigInt(this.#minBalance ?? RESERVE_TRANSACTIONS * BigInt(MAX_IBC_MESSAGES) * perMessage);
+    const balance = await this.#submitter.balance(address);
+    return { address, denom: NATIVE_DENOM, balance, fee: 2n * perMessage, minBalance };
+  }
+
+  failOver(): void {
+    this.#endpoints.failOver();
   }
 
   async submitEvidence(update: ClientUpdate): Promise<number> {
     const evidence = reduceToEvidence(update);
     if (evidence === null) return 0;
     const request = { signed_header: toHex(toBinary(SignedHeaderSchema, evidence)) };
-    return (await orNull(this.#api.ask('/v1/ibc/evidence', request, json.acceptedEvidence), 'INVALID_REQUEST')) ?? 0;
+    return (await orNull(this.api.ask('/v1/ibc/evidence', request, json.acceptedEvidence), 'INVALID_REQUEST')) ?? 0;
   }
 
   close(): Promise<void> {
-    this.#closing.abort();
-    return this.#api.close();
+    return this.#endpoints.close();
   }
 
   async #list(prefix: string, cursor: string | null, limit: number): Promise<Page<json.Entry>> {
-    const page = await this.#api.ask('/v1/ibc/state', { prefix, cursor: cursor ?? undefined, limit }, json.statePage);
+    const page = await this.api.ask('/v1/ibc/state', { prefix, cursor: cursor ?? undefined, limit }, json.statePage);
     return { items: page.entries.slice(0, limit), next: page.next_cursor ?? null };
   }
 
@@ -238,7 +317,7 @@ export class PotorooChain implements Chain {
     const entries: json.Entry[] = [];
     let cursor: string | undefined;
     for (let pages = 0; pages < keys.length && entries.length < keys.length; pages++) {
-      const page = await this.#api.ask('/v1/ibc/state', { tree, keys, cursor, limit: keys.length }, json.statePage);
+      const page = await this.api.ask('/v1/ibc/state', { tree, keys, cursor, limit: keys.length }, json.statePage);
       entries.push(...page.entries.slice(0, keys.length));
       cursor = page.next_cursor ?? undefined;
       if (cursor === undefined) break;

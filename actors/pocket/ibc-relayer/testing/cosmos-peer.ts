@@ -6,8 +6,6 @@ import { MsgTransfer } from 'cosmjs-types/ibc/applications/transfer/v1/tx';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { type CosmosChainConfig, ibcRelayerConfigSchema } from '../config.ts';
 import { cosmosAddress } from '../core/cosmos/address.ts';
-import { CometRpc } from '../io/comet-rpc.ts';
-import { CosmosAccount } from '../io/cosmos-account.ts';
 import { CosmosChain } from '../io/cosmos-chain.ts';
 import { poll } from '../io/poll.ts';
 
@@ -28,7 +26,7 @@ export interface CosmosPeer {
   readonly url: string;
   /** The release of ibc-go that the program reports. */
   readonly release: string;
-  /** The user's address. */
+  /** The user's address. It may also sign the messages of governance. */
   readonly address: string;
   /** Signs with the user's key. */
   readonly chain: CosmosChain;
@@ -38,15 +36,16 @@ export interface CosmosPeer {
   stop(): Promise<void>;
 }
 
-/** @param program a build of the test chain @param funded further addresses to fund */
+/** @param program a build of the test chain @param funded further addresses to fund @param flags of the program */
 export async function startCosmosPeer(
   program: string,
   chainId: string,
   funded: readonly string[],
+  flags: readonly string[] = [],
 ): Promise<CosmosPeer> {
   const address = cosmosAddress(USER_KEY, 'cosmos');
   const options = ['--chain-id', chainId, '--for', '30m', '--fund', [address, ...funded].join(',')];
-  const child = spawn(program, options, { stdio: ['ignore', 'pipe', 'ignore'] });
+  const child = spawn(program, [...options, '--authority', address, ...flags], { stdio: ['ignore', 'pipe', 'ignore'] });
   const kill = (): boolean => child.kill();
   process.once('exit', kill);
   const exited = once(child, 'exit');
@@ -54,13 +53,12 @@ export async function startCosmosPeer(
   if (typeof line !== 'string') throw new Error(`${program} exited with ${line}`);
   const { rpc: url, ibc_go: release } = JSON.parse(line) as { rpc: string; ibc_go: string };
 
-  const chains = { peer: { type: 'cosmos', url, key_file: 'unused', gas_price: '0stake', max_gas: 1e9 } };
+  const chains = { peer: { type: 'cosmos', url, key_file: 'unused', gas_price: '0.1stake', max_gas: 1e9 } };
   const config = ibcRelayerConfigSchema.parse({ chains }).chains.peer as CosmosChainConfig;
   const chain = new CosmosChain(chainId, config, async () => USER_KEY);
-  const rpc = new CometRpc(url);
-  const account = new CosmosAccount(rpc, config, USER_KEY, new AbortController().signal);
-  // The application answers queries from its first block on.
-  await poll(async () => (await chain.head()).height > 1n || undefined, 120_000);
+  const account = await chain.account();
+  // The application answers queries from its first block on, and proves them from its third.
+  await poll(async () => (await chain.head()).height > 2n || undefined, 120_000);
   return {
     url,
     release,
@@ -71,11 +69,11 @@ export async function startCosmosPeer(
     },
     async balance(denom, owner = address) {
       const request = QueryBalanceRequest.encode({ address: owner, denom }).finish();
-      const { value } = await rpc.query('/cosmos.bank.v1beta1.Query/Balance', request);
+      const { value } = await chain.rpc.query('/cosmos.bank.v1beta1.Query/Balance', request);
       return BigInt(QueryBalanceResponse.decode(value).balance!.amount);
     },
     async stop() {
-      await Promise.all([chain.close(), rpc.close()]);
+      await chain.close();
       process.off('exit', kill);
       kill();
       await exited;

@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { Packet } from '../../chain/gen/ibc/channel_pb.ts';
 import type { Header as ClientUpdate } from '../../chain/gen/ibc/tendermint_pb.ts';
 import { PROOF_SPECS } from '../../chain/ibc/ics23/specs.ts';
 import { type IbcMessage, packIbcMessage } from '../../chain/ibc/messages.ts';
@@ -7,7 +8,7 @@ import { consensusStatePrefix, packetKey, receiptKey, substituteKey } from '../.
 import { NS_PER_MS, NS_PER_SECOND } from '../../chain/ibc/tendermint/time.ts';
 import { decodeConsensusState, decodePacket } from '../../chain/ibc/values.ts';
 import { IbcChain, ibcGenesis, type Snapshot, type TestClock } from '../../utility/testing/ibc/ibc-chain.ts';
-import type { Chain, CommittedHeader } from '../core/chain.ts';
+import type { Chain, CommittedHeader, CreatedIds, Head } from '../core/chain.ts';
 import { lastNumber } from '../core/potoroo-json.ts';
 import { updatesIn } from '../core/untrusted.ts';
 
@@ -20,6 +21,7 @@ export class LedgerChain implements Chain {
   /** The messages of each transaction that was sent. */
   readonly sent: (readonly IbcMessage[])[] = [];
   readonly evidence: ClientUpdate[] = [];
+  readonly #created = new Map<string, CreatedIds>();
   readonly #snapshots = new Map<bigint, Snapshot>();
 
   constructor(name: string, clock?: TestClock) {
@@ -35,7 +37,7 @@ export class LedgerChain implements Chain {
     return snapshot;
   }
 
-  async head() {
+  async head(): Promise<Head> {
     return { chainId: this.name, height: this.ledger.height, timeNs: this.ledger.clock.nowMs * NS_PER_MS };
   }
 
@@ -88,7 +90,7 @@ export class LedgerChain implements Chain {
     return { items: entries.map(([key, hash]) => ({ sequence: lastNumber(key), hash })), next };
   }
 
-  async packets(channel: string, sequences: readonly bigint[]) {
+  async packets(channel: string, sequences: readonly bigint[], _found?: Packet[]) {
     return sequences
       .flatMap((sequence) => this.ledger.values.token.get(packetKey(channel, sequence)) ?? [])
       .map(decodePacket);
@@ -108,13 +110,26 @@ export class LedgerChain implements Chain {
     return updates.filter(({ signedHeader }) => signedHeader!.header!.height === height?.revisionHeight);
   }
 
-  async submit(messages: readonly IbcMessage[]) {
+  async submit(messages: readonly IbcMessage[], onSent?: (hash: string) => void): Promise<CreatedIds> {
     this.sent.push(messages);
     const outcome = this.ledger.relay(...messages);
     if (outcome !== 'ok') throw new CodedError('IBC_TX_FAILED', outcome);
     const [id] = this.ledger.created;
-    return { client: id, connection: id, channel: id };
+    const [hash, created] = [String(this.sent.length).padStart(64, '0'), { client: id, connection: id, channel: id }];
+    this.#created.set(hash, created);
+    onSent?.(hash);
+    return created;
   }
+
+  async createdBy(hash: string) {
+    return this.#created.get(hash) ?? null;
+  }
+
+  async funds() {
+    return { address: 'relayer', denom: 'upokt', balance: 5n, fee: 1n, minBalance: 10n };
+  }
+
+  failOver() {}
 
   async submitEvidence(update: ClientUpdate) {
     return this.evidence.push(update);

@@ -87,23 +87,39 @@ export const commitResult = z
   .object({ signed_header: z.object({ header, commit }) })
   .transform(({ signed_header }) => create(SignedHeaderSchema, signed_header) as CommittedHeader);
 
+export interface NodeStatus extends Head {
+  /** Of CometBFT. Empty if a proxy hides it. */
+  readonly version: string;
+  readonly isCatchingUp: boolean;
+}
+
 export const statusResult = z
   .object({
-    node_info: z.object({ network: z.string().min(1).max(50) }),
-    sync_info: z.object({ latest_block_height: int64, latest_block_time: time }),
+    node_info: z.object({ network: z.string().min(1).max(50), version: z.string().max(100).catch('') }),
+    sync_info: z.object({
+      latest_block_height: int64,
+      latest_block_time: time,
+      earliest_block_height: int64.catch(0n),
+      catching_up: z.boolean().catch(false),
+    }),
   })
   .transform(
-    ({ node_info, sync_info }): Head => ({
+    ({ node_info, sync_info }): NodeStatus => ({
       chainId: node_info.network,
       height: sync_info.latest_block_height,
       timeNs: toNs(sync_info.latest_block_time),
+      earliestHeight: sync_info.earliest_block_height,
+      version: node_info.version,
+      isCatchingUp: sync_info.catching_up,
     }),
   );
+
+export const ED25519_KEY = 'tendermint/PubKeyEd25519';
 
 const validator = z
   .object({
     address: hexBytes,
-    pub_key: z.object({ type: z.literal('tendermint/PubKeyEd25519'), value: base64Bytes }),
+    pub_key: z.object({ type: z.literal(ED25519_KEY), value: base64Bytes }),
     voting_power: int64,
   })
   .transform(({ address, pub_key, voting_power }) =>

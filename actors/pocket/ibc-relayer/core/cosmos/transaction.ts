@@ -8,7 +8,7 @@ import {
   TxRawSchema,
 } from '../../../chain/gen/cosmos/sdk_pb.ts';
 import type { Packed } from '../../../chain/ibc/messages.ts';
-import { GAS_PRICE } from '../../config.ts';
+import { feeFor, parseGasPrice } from './gas-price.ts';
 
 const SIGN_MODE_DIRECT = 1;
 
@@ -20,19 +20,19 @@ export interface CosmosTransaction {
   readonly gasLimit: bigint;
   /** Such as `0.025uatom`. */
   readonly gasPrice: string;
+  /** The last block that may contain it. */
+  readonly timeoutHeight?: bigint;
 }
 
 /** The coins that pay for this much gas, rounded up. The SDK refuses a coin of zero. */
 export function feeCoins(gasLimit: bigint, gasPrice: string): { denom: string; amount: string }[] {
-  const [, whole, fraction = '', denom] = GAS_PRICE.exec(gasPrice)!;
-  const scale = 10n ** BigInt(fraction.length);
-  const amount = (gasLimit * BigInt(whole + fraction) + scale - 1n) / scale;
-  return amount === 0n ? [] : [{ denom: denom!, amount: String(amount) }];
+  const amount = feeFor(gasLimit, gasPrice);
+  return amount === 0n ? [] : [{ denom: parseGasPrice(gasPrice).denom, amount: String(amount) }];
 }
 
 /** Signs with SIGN_MODE_DIRECT and returns the encoded TxRaw. */
 export function signCosmosTransaction(transaction: CosmosTransaction, secretKey: Uint8Array): Uint8Array {
-  const { messages, chainId, accountNumber, sequence, gasLimit, gasPrice } = transaction;
+  const { messages, chainId, accountNumber, sequence, gasLimit, gasPrice, timeoutHeight } = transaction;
   const publicKey = {
     typeUrl: '/cosmos.crypto.secp256k1.PubKey',
     value: toBinary(PubKeySchema, create(PubKeySchema, { key: secp256k1.getPublicKey(secretKey) })),
@@ -42,7 +42,7 @@ export function signCosmosTransaction(transaction: CosmosTransaction, secretKey:
     fee: { amount: feeCoins(gasLimit, gasPrice), gasLimit },
   });
   const parts = {
-    bodyBytes: toBinary(TxBodySchema, create(TxBodySchema, { messages: [...messages] })),
+    bodyBytes: toBinary(TxBodySchema, create(TxBodySchema, { messages: [...messages], timeoutHeight })),
     authInfoBytes: toBinary(AuthInfoSchema, authInfo),
   };
   const signDoc = toBinary(SignDocSchema, create(SignDocSchema, { ...parts, chainId, accountNumber }));

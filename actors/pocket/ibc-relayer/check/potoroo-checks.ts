@@ -1,0 +1,30 @@
+import { orNull } from '../../../../runtime/errors.ts';
+import * as json from '../core/potoroo-json.ts';
+import type { PotorooChain } from '../io/potoroo-chain.ts';
+import { type Checks, checkFunds, checkHead, type Purpose } from './finding.ts';
+
+/** Everything that the relayer depends on in one Potoroo node. */
+export function potorooChecks(chain: PotorooChain, purpose: Purpose): Checks {
+  return {
+    async node() {
+      const syncState = await chain.api.ask('/v1/health', null, json.syncState);
+      return checkHead(await chain.head(), syncState === 'sync_mode');
+    },
+    async feature() {
+      const features = await chain.api.ask('/v1/query/governance', {}, json.enabledFeatures);
+      if (features.includes('ibc')) return ['ok', 'ibc is on'];
+      return ['failed', 'The feature ibc is off. Its owner can turn it on with `potoroo governance feature`.'];
+    },
+    async checkpoints() {
+      const latest = await orNull(chain.latestHeader(), 'CHECKPOINT_NOT_FOUND');
+      if (latest !== null) return ['ok', `the latest is at height ${latest.header.height}`];
+      return ['warning', 'The node has no checkpoint yet. Nothing is relayed until the validators sign one.'];
+    },
+    async balance() {
+      const funds = await orNull(chain.funds(), 'PARAM_NOT_FOUND');
+      return funds === null
+        ? ['warning', 'The fee is unknown while the feature ibc is off.']
+        : checkFunds(funds, purpose);
+    },
+  };
+}

@@ -1,0 +1,250 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { json } from 'node:stream/consumers';
+import { type TestContext, test } from 'node:test';
+import { create, toBinary } from '@bufbuild/protobuf';
+import { QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query';
+import { SimulateRequest, SimulateResponse } from 'cosmjs-types/cosmos/tx/v1beta1/service';
+import { Tx } from 'cosmjs-types/cosmos/tx/v1beta1/tx';
+import { QueryConsensusStatesResponseSchema } from '../../chain/gen/cosmos/sdk_pb.ts';
+import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
+import { type CosmosChainConfig, ibcRelayerConfigSchema } from '../config.ts';
+import { mayBeTooLarge } from '../core/transactions.ts';
+import { LightClient } from '../light-client.ts';
+import { COMET_RESULTS } from '../testing/comet-results.ts';
+import { CosmosChain } from './cosmos-chain.ts';
+import { PotorooChain } from './potoroo-chain.ts';
+
+interface Call {
+  readonly method: keyof typeof COMET_RESULTS | 'broadcast_tx_sync';
+  readonly params: Record<string, string>;
+}
+type Handler = (call: Call, response: ServerResponse) => unknown;
+type Admit = (transaction: Tx) => object | number;
+
+const KEY = async (): Promise<Uint8Array> => new Uint8Array(32).fill(7);
+const COMMITMENT = 'commitments/ports/transfer/channels/channel-0/sequences/1';
+const UPDATE = [create(MsgUpdateClientSchema, { clientId: '07-tendermint-0' })];
+
+async function serve(context: TestContext, handle: Handler): Promise<string> {
+  const server = createServer(async (request, response) => {
+    await handle((await json(request).catch(() => ({}))) as Call, response);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  context.after(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+async function cosmosAt(context: TestContext, handle: Handler, settings = {}): Promise<CosmosChain> {
+  const hub = {
+    type: 'cosmos',
+    url: await serve(context, handle),
+    key_file: 'key',
+    gas_price: '0.1uatom',
+    ...settings,
+  };
+  const config = ibcRelayerConfigSchema.parse({ chains: { hub } }).chains.hub as CosmosChainConfig;
+  const chain = new CosmosChain('hub', config, KEY);
+  context.after(() => chain.close());
+  return chain;
+}
+
+/** Answers with the result or HTTP status that `results` returns, or else as the recorded node did. */
+const answering =
+  (results: (call: Call) => unknown): Handler =>
+  (call, response) => {
+    const result = results(call) ?? COMET_RESULTS[call.method as 'status'];
+    return typeof result === 'number' ? response.writeHead(result).end() : response.end(JSON.stringify({ result }));
+  };
+
+test('a broken response is a coded error, and the next request works', async (context) => {
+  const faults: [string, Handler][] = [
+    ['IBC_ENDPOINT_INVALID', (_, response) => response.writeHead(502).end('<html>Bad Gateway</html>')],
+    ['IBC_ENDPOINT_INVALID', (_, response) => response.end('null')],
+    ['IBC_ENDPOINT_INVALID', answering(() => ({ signed_header: { header: [] } }))],
+    [
+      'IBC_ENDPOINT_ERROR',
+      (_, response) => response.end(JSON.stringify({ error: { message: '\x1b[2J\n'.repeat(999) } })),
+    ],
+    ['HTTP_BROKEN', (_, response) => response.write('{"result":', () => response.destroy())],
+    ['HTTP_TOO_LARGE', (_, response) => response.end(Buffer.alloc(17 * 2 ** 20))],
+  ];
+  let handle: Handler;
+  const chain = await cosmosAt(context, (call, response) => handle(call, response));
+  for (const [code, fault] of faults) {
+    handle = fault;
+    await assert.rejects(chain.latestHeader(), { code, message: /^\P{Cc}{1,600}$/u });
+  }
+  handle = answering(() => undefined);
+  assert.equal((await chain.head()).chainId, 'peer-1');
+});
+
+test('closing a chain ends a request that gets no response', async (context) => {
+  const chain: CosmosChain = await cosmosAt(context, () => chain.close());
+  await assert.rejects(chain.head(), { code: 'HTTP_BROKEN' });
+});
+
+test('an endless list of validators is cut off', async (context) => {
+  const endless = { ...(COMET_RESULTS.validators as object), total: '1000000' };
+  const chain = await cosmosAt(
+    context,
+    answering(() => endless),
+  );
+  await assert.rejects(chain.validators(5n), { code: 'IBC_ENDPOINT_INVALID' });
+});
+
+test('the states that a recovered client keeps of the old chain are not taken for those of the new one', async (context) => {
+  const consensusStates = [1n, 2n].map((revisionNumber) => ({
+    height: { revisionNumber, revisionHeight: 9n - revisionNumber },
+  }));
+  const schema = QueryConsensusStatesResponseSchema;
+  const value = Buffer.from(toBinary(schema, create(schema, { consensusStates }))).toString('base64');
+  const chain = await cosmosAt(
+    context,
+    answering(() => ({ response: { code: 0, value, height: '1' } })),
+  );
+  const { items } = await chain.consensusStates('07-tendermint-0', 2n, null, 10);
+  assert.deepEqual(
+    items.map(({ height }) => height),
+    [7n],
+  );
+});
+
+test('a real proof is accepted, but not for another key or value', async (context) => {
+  const { response } = COMET_RESULTS.abci_query as { response: object };
+  let lie = {};
+  const chain = await cosmosAt(
+    context,
+    answering(({ method }) => (method === 'abci_query' ? { response: { ...response, ...lie } } : undefined)),
+  );
+  const client = new LightClient(chain, chain, '07-tendermint-0');
+  assert.equal((await client.prove([COMMITMENT])).values[0]!.value!.length, 32);
+  await assert.rejects(client.prove([`${COMMITMENT}0`]), { code: 'IBC_PROOF_INVALID' });
+  for (lie of [{ value: 'AQ==' }, { value: null }, { proofOps: null }]) {
+    await assert.rejects(client.prove([COMMITMENT]), { code: 'IBC_PROOF_INVALID' });
+  }
+});
+
+/** A node whose mempool has two transactions of the account, and the transactions that it was sent. */
+async function busyNode(
+  context: TestContext,
+  gasUsed: bigint,
+  admission: object | Admit,
+  { settings = {}, answer = (_: Call): unknown => undefined } = {},
+) {
+  const sent: Tx[] = [];
+  const value = (bytes: Uint8Array) => ({ response: { code: 0, value: Buffer.from(bytes).toString('base64') } });
+  const results = ({ method, params }: Call): unknown => {
+    if (method === 'broadcast_tx_sync') {
+      sent.push(Tx.decode(Buffer.from(params.tx!, 'base64')));
+      return typeof admission === 'function' ? admission(sent.at(-1)!) : admission;
+    }
+    if (method !== 'abci_query') return answer({ method, params });
+    if (params.path!.endsWith('AccountInfo')) {
+      const info = QueryAccountInfoResponse.fromPartial({ info: { accountNumber: 1n, sequence: 3n } });
+      return value(QueryAccountInfoResponse.encode(info).finish());
+    }
+    const { txBytes } = SimulateRequest.decode(Buffer.from(params.data!, 'hex'));
+    const { sequence } = Tx.decode(txBytes).authInfo!.signerInfos[0]!;
+    if (sequence !== 5n)
+      return { response: { code: 6, log: `account sequence mismatch, expected 5, got ${sequence}` } };
+    return value(SimulateResponse.encode(SimulateResponse.fromPartial({ gasInfo: { gasUsed } })).finish());
+  };
+  return { sent, chain: await cosmosAt(context, answering(results), settings) };
+}
+
+test('a transaction takes the sequence that the node expects, and pays for the simulated gas', async (context) => {
+  const { chain, sent } = await busyNode(context, 100_000n, { code: 0 });
+  await chain.submit(UPDATE);
+  const paid = sent.map(({ authInfo }) => [
+    authInfo!.signerInfos[0]!.sequence,
+    authInfo!.fee!.gasLimit,
+    authInfo!.fee!.amount,
+  ]);
+  assert.deepEqual(paid, [[5n, 150_000n, [{ denom: 'uatom', amount: '15000' }]]]);
+});
+
+test('a node cannot make the relayer pay for more than max_gas, or retry for ever', async (context) => {
+  const greedy = await busyNode(context, 2n ** 63n, { code: 0 });
+  await assert.rejects(greedy.chain.submit(UPDATE), { code: 'IBC_TX_FAILED', message: /max_gas/ });
+  assert.deepEqual(greedy.sent, []);
+  const fickle = await busyNode(context, 1n, { code: 32, log: 'account sequence mismatch, expected 5, got 5' });
+  await assert.rejects(fickle.chain.submit(UPDATE), { code: 'IBC_TX_REJECTED' });
+});
+
+test('packets that another relayer delivered first are no failure, but a low fee is', async (context) => {
+  await (await busyNode(context, 1n, { code: 22, codespace: 'channel' })).chain.submit(UPDATE);
+  const { chain } = await busyNode(context, 1n, { code: 13, codespace: 'sdk', log: 'insufficient fee' });
+  await assert.rejects(chain.submit(UPDATE), { code: 'IBC_TX_REJECTED', message: /insufficient fee/ });
+});
+
+test("the gas price follows the node's minimum up to max_gas_price", async (context) => {
+  const admit: Admit = ({ authInfo }) =>
+    Number(authInfo!.fee!.amount[0]!.amount) >= 30_000
+      ? { code: 0 }
+      : { code: 13, log: 'insufficient fees; required: 30000uatom' };
+  const { chain, sent } = await busyNode(context, 100_000n, admit, { settings: { max_gas_price: '0.3uatom' } });
+  for (const _ of [1, 2]) await chain.submit(UPDATE);
+  assert.deepEqual(
+    sent.map(({ authInfo }) => authInfo!.fee!.amount[0]!.amount),
+    ['15000', '33000', '33000'],
+  );
+  const thrifty = await busyNode(context, 100_000n, admit, { settings: { max_gas_price: '0.19uatom' } });
+  await assert.rejects(thrifty.chain.submit(UPDATE), { code: 'IBC_TX_REJECTED', message: /Raise max_gas_price/ });
+});
+
+test('a refusal for gas or size, by the node or by a proxy, asks for a smaller transaction', async (context) => {
+  const { chain } = await busyNode(context, 1n, { code: 41, log: 'tx gas limit 9 exceeds block max gas 5' });
+  await assert.rejects(chain.submit(UPDATE), mayBeTooLarge);
+  const proxied = await busyNode(context, 1n, () => 413);
+  await assert.rejects(proxied.chain.submit(UPDATE), mayBeTooLarge);
+});
+
+test('a transaction that leaves the mempool holds up no other, and is given up after its timeout height', async (context) => {
+  let height = 100;
+  let lost: string | undefined;
+  const answer = ({ method, params }: Call): unknown => {
+    if (method === 'tx_search') lost ??= params.query;
+    if (method === 'tx_search' && params.query === lost) return { txs: [] };
+    if (method !== 'status') return undefined;
+    const status = COMET_RESULTS.status as { sync_info: object };
+    return { ...status, sync_info: { ...status.sync_info, latest_block_height: String(height) } };
+  };
+  const { chain, sent } = await busyNode(context, 1n, { code: 0 }, { answer });
+  const first = chain.submit(UPDATE);
+  await chain.submit([create(MsgUpdateClientSchema, { clientId: '07-tendermint-1' })]);
+  height = Number(sent[0]!.body!.timeoutHeight) + 2;
+  await assert.rejects(first, { code: 'IBC_TX_UNCONFIRMED' });
+});
+
+test('status 429 from either kind of node pauses its requests', async (context) => {
+  const refuse: Handler = (_, response) => response.writeHead(429, { 'retry-after': '600' }).end('Too Many Requests');
+  const potoroo = new PotorooChain('pocket', await serve(context, refuse), KEY);
+  context.after(() => potoroo.close());
+  for (const chain of [potoroo, await cosmosAt(context, refuse)]) {
+    await assert.rejects(chain.latestHeader(), { code: 'IBC_RATE_LIMITED', message: /another (600|5\d\d) s/ });
+  }
+});
+
+test('the proofs that were fetched before a failure are kept', async (context) => {
+  const refused = Buffer.from('refused').toString('hex');
+  const chain = await cosmosAt(
+    context,
+    answering(({ params }) => (params.data === refused ? { response: { code: 6 } } : undefined)),
+  );
+  const client = new LightClient(chain, chain, '07-tendermint-0');
+  assert.equal((await client.prove([...Array(5).fill(COMMITMENT), 'refused', COMMITMENT])).values.length, 5);
+  await assert.rejects(client.prove(['refused', COMMITMENT]), { code: 'IBC_ENDPOINT_ERROR' });
+});
+
+test('a Potoroo node cannot lead the relayer in circles, or pass off other bytes as a header', async (context) => {
+  const entries = [{ key: 'x', value: Buffer.from('07-tendermint-1').toString('hex'), height: 1 }];
+  const body = JSON.stringify({ entries, next_cursor: 'x', signed_header: 'ff' });
+  const chain = new PotorooChain('pocket', await serve(context, (_, response) => response.end(body)), KEY);
+  context.after(() => chain.close());
+  await assert.rejects(chain.clientInUse('07-tendermint-0'), { code: 'IBC_ENDPOINT_INVALID' });
+  await assert.rejects(chain.received('channel-0', [1n, 2n]), { code: 'IBC_ENDPOINT_INVALID' });
+  await assert.rejects(chain.latestHeader(), { code: 'NODE_ANSWER' });
+});
