@@ -225,6 +225,14 @@ export const SCENARIOS: readonly Scenario[] = [
     needs: [programs('go')],
   },
   {
+    name: 'ibc-relayer',
+    summary: 'The relayer clears a backlog through faulty endpoints, and a client on ibc-go 10 is recovered',
+    when: [...pocket('ibc-relayer/'), 'cli/commands/ibc/', 'test/ibc/relayer/', 'docs/ibc/recovery.md'],
+    command: ['dist/test/ibc/relayer/main.js'],
+    short: { seconds: 180 },
+    needs: [programs('go')],
+  },
+  {
     name: 'relayers',
     summary: 'Two relayers share one key on Valkey, which is a cluster in the full size',
     when: [...pocket('shared-log/', 'miner/', 'servicer/'), 'runtime/valkey/', 'test/relays/relayers.ts'],

@@ -26,7 +26,7 @@ export class Network {
   constructor(layout: LocalnetLayout, localnet: Localnet) {
     this.layout = layout;
     this.localnet = localnet;
-    this.url = localnet.member(VALIDATORS).node.status.rpc_url;
+    this.url = localnet.status.nodes.at(-1)!.rpc_url;
     this.client = new NodeClient(this.url, { timeoutMs: PATIENCE_MS });
   }
 
@@ -64,11 +64,15 @@ export class Network {
 }
 
 /** Creates a network in the directory. `use` starts it, and it is stopped afterwards. */
-export function withNetwork(directory: string, use: (network: Network) => Promise<void>): Promise<void> {
+export function withNetwork(
+  directory: string,
+  use: (network: Network) => Promise<void>,
+  validators = VALIDATORS,
+): Promise<void> {
   const layout = localnetLayout(join(directory, 'potoroo'));
   const genesis = join(directory, 'genesis.json');
   writeFileSync(genesis, JSON.stringify(GENESIS));
-  const options = { validators: VALIDATORS, databaseUrl: undefined, genesis, relays: false };
+  const options = { validators, databaseUrl: undefined, genesis, relays: false };
   return withLocalnet(layout, options, { script: BIN, note: console.log }, async (localnet) => {
     const network = new Network(layout, localnet);
     await use(network).finally(() => network.client.close());

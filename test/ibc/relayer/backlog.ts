@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict';
+import { QuerySupplyOfRequest, QuerySupplyOfResponse } from 'cosmjs-types/cosmos/bank/v1beta1/query';
+import { QueryValidatorsResponse } from 'cosmjs-types/cosmos/staking/v1beta1/query';
+import { MsgDelegate } from 'cosmjs-types/cosmos/staking/v1beta1/tx';
+import { QueryEscrowAddressRequest, QueryEscrowAddressResponse } from 'cosmjs-types/ibc/applications/transfer/v1/query';
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
+import type { Finding } from '../../../actors/pocket/ibc-relayer/check/finding.ts';
+import { type CosmosPeer, startCosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import { type LoadedKey, listKeys, loadKey } from '../../../actors/pocket/keys/keystore.ts';
+import { updateIbcConfig } from '../../../config/ibc.ts';
+import { until } from '../../support/command.ts';
+import { step } from '../../support/step.ts';
+import { cli, PATIENCE_MS } from '../cosmos/cli.ts';
+import { type Leg, outbound, send } from '../cosmos/leg.ts';
+import { Link } from '../cosmos/link.ts';
+import { cosmosUser, potorooUser } from '../cosmos/users.ts';
+import { PotorooNode } from '../support/potoroo-node.ts';
+import { startCosmosProxy, startPotorooProxy } from './proxy.ts';
+import type { Setup } from './setup.ts';
+
+/** In each direction. Each moves one token. */
+const PACKETS = 300;
+/** They fit into a block of the Cosmos chain, and into one account's share of Potoroo's mempool. */
+const TRANSFERS_AT_ONCE = 15;
+const KEPT_BLOCKS = 60;
+/** The chain asks for twice the relayer's `gas_price`, and a block has too little gas for a full batch. */
+const CHAIN_FLAGS = ['--min-gas-price', '0.05stake', '--max-gas', '2000000'];
+
+export async function testBacklog({ network, program, keyFile, relayerAddress, directory }: Setup): Promise<void> {
+  const peer = await startCosmosPeer(program, 'public-1', [relayerAddress], CHAIN_FLAGS);
+  const proxies = [await startPotorooProxy(network.url), await startCosmosProxy(peer.url, KEPT_BLOCKS)] as const;
+  const node = new PotorooNode(network.url);
+  const key = (await listKeys(network.layout.accounts)).keys[0]!;
+  const potoroo = {
+    user: potorooUser(network, key),
+    endpoint: [proxies[0].url, '--key-file', network.layout.ownerKey],
+  };
+  const fees = ['--gas-price', '0.025stake', '--max-gas-price', '0.1stake'];
+  const cosmos = { user: cosmosUser(peer), endpoint: [proxies[1].url, '--key-file', keyFile, ...fees] };
+  const link = await step('backlog: open a channel', () => Link.open(directory, potoroo, cosmos));
+  const legs = [outbound(link.from(potoroo.user)), outbound(link.from(cosmos.user))] as const;
+  const direct = { potoroo: node, cosmos: peer };
+
+  await step(`backlog: send ${PACKETS} transfers in each direction`, async () => {
+    await Promise.all([sendFromPotoroo(node, await loadKey(key.path), legs[0]), sendFromCosmos(peer, legs[1])]);
+  });
+  for (const proxy of proxies) proxy.isFaulty = true;
+  // A broken endpoint comes first.
+  const dead = await startCosmosProxy(peer.url, 0);
+  dead.alter = () => '<html>Bad Gateway</html>';
+  await step('backlog: ibc check passes, and warns of the short history and of a broken endpoint', async () => {
+    updateIbcConfig(link.config, (content) => {
+      Object.assign(content.chains[cosmos.user.chain]!, { url: dead.url, fallback_urls: [proxies[1].url] });
+      return content;
+    });
+    await until('old heights are hidden', async () => (await peer.chain.head()).height > KEPT_BLOCKS + 2, PATIENCE_MS);
+    const findings = await cli<Finding[]>('ibc', 'check', '--config', link.config);
+    const warnings = findings.filter(({ status }) => status !== 'ok').map(({ check }) => check);
+    assert.deepEqual(warnings, ['node', 'history'], JSON.stringify(findings));
+  });
+
+  await link.withRelayer(async () => {
+    await step('backlog: it clears through endpoints that limit, drop and prune', () => untilCleared(direct, legs));
+    console.log(`       faults: ${JSON.stringify({ potoroo: proxies[0].faults, cosmos: proxies[1].faults })}`);
+    for (const [fault, count] of Object.entries(proxies[1].faults)) assert.ok(count > 0, `no request was ${fault}`);
+    assert.ok(proxies[0].faults.dropped > 0 && proxies[0].faults.limited > 0);
+    await step("backlog: each escrow equals the other side's supply", () => assertTotals(direct, legs, PACKETS));
+
+    await step(
+      'backlog: the link survives a change of the Cosmos validators that the endpoint then prunes',
+      async () => {
+        const hiddenAt = (await replaceValidator(peer)) + BigInt(KEPT_BLOCKS);
+        await until('the change is hidden', async () => (await peer.chain.head()).height > hiddenAt, PATIENCE_MS);
+        await Promise.all(legs.map((leg) => send(leg, 1n)));
+        await untilCleared(direct, legs);
+        await assertTotals(direct, legs, PACKETS + 1);
+      },
+    );
+  });
+  for (const proxy of [...proxies, dead]) proxy.close();
+  await Promise.all([link.close(), node.close(), peer.stop()]);
+}
+
+/** Both chains, without the proxies. */
+interface Direct {
+  readonly potoroo: PotorooNode;
+  readonly cosmos: CosmosPeer;
+}
+
+async function sendFromPotoroo(node: PotorooNode, { address, seed }: LoadedKey, { from, to, sent }: Leg) {
+  const terms = { channel: from.channel, denom: sent.denom, amount: 1n, receiver: to.user.address, memo: '' };
+  const timeoutNs = BigInt(Date.now() + 3_600_000) * NS_PER_MS;
+  const sendOne = async (): Promise<void> => {
+    const signed = await node.sign(
+      { type: 'utility.MessageTransfer', from: fromHex(address), ...terms, timeoutNs },
+      seed,
+    );
+    await node.submit(signed);
+    assert.equal((await until('a receipt', () => node.receipt(signed), PATIENCE_MS))?.code, 0);
+  };
+  for (let i = 0; i < PACKETS; i += TRANSFERS_AT_ONCE)
+    await Promise.all(Array.from({ length: TRANSFERS_AT_ONCE }, sendOne));
+}
+
+async function sendFromCosmos(peer: CosmosPeer, { from, to, sent }: Leg): Promise<void> {
+  const transfer = { channel: from.channel, receiver: to.user.address, denom: sent.denom, amount: 1n };
+  for (let i = 0; i < PACKETS; i += TRANSFERS_AT_ONCE) await peer.transfer(...Array(TRANSFERS_AT_ONCE).fill(transfer));
+}
+
+async function untilCleared({ potoroo, cosmos }: Direct, [there, back]: readonly [Leg, Leg]): Promise<void> {
+  const isCleared = async (): Promise<boolean> =>
+    (await cosmos.chain.commitments(back.from.channel, null, 1)).items.length === 0 &&
+    (await potoroo.entries(`commitments/ports/transfer/channels/${there.from.channel}/`)).size === 0;
+  await until('no packet is open', isCleared, PATIENCE_MS);
+}
+
+async function assertTotals({ potoroo, cosmos }: Direct, [there, back]: readonly [Leg, Leg], expected: number) {
+  const { rpc } = cosmos.chain;
+  const supplyRequest = QuerySupplyOfRequest.encode({ denom: there.received.denom }).finish();
+  const supply = await rpc.read('/cosmos.bank.v1beta1.Query/SupplyOf', supplyRequest);
+  const escrowRequest = QueryEscrowAddressRequest.encode({ portId: 'transfer', channelId: back.from.channel }).finish();
+  const escrow = await rpc.read('/ibc.applications.transfer.v1.Query/EscrowAddress', escrowRequest);
+  const { escrows, denoms } = await potoroo.summary();
+  const totals = [
+    escrows.find(({ channel_id }) => channel_id === there.from.channel)?.amount,
+    QuerySupplyOfResponse.decode(supply.value).amount.amount,
+    await cosmos.balance(back.sent.denom, QueryEscrowAddressResponse.decode(escrow.value).escrowAddress),
+    denoms.find(({ denom }) => denom === back.received.denom)?.supply,
+  ];
+  assert.deepEqual(totals.map(Number), Array(4).fill(expected));
+}
+
+/** Delegates so much to another validator that the old one has too little power to vouch for it. Returns a height after the change. */
+async function replaceValidator({ chain, address }: CosmosPeer): Promise<bigint> {
+  const proposer = async (): Promise<string> => toHex((await chain.latestHeader()).header.proposerAddress);
+  const before = await proposer();
+  const { value } = await chain.rpc.read('/cosmos.staking.v1beta1.Query/Validators', new Uint8Array());
+  const successor = QueryValidatorsResponse.decode(value).validators.find((one) => one.description.moniker === '1')!;
+  const amount = { denom: 'stake', amount: '500000000000' };
+  const delegate = MsgDelegate.encode({
+    delegatorAddress: address,
+    validatorAddress: successor.operatorAddress,
+    amount,
+  });
+  await (await chain.account()).send([{ typeUrl: MsgDelegate.typeUrl, value: delegate.finish() }]);
+  await until('the other validator proposes', async () => (await proposer()) !== before, PATIENCE_MS);
+  return (await chain.head()).height;
+}

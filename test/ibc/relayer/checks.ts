@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { clientStateKey } from '../../../actors/pocket/chain/ibc/paths.ts';
+import { startCosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import { relayerProcess } from '../../../cli/commands/localnet/ibc/relayer.ts';
+import { loadIbcConfig } from '../../../config/ibc.ts';
+import { BIN, until } from '../../support/command.ts';
+import { step } from '../../support/step.ts';
+import { cli, PATIENCE_MS } from '../cosmos/cli.ts';
+import { type FaultyProxy, startCosmosProxy } from './proxy.ts';
+import type { Setup } from './setup.ts';
+
+type Alter = FaultyProxy['alter'];
+
+const UNCHANGED: Alter = (_, response) => response;
+const NO_MODULE = { result: { response: { code: 6, log: 'unknown query path' } } };
+
+const answering =
+  (asked: string, answer: object): Alter =>
+  (request, response) =>
+    request.includes(asked) ? JSON.stringify(answer) : response;
+const replacing =
+  (found: RegExp, text: string): Alter =>
+  (_, response) =>
+    response.replace(found, text);
+const NO_INDEX = answering('tx_search', {
+  error: { message: 'Internal error', data: 'transaction indexing is disabled' },
+});
+
+/** What is wrong with the node or the settings, and the fix that the refusal must name. */
+const FAULTS: readonly (readonly [Alter, object, RegExp])[] = [
+  [replacing(/"version":"0\.38[^"]*"/, '"version":"0.34.27"'), {}, /version: .*Use one with 0\.37/],
+  [NO_INDEX, {}, /index: .*indexer = "kv"/],
+  [answering('"prove":true', NO_MODULE), {}, /proofs: .*pruning-keep-recent/],
+  [answering('ibc.applications.transfer', NO_MODULE), {}, /modules: .*module transfer/],
+  [replacing(/PubKeyEd25519/g, 'PubKeySecp256k1'), {}, /validators: .*only chains with Ed25519/],
+  [replacing(/"catching_up":false/, '"catching_up":true'), {}, /node: .*still syncing/],
+  [UNCHANGED, { gas_price: '0.001stake' }, /gas price: .*asks for 0\.01stake/],
+  [UNCHANGED, { address_prefix: 'osmo' }, /account: Set address_prefix to "cosmos"/],
+  [UNCHANGED, { key_file: 'unfunded.json' }, /balance: cosmos1\w+ has 0 stake/],
+];
+
+/** A real node behind a proxy that hides one thing at a time. */
+export async function testChecks({ network, program, keyFile, relayerAddress, directory }: Setup): Promise<void> {
+  const peer = await startCosmosPeer(program, 'checked-1', [relayerAddress], ['--min-gas-price', '0.01stake']);
+  const proxy = await startCosmosProxy(peer.url, Infinity);
+  const file = join(directory, 'ibc.json');
+  const ibc = (...parameters: string[]) => cli('ibc', ...parameters, '--config', file);
+  const configure = (settings: object): void => {
+    const pocket = { type: 'potoroo', url: network.url, key_file: network.layout.ownerKey };
+    const hub = { type: 'cosmos', url: proxy.url, key_file: keyFile, gas_price: '0.025stake', ...settings };
+    writeFileSync(file, JSON.stringify({ chains: { pocket, hub } }));
+  };
+  mkdirSync(directory);
+  await cli('ibc', 'key', 'create', join(directory, 'unfunded.json'), '--unencrypted');
+
+  await step(`checks: link refuses ${FAULTS.length} faults with their fix, and sends nothing`, async () => {
+    for (const [alter, settings, fix] of FAULTS) {
+      proxy.alter = alter;
+      configure(settings);
+      await assert.rejects(ibc('link', 'pocket', 'hub'), new RegExp(`IBC_CHECK_FAILED.*${fix.source}`, 's'));
+      assert.deepEqual(loadIbcConfig(file).links, []);
+    }
+    assert.equal(await peer.chain.read(clientStateKey('07-tendermint-0')), null);
+  });
+
+  await step('checks: a chain without a staking module is linked with --unbonding-period', async () => {
+    proxy.alter = answering('cosmos.staking', NO_MODULE);
+    configure({});
+    await assert.rejects(ibc('link', 'pocket', 'hub'), /IBC_UNBONDING_UNKNOWN.*--unbonding-period/s);
+    await ibc('link', 'pocket', 'hub', '--unbonding-period', '20d');
+  });
+
+  await step('checks: relay refuses a node without an index, and waits for one that is down', async () => {
+    proxy.alter = NO_INDEX;
+    for (const command of [['check'], ['relay', '--once']]) await assert.rejects(ibc(...command), /IBC_CHECK_FAILED/);
+    await peer.transfer({ channel: 'channel-0', receiver: 'nobody', denom: 'uatom', amount: 1n });
+    const files = { directory, relayerConfig: file, relayerLog: join(directory, 'relayer.log') };
+    const relayer = relayerProcess(files, { script: BIN, note: console.log });
+    const logs = (text: string) =>
+      until(text, () => readFileSync(files.relayerLog, 'utf8').includes(text), PATIENCE_MS);
+    proxy.alter = () => '<html>Bad Gateway</html>';
+    try {
+      await relayer.start();
+      proxy.alter = NO_INDEX;
+      await logs('refuses tx_search');
+      proxy.alter = UNCHANGED;
+      await logs('acknowledge/1');
+      const url = readFileSync(loadIbcConfig(file).telemetry.address_file, 'utf8').trim();
+      const metrics = await fetch(`${url}/metrics`);
+      assert.match(await metrics.text(), /^potoroo_ibc_relayer_balance\{.*chain="pocket",denom="upokt".*\} [1-9]/m);
+    } finally {
+      await relayer.stop();
+    }
+  });
+  proxy.close();
+  await peer.stop();
+}
