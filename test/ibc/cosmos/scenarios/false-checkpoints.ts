@@ -30,20 +30,26 @@ import type { World } from '../world.ts';
 const FORGERS = [1, 2];
 const HONEST = 3;
 
-/** One link at a time, because each false checkpoint must cause its own slash. */
+/** Every false checkpoint freezes its client. Only the first is slashed, because its signers then stay paused. */
 export async function testFalseCheckpoints({ network, pairs }: World): Promise<void> {
-  for (const { name, links, cosmos } of pairs) {
-    await step(`${name}: the relayer freezes a client that took a false checkpoint, and its signers are slashed`, () =>
-      expose(network, links[0].from(cosmos.user), false),
+  for (const [index, { name, links, cosmos }] of pairs.entries()) {
+    await step(`${name}: the relayer freezes a client that took a false checkpoint`, () =>
+      expose(network, links[0].from(cosmos.user), { isTruthFirst: false, isSlashed: index === 0 }),
     );
-    await step(`${name}: a second checkpoint of one height freezes the client, and its signers are slashed`, () =>
-      expose(network, links[1].from(cosmos.user), true),
+    await step(`${name}: a second checkpoint of one height freezes the client`, () =>
+      expose(network, links[1].from(cosmos.user), { isTruthFirst: true, isSlashed: false }),
     );
   }
 }
 
-/** @param route from the Cosmos chain @param isTruthFirst whether the client gets the true checkpoint before the false one */
-async function expose(network: Network, route: Route, isTruthFirst: boolean): Promise<void> {
+interface Exposure {
+  /** Whether the client gets the true checkpoint before the false one. */
+  readonly isTruthFirst: boolean;
+  readonly isSlashed: boolean;
+}
+
+/** @param route from the Cosmos chain */
+async function expose(network: Network, route: Route, { isTruthFirst, isSlashed }: Exposure): Promise<void> {
   const { link, from } = route;
   const { client } = from;
   const readStakes = () =>
@@ -69,10 +75,12 @@ async function expose(network: Network, route: Route, isTruthFirst: boolean): Pr
   await link.withRelayer(async () => {
     await until('the client is frozen', async () => clientStatus(await client.load()) === 'frozen', PATIENCE_MS);
     const areSlashed = async () => (await readStakes()).every((stake, i) => i >= FORGERS.length || stake < before[i]!);
-    await until('the signers are slashed', areSlashed, PATIENCE_MS);
+    if (isSlashed) await until('the signers are slashed', areSlashed, PATIENCE_MS);
   });
   const percent = BigInt((await network.client.params()).get('double_sign_burn_percentage')!);
-  const expected = before.map((stake, i) => (i < FORGERS.length ? stake - (stake * percent) / 100n : stake));
+  const expected = before.map((stake, i) =>
+    isSlashed && i < FORGERS.length ? stake - (stake * percent) / 100n : stake,
+  );
   assert.deepEqual(await readStakes(), expected);
   assert.equal(await link.clientStatus(from), 'frozen');
   await assert.rejects(send(outbound(route), 1n), /Frozen/);
