@@ -196,7 +196,8 @@ async function callRemote(
     if (filter.method !== PENDING_FILTER) throw isServicerLost(error) ? filterNotFound() : error;
     if (!isServicerLost(error) && !hasCode(error, SERVICE_ERROR)) throw error;
     // Each backend has its own view of pending transactions, so there is nothing to catch up on.
-    Object.assign(filter, await createRemote(context.connect(), filter.method, filter.wantsTransactions ? [true] : []));
+    const rpc = context.connect({ avoided: isServicerLost(error) ? [filter.servicer] : [] });
+    Object.assign(filter, await createRemote(rpc, filter.method, filter.wantsTransactions ? [true] : []));
     return () => '[]';
   }
 }
