@@ -512,8 +512,9 @@ describe('after all the bad input', () => {
     );
     const warnings = entries.filter(({ level }) => level === 'warn');
     assert.ok(warnings.length < 10, JSON.stringify(warnings));
-    const other = entries.filter(({ level, msg }) => level === 'info' && msg !== 'block committed');
-    assert.ok(other.length < 40, `${other.length} lines`);
+    const progress = ['block committed', 'migrating the schema'];
+    const other = entries.filter(({ level, msg }) => level === 'info' && !progress.includes(msg));
+    assert.ok(other.length < 30, `${other.length} lines`);
     for (const secret of secrets()) assert.equal(log.includes(secret), false);
   });
 
