@@ -2,6 +2,7 @@ import type postgres from 'postgres';
 import { SQL_ROWS_SETTINGS } from '../../actors/pocket/persistence/io/server/settings.ts';
 import { connect, startActor, type TestActor, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { hasCode } from '../../runtime/errors.ts';
+import { QUERY_CANCELED } from '../../runtime/postgres/errors.ts';
 import { measureQuery, obviousQuestions, type QueryCost } from '../../test/sql/questions.ts';
 import { SyntheticChain } from '../../test/sql/synthetic-chain.ts';
 import { untilRowsFilled } from '../../test/sql/views.ts';
@@ -14,7 +15,6 @@ const STEP_BLOCKS = 10;
 const RUNS = 5;
 /** A query that takes longer is cancelled. */
 export const TIMEOUT_MS = 3_000;
-const QUERY_CANCELED = '57014';
 
 /** Questions that read all accounts or all transactions. */
 export const SCANS: ReadonlyMap<string, string> = new Map([

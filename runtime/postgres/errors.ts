@@ -35,6 +35,8 @@ export function errorCode(error: unknown): string {
 
 /** SQLSTATE read_only_sql_transaction. */
 export const READ_ONLY = '25006';
+/** SQLSTATE query_canceled, as after a statement timeout. */
+export const QUERY_CANCELED = '57014';
 /** SQLSTATE disk_full. */
 export const NO_SPACE = '53100';
 

@@ -9,6 +9,7 @@ import type { ChainTracker } from '../tracker/core/chain-tracker.ts';
 import type { Probes } from '../tracker/probes.ts';
 import {
   type CacheEntry,
+  canBecomeFinal,
   type Dependency,
   hitsFor,
   isFresh,
@@ -66,7 +67,7 @@ export class AnswerCache {
   /** Copies the entries that other gateways have stored into memory. Returns undefined if there is nothing to wait for. */
   load(slots: readonly CacheSlot[]): Promise<unknown> | undefined {
     const { shared, clock } = this.#parts;
-    const wanted = shared && slots.filter(({ dependency }) => dependency !== 'tip' && dependency !== 'unknown');
+    const wanted = shared && slots.filter(({ dependency }) => canBecomeFinal(dependency));
     if (!wanted?.length) return undefined;
     const loads = wanted.map(async ({ key }) => {
       const entry = await shared!.get(key, clock.monotonicMs());

@@ -15,7 +15,7 @@ import { sharingKey } from '../core/sharing-key.ts';
 import { gatewayError } from '../errors.ts';
 import type { CacheStatus, CallRelayer, RelayCall, RelayResult } from '../relay-call.ts';
 import { AnswerCache, type AnswerCacheOptions, type CacheSlot } from './answer-cache.ts';
-import { findDependency } from './core/cache-policy.ts';
+import { canBecomeFinal, findDependency } from './core/cache-policy.ts';
 
 /** A longer call is neither cached nor shared. */
 const MAX_CALL_LENGTH = 65_536;
@@ -133,7 +133,7 @@ export class CachingRelayer {
   #findFlight({ call, settings, slots }: Job, one: RpcCall, epoch: number): Flight | undefined {
     const slot = slots.get(one);
     const flight = slot && settings.coalesce ? this.#flights.get(call.application + slot.key) : undefined;
-    const mayBeFinal = settings.cache && slot?.dependency !== 'tip' && slot?.dependency !== 'unknown';
+    const mayBeFinal = settings.cache && slot !== undefined && canBecomeFinal(slot.dependency);
     return flight?.epoch === epoch || mayBeFinal ? flight : undefined;
   }
 

@@ -1,5 +1,5 @@
 import { type Reputation, type ServicerState, STATES } from './reputation.ts';
-import { max } from './rpc/block-number.ts';
+import { max, min } from './rpc/block-number.ts';
 
 /** A servicer that a request may go to. */
 export interface Candidate {
@@ -62,7 +62,7 @@ export function selectServicer<T extends Candidate>(all: readonly T[], options: 
     ({ candidate }) => !options.avoided?.includes(candidate),
   );
   const top = best.reduce((height, { candidate }) => max(height, candidate.view.usableHeight), -1n);
-  const height = minHeight < top ? minHeight : top;
+  const height = min(minHeight, top);
   const isOnTrial = ({ candidate, own, method, rank }: (typeof standings)[number]): boolean =>
     rank > bestRank &&
     has(candidate, height) &&

@@ -2,7 +2,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import type { RpcBody } from '../../chain/json-rpc/json-rpc.ts';
 import type { Account } from '../accounts/account.ts';
-import { formatBlockNumber, medianHeight, parseBlockId, parseHeight } from '../core/rpc/block-number.ts';
+import { formatBlockNumber, max, medianHeight, parseBlockId, parseHeight } from '../core/rpc/block-number.ts';
 import { needsArchive } from '../core/rpc/named-block.ts';
 import type { ServiceSettings, Settings } from '../core/settings.ts';
 import type { GatewayMetrics } from '../metrics.ts';
@@ -150,7 +150,7 @@ export class Probes {
     await Promise.all(oldest.map((seat) => this.refreshHeight(application, seat)));
   }
 
-  #scheduleOf({ view }: Seat): Schedule {
+  #scheduleOf({ view }: Pick<Seat, 'view'>): Schedule {
     const schedule = this.#backends.get(view) ?? new Schedule();
     this.#backends.set(view, schedule);
     return schedule;
@@ -170,7 +170,7 @@ export class Probes {
 
   /** Without this, the backend that reports a block first would get all calls from then on. */
   #refreshSkipped(application: string, seats: readonly Seat[], needed: bigint, schedule: ServiceSchedule): void {
-    const wanted = seats.reduce((top, { view }) => (view.shown > top ? view.shown : top), needed);
+    const wanted = seats.reduce((top, { view }) => max(top, view.shown), needed);
     const skipped = seats.filter(({ view }) => view.isCredible && view.usableHeight < wanted);
     if (skipped.length === 0 || skipped.length === seats.length) return;
     const nowMs = this.#parts.clock.monotonicMs();
@@ -209,8 +209,7 @@ export class Probes {
     if (witness === undefined && clock.monotonicMs() - claim.atMs < AUDIT_EXPIRY_MS) return;
     schedule.claim = undefined;
     const hash = witness && (await fetchHash(witness, claim.number));
-    const record = this.#backends.get(claim.view) ?? new Schedule();
-    this.#backends.set(claim.view, record);
+    const record = this.#scheduleOf(claim);
     if (hash !== undefined) record.mismatches = hash === claim.hash ? 0 : record.mismatches + 1;
     // One mismatch may be a reorganization.
     if (hash !== undefined && record.mismatches > 1) tracker.distrust(claim.view, clock.monotonicMs());

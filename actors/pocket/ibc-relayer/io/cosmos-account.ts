@@ -23,7 +23,7 @@ import { type CosmosTransaction, expectedSequence, signCosmosTransaction } from 
 import { MAX_READMISSIONS, MAY_BE_TOO_LARGE } from '../core/transactions.ts';
 import { decodeResponse, quote } from '../core/untrusted.ts';
 import type { CometRpc } from './comet-rpc.ts';
-import { isOutage } from './endpoints.ts';
+import { ignoreOutage, isOutage } from './endpoints.ts';
 import { poll } from './poll.ts';
 
 /** After this many blocks a transaction is invalid, so that its fate is known. */
@@ -227,10 +227,7 @@ export class CosmosAccount {
       if (isUsed) lastHeight = height;
       return undefined;
     };
-    const lookAgain = (error: unknown): undefined => {
-      if (!isOutage(error)) throw error;
-    };
-    const result = await poll(() => look().catch(lookAgain), COMMIT_TIMEOUT_MS, this.#rpc.endpoints.signal);
+    const result = await poll(() => look().catch(ignoreOutage), COMMIT_TIMEOUT_MS, this.#rpc.endpoints.signal);
     if (result === 'redundant') return null;
     if (typeof result === 'object') return result;
     // CometBFT also drops, without an error, a transaction that wants more gas than a block has.

@@ -33,6 +33,11 @@ export function isOutage(error: unknown): boolean {
   return code === 'IBC_RATE_LIMITED' || (data.status !== 413 && (BROKEN.includes(code) || Number(data.status) >= 502));
 }
 
+/** Throws any other error again. */
+export function ignoreOutage(error: unknown): undefined {
+  if (!isOutage(error)) throw error;
+}
+
 /**
  * The nodes of one chain. Requests go to one of them until it fails, so that successive reads agree.
  * A client's errors give the HTTP `status` and `retryAfter` in their data.

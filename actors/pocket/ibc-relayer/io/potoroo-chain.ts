@@ -45,7 +45,7 @@ import { reduceToEvidence } from '../core/evidence.ts';
 import * as json from '../core/potoroo-json.ts';
 import { MAX_READMISSIONS, MAY_BE_TOO_LARGE } from '../core/transactions.ts';
 import { decodeResponse, decodeStored, invalidResponse, quote, updatesIn } from '../core/untrusted.ts';
-import { Endpoints, isOutage, type Warn } from './endpoints.ts';
+import { Endpoints, ignoreOutage, type Warn } from './endpoints.ts';
 import { poll } from './poll.ts';
 
 /** A transaction's signature, key, nonce and network ID. */
@@ -270,10 +270,7 @@ export class PotorooChain implements Chain {
       if (await this.api.ask('/v1/client/broadcast_tx_sync', request, json.isNewlyAdmitted)) readmissions++;
       return readmissions < MAX_READMISSIONS ? undefined : null;
     };
-    const lookAgain = (error: unknown): undefined => {
-      if (!isOutage(error)) throw error;
-    };
-    return poll(() => look().catch(lookAgain), COMMIT_TIMEOUT_MS, this.#endpoints.signal);
+    return poll(() => look().catch(ignoreOutage), COMMIT_TIMEOUT_MS, this.#endpoints.signal);
   }
 
   #receipt(hash: string): Promise<Receipt | null> {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { QUERY_CANCELED } from '../../../../runtime/postgres/errors.ts';
 import type { Database, Transaction } from './database.ts';
 import { transactionWithLockRetries } from './migration-locks.ts';
 import { MIGRATIONS } from './migrations/index.ts';
@@ -33,7 +34,6 @@ const SERVER_SETTINGS = [
 /** Readers wait while a migration holds its locks. One with a statement that takes longer gets a transaction of its own. */
 const QUICK_STATEMENT_MS = 1_000;
 const DEPENDENT_OBJECTS = '2BP01';
-const QUERY_CANCELED = '57014';
 
 /** A row of the table `migration`. */
 export interface AppliedMigration {

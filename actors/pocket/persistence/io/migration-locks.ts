@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import { backoffMs } from '../../../../runtime/libp2p/backoff.ts';
 import type { Database, Transaction } from './database.ts';
 import { isLockTimeout } from './database-errors.ts';
 
@@ -8,7 +9,6 @@ const LOCK_TIMEOUT_MS = 250;
 /** Autovacuum gives way only to a session that has waited for `deadlock_timeout`, one second by default. */
 const AUTOVACUUM_LOCK_TIMEOUT_MS = 1_500;
 const POLL_MS = 50;
-const FIRST_PAUSE_MS = 250;
 const MAX_PAUSE_MS = 2_000;
 /** Building an index on a table of years takes hours. */
 const ATTEMPT_MS = 7 * 24 * 3_600_000;
@@ -51,7 +51,7 @@ export async function transactionWithLockRetries<T>(
     } catch (error) {
       if (!(error instanceof LockUnavailable)) throw error;
       log.warn({ sessions: blockers }, describeWait(blockers));
-      await sleep(Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** retries));
+      await sleep(backoffMs(retries, 1, MAX_PAUSE_MS));
     }
   }
 }

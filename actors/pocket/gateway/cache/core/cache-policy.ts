@@ -47,6 +47,10 @@ export function findDependency(call: RpcCall): Dependency {
   return isRange && isObject(filter) && typeof parseNamedBlock(filter.fromBlock) !== 'bigint' ? 'tip' : block;
 }
 
+export function canBecomeFinal(dependency: Dependency): boolean {
+  return dependency !== 'tip' && dependency !== 'unknown';
+}
+
 /** Replaces `transaction` with the block that the result names. */
 export function resolveDependency(dependency: Dependency, result: unknown): Exclude<Dependency, 'transaction'> {
   if (result === null || result === undefined) return 'unknown';

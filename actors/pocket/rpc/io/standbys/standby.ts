@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import { errorCode } from '../../../../../runtime/postgres/errors.ts';
+import { errorCode, QUERY_CANCELED } from '../../../../../runtime/postgres/errors.ts';
 import type { StandbyStatus } from '../../core/responses.ts';
 import type { ReadPool, Sql } from '../pool.ts';
 import { type BlockId, type PrimaryChain, readLatestBlock } from './primary-chain.ts';
@@ -13,7 +13,6 @@ const CHECK_INTERVAL_MS = 1_000;
 const CHECK_TIMEOUT_MS = 2_000;
 /** A standby cancels a statement with serialization_failure or deadlock_detected if it holds up the replay. */
 const RECOVERY_CONFLICTS = ['40001', '40P01'];
-const QUERY_CANCELED = '57014';
 
 /** Why the primary must answer instead. */
 export type FallbackReason = 'lagging' | 'ahead' | 'diverged' | 'conflict' | 'error';
