@@ -15,6 +15,19 @@ export class CodedError extends Error {
   }
 }
 
+/** A bug found by `invariant`. It has no code, so it is reported as INTERNAL_ERROR and never blamed on a peer. */
+export class InvariantError extends Error {
+  override readonly name = 'InvariantError';
+}
+
+/**
+ * Asserts a condition that only a bug can break. Never use it to validate input: in a core, it can halt the chain.
+ * @param rule what must hold, such as 'messages are signed in order'
+ */
+export function invariant(condition: unknown, rule: string): asserts condition {
+  if (!condition) throw new InvariantError(`Invariant violated: ${rule}`);
+}
+
 /** The parts of an error that are sent between threads or written to a report. */
 export interface ErrorRecord {
   code: string;
