@@ -2,7 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import { type LongChain, measureLongChain, SCANS, TIMEOUT_MS } from './sql/long-chain.ts';
-import { measureWriteCost, type WriteCost } from './sql/write-cost.ts';
+import { measureWriteCosts, type WriteCost } from './sql/write-cost.ts';
 import { describeMachine, machine, RESULTS, today, writeResult } from './support/measure.ts';
 import { choices, wholeNumber } from './support/options.ts';
 
@@ -27,18 +27,18 @@ const whole = (value: number) => Math.round(value).toLocaleString('en');
 const table = (...rows: string[][]) =>
   [rows[0]!, rows[0]!.map(() => '---'), ...rows.slice(1)].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 
-function formatWriteCost({ transfers_per_s, off, on }: WriteCost): string {
-  const row = (name: string, one: WriteCost['on']) => [
-    name,
-    ...[one.cpu_us, one.database_us, one.memory_mb].map(whole),
-  ];
+function formatWriteCosts(costs: readonly WriteCost[]): string {
+  const rows = costs.map(({ transfers_per_s, off, on }) => [
+    whole(transfers_per_s),
+    `${whole((100 * (on.cpu_us - off.cpu_us)) / off.cpu_us)} %`,
+    ...(['cpu_us', 'database_us', 'memory_mb'] as const).map((key) => `${whole(off[key])} / ${whole(on[key])}`),
+  ]);
   return `
 ## Cost of writing
 
-Four saturated validators commit ${whole(transfers_per_s)} transfers a second. Two of them have \`database.sql_rows\` on, and need
-**${whole((100 * (on.cpu_us - off.cpu_us)) / off.cpu_us)} % more CPU time** per transfer.
+Four validators, two of them with \`database.sql_rows\`. Each cell is a node with the option off / on. The last row is the highest rate.
 
-${table(['', 'CPU per transfer, µs', 'of which PostgreSQL, µs', 'memory, MB'], row('off', off), row('on', on))}`;
+${table(['transfers/s', 'more CPU time', 'CPU per transfer, µs', 'of which PostgreSQL, µs', 'memory, MB'], ...rows)}`;
 }
 
 function formatLongChain({ transactions, write_s, database_us, disk_bytes, queries }: LongChain): string {
@@ -61,14 +61,14 @@ ${table(['question', 'rows', 'buffers', 'ms', 'ms with the option off'], ...rows
 
 const parts = choices('only', flags.only, PARTS);
 const began = machine();
-const write = parts.includes('write') ? await measureWriteCost(count('accounts'), count('seconds')) : null;
-if (write) process.stderr.write(formatWriteCost(write));
+const write = parts.includes('write') ? await measureWriteCosts(count('accounts'), count('seconds')) : null;
+if (write) process.stderr.write(formatWriteCosts(write));
 const plan = { accounts: count('accounts'), transactions: count('transfers'), limitMs: 60_000 * count('minutes') };
 const chain = parts.includes('queries') ? await measureLongChain(plan) : null;
 const text = `# SQL
 
 \`npm run bench -- sql --seconds ${flags.seconds} --transfers ${flags.transfers} --minutes ${flags.minutes}\` with ${whole(plan.accounts)} accounts, on ${describeMachine(began)}; ${today()}.${flags.note && ` ${flags.note}`}
-${write ? formatWriteCost(write) : ''}${chain ? formatLongChain(chain) : ''}`;
+${write ? formatWriteCosts(write) : ''}${chain ? formatLongChain(chain) : ''}`;
 if (write && chain)
   writeResult(flags.out, 'sql', { date: today(), machine: began, note: flags.note, write, chain }, text);
 else process.stdout.write(text);

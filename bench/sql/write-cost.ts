@@ -2,13 +2,15 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { editConfig } from '../../test/support/edit-config.ts';
 import { withNetwork } from '../cluster/network.ts';
 import { findBuild } from '../cluster/systems.ts';
-import { measureUnderLoad, type ValidatorUsage } from '../cluster/under-load.ts';
+import { type Load, measureUnderLoad, type ValidatorUsage } from '../cluster/under-load.ts';
 import { potoroo, type System } from '../cluster/validator.ts';
-import { prepareWorkload } from '../cluster/workload.ts';
+import { prepareWorkload, type Workload } from '../cluster/workload.ts';
 import { ROOT } from '../support/measure.ts';
 
 /** As in the benchmark `cluster`. */
 const [PENDING, PRESIGNED_PER_SECOND] = [8_000, 7_000];
+/** The first is about the highest rate at which the rows of the accounts are kept too. */
+const RATES = [400, 'max'] as const;
 
 /** The mean of two validators, with their databases. */
 interface NodeCost {
@@ -23,9 +25,15 @@ export interface WriteCost {
   readonly on: NodeCost;
 }
 
-/** Saturates one network in which every second validator has `database.sql_rows`, so that other activity affects both kinds alike. */
-export async function measureWriteCost(accounts: number, seconds: number): Promise<WriteCost> {
+export async function measureWriteCosts(accounts: number, seconds: number): Promise<WriteCost[]> {
   const workload = await prepareWorkload(accounts, PRESIGNED_PER_SECOND * 2 * seconds, undefined);
+  const costs: WriteCost[] = [];
+  for (const rate of RATES) costs.push(await measureWriteCost(workload, { rate, others: 0 }, seconds));
+  return costs;
+}
+
+/** Loads one network in which every second validator has `database.sql_rows`, so that other activity affects both kinds alike. */
+async function measureWriteCost(workload: Workload, load: Load, seconds: number): Promise<WriteCost> {
   const plain = potoroo([findBuild(ROOT, process.execPath)]);
   const system: System = (site, all) => {
     const sql_rows = site.number % 2 === 0;
@@ -33,9 +41,7 @@ export async function measureWriteCost(accounts: number, seconds: number): Promi
     return plain(site, all);
   };
   const run = { workload, pending: PENDING, windows: [{ from: seconds, to: 2 * seconds }] };
-  const [metrics] = await withNetwork({ system, workload }, (network) =>
-    measureUnderLoad(network, { rate: 'max', others: 0 }, run),
-  );
+  const [metrics] = await withNetwork({ system, workload }, (network) => measureUnderLoad(network, load, run));
   const { validators, payments_per_s: rate = Number.NaN } = metrics!;
   const costOf = (first: number): NodeCost => {
     const mean = (figure: (usage: ValidatorUsage) => number) =>
