@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { arch, cpus, loadavg, platform, release, tmpdir, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { version } from '../../cli/version.ts';
 import { LocalNetwork } from '../../test/support/local-network.ts';
 
 /** The repository root, relative to the compiled file. */
@@ -16,6 +17,7 @@ export interface Machine {
   readonly memory_gb: number;
   readonly system: string;
   readonly node: string;
+  readonly potoroo: string;
   /** The one-minute load average before the measurement, which shows other activity on the machine. */
   readonly load_before: number;
 }
@@ -29,12 +31,13 @@ export function machine(): Machine {
     memory_gb: Math.round(totalmem() / 2 ** 30),
     system: `${platform()} ${release()} ${arch()}`,
     node: process.version,
+    potoroo: version(),
     load_before: LOAD_BEFORE,
   };
 }
 
-export function describeMachine({ cores, cpu, memory_gb, system, node, load_before }: Machine): string {
-  return `${cores} × ${cpu}, ${memory_gb} GB, ${system}, Node ${node} (load average before: ${load_before})`;
+export function describeMachine({ cores, cpu, memory_gb, system, node, potoroo, load_before }: Machine): string {
+  return `${cores} × ${cpu}, ${memory_gb} GB, ${system}, Node ${node}, Potoroo ${potoroo} (load average before: ${load_before})`;
 }
 
 /** Runs a measurement on a `potoroo localnet` in a temporary directory, and removes it afterwards. */
