@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import { backoffMs } from '../runtime/backoff.ts';
 import { hasCode, INTERNAL_ERROR, toErrorRecord } from '../runtime/errors.ts';
-import { backoffMs } from '../runtime/libp2p/backoff.ts';
 import { systemRandom } from '../runtime/random.ts';
 import { isWaiting, type Step } from './core/step.ts';
 import type { Cluster } from './io/cluster.ts';

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { RateLimiter } from '../rate-limiter.ts';
-import { backoffMs } from './backoff.ts';
 import { encodeFrame, FRAME_HEADER_BYTES, type Frame, FrameReader } from './frame.ts';
 
 describe('frames', () => {
@@ -45,18 +44,6 @@ describe('frames', () => {
       reader.maxPayloadBytes = 50;
     });
     assert.deepEqual(sizes, [10, 50]);
-  });
-});
-
-describe('backoff', () => {
-  it('grows, and stays between 125 ms and 15 s', () => {
-    fc.assert(
-      fc.property(fc.nat(100), fc.double({ min: 0, max: 0.999, noNaN: true }), (failures, fraction) => {
-        const delay = backoffMs(failures, fraction);
-        assert.ok(delay >= 125 && delay <= 15_000);
-        assert.ok(backoffMs(failures + 1, fraction) >= delay);
-      }),
-    );
   });
 });
 

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
+import { backoffMs } from '../../../runtime/backoff.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import { backoffMs } from '../../../runtime/libp2p/backoff.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { headerOf } from '../chain/block.ts';
 import { CborReader } from '../chain/cbor-reader.ts';

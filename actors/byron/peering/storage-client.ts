@@ -1,7 +1,7 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
+import { backoffMs } from '../../../runtime/backoff.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode } from '../../../runtime/errors.ts';
-import { backoffMs } from '../../../runtime/libp2p/backoff.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/messaging/protocol.ts';
 import type { Random } from '../../../runtime/random.ts';
 import type { MempoolItem, StorageProtocol, SubmitResult } from '../storage/protocol.ts';

@@ -1,5 +1,5 @@
+import { backoffMs } from '../../../runtime/backoff.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { backoffMs } from '../../../runtime/libp2p/backoff.ts';
 import { BalanceJob } from './balance-job.ts';
 import type { CheckJob } from './check/check-job.ts';
 import { ClientJob } from './client-job.ts';

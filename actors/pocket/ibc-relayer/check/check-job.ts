@@ -1,5 +1,5 @@
+import { backoffMs } from '../../../../runtime/backoff.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { backoffMs } from '../../../../runtime/libp2p/backoff.ts';
 import type { CompleteLink } from '../config.ts';
 import { type Job, type JobParts, type Outcome, reportFailure } from '../job.ts';
 import { describeFinding, type Finding, problemsOf } from './finding.ts';

@@ -1,8 +1,8 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
+import { backoffMs } from '../../../../../runtime/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { peerIdOf } from '../../core/address.ts';
 import { inDialOrder } from '../../core/dial-order.ts';

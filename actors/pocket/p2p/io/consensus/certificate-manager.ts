@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
+import { backoffMs } from '../../../../../runtime/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { SignerProtocol } from '../../../signer/protocol.ts';

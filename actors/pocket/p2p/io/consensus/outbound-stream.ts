@@ -1,8 +1,8 @@
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
+import { backoffMs } from '../../../../../runtime/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';
 import { encodeFrame, type Frame } from '../../../../../runtime/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
 import type { Random } from '../../../../../runtime/random.ts';

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
+import { backoffMs } from '../../../../../runtime/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import type { Validator, ValidatorSet } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';

@@ -1,7 +1,7 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
+import { backoffMs } from '../../../../../runtime/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { backoffMs } from '../../../../../runtime/libp2p/backoff.ts';
 import { FRAME_HEADER_BYTES } from '../../../../../runtime/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
 import type { Random } from '../../../../../runtime/random.ts';
