@@ -108,11 +108,14 @@ async function sendFromCosmos(peer: CosmosPeer, { from, to, sent }: Leg): Promis
   for (let i = 0; i < PACKETS; i += TRANSFERS_AT_ONCE) await peer.transfer(...Array(TRANSFERS_AT_ONCE).fill(transfer));
 }
 
+/** The time limit starts again whenever a packet is settled, so it does not depend on the speed of the machine. */
 async function untilCleared({ potoroo, cosmos }: Direct, [there, back]: readonly [Leg, Leg]): Promise<void> {
-  const isCleared = async (): Promise<boolean> =>
-    (await cosmos.chain.commitments(back.from.channel, null, 1)).items.length === 0 &&
-    (await potoroo.entries(`commitments/ports/transfer/channels/${there.from.channel}/`)).size === 0;
-  await until('no packet is open', isCleared, PATIENCE_MS);
+  const countOpen = async (): Promise<number> =>
+    (await cosmos.chain.commitments(back.from.channel, null, PACKETS)).items.length +
+    (await potoroo.entries(`commitments/ports/transfer/channels/${there.from.channel}/`)).size;
+  for (let open = await countOpen(); open > 0; open = await countOpen()) {
+    await until(`fewer than ${open} packets are open`, async () => (await countOpen()) < open, PATIENCE_MS);
+  }
 }
 
 async function assertTotals({ potoroo, cosmos }: Direct, [there, back]: readonly [Leg, Leg], expected: number) {
