@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { LocalNetwork } from '../support/local-network.ts';
-import { ROOT, shellBlocks } from '../support/pages.ts';
+import { PATH_WITH_POTOROO, pasteIntoShell, ROOT, shellBlocks } from '../support/pages.ts';
 
 /** A node starts, catches up and is staked: half a minute on two busy cores. */
 const LIMIT_MS = 240_000;
@@ -28,33 +28,41 @@ describe('commands pasted from the documentation', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('add a fifth validator as in the README, and unstake it as in docs/operate/home.md', async () => {
+  it('add a fifth validator as in the README, and unstake it as in docs/operate/validator.md', async () => {
     const home = join(folder, 'user');
     mkdirSync(home);
-    const page = shellBlocks(join('docs', 'operate', 'home.md'));
+    const page = shellBlocks(join('docs', 'operate', 'validator.md'));
     assert.ok(page.length >= 3);
     // It begins with the README's commands: what both say is pasted once.
     const lines = [...shellBlocks('README.md').slice(0, 1), ...page]
       .flatMap((block) => block.trimEnd().split('\n'))
       .map((line) => line.replace(/ +#.*/, ''));
-    // A validator can be staked only once, whichever amount each page shows.
-    const commands = new Map(lines.map((line) => [line.replace(/ \d+ --wait$/, ''), line]));
+    const commands = new Map(lines.map((line) => [line.replace('bin/potoroo', 'potoroo'), line]));
     // What was started in the background ends with the shell. `status` ends with 3 while a block is missing.
     const script = `set -uxE
 trap 'code=$?; [ $code = 3 ] || exit $code' ERR
 trap 'kill $(jobs -p); wait' EXIT
 ${[...commands.values()].join('\n')}`;
-    const options = { cwd: folder, env: { ...process.env, HOME: home }, timeout: LIMIT_MS };
+    const options = { cwd: folder, env: { ...process.env, HOME: home, PATH: PATH_WITH_POTOROO }, timeout: LIMIT_MS };
     const { stdout } = await promisify(execFile)('bash', ['-c', script], options);
     assert.match(stdout, /active/);
   });
 
   it('govern the network as in docs/operate/governance.md', async () => {
     const [script] = shellBlocks(join('docs', 'operate', 'governance.md'));
-    const { stdout } = await promisify(execFile)('bash', ['-ec', script!], { cwd: folder, timeout: LIMIT_MS });
+    const stdout = await pasteIntoShell(folder, script!);
     assert.match(stdout, /^protocol_version +4$/m);
     assert.match(stdout, /^value +20000$/m);
     assert.equal(stdout.match(/committed at height/g)?.length, 3);
     assert.equal(network.status.governance?.owner, join(network.directory, 'owner.json'));
+  });
+
+  it('send a transfer and restart a node as in docs/localnet.md', async () => {
+    const { pid } = network.node(2);
+    // `status` ends with 3 while a block is missing.
+    const script = shellBlocks(join('docs', 'localnet.md')).join('');
+    const stdout = await pasteIntoShell(folder, script.replace(/^potoroo status.*/m, '$& || [ $? = 3 ]'));
+    assert.match(stdout, /committed at height.*\n1000\b/s);
+    await network.until('node 2 runs again', () => ![pid, null].includes(network.node(2).pid));
   });
 });

@@ -172,7 +172,7 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'A validator is hidden as the manual says, and votes while either sentry is frozen or dead',
     when: [...pocket('p2p/'), 'test/sentries/', 'docs/operate/sentries.md'],
     command: [SPEC_REPORTER, 'dist/test/sentries/recipe.js'],
-    short: { seconds: 60 },
+    short: { seconds: 80 },
     cores: 1,
   },
   {

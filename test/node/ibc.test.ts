@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ibcLocalnetLayout, readStatus, SIDES } from '../../cli/commands/localnet/files.ts';
 import { PotorooNode } from '../ibc/support/potoroo-node.ts';
 import { LocalNetwork } from '../support/local-network.ts';
-import { pasteIntoShell, ROOT, shellBlocks } from '../support/pages.ts';
+import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
 
 describe('localnet --ibc', () => {
   const folder = mkdtempSync(join(tmpdir(), 'potoroo-ibc-'));
@@ -31,8 +31,7 @@ describe('localnet --ibc', () => {
   }
 
   before(async () => {
-    symlinkSync(join(ROOT, 'bin'), join(folder, 'bin'));
-    assert.equal(start, 'bin/potoroo localnet --ibc --dir localnet-ibc\n');
+    assert.equal(start, 'potoroo localnet --ibc --dir localnet-ibc\n');
     network = new LocalNetwork(layout.directory, '--ibc');
     await network.until('the relayer runs', () => relayerPids().length > 0);
     nodes = SIDES.map((side) => new PotorooNode(readStatus(layout[side]).nodes[0]!.rpc_url));
@@ -54,7 +53,7 @@ describe('localnet --ibc', () => {
   it('restarts a killed relayer, which delivers the transfer that the command suggests', async () => {
     process.kill(relayerPids()[0]!, 'SIGKILL');
     const [suggested] = /^ {2}\S+ ibc transfer alice .*\\\n.*$/m.exec(network.output)!;
-    await paste(suggested.replace(/\S+/, 'bin/potoroo'));
+    await paste(suggested.replace(/\S+/, 'potoroo'));
     assert.equal((await nodes[1]!.summary()).denoms[0]?.supply, '1700');
     await network.until('the new relayer is shown', () => relayerPids().length === 2);
   });

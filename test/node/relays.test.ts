@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { readHistory } from '../../actors/pocket/fisherman/io/history-file.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
@@ -18,6 +17,7 @@ import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { Client, signerFromKey } from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
+import { PATH_WITH_POTOROO, shellBlocks } from '../support/pages.ts';
 
 const SESSION = 20;
 /**
@@ -33,12 +33,12 @@ const PARAMS = {
   fisherman_unstaking_blocks: `${4 * SESSION}`,
   gateway_unstaking_blocks: `${4 * SESSION}`,
 };
-const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** The shell block of a page in docs/relays that sets up and starts a relay role. */
-function readRecipe(page: string): string {
-  const blocks = readFileSync(join(ROOT, 'docs', 'relays', page), 'utf8').split('```');
-  return blocks.find((block) => block.startsWith('sh\nmkdir '))!.slice('sh\n'.length);
+/** The blocks of a page in docs/relays that set up and start a relay role. */
+function readRecipe(page: string): { variables: string; commands: string } {
+  const blocks = shellBlocks(join('docs', 'relays', page));
+  const index = blocks.findIndex((block) => block.startsWith('mkdir '));
+  return { variables: blocks[index - 1]!, commands: blocks[index]!.replace(/^potoroo \w+ start/m, 'exec $&') };
 }
 
 describe('relays on a real chain', () => {
@@ -49,7 +49,7 @@ describe('relays on a real chain', () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
-    network = LocalNetwork.quickWithParams(join(folder, 'net'), PARAMS, '--validators', '1');
+    network = LocalNetwork.quickWithParams(join(folder, 'localnet'), PARAMS, '--validators', '1');
     await network.allRunning();
   });
   after(async () => {
@@ -110,16 +110,14 @@ describe('relays on a real chain', () => {
   });
 
   it('are served by a servicer and a gateway that are set up as the manual says', async (t) => {
-    const { rpc_url } = network.node(1);
-    const accounts = join(network.directory, 'accounts');
     const [servicerPort, gatewayPort] = await chooseAdditionalPorts([], 2);
-    const shells = ['serve.md', 'gateway.md'].map((page, i) => {
-      const script = readRecipe(page)
+    const shells = ['serve.md', 'gateway.md'].map((page) => {
+      const { variables, commands } = readRecipe(page);
+      // No other servicer has this service.
+      const script = `${variables}SERVICE=0021\n${commands}`
         .replaceAll(/\b8900\b/g, `${servicerPort}`)
-        .replaceAll(/\b8800\b/g, `${gatewayPort}`)
-        .replace(/^potoroo \w+ start/m, 'exec $&');
-      const variables = { NODE: rpc_url, BACKEND: rpc_url, ACCOUNT: join(accounts, readdirSync(accounts)[i]!) };
-      const env = { ...process.env, ...variables, HOME: folder, PATH: `${join(ROOT, 'bin')}:${process.env.PATH}` };
+        .replaceAll(/\b8800\b/g, `${gatewayPort}`);
+      const env = { ...process.env, HOME: folder, PATH: PATH_WITH_POTOROO };
       const child = spawn('sh', ['-ec', script], { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'] });
       const shell = { child, stderr: '' };
       child.stderr.on('data', (chunk) => (shell.stderr += chunk));
@@ -169,8 +167,8 @@ describe('relays on a real chain', () => {
       APPLICATION: gateway.address,
       GATEWAY: `http://127.0.0.1:${gateway.port}`,
     };
-    const env = { ...process.env, ...variables, HOME: folder, PATH: `${join(ROOT, 'bin')}:${process.env.PATH}` };
-    const script = readRecipe('fisherman.md').replace(/^potoroo \w+ start/m, 'exec $&');
+    const env = { ...process.env, ...variables, HOME: folder, PATH: PATH_WITH_POTOROO };
+    const script = readRecipe('fisherman.md').commands;
     const child = spawn('sh', ['-ec', script], { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'] });
     const stderr = text(child.stderr);
     t.after(async () => {

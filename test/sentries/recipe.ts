@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { LocalNetwork } from '../support/local-network.ts';
-import { pasteIntoShell, ROOT } from '../support/pages.ts';
+import { pasteIntoShell, ROOT, shellBlocks } from '../support/pages.ts';
 
 const PAGE = readFileSync(join(ROOT, 'docs', 'operate', 'sentries.md'), 'utf8');
 const [OPEN, HIDDEN, SENTRY_A, SENTRY_B] = [1, 2, 3, 4];
@@ -29,10 +29,7 @@ test('a running validator is hidden as the manual says, and votes while either s
   });
   await network.allRunning();
   const paste = (number: number, commands: string): Promise<string> =>
-    pasteIntoShell(
-      directory,
-      `export PATH='${join(ROOT, 'bin')}':$PATH POTOROO_HOME='${network.node(number).home}'\n${commands}`,
-    );
+    pasteIntoShell(directory, `export POTOROO_HOME='${network.node(number).home}'\n${commands}`);
   const configure = (number: number, text: string): void =>
     editConfig(homeLayout(network.node(number).home), (config) => ({
       ...config,
@@ -83,4 +80,24 @@ test('a running validator is hidden as the manual says, and votes while either s
   await network.until('the lost quorum', async () => /SENTRY_UNREACHABLE.*NO_QUORUM/.test(await reasons()));
   await paste(OPEN, `potoroo localnet node start ${SENTRY_B} --dir network`);
   await makesBlocks();
+});
+
+test('a new validator joins a local network behind a sentry as the manual says', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-sentries-'));
+  const network = new LocalNetwork(join(directory, 'localnet'), '--validators', '1', '--no-relays');
+  t.after(async () => {
+    await network.end();
+    rmSync(directory, { recursive: true, force: true });
+  });
+  await network.allRunning();
+  const [start, check] = shellBlocks(join('docs', 'operate', 'sentries.md'));
+  // The new validator has most of the stake, so a transfer is committed only with its votes.
+  const script = `trap 'kill $(jobs -p); wait' EXIT
+${start}
+potoroo account send "$ACCOUNT" "$VALIDATOR" 1 --dir localnet --wait
+until potoroo status --home hidden > /dev/null; do sleep 0.5; done
+${check}`;
+  const output = await pasteIntoShell(directory, script);
+  assert.match(output, /^state +voting.*\npeers +1$/m);
+  assert.match(output, /is a sentry of/);
 });

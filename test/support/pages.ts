@@ -26,12 +26,16 @@ export function shellBlocks(page: string): string[] {
   return [...text.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block]) => block!);
 }
 
+/** A `PATH` on which `potoroo` is the command of this checkout. */
+export const PATH_WITH_POTOROO = `${join(ROOT, 'bin')}:${process.env.PATH}`;
+
 /** Runs commands in a directory, and returns their output. Variables last until the next call, as in one terminal. */
 export async function pasteIntoShell(directory: string, commands: string): Promise<string> {
   const names = [...commands.matchAll(/^(\w+)=/gm)].map(([, name]) => name);
   const save = names.map((name) => `declare -p ${name} >> .variables`);
   const script = ['set -eu; touch .variables; source ./.variables', commands, ...save].join('\n');
-  return (await promisify(execFile)('bash', ['-c', script], { cwd: directory, timeout: PASTE_LIMIT_MS })).stdout;
+  const options = { cwd: directory, env: { ...process.env, PATH: PATH_WITH_POTOROO }, timeout: PASTE_LIMIT_MS };
+  return (await promisify(execFile)('bash', ['-c', script], options)).stdout;
 }
 
 /** The code blocks of one language, by the heading above them. */

@@ -32,7 +32,10 @@ export async function fetchBroadcasts(url: string): Promise<BroadcastsResponse> 
     throw new CodedError('NODE_ANSWER', `${client.url}/v1/node/broadcasts returned an unexpected response`);
   } catch (error) {
     if (!hasCode(error, 'ROUTE_NOT_FOUND')) throw error;
-    throw new CodedError('NODE_ANSWER', `${client.url} does not list broadcasts. It needs version 0.4.0 and rpc.page`);
+    throw new CodedError(
+      'NODE_ANSWER',
+      `${client.url} does not list broadcasts. It needs version 0.5.0 or later, and rpc.page`,
+    );
   } finally {
     client.close();
   }

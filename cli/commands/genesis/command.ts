@@ -73,8 +73,8 @@ export function genesisCommand(): Command {
       'after',
       `
 \`potoroo keys create\` prints a public key and its address. Give every node the same file with \`potoroo init --genesis\`.
-The parameters suit a real network: see docs/operate/home.md. You can edit them, the block interval and the leader
-election in the file before the first node starts.
+The parameters suit a real network: see docs/operate/validator.md. You can edit them, the block interval and the
+leader election in the file before the first node starts: see docs/reference/genesis.md.
 
 Example:
   $ potoroo genesis genesis.json --chain-id example-1 --account ADDRESS=1000000000000 --owner 2/ADDRESS1,ADDRESS2,ADDRESS3 \\

@@ -21,7 +21,7 @@ export function parseOwner(text: string, prefix: string): string {
 }
 
 export function protocolVersionOption(): Option {
-  const description = 'protocol version of a new network; releases before 0.4.0 cannot join version 3';
+  const description = 'protocol version of a new network; an earlier release can join only the versions that it knows';
   return new Option('--protocol-version <n>', description).choices(
     Array.from({ length: LATEST_VERSION }, (_, index) => String(index + 1)),
   );

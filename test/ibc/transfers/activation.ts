@@ -1,13 +1,12 @@
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalNetwork } from '../../support/local-network.ts';
-import { codeBlocks, pasteIntoShell, ROOT } from '../../support/pages.ts';
+import { codeBlocks, pasteIntoShell } from '../../support/pages.ts';
 
 /** Turns IBC on in a running network with the commands of the manual, and waits for the first checkpoint. */
 export async function activateAsDocumented(directory: string): Promise<void> {
   const commands = codeBlocks(join('docs', 'ibc', 'transfer.md'), 'sh').get('Turn IBC on in a running network')!;
   mkdirSync(directory);
-  symlinkSync(join(ROOT, 'bin'), join(directory, 'bin'));
   const network = new LocalNetwork(join(directory, 'localnet'), '--validators', '1', '--no-relays');
   try {
     await network.allRunning();
