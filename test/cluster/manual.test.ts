@@ -62,7 +62,7 @@ ${[...commands.values()].join('\n')}`;
     // `status` ends with 3 while a block is missing.
     const script = shellBlocks(join('docs', 'localnet.md')).join('');
     const stdout = await pasteIntoShell(folder, script.replace(/^potoroo status.*/m, '$& || [ $? = 3 ]'));
-    assert.match(stdout, /committed at height.*\n1000\b/s);
+    assert.match(stdout, /^balance +1000$/m);
     await network.until('node 2 runs again', () => ![pid, null].includes(network.node(2).pid));
   });
 });

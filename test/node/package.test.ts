@@ -23,6 +23,7 @@ import { promisify } from 'node:util';
 import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import { FileSet } from '../../scripts/docs/testing/links.ts';
 import {
   Client,
   decodeTransaction,
@@ -46,7 +47,7 @@ const run = promisify(execFile);
 
 /** Everything that may be in the package. */
 const PRODUCT = [
-  /^(package\.json|README\.md|LICENSE|bin\/(potoroo|node-version\.js|package\.json))$/,
+  /^(package\.json|(README|CONTRIBUTING|SECURITY)\.md|LICENSE|bin\/(potoroo|node-version\.js|package\.json))$/,
   /^dist\/threads\/([\w-]+\.c?js(\.map)?|LICENSES\.txt|commit\.txt)$/,
   /^dist\/sbom\.cdx\.json$/,
   /^dist\/page\/([\w.-]+\.(html|js|css|svg|wasm)(\.gz|\.map)?|LICENSES\.txt)$/,
@@ -54,8 +55,8 @@ const PRODUCT = [
   /^wasm\/build\/\w+\.(plain|simd|relaxed)\.wasm$/,
   /^actors\/pocket\/chain\/proto\/[\w/]+\.proto$/,
   /^examples\/(README\.md|[\w-]+\.mjs)$/,
-  /^docs\/(operate|relays|byron|ibc|reference|develop)\/[\w.-]+\.(md|json)$/,
-  /^docs\/(concepts\.md|images\/page\.png)$/,
+  /^docs\/([\w/-]+\.md|reference\/[\w.-]+\.json|images\/[\w-]+\.png)$/,
+  /^bench\/(README\.md|results\/[\w-]+\.(md|svg))$/,
   /^deploy\/(systemd\/potoroo(-\w+)*\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
   /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards)\/[\w-]+\.(yaml|tpl|txt|json))$/,
 ];
@@ -137,6 +138,10 @@ describe('the package', () => {
     assert.deepEqual(others, []);
     for (const file of ['dist/threads/main.js', 'dist/page/index.html']) assert.ok(files.includes(file), file);
     assert.ok(statSync(tarball).size < MAX_PACKED_BYTES, `${basename(tarball)}: ${statSync(tarball).size} bytes`);
+  });
+
+  it('has every file that its pages link to', () => {
+    assert.deepEqual(new FileSet(checkout, files).findBrokenLinks(), []);
   });
 
   /** The environment of a shell in the project: the package's command and the newest Node come first. */

@@ -32,7 +32,8 @@ export const PATH_WITH_POTOROO = `${join(ROOT, 'bin')}:${process.env.PATH}`;
 /** Runs commands in a directory, and returns their output. Variables last until the next call, as in one terminal. */
 export async function pasteIntoShell(directory: string, commands: string): Promise<string> {
   const names = [...commands.matchAll(/^(\w+)=/gm)].map(([, name]) => name);
-  const save = names.map((name) => `declare -p ${name} >> .variables`);
+  // A variable that precedes a command is not set afterwards.
+  const save = names.map((name) => `declare -p ${name} >> .variables 2> /dev/null || true`);
   const script = ['set -eu; touch .variables; source ./.variables', commands, ...save].join('\n');
   const options = { cwd: directory, env: { ...process.env, PATH: PATH_WITH_POTOROO }, timeout: PASTE_LIMIT_MS };
   return (await promisify(execFile)('bash', ['-c', script], options)).stdout;

@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, matchesGlob, posix } from 'node:path';
+import { test } from 'node:test';
+import { genesisSchema } from '../../actors/pocket/chain/genesis/genesis-schema.ts';
+import { ROOT } from '../../test/support/pages.ts';
+import { FileSet, findLinks, readProse } from './testing/links.ts';
+
+/** Other directories of a checkout hold builds, homes and local networks. */
+const SOURCES = 'actors bench bin cli config deploy docs examples operator runtime scripts sdk test wasm web .ci'.split(
+  ' ',
+);
+const INSTALLED = /^(node_modules|dist|build|target)$/;
+const SOURCE_PATH = new RegExp(`\`((?:${SOURCES.join('|')})/[\\w./-]*)\``, 'g');
+const INDEX = 'docs/README.md';
+
+function listFiles(directory: string): string[] {
+  return readdirSync(join(ROOT, directory), { withFileTypes: true }).flatMap((entry) => {
+    const path = posix.join(directory, entry.name);
+    if (!entry.isDirectory()) return path;
+    return (directory === '' ? SOURCES.includes(entry.name) : !INSTALLED.test(entry.name)) ? listFiles(path) : [];
+  });
+}
+
+const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
+const files = listFiles('');
+const repository = new FileSet(ROOT, files);
+const manual = files.filter((file) => /^docs\/.*\.md$/.test(file));
+
+test('every link in the repository resolves', () => {
+  assert.deepEqual(repository.findBrokenLinks(), []);
+});
+
+test('every link in the package resolves inside the package', () => {
+  const patterns: string[] = ['README.md', 'LICENSE', ...JSON.parse(read('package.json')).files];
+  const packaged = files.filter((file) => patterns.some((one) => !one.startsWith('!') && matchesGlob(file, one)));
+  assert.deepEqual(
+    manual.filter((page) => !packaged.includes(page)),
+    [],
+  );
+  assert.deepEqual(new FileSet(ROOT, packaged).findBrokenLinks(), []);
+});
+
+test('the index lists every page', () => {
+  const listed = new Set([INDEX, ...findLinks(ROOT, INDEX)]);
+  assert.deepEqual(
+    manual.filter((page) => !listed.has(page)),
+    [],
+  );
+});
+
+test('the source paths in the manual exist', () => {
+  // The comparison cites the files of other projects.
+  const pages = [...manual, 'CONTRIBUTING.md'].filter((page) => page !== 'docs/relays/comparison.md');
+  const missing = pages.flatMap((page) =>
+    [...readProse(ROOT, page).matchAll(SOURCE_PATH)].flatMap(([, path]) =>
+      repository.has(path!) || /NAME|\/build\b/.test(path!) ? [] : `${page}: ${path}`,
+    ),
+  );
+  assert.deepEqual(missing, []);
+});
+
+test('the pages that messages, alerts and comments name exist', () => {
+  const missing = files
+    .filter((file) => /\.(ts|tsx|mjs|ya?ml|service|tpl|txt)$/.test(file))
+    .flatMap((file) =>
+      [...read(file).matchAll(/\bdocs\/[\w/-]+\.md(?:#[\w-]+)?/g)].flatMap(([page]) =>
+        repository.has(page) ? [] : `${file}: ${page}`,
+      ),
+    );
+  assert.deepEqual(missing, []);
+});
+
+test('the reference of the genesis file has every key', () => {
+  const page = read('docs/reference/genesis.md');
+  assert.deepEqual(
+    Object.keys(genesisSchema.shape).filter((key) => !page.includes(`\`${key}\``)),
+    [],
+  );
+});
+
+test('a missing file, a missing heading and a file outside the set are found', (t) => {
+  const root = mkdtempSync(join(tmpdir(), 'potoroo-links-'));
+  t.after(() => rmSync(root, { recursive: true }));
+  const good = '[a](#from-050) [b](#from-050-1) [c](https://example.org) `[d](code)`';
+  writeFileSync(join(root, 'a.md'), `# From 0.5.0\n\n## From 0.5.0\n\n${good} [e](#none) [f](b.md) [g](c.md)\n`);
+  writeFileSync(join(root, 'b.md'), '');
+  assert.deepEqual(new FileSet(root, ['a.md']).findBrokenLinks(), ['a.md: a.md#none', 'a.md: b.md', 'a.md: c.md']);
+});
