@@ -20,7 +20,7 @@ const LAYERS = [
 const TEST_CODE = '\\.test\\.ts$|/testing/';
 
 /** Modules without a thread, which every actor of the same protocol may import. */
-const LIBRARIES = '(chain|keys|node-api|relay-status|shared-log|ledger|peering)';
+const LIBRARIES = '(chain|api|keys|node-api|relay-status|shared-log|ledger|peering)';
 
 const NODE_AND_THREADS =
   '^(node:|fs$|path$|worker_threads$|piscina$|comlink$|postgres$|fastify$|libp2p$|pino$|prom-client$)';
@@ -52,6 +52,11 @@ const rules = [
     to: { pathNot: `^actors/[^/]+/chain/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
   },
   {
+    name: 'api-runs-in-a-browser',
+    from: { path: '^actors/pocket/api/', pathNot: TEST_CODE },
+    to: { pathNot: `^actors/pocket/(api|chain)/|^wasm/|^runtime/(errors|logging/secrets)\\.ts$|${PURE_PACKAGES}` },
+  },
+  {
     name: 'wasm-imports-only-errors',
     from: { path: '^wasm/' },
     to: { path: '^runtime/', pathNot: '^runtime/errors\\.ts$' },
@@ -72,7 +77,8 @@ const rules = [
     from: { path: '^web/' },
     to: {
       path: '^(actors|runtime|config)/',
-      pathNot: '^actors/pocket/(chain|rpc/core|relay-status/core)/|^runtime/(errors|supervision/crash-report)\\.ts$',
+      pathNot:
+        '^actors/pocket/(chain|api|rpc/core|relay-status/core)/|^runtime/(errors|supervision/crash-report)\\.ts$',
     },
   },
   { name: 'no-cycles', from: {}, to: { circular: true } },

@@ -1,5 +1,8 @@
 /** The exports of `potoroo/client`, for Node.js and browsers. See docs/develop/client.md. */
 
+export type { RequestOptions } from '../actors/pocket/api/client/connection.ts';
+export type { Transport, TransportRequest, TransportResponse } from '../actors/pocket/api/client/transport.ts';
+export type { ResponseSchema } from '../actors/pocket/api/routes/route.ts';
 export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 export { type Trust, trustGenesis } from '../actors/pocket/chain/state/proofs/state-proof.ts';
@@ -10,8 +13,6 @@ export { CodedError, hasCode } from '../runtime/errors.ts';
 export { addressToBech32, addressToHex } from './client/address.ts';
 export type { Hex } from './client/arguments.ts';
 export { Client, type ClientOptions, type SendOptions, type VerifyOptions } from './client/client.ts';
-export type { RequestOptions, ResponseSchema } from './client/http/connection.ts';
-export type { Transport, TransportRequest, TransportResponse } from './client/http/transport.ts';
 export type { ClaimsOptions, GroupsOptions, HistoryOptions, QueryOptions } from './client/queries/options.ts';
 export type { SubscribeOptions } from './client/queries/subscribe.ts';
 export type * from './client/queries/types.ts';

@@ -1,8 +1,8 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
+import { parseNodeUrl } from '../../actors/pocket/api/client/endpoint.ts';
+import type { Transport } from '../../actors/pocket/api/client/transport.ts';
 import { createAgent } from '../../runtime/http/proxy/tunnel.ts';
-import { parseNodeUrl } from '../../sdk/client/http/node-url.ts';
-import type { Transport } from '../../sdk/client/http/transport.ts';
 import { QueryClient } from '../../sdk/client/queries/query-client.ts';
 
 /**
@@ -37,7 +37,9 @@ function transportOf(scheme: typeof http | typeof https, agent: http.Agent): Tra
     new Promise((resolve, reject) => {
       scheme
         .request(url, { method, headers, agent, signal })
-        .on('response', (incoming) => resolve({ status: incoming.statusCode ?? 0, body: incoming }))
+        .on('response', (incoming) =>
+          resolve({ status: incoming.statusCode ?? 0, headers: incoming.headers, body: incoming }),
+        )
         .on('error', reject)
         .end(body ?? undefined);
     });

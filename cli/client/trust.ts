@@ -1,4 +1,5 @@
 import { createReadStream } from 'node:fs';
+import { parseNodeError } from '../../actors/pocket/api/client/node-error.ts';
 import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
 import { trustHeader } from '../../actors/pocket/chain/blocks/light-client.ts';
 import { fromHex, normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
@@ -7,7 +8,6 @@ import { type StateProof, type Trust, trustGenesis } from '../../actors/pocket/c
 import { readGenesis } from '../../config/genesis-file.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { decodeText, parseJson } from '../../runtime/files/text.ts';
-import { nodeErrorSchema } from '../../sdk/client/http/node-error.ts';
 import { usageError } from '../terminal/terminal.ts';
 
 /** A proof for a thousand validators is about 1 MB. */
@@ -79,9 +79,9 @@ export function verifyWithAdvice<T>(height: bigint, trust: Trust, { genesis }: T
 export async function readProof(file: string): Promise<StateProof> {
   const source = { name: nameOf(file), code: 'PROOF_MALFORMED' };
   const json = parseJson(decodeText(await readBytes(file), source), source);
-  const refusal = nodeErrorSchema.safeParse(json);
-  if (!refusal.success) return parseStateProof(json);
-  const { code, message } = refusal.data;
+  const refusal = parseNodeError(json);
+  if (refusal === null) return parseStateProof(json);
+  const { code, message } = refusal;
   throw new CodedError(code, `${nameOf(file)} contains an error response from a node, not a proof: ${message}`);
 }
 

@@ -1,3 +1,4 @@
+import type { Transport } from '../../actors/pocket/api/client/transport.ts';
 import { TargetPolicy } from '../../actors/pocket/gateway/io/target-policy.ts';
 import type { LoadedKey } from '../../actors/pocket/keys/keystore.ts';
 import type { NodeApi } from '../../actors/pocket/node-api/node-api.ts';
@@ -5,7 +6,6 @@ import { systemClock } from '../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { HttpClient } from '../../runtime/http/client.ts';
 import { parseAddressRule } from '../../runtime/http/ip-address.ts';
-import type { Transport } from '../../sdk/client/http/transport.ts';
 import { buildRequest, MAX_ANSWER_BYTES, RELAY_TIMEOUT_MS, sendRelay } from '../../sdk/client/relay.ts';
 import { NodeClient } from '../client/node-client.ts';
 import { signerOf } from '../client/sender.ts';

@@ -1,3 +1,4 @@
+import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
 import {
   ADDRESS_PREFIX,
   DEFAULT_ADDRESS_PREFIX,
@@ -6,7 +7,6 @@ import {
 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Hex } from './arguments.ts';
-import { checkArgument } from './errors.ts';
 
 /**
  * An address as 40 lower-case hex digits, the form of all results.

@@ -1,13 +1,10 @@
+import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { checkArgument } from './errors.ts';
 
 /** Checks of arguments, which may come from JavaScript without types. All throw ARGUMENT_INVALID unless noted. */
 
 /** Bytes, or hex in any letter case with or without `0x`. An address may also be in Bech32. */
 export type Hex = string | Uint8Array;
-
-/** The longest delay that a timer accepts. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export function toBytes(name: string, value: Hex): Uint8Array {
   if (value instanceof Uint8Array) return value;
@@ -20,9 +17,4 @@ export function toJsonHeight(name: string, height: bigint | number): number {
   const isNumeric = typeof height === 'bigint' || typeof height === 'number';
   checkArgument(isNumeric && Number.isSafeInteger(Number(height)) && height >= 0, name, 'a whole number, 0 or more');
   return Number(height);
-}
-
-export function checkTimeout(name: string, ms: number): number {
-  checkArgument(typeof ms === 'number' && ms > 0 && ms <= MAX_TIMER_MS, name, `from 1 to ${MAX_TIMER_MS} ms`);
-  return ms;
 }

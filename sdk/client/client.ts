@@ -1,3 +1,6 @@
+import type { ConnectionOptions, RequestOptions } from '../../actors/pocket/api/client/connection.ts';
+import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
+import type { NodeUrls } from '../../actors/pocket/api/client/transport.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { parseStateProof } from '../../actors/pocket/chain/state/proofs/parse-state-proof.ts';
@@ -7,8 +10,6 @@ import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions
 import { CodedError } from '../../runtime/errors.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { type Hex, toBytes, toJsonHeight } from './arguments.ts';
-import { checkArgument } from './errors.ts';
-import type { ConnectionOptions, RequestOptions } from './http/connection.ts';
 import type { QueryOptions } from './queries/options.ts';
 import { QueryClient } from './queries/query-client.ts';
 import type { CommittedTransaction } from './queries/types.ts';
@@ -27,10 +28,7 @@ import { type ReadinessOptions, waitUntilReady } from './transactions/readiness.
 import { type SignedTransaction, signTransaction } from './transactions/sign.ts';
 import { type VerifiedBalance, verifyBalance } from './verified-balance.ts';
 
-export interface ClientOptions extends ConnectionOptions {
-  /** The network to sign for. Set it unless you trust the node, which otherwise chooses. */
-  readonly networkId?: string | undefined;
-}
+export type ClientOptions = ConnectionOptions;
 
 export interface SendOptions extends PrepareOptions, CommitOptions {}
 
@@ -39,13 +37,13 @@ export interface VerifyOptions extends QueryOptions {
   readonly minHeight?: bigint | number | undefined;
 }
 
-/** A client for one node. It holds no connection or timer between calls, so it needs no closing. */
+/** A client for one network. It holds no connection or timer between calls, so it needs no closing. */
 export class Client extends QueryClient {
   #networkId: string | undefined;
 
-  /** @param url the node's RPC URL. @throws ARGUMENT_INVALID */
-  constructor(url: string, options: ClientOptions = {}) {
-    super(url, options);
+  /** @param urls the RPC URL of a node, or of several. @throws ARGUMENT_INVALID */
+  constructor(urls: NodeUrls, options: ClientOptions = {}) {
+    super(urls, options);
     this.#networkId = options.networkId;
   }
 

@@ -2,12 +2,6 @@ import { CodedError } from '../../runtime/errors.ts';
 
 /** Coded errors of `potoroo/client`. The command line reports them too. */
 export const CLIENT_ERRORS = {
-  ABORTED:
-    'The caller aborted the call with its AbortSignal. A transaction that was already sent may still be committed.',
-  ARGUMENT_INVALID: 'A function of the client library received an invalid argument. The message names it and the fix.',
-  NODE_UNREACHABLE: 'No node could be reached at this URL.',
-  NODE_TIMEOUT: 'The node did not respond in time. The request may or may not have been processed.',
-  NODE_ANSWER: 'The response is not what a Potoroo node returns. Check the URL.',
   NODE_SYNCING:
     'The node is behind the network or not ready. Nothing was signed, because the transaction could already have expired.',
   NETWORK_UNKNOWN: 'The node has no block yet, so its network ID is unknown. Pass --network-id.',
@@ -31,22 +25,4 @@ export function errorWithFix(
   data: Record<string, unknown> = {},
 ): CodedError {
   return new CodedError(code, `${problem} ${fix}`, { ...data, problem });
-}
-
-/** @param requirement completes the sentence "`name` must be" */
-export function checkArgument(isValid: boolean, name: string, requirement: string): asserts isValid {
-  if (!isValid) throw new CodedError('ARGUMENT_INVALID', `${name} must be ${requirement}`, { argument: name });
-}
-
-/** True if the same request may succeed when it is retried. */
-export function isTransient(error: unknown): boolean {
-  if (!(error instanceof CodedError)) return false;
-  const { status = 0 } = error.data as { status?: number };
-  // 429 comes from a proxy.
-  return status >= 500 || status === 429 || error.code === 'NODE_TIMEOUT';
-}
-
-/** True if the node may be restarting, or cannot serve the request at the moment. */
-export function isOutage(error: unknown): boolean {
-  return isTransient(error) || (error instanceof CodedError && error.code === 'NODE_UNREACHABLE');
 }

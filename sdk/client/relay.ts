@@ -1,3 +1,6 @@
+import { type Abortable, Deadline } from '../../actors/pocket/api/client/abort.ts';
+import { checkTimeout } from '../../actors/pocket/api/client/errors.ts';
+import { fetchTransport, readBody, type Transport } from '../../actors/pocket/api/client/transport.ts';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { batchSignBytes, verifyBatch } from '../../actors/pocket/chain/relays/batch-signature.ts';
 import { RELAYS_PATH } from '../../actors/pocket/chain/relays/frames.ts';
@@ -20,9 +23,7 @@ import { parseServiceUrl } from '../../actors/pocket/gateway/core/service-url.ts
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { isPublicAddress } from '../../runtime/http/ip-address.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
-import { checkTimeout, type Hex, toBytes } from './arguments.ts';
-import { type Abortable, Deadline } from './http/abort.ts';
-import { fetchTransport, readBody, type Transport } from './http/transport.ts';
+import { type Hex, toBytes } from './arguments.ts';
 import type { QueryClient } from './queries/query-client.ts';
 import type { Actor, Session } from './queries/types.ts';
 import { addressOfKey, type Signer } from './signer.ts';
@@ -95,7 +96,10 @@ export async function sendRelay(
   const computeUnits = priceOf(request, session, options.maxComputeUnits);
   const { batch, meta } = await signRelay(signer, { session, service, servicer }, request, computeUnits);
   try {
-    const url = targetOf(servicer, options.allowPrivate ?? isPrivate(new URL(node.url)));
+    const url = targetOf(
+      servicer,
+      options.allowPrivate ?? node.url.split(', ').every((one) => isPrivate(new URL(one))),
+    );
     const { status, headers, body } = verifyAnswer(await post(url, batch, timeoutMs, options), meta, servicer);
     return {
       ...{ servicer: servicer.address, sessionHeight: session.sessionHeight },

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import * as z from 'zod';
+import { parseAnswer } from '../../../actors/pocket/api/client/node-error.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { parseAnswer } from '../../../sdk/client/http/node-error.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { NodeClient } from '../../client/node-client.ts';
 import {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
+import { readEventStream } from '../../../actors/pocket/api/client/event-stream.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
-import { readEventStream } from '../../../sdk/client/http/event-stream.ts';
 import { NodeClient } from '../../client/node-client.ts';
 import { healthSchema, type NodeProbe, probeNode, readNodeFile, syncSchema } from './probe.ts';
 

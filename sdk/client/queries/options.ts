@@ -1,5 +1,5 @@
+import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import type { Hex } from '../arguments.ts';
-import type { RequestOptions } from '../http/connection.ts';
 
 export interface QueryOptions extends RequestOptions {
   /** Queries the state after this block. Default, and 0: the latest. */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { SAFE_PAGE_ITEMS } from '../../../actors/pocket/chain/transactions/page-limit.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import type { Connection, RequestOptions } from '../http/connection.ts';
 import type { HistoryOptions } from './options.ts';
 
 /** The largest page size that a node allows. */

@@ -1,10 +1,10 @@
+import { Connection, type RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { orNull } from '../../../runtime/errors.ts';
 import { addressToHex } from '../address.ts';
 import { type Hex, toBytes, toJsonHeight } from '../arguments.ts';
-import { checkArgument } from '../errors.ts';
-import { Connection, type RequestOptions } from '../http/connection.ts';
 import type { ClaimsOptions, GroupsOptions, HistoryOptions, QueryOptions } from './options.ts';
 import { followCursor, type PagedRoute, readAllPages } from './paging.ts';
 import * as schemas from './schemas.ts';
@@ -58,11 +58,6 @@ export class QueryClient extends Connection {
   async resolveAddress(address: Hex, options?: RequestOptions): Promise<string> {
     const isBech32 = typeof address === 'string' && looksLikeBech32(address);
     return addressToHex(address, isBech32 ? await this.addressPrefix(options) : undefined);
-  }
-
-  /** The latest committed height. */
-  height(options?: RequestOptions): Promise<bigint> {
-    return this.requestJson('/v1/query/height', null, schemas.height, options);
   }
 
   retention(options?: RequestOptions): Promise<Retention> {

@@ -28,8 +28,6 @@ const amount = z
   .transform(BigInt);
 const coin = z.object({ amount }).transform((one) => one.amount);
 
-export const height: z.ZodType<bigint> = z.object({ height: z.int().min(0) }).transform((one) => BigInt(one.height));
-
 const stateSize = object({ bytes: z.int(), max_bytes: z.int(), byte_price: amount }).optional();
 
 export const health: z.ZodType<types.Health> = object({

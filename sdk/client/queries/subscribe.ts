@@ -1,11 +1,11 @@
+import { type Abortable, abortedError, sleep } from '../../../actors/pocket/api/client/abort.ts';
+import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
+import { checkTimeout, isOutage } from '../../../actors/pocket/api/client/errors.ts';
+import { readEventStream } from '../../../actors/pocket/api/client/event-stream.ts';
+import { parseNodeError } from '../../../actors/pocket/api/client/node-error.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { addressToHex } from '../address.ts';
-import { checkTimeout, type Hex, toJsonHeight } from '../arguments.ts';
-import { isOutage } from '../errors.ts';
-import { type Abortable, abortedError, sleep } from '../http/abort.ts';
-import type { Connection } from '../http/connection.ts';
-import { readEventStream } from '../http/event-stream.ts';
-import { nodeErrorSchema } from '../http/node-error.ts';
+import { type Hex, toJsonHeight } from '../arguments.ts';
 import * as schemas from './schemas.ts';
 import type { ChainEvent } from './types.ts';
 
@@ -110,8 +110,8 @@ function queryOf({ events, sender, recipient, type }: SubscribeOptions<ChainEven
 function parseEvent(node: Connection, data: unknown): ChainEvent | null {
   const event = schemas.event.safeParse(data);
   if (event.success) return event.data;
-  const end = nodeErrorSchema.safeParse(data);
-  if (!end.success) throw new CodedError('NODE_ANSWER', `${node.url} sent an unexpected event`);
-  if (PERMANENT_ENDS.includes(end.data.code)) throw new CodedError(end.data.code, end.data.message, { url: node.url });
+  const end = parseNodeError(data, { url: node.url });
+  if (end === null) throw new CodedError('NODE_ANSWER', `${node.url} sent an unexpected event`);
+  if (PERMANENT_ENDS.includes(end.code)) throw end;
   return null;
 }

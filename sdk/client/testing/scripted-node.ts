@@ -1,5 +1,5 @@
+import type { TransportRequest } from '../../../actors/pocket/api/client/transport.ts';
 import { Client } from '../client.ts';
-import type { TransportRequest } from '../http/transport.ts';
 
 /** A JSON response, an error if it has a string `code`, or the parts of a raw response. Undefined drops the connection. */
 export type Scripted = object | string[] | undefined;
@@ -9,6 +9,7 @@ export function scriptedNode(
   respond: (path: string, body: Record<string, unknown>, request: TransportRequest) => Scripted,
 ): Client {
   return new Client('http://127.0.0.1', {
+    retries: 1,
     async transport(request) {
       const answer = respond(new URL(request.url).pathname, JSON.parse(String(request.body)), request);
       if (answer === undefined) throw new Error('socket hang up');

@@ -1,10 +1,10 @@
 import * as z from 'zod';
+import { sleep } from '../../../actors/pocket/api/client/abort.ts';
+import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import { checkTimeout, isOutage } from '../../../actors/pocket/api/client/errors.ts';
 import { RESULT_MAX_FEE_EXCEEDED } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
-import { checkTimeout } from '../arguments.ts';
-import { errorWithFix, isOutage } from '../errors.ts';
-import { sleep } from '../http/abort.ts';
-import type { Connection, RequestOptions } from '../http/connection.ts';
+import { errorWithFix } from '../errors.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
 import { submitOnce } from './submit-once.ts';

@@ -1,20 +1,14 @@
+import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import {
   RESULT_COMMITTED,
   RESULT_DUPLICATE,
   RESULT_OK,
 } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import { isTransient } from '../errors.ts';
-import { sleep } from '../http/abort.ts';
-import type { RequestOptions } from '../http/connection.ts';
+import { CodedError } from '../../../runtime/errors.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import { hasBlock, type PendingTransaction, unknownOutcome } from './await-commit.ts';
 import type { SignedTransaction } from './sign.ts';
 import { type SubmitResult, submitOnce } from './submit-once.ts';
-
-/** Retries send the same bytes, so the node recognises duplicates. */
-const SUBMIT_TRIES = 5;
-const SUBMIT_PAUSE_MS = 500;
 
 const RESULT_EXPIRED = 202;
 
@@ -58,14 +52,12 @@ async function submit(
   bytes: Uint8Array,
   options: RequestOptions,
 ): Promise<{ answer: SubmitResult; lostResponse: boolean }> {
-  let lostResponse = false;
-  for (let tries = 1; ; tries++) {
-    try {
-      return { answer: await submitOnce(node, bytes, options), lostResponse };
-    } catch (error) {
-      if (!isTransient(error) || tries === SUBMIT_TRIES) throw error;
-      lostResponse ||= !hasCode(error, 'RPC_BUSY');
-      await sleep(SUBMIT_PAUSE_MS, options.signal);
-    }
-  }
+  const tries: unknown[] = [];
+  const answer = await submitOnce(node, bytes, { ...options, onTry: (result) => tries.push(result) });
+  return { answer, lostResponse: tries.some((result) => result !== answer && mayBeAccepted(result)) };
+}
+
+function mayBeAccepted(result: unknown): boolean {
+  if (result instanceof CodedError) return !result.data.isRefused && result.code !== 'RPC_BUSY';
+  return [RESULT_OK, RESULT_DUPLICATE, RESULT_COMMITTED].includes((result as SubmitResult).code);
 }

@@ -1,3 +1,4 @@
+import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { listsBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { compareBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { normalizeParamValue } from '../../../actors/pocket/chain/governance/param-value.ts';
@@ -13,7 +14,6 @@ import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transa
 import { recipientOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { type Hex, toBytes } from '../arguments.ts';
-import { checkArgument } from '../errors.ts';
 import type { ActorType } from '../queries/types.ts';
 import { build, type Prefixed, type ReadAddress } from './build.ts';
 

@@ -1,3 +1,5 @@
+import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { minAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../actors/pocket/chain/encoding/sizes.ts';
@@ -5,8 +7,7 @@ import { transactionFee } from '../../../actors/pocket/chain/transactions/fees.t
 import { type Message, signerOf } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { encodeTransaction, type UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
-import { checkArgument, errorWithFix } from '../errors.ts';
-import type { RequestOptions } from '../http/connection.ts';
+import { errorWithFix } from '../errors.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import { estimateGrowth } from './growth-estimate.ts';
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
+import { sleep } from '../../../actors/pocket/api/client/abort.ts';
+import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { errorWithFix } from '../errors.ts';
-import { sleep } from '../http/abort.ts';
-import type { RequestOptions } from '../http/connection.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Health } from '../queries/types.ts';
 

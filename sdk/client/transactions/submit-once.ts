@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Connection, RequestOptions } from '../http/connection.ts';
 
 export interface SubmitResult {
   readonly code: number;
@@ -10,7 +10,7 @@ export interface SubmitResult {
 
 const resultSchema = z.object({ code: z.int(), message: z.string(), hash: z.string().optional() });
 
-/** Submits a signed transaction with one request. @throws the errors of Connection */
-export function submitOnce(node: Connection, bytes: Uint8Array, options: RequestOptions): Promise<SubmitResult> {
+/** Submits a signed transaction. A node recognises the same bytes, so this is safe to repeat. @throws the errors of Connection */
+export function submitOnce(node: Connection, bytes: Uint8Array, options: CallOptions): Promise<SubmitResult> {
   return node.requestJson('/v1/client/broadcast_tx_sync', { raw_hex_bytes: toHex(bytes) }, resultSchema, options);
 }

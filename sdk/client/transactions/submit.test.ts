@@ -103,7 +103,7 @@ test('every failure after signing names the transaction', async () => {
   for (const [client, key, code, signal] of [
     [acceptingNode([{ code: 41, message: 'no funds' }], NOT_FOUND), signer, 'TX_REFUSED', undefined],
     [acceptingNode([accepted], transactionJson(8, 41)), signer, 'TX_REFUSED', undefined],
-    [acceptingNode([undefined], NOT_FOUND), signer, 'NODE_UNREACHABLE', undefined],
+    [acceptingNode([], NOT_FOUND), signer, 'NODE_UNREACHABLE', undefined],
     [acceptingNode([accepted], NOT_FOUND), aborting, 'ABORTED', controller.signal],
   ] as const) {
     const error = await client.send(key, message, { networkId: 'test', signal }).catch((thrown) => thrown);

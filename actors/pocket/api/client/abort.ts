@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
 
 /** The platform's AbortSignal. It is looked up by name, so that the types also compile without those of the DOM and Node.js. */
 export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer Platform } } ? Platform : never;
@@ -54,6 +54,12 @@ export class Deadline {
 
   pause(): void {
     clearTimeout(this.#timer);
+  }
+
+  /** Ends an exchange whose response is not wanted. */
+  cancel(): void {
+    this.release();
+    this.#controller.abort();
   }
 
   release(): void {

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
 import type { Abortable } from './abort.ts';
 import type { Connection } from './connection.ts';
 import { parseAnswer } from './node-error.ts';

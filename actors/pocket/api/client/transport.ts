@@ -11,6 +11,8 @@ export interface TransportRequest {
 
 export interface TransportResponse {
   readonly status: number;
+  /** By lower-case name. Without them, the client cannot tell a node that is behind or on another network. */
+  readonly headers?: Readonly<Record<string, string | readonly string[] | undefined>> | undefined;
   /** The library reads it to its end, or leaves the loop, which must release the connection. */
   readonly body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
@@ -20,7 +22,11 @@ export type Transport = (request: TransportRequest) => Promise<TransportResponse
 
 export const fetchTransport: Transport = async ({ url, method, headers, body, signal }) => {
   const response = await fetch(url, { method, headers, body: body as BodyInit | null, signal, redirect: 'manual' });
-  return { status: response.status, body: response.body === null ? [] : chunksOf(response.body) };
+  const received: Record<string, string> = {};
+  response.headers.forEach((value, name) => {
+    received[name] = value;
+  });
+  return { status: response.status, headers: received, body: response.body === null ? [] : chunksOf(response.body) };
 };
 
 /** Safari's streams are not iterable. */
@@ -42,5 +48,24 @@ export async function readBody({ body }: TransportResponse, maxBytes: number): P
     if (bytes > maxBytes) return null;
     chunks.push(chunk);
   }
-  return Buffer.concat(chunks);
+  const whole = new Uint8Array(bytes);
+  let offset = 0;
+  for (const chunk of chunks) {
+    whole.set(chunk, offset);
+    offset += chunk.length;
+  }
+  return whole;
+}
+
+export function headerOf({ headers }: TransportResponse, name: string): string | undefined {
+  return headers?.[name]?.toString();
+}
+
+/** One URL, several in order of preference, or a function that returns the current ones before every request. */
+export type NodeUrls = string | readonly string[] | (() => string | readonly string[]);
+
+/** What a response says about the node that gave it. Nodes of earlier releases report neither part. */
+export interface NodePosition {
+  readonly network?: string | undefined;
+  readonly height?: number | undefined;
 }

@@ -1,0 +1,358 @@
+import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import {
+  HEIGHT_HEADER,
+  NETWORK_HEADER,
+  type RequestOf,
+  type ResponseOf,
+  type ResponseSchema,
+  type Route,
+} from '../routes/route.ts';
+import { type Abortable, Deadline, sleep } from './abort.ts';
+import type { Endpoint } from './endpoint.ts';
+import { checkArgument, checkTimeout, isOutage } from './errors.ts';
+import { parseAnswer, responseError } from './node-error.ts';
+import { checkPosition, NodePool } from './node-pool.ts';
+import { type NodePosition, type NodeUrls } from './transport.ts';
+import { Retries } from './retries.ts';
+import { fetchTransport, headerOf, readBody, type Transport, type TransportResponse } from './transport.ts';
+
+/** The largest valid response is an 8 MB block in hex. */
+const MAX_ANSWER_BYTES = 64 * 1024 * 1024;
+const DEFAULT_TIMEOUT_MS = 10_000;
+const DEFAULT_RETRIES = 5;
+/** The time for the request that compares the heights of several URLs. */
+const PROBE_TIMEOUT_MS = 2_000;
+
+/** The route `getHeight` without its schema, so that a page which only reads the height needs no zod. */
+const HEIGHT_PATH = '/v1/query/height';
+const heightSchema: ResponseSchema<bigint> = {
+  safeParse(json) {
+    const height = toHeight(Object(json).height);
+    return height === undefined ? { success: false } : { success: true, data: BigInt(height) };
+  },
+};
+
+export interface ConnectionOptions {
+  /** The time for one try of a request, including its response. Default: 10 s. */
+  readonly timeoutMs?: number | undefined;
+  /** How often a request is repeated at each URL. Default: 5. */
+  readonly retries?: number | undefined;
+  /** The largest response. Default: 64 MiB. */
+  readonly maxBytes?: number | undefined;
+  /** The network to use and to sign for. Set it unless you trust the node, which otherwise chooses. */
+  readonly networkId?: string | undefined;
+  /** Sent with every request to every URL, such as the API key of a proxy. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** Default: `fetch`. */
+  readonly transport?: Transport | undefined;
+}
+
+export interface RequestOptions extends Abortable {
+  /** Replaces the client's `timeoutMs` for each request of this call. */
+  readonly timeoutMs?: number | undefined;
+  /** Replaces the client's `retries` for each request of this call. */
+  readonly retries?: number | undefined;
+}
+
+export interface CallOptions extends RequestOptions {
+  /** Replaces the client's `maxBytes`. */
+  readonly maxBytes?: number | undefined;
+  /** Refuses the response of a node that names another network. */
+  readonly requiredNetwork?: string | undefined;
+  /** Refuses the response of a node that reports a lower height. */
+  readonly requiredHeight?: bigint | number | undefined;
+  /** Looks for a node with a better result than this response or error. If there is none, this one stands. */
+  readonly isInsufficient?: ((result: unknown) => boolean) | undefined;
+  /** Called with the response or error of each try, even if another try replaces it. */
+  readonly onTry?: ((result: unknown, position: NodePosition) => void) | undefined;
+}
+
+/** The result of one try. The position is empty if no node responded. */
+type Outcome<T> = { readonly position: NodePosition } & ({ readonly value: T } | { readonly error: CodedError });
+
+interface Exchange<T> extends CallOptions {
+  readonly path: string;
+  /** The body of a POST request; null for GET. */
+  readonly json: string | null;
+  /** Converts a successful response. */
+  read(response: TransportResponse, endpoint: Endpoint, deadline: Deadline): Promise<T>;
+  /** Set if the result keeps its connection and its deadline. It closes a result that is not used. */
+  close?(value: T): void;
+}
+
+/**
+ * Sends requests to the nodes of one network, or to their proxies. It repeats a request that fails, and prefers a node
+ * that has every block that it has seen. Two requests may reach different nodes, so never combine their responses,
+ * unless both name the same height.
+ *
+ * Every method throws NODE_UNREACHABLE, NODE_TIMEOUT, NODE_ANSWER, NODE_WRONG_NETWORK, ABORTED and the node's codes.
+ */
+export class Connection {
+  /** The advice in NODE_UNREACHABLE. */
+  protected unreachableFix =
+    'Check the URL and that the node is running. A web page must be listed in rpc.cors_origins';
+  readonly #pool: NodePool;
+  readonly #headers: Readonly<Record<string, string>>;
+  readonly #timeoutMs: number;
+  readonly #retries: number;
+  readonly #maxBytes: number;
+  readonly #transport: Transport;
+
+  /** @param urls each may have a path, and a query or a login for a proxy. @throws ARGUMENT_INVALID */
+  constructor(urls: NodeUrls, options: ConnectionOptions = {}) {
+    const { timeoutMs = DEFAULT_TIMEOUT_MS, maxBytes = MAX_ANSWER_BYTES, transport = fetchTransport } = options;
+    checkArgument(maxBytes > 0, 'maxBytes', 'a positive number');
+    this.#pool = new NodePool(urls, options.networkId);
+    this.#headers = { ...options.headers };
+    this.#timeoutMs = checkTimeout('timeoutMs', timeoutMs);
+    this.#retries = checkRetries(options.retries ?? DEFAULT_RETRIES);
+    this.#maxBytes = maxBytes;
+    this.#transport = transport;
+  }
+
+  /** The URLs for display, without logins and queries. */
+  get url(): string {
+    return this.#pool.name;
+  }
+
+  /** Sends a request to a route of the table, and returns the validated response. */
+  call<R extends Route>(
+    route: R,
+    ...[request, options]: undefined extends RequestOf<R>
+      ? [request?: undefined, options?: CallOptions]
+      : [request: RequestOf<R>, options?: CallOptions]
+  ): Promise<ResponseOf<R>> {
+    const isPost = route.method === 'POST';
+    const path = isPost ? route.path : pathWithQuery(route.path, request ?? {});
+    return this.requestJson(path, isPost ? (request ?? {}) : null, route.response, options);
+  }
+
+  /** The latest committed height. */
+  height(options?: RequestOptions): Promise<bigint> {
+    return this.requestJson(HEIGHT_PATH, null, heightSchema, options);
+  }
+
+  /** Returns the raw response body of any route. */
+  async get(path: string, options?: RequestOptions): Promise<string> {
+    return textOf(await this.requestBytes(path, null, options));
+  }
+
+  async post(path: string, body: unknown, options?: RequestOptions): Promise<string> {
+    return textOf(await this.requestBytes(path, toJson(body), options));
+  }
+
+  async getJson(path: string, options?: RequestOptions): Promise<unknown> {
+    return parseAnswer(this.url, await this.get(path, options));
+  }
+
+  async postJson(path: string, body: unknown, options?: RequestOptions): Promise<unknown> {
+    return parseAnswer(this.url, await this.post(path, body, options));
+  }
+
+  /** Sends a POST, or a GET if the body is null, and validates the response. */
+  async requestJson<T>(path: string, body: unknown, schema: ResponseSchema<T>, options: CallOptions = {}): Promise<T> {
+    const read = this.#jsonReader(path, schema, options);
+    return this.#request({ ...options, path, json: body === null ? null : toJson(body), read });
+  }
+
+  /** @param json the body of a POST request; null for GET */
+  requestBytes(path: string, json: string | null, options: CallOptions = {}): Promise<Uint8Array> {
+    return this.#request({ ...options, path, json, read: (response) => this.#read(response, options) });
+  }
+
+  /**
+   * Yields the text of a response without end, as it arrives. Only its start is retried.
+   * @param silenceMs the longest wait for more. The time that the caller takes between two parts does not count.
+   */
+  async *stream(path: string, silenceMs: number, options: CallOptions = {}): AsyncGenerator<string, void> {
+    const { body, endpoint, deadline } = await this.#request({
+      ...options,
+      path,
+      json: null,
+      timeoutMs: Math.min(silenceMs, this.#timeoutMs),
+      read: async ({ body }, endpoint, deadline) => ({ body, endpoint, deadline }),
+      close: ({ deadline }) => deadline.cancel(),
+    });
+    const wait = (): void => deadline.start(silenceMs, () => timeoutError(endpoint, path, silenceMs));
+    const decoder = new TextDecoder();
+    try {
+      wait();
+      for await (const chunk of body) {
+        deadline.pause();
+        yield decoder.decode(chunk, { stream: true });
+        wait();
+      }
+    } catch (error) {
+      throw this.#failure(error, endpoint, deadline);
+    } finally {
+      deadline.release();
+    }
+  }
+
+  async #request<T>(exchange: Exchange<T>): Promise<T> {
+    const { signal, isInsufficient, onTry, close } = exchange;
+    const retries = new Retries(checkRetries(exchange.retries ?? this.#retries));
+    const rank = (): Promise<Endpoint[]> => this.#pool.ranked((endpoint) => this.#probe(endpoint));
+    const drop = (outcome: Outcome<T> | undefined): void =>
+      void (outcome && 'value' in outcome && close?.(outcome.value));
+    /** The latest response of a node that is behind. It is the result if no better node responds. */
+    let fallback: Outcome<T> | undefined;
+    let failure: CodedError | undefined;
+    let objection: CodedError | null = null;
+    try {
+      for (let next = retries.next(await rank()); next !== null; next = retries.next(await rank())) {
+        const { endpoint, pauseMs } = next;
+        if (pauseMs > 0) await sleep(pauseMs, signal);
+        const minHeight = this.#pool.height;
+        const outcome: Outcome<T> = await this.#try(endpoint, exchange, objection !== null);
+        const position: NodePosition = outcome.position;
+        const result: unknown = 'value' in outcome ? outcome.value : outcome.error;
+        onTry?.(result, position);
+        const unfit = checkPosition(endpoint.name, position, exchange.requiredNetwork, exchange.requiredHeight);
+        objection =
+          unfit ??
+          this.#pool.check(endpoint.name, position, minHeight) ??
+          (isInsufficient?.(result) ? new CodedError('NODE_BEHIND', `${endpoint.name} lacks what is needed.`) : null);
+        const error = objection ?? ('error' in outcome ? outcome.error : null);
+        if (error === null || !retries.onFailure(endpoint, error)) return unwrap(outcome);
+        endpoint.isAvoided ||= objection !== null || isOutage(error) || error.code === 'NODE_ANSWER';
+        // A node's own reason says more than another URL's silence.
+        if (failure?.data.status === undefined || error.data.status !== undefined) failure = error;
+        const isFallback = objection !== null && unfit === null && this.#pool.canAdopt(position);
+        drop(isFallback ? fallback : outcome);
+        if (isFallback) fallback = outcome;
+      }
+      if (fallback === undefined) throw failure;
+      this.#pool.adopt(fallback.position);
+      const adopted = fallback;
+      fallback = undefined;
+      return unwrap(adopted);
+    } finally {
+      drop(fallback);
+    }
+  }
+
+  /**
+   * @param isLeaving closes the connection afterwards, because a TCP balancer would keep it on the same node
+   * @throws ABORTED, ARGUMENT_INVALID
+   */
+  async #try<T>(endpoint: Endpoint, exchange: Exchange<T>, isLeaving = false): Promise<Outcome<T>> {
+    const { path, json, read } = exchange;
+    const timeoutMs = checkTimeout('timeoutMs', exchange.timeoutMs ?? this.#timeoutMs);
+    const deadline = new Deadline(exchange.signal);
+    let position: NodePosition = {};
+    try {
+      // Covers the whole request, so that a trickling response also times out.
+      deadline.start(timeoutMs, () => timeoutError(endpoint, path, timeoutMs));
+      const response = await this.#transport({
+        url: endpoint.urlOf(path),
+        method: json === null ? 'GET' : 'POST',
+        headers: {
+          ...endpoint.headers,
+          ...this.#headers,
+          ...(json !== null && { 'content-type': 'application/json' }),
+          ...(isLeaving && { connection: 'close' }),
+        },
+        body: json,
+        signal: deadline.signal,
+      });
+      endpoint.hasResponded = true;
+      const { status } = response;
+      const reported = positionOf(response);
+      if (status < 200 || status >= 300) {
+        const text = endpoint.redact(textOf(await this.#read(response, {})));
+        const retryAfter = headerOf(response, 'retry-after');
+        position = reported;
+        throw responseError(text, { status, url: endpoint.name, ...(retryAfter !== undefined && { retryAfter }) });
+      }
+      const value = await read(response, endpoint, deadline);
+      if (exchange.close) deadline.pause();
+      else deadline.release();
+      return { position: reported, value };
+    } catch (error) {
+      deadline.release();
+      return { position, error: this.#failure(error, endpoint, deadline) };
+    }
+  }
+
+  /** The height is read from the body, which nodes of every version send. */
+  async #probe(endpoint: Endpoint): Promise<NodePosition> {
+    const outcome = await this.#try(endpoint, {
+      path: HEIGHT_PATH,
+      json: null,
+      timeoutMs: Math.min(PROBE_TIMEOUT_MS, this.#timeoutMs),
+      read: this.#jsonReader(HEIGHT_PATH, heightSchema, {}),
+    });
+    return { ...outcome.position, height: Number(unwrap(outcome)) };
+  }
+
+  #jsonReader<T>(path: string, schema: ResponseSchema<T>, options: CallOptions): Exchange<T>['read'] {
+    return async (response, { name }) => {
+      const parsed = schema.safeParse(parseAnswer(name, textOf(await this.#read(response, options))));
+      if (parsed.success) return parsed.data;
+      throw new CodedError('NODE_ANSWER', `${name}${path} returned an unexpected response`);
+    };
+  }
+
+  async #read(response: TransportResponse, { maxBytes = this.#maxBytes }: CallOptions): Promise<Uint8Array> {
+    const body = await readBody(response, maxBytes);
+    if (body === null) throw new CodedError('NODE_ANSWER', `the response exceeds ${maxBytes} bytes`);
+    return body;
+  }
+
+  #failure(error: unknown, endpoint: Endpoint, { signal }: Deadline): CodedError {
+    if (signal.aborted) return signal.reason;
+    if (error instanceof CodedError) return error;
+    // Node's fetch puts the reason into the cause.
+    const { code, message } = toErrorRecord((error as Error | undefined)?.cause ?? error);
+    const text = `cannot connect to ${endpoint.name} (${endpoint.redact(message)}). ${this.unreachableFix}`;
+    const data = { url: endpoint.name, isRefused: code === 'ECONNREFUSED' || code === 'ENOTFOUND' };
+    // A transport's error may hold the request.
+    return new CodedError('NODE_UNREACHABLE', text, data, endpoint.hasSecrets ? {} : { cause: error });
+  }
+}
+
+function unwrap<T>(outcome: Outcome<T>): T {
+  if ('error' in outcome) throw outcome.error;
+  return outcome.value;
+}
+
+function checkRetries(retries: number): number {
+  checkArgument(Number.isSafeInteger(retries) && retries >= 0, 'retries', 'a whole number, 0 or more');
+  return retries;
+}
+
+function timeoutError({ name }: Endpoint, path: string, ms: number): CodedError {
+  return new CodedError('NODE_TIMEOUT', `${name} did not respond to ${path} within ${ms} ms`);
+}
+
+function positionOf(response: TransportResponse): NodePosition {
+  return { network: headerOf(response, NETWORK_HEADER), height: toHeight(headerOf(response, HEIGHT_HEADER)) };
+}
+
+function toHeight(value: unknown): number | undefined {
+  return /^\d{1,15}$/.test(String(value)) ? Number(value) : undefined;
+}
+
+/** Fills the path's parameters from a request, and puts its other fields into the query. */
+function pathWithQuery(template: string, request: object): string {
+  const query = new URLSearchParams();
+  let path = template;
+  for (const [name, value] of Object.entries(request)) {
+    if (template.split('/').includes(`:${name}`)) path = path.replace(`:${name}`, encodeURIComponent(value));
+    else if (value !== undefined) query.set(name, String(value));
+  }
+  return String(query) === '' ? path : `${path}?${query}`;
+}
+
+/** The API takes heights and IDs as JSON numbers. */
+function toJson(body: unknown): string {
+  return JSON.stringify(body, (_key, value) => (typeof value === 'bigint' ? Number(value) : value));
+}
+
+/** Keeps a byte order mark, because callers hash some responses. */
+const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
+
+function textOf(bytes: Uint8Array): string {
+  return UTF8.decode(bytes);
+}

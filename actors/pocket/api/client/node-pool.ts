@@ -1,0 +1,107 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import { Endpoint } from './endpoint.ts';
+import { checkArgument } from './errors.ts';
+import type { NodePosition, NodeUrls } from './transport.ts';
+
+const MAX_URLS = 32;
+/** Several URLs are compared before a request, if the last comparison is older than this. */
+const SURVEY_INTERVAL_MS = 10_000;
+/** Nodes that are in sync differ by this many blocks while their responses travel. */
+const SURVEY_LAG_BLOCKS = 2;
+
+/** The URLs of a client, and the network and height that their responses must have. */
+export class NodePool {
+  readonly #urls: NodeUrls;
+  #endpoints = new Map<string, Endpoint>();
+  /** The network that was configured, or else the first one seen. */
+  #network: string | undefined;
+  readonly #isConfigured: boolean;
+  #height = 0;
+  #survey: Promise<void> | undefined;
+  #surveyedMs = Number.NEGATIVE_INFINITY;
+
+  /** @throws ARGUMENT_INVALID */
+  constructor(urls: NodeUrls, network: string | undefined) {
+    this.#urls = urls;
+    this.#network = network;
+    this.#isConfigured = network !== undefined;
+    if (typeof urls !== 'function') this.#load(urls);
+  }
+
+  get name(): string {
+    return [...this.#endpoints.values()].map(({ name }) => name).join(', ') || 'the node';
+  }
+
+  /** The highest height that a node of the network has reported. */
+  get height(): number {
+    return this.#height;
+  }
+
+  /** The endpoints, best first. @param probe returns an endpoint's position, and must end soon */
+  async ranked(probe: (endpoint: Endpoint) => Promise<NodePosition>): Promise<Endpoint[]> {
+    if (typeof this.#urls === 'function') this.#load(this.#urls());
+    const endpoints = [...this.#endpoints.values()];
+    if (endpoints.length > 1 && performance.now() - this.#surveyedMs > SURVEY_INTERVAL_MS) {
+      this.#surveyedMs = performance.now();
+      this.#survey = this.#compare(endpoints, probe);
+    }
+    await this.#survey;
+    return endpoints.sort((a, b) => Number(a.isAvoided) - Number(b.isAvoided));
+  }
+
+  /**
+   * Records a response's position, and returns the reason to prefer another node, if there is one.
+   * @param minHeight the pool's height when the request was sent. Later responses must not make this one look old.
+   */
+  check(url: string, { network, height }: NodePosition, minHeight: number): CodedError | null {
+    this.#network ??= network;
+    if ((network ?? this.#network) === this.#network) this.#height = Math.max(this.#height, height ?? 0);
+    return checkPosition(url, { network, height }, this.#network, minHeight);
+  }
+
+  /** False for another network, unless it may have replaced the client's: a single URL that names no network. */
+  canAdopt({ network }: NodePosition): boolean {
+    return (network ?? this.#network) === this.#network || (!this.#isConfigured && this.#endpoints.size === 1);
+  }
+
+  /** Follows a node after no better one was found. The others are down, or the chain was rolled back or replaced. */
+  adopt({ network, height = 0 }: NodePosition): void {
+    this.#network = network ?? this.#network;
+    this.#height = height;
+  }
+
+  #load(urls: string | readonly string[]): void {
+    const list: string[] = Array.isArray(urls) ? urls.map(String) : [String(urls)];
+    checkArgument(list.length > 0 && list.length <= MAX_URLS, 'url', `one URL, or a list of up to ${MAX_URLS}`);
+    this.#endpoints = new Map(list.map((url) => [url, this.#endpoints.get(url) ?? new Endpoint(url)]));
+  }
+
+  /** It does not wait for an endpoint that is already avoided, which may hang. */
+  async #compare(endpoints: Endpoint[], probe: (endpoint: Endpoint) => Promise<NodePosition>): Promise<void> {
+    const probes = endpoints.map((endpoint) => ({ endpoint, position: probe(endpoint).catch(() => null) }));
+    const awaited = probes.filter(({ endpoint }) => !endpoint.isAvoided);
+    // In the order of the URLs, so that the first one decides the network.
+    for (const { endpoint, position } of awaited) this.check(endpoint.name, (await position) ?? {}, 0);
+    for (const { endpoint, position } of probes) {
+      void position.then((found) => {
+        endpoint.isAvoided = !found || this.check(endpoint.name, found, this.#height - SURVEY_LAG_BLOCKS) !== null;
+      });
+    }
+  }
+}
+
+/** The error for a node that reports another network or a lower height, or null. */
+export function checkPosition(
+  url: string,
+  { network, height }: NodePosition,
+  expected: string | undefined,
+  minHeight: bigint | number = 0,
+): CodedError | null {
+  if (network !== undefined && expected !== undefined && network !== expected) {
+    const message = `${url} is a node of the network ${network}, not ${expected}. Check the URL and the network ID.`;
+    return new CodedError('NODE_WRONG_NETWORK', message, { url, found: network, expected });
+  }
+  if (height === undefined || height >= minHeight) return null;
+  const message = `${url} is at height ${height}, and height ${minHeight} is needed. Retry, or use another node.`;
+  return new CodedError('NODE_BEHIND', message, { url, height: BigInt(height) });
+}
