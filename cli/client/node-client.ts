@@ -19,7 +19,10 @@ export class NodeClient extends QueryClient {
   protected override unreachableFix = 'Check that the node is running (potoroo start), and check --node or --home';
   readonly #agent: http.Agent;
 
-  constructor(url: string, options: { timeoutMs?: number; connections?: number; maxBytes?: number } = {}) {
+  constructor(
+    url: string,
+    options: { timeoutMs?: number; retries?: number; connections?: number; maxBytes?: number } = {},
+  ) {
     const target = parseNodeUrl(url);
     const agent = createAgent(target, { keepAlive: true, timeout: IDLE_MS, maxSockets: options.connections ?? 4 });
     super(url, { ...options, transport: transportOf(target.protocol === 'https:' ? https : http, agent) });

@@ -103,7 +103,7 @@ export class LoadDriver {
     this.#concurrency = options.rate === 'max' ? CONCURRENCY : CONCURRENCY_FIXED_RATE;
     this.#ahead = Math.min(this.#open, options.rate === 'max' ? Infinity : Math.ceil(options.rate * AHEAD_SECONDS));
     this.#targets = options.urls.map((url, index) => {
-      const client = new NodeClient(url, { connections: this.#concurrency + 1 });
+      const client = new NodeClient(url, { connections: this.#concurrency + 1, retries: 0 });
       const follower = new BlockFollower(client, (height, hashes) => this.#onBlock(index, height, hashes));
       return { index, client, follower, inFlight: 0, resumeMs: 0, backoffMs: 0 };
     });

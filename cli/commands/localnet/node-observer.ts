@@ -44,8 +44,8 @@ export class NodeObserver {
   constructor(node: LocalNode<NodeStatus>) {
     this.#node = node;
     this.admin = new AdminClient(node.status.home);
-    this.#rpc = new NodeClient(node.status.rpc_url, { timeoutMs: LOOK_TIMEOUT_MS });
-    this.#metrics = new NodeClient(node.status.metrics_url, { timeoutMs: LOOK_TIMEOUT_MS });
+    this.#rpc = new NodeClient(node.status.rpc_url, { timeoutMs: LOOK_TIMEOUT_MS, retries: 0 });
+    this.#metrics = new NodeClient(node.status.metrics_url, { timeoutMs: LOOK_TIMEOUT_MS, retries: 0 });
     this.#view = this.#viewWith({});
   }
 

@@ -130,7 +130,7 @@ async function ask<T>(
 
 async function text(url: string | null, path: string): Promise<string> {
   if (url === null) throw new CodedError('NODE_UNREACHABLE', 'the node is not listening yet');
-  const client = new NodeClient(url, { timeoutMs: LOOK_TIMEOUT_MS });
+  const client = new NodeClient(url, { timeoutMs: LOOK_TIMEOUT_MS, retries: 0 });
   try {
     return await client.get(path);
   } finally {

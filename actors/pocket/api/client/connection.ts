@@ -12,9 +12,16 @@ import type { Endpoint } from './endpoint.ts';
 import { checkArgument, checkTimeout, isOutage } from './errors.ts';
 import { parseAnswer, responseError } from './node-error.ts';
 import { checkPosition, NodePool } from './node-pool.ts';
-import { type NodePosition, type NodeUrls } from './transport.ts';
 import { Retries } from './retries.ts';
-import { fetchTransport, headerOf, readBody, type Transport, type TransportResponse } from './transport.ts';
+import {
+  fetchTransport,
+  headerOf,
+  type NodePosition,
+  type NodeUrls,
+  readBody,
+  type Transport,
+  type TransportResponse,
+} from './transport.ts';
 
 /** The largest valid response is an 8 MB block in hex. */
 const MAX_ANSWER_BYTES = 64 * 1024 * 1024;

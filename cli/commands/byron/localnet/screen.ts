@@ -29,7 +29,7 @@ export class ByronScreen {
     this.#makers = new Map(network.members.map(({ node }) => [delegateOf(node.status.home), node.number]));
     const url = (port: number): string => `http://127.0.0.1:${port}`;
     this.#clients = network.members.map(
-      ({ node }) => new NodeClient(url(node.status.metrics_port), { timeoutMs: LOOK_TIMEOUT_MS }),
+      ({ node }) => new NodeClient(url(node.status.metrics_port), { timeoutMs: LOOK_TIMEOUT_MS, retries: 0 }),
     );
   }
 

@@ -9,7 +9,7 @@ export class ThroughputMeter {
   #tps = 0;
 
   constructor(urls: readonly string[]) {
-    this.#clients = urls.map((url) => new NodeClient(url, { timeoutMs: 3_000, connections: 1 }));
+    this.#clients = urls.map((url) => new NodeClient(url, { timeoutMs: 3_000, retries: 0, connections: 1 }));
   }
 
   /** @param heights the nodes' heights, in the order of the URLs */

@@ -74,7 +74,11 @@ export function followPair(
 ): () => Promise<void> {
   const sides = SIDES.map((side) => {
     const urls = networks[side].status.nodes.map((node) => node.rpc_url);
-    return { side, meter: new ThroughputMeter(urls), client: new NodeClient(urls[0]!, { timeoutMs: LOOK_TIMEOUT_MS }) };
+    return {
+      side,
+      meter: new ThroughputMeter(urls),
+      client: new NodeClient(urls[0]!, { timeoutMs: LOOK_TIMEOUT_MS, retries: 0 }),
+    };
   });
   const stop = screen.refresh(networks.a.slowdown, async () => {
     const lines = sides.map(async ({ side, meter, client }) => {
