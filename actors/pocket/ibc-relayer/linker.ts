@@ -1,11 +1,12 @@
-import { CodedError, hasCode, orNull } from '../../../runtime/errors.ts';
+import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import type { ClientState } from '../chain/gen/ibc/tendermint_pb.ts';
 import { knownSpecs } from '../chain/ibc/ics23/specs.ts';
 import type { IbcMessage } from '../chain/ibc/messages.ts';
 import { heightOf } from '../chain/ibc/tendermint/height.ts';
+import { toNs } from '../chain/ibc/tendermint/time.ts';
 import type { Link, LinkEnd } from './config.ts';
 import type { Chain, CreatedIds } from './core/chain.ts';
-import { choosePeriods, createClientMessage, periodsLike, type TrustPeriods } from './core/client.ts';
+import { choosePeriods, createClientMessage, type GivenPeriods, type TrustPeriods } from './core/client.ts';
 import { endKey, initMessage, type Layer, nextStep, replyMessage, type Step, stateOfEnd } from './core/handshake.ts';
 import { invalidResponse } from './core/untrusted.ts';
 import { poll } from './io/poll.ts';
@@ -60,11 +61,9 @@ export async function completeLink(start: Link, chains: ChainSource, options: Li
   // Both periods are checked before the first fee is paid.
   const lacking = (['a', 'b'] as const).filter((side) => link[side].client === undefined);
   const periods = await Promise.all(
-    lacking.map(async (side) => {
-      const source = hosts[opposite(side)];
-      const ownNs = options.unbondingPeriodNs === undefined ? null : await reportedUnbondingNs(source);
-      return periodsFor(source, options.trustingPeriodNs, ownNs ?? options.unbondingPeriodNs);
-    }),
+    lacking.map((side) =>
+      periodsFor(hosts[opposite(side)], options.trustingPeriodNs, { assumedNs: options.unbondingPeriodNs }),
+    ),
   );
   for (const [i, side] of lacking.entries()) {
     options.report(`creating a client of ${hosts[opposite(side)].name} on ${hosts[side].name}`);
@@ -94,22 +93,20 @@ export async function completeLink(start: Link, chains: ChainSource, options: Li
 }
 
 /**
- * @param unbondingPeriodNs replaces the chain's own in the client. The trusting period must be shorter than both.
+ * @param given its `assumedNs` is the unbonding period of a chain that does not tell its own
  * @throws IBC_TRUSTING_PERIOD, IBC_UNBONDING_UNKNOWN
  */
 export async function periodsFor(
   source: Chain,
   trustingPeriodNs: bigint | undefined,
-  unbondingPeriodNs?: bigint,
+  given: GivenPeriods & { readonly assumedNs?: bigint | undefined } = {},
 ): Promise<TrustPeriods> {
-  const unbondingNs = unbondingPeriodNs ?? (await source.unbondingPeriodNs());
-  const ownNs = unbondingPeriodNs === undefined ? null : await reportedUnbondingNs(source);
-  const limitNs = ownNs !== null && ownNs < unbondingNs ? ownNs : unbondingNs;
-  return { ...choosePeriods(source.name, limitNs, trustingPeriodNs), unbondingNs };
-}
-
-function reportedUnbondingNs(source: Chain): Promise<bigint | null> {
-  return orNull(source.unbondingPeriodNs(), 'IBC_UNBONDING_UNKNOWN');
+  const { assumedNs = given.unbondingNs } = given;
+  const ownNs = await source.unbondingPeriodNs().catch((error: unknown) => {
+    if (assumedNs === undefined || !hasCode(error, 'IBC_UNBONDING_UNKNOWN')) throw error;
+    return assumedNs;
+  });
+  return choosePeriods(source.name, ownNs, trustingPeriodNs, given);
 }
 
 /** Creates a client that can replace this one, and returns its ID. @throws IBC_LINK_INVALID, IBC_TRUSTING_PERIOD */
@@ -123,8 +120,8 @@ export async function createSubstitute(old: LightClient, trustingPeriodNs?: bigi
       `${old.id} on ${host.name} follows another kind of chain than ${source.name}.`,
     );
   }
-  const periods = periodsLike(source.name, state, await reportedUnbondingNs(source), trustingPeriodNs);
-  return createClient(host, source, periods, { like: state });
+  const given = { unbondingNs: toNs(state.unbondingPeriod), oldTrustingNs: toNs(state.trustingPeriod) };
+  return createClient(host, source, await periodsFor(source, trustingPeriodNs, given), { like: state });
 }
 
 /** Creates a client of `source` on `host`, and returns its ID. It trusts the header that the source's endpoint serves. */

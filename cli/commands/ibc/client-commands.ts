@@ -35,7 +35,8 @@ Examples:
         const [host, source] = [chains.get(hostName), chains.get(sourceName)];
         if (flags.like !== undefined)
           return createSubstitute(new LightClient(host, source, flags.like), flags.trustingPeriod);
-        return createClient(host, source, await periodsFor(source, flags.trustingPeriod, flags.unbondingPeriod));
+        const periods = await periodsFor(source, flags.trustingPeriod, { unbondingNs: flags.unbondingPeriod });
+        return createClient(host, source, periods);
       });
       if (flags.json) printJson({ client });
       else print(client);

@@ -76,30 +76,39 @@ export interface TrustPeriods {
   readonly unbondingNs: bigint;
 }
 
-/** @param wantedNs the user's choice. The default is half of the unstaking time. @throws IBC_TRUSTING_PERIOD */
-export function choosePeriods(chain: string, unbondingNs: bigint, wantedNs: bigint | undefined): TrustPeriods {
-  const trustingNs = wantedNs ?? unbondingNs / 2n;
-  const refuse = (advice: string): CodedError =>
-    new CodedError(
-      'IBC_TRUSTING_PERIOD',
-      `Validators of ${chain} unstake in ${unbondingNs / NS_PER_SECOND} s. ${advice}`,
-    );
-  if (trustingNs >= unbondingNs) throw refuse('Choose a shorter --trusting-period.');
-  if (wantedNs === undefined && trustingNs < SHORTEST_DEFAULT_TRUST_NS) {
-    throw refuse('A client would expire after less than a day. Raise the unstaking time, or pass --trusting-period.');
-  }
-  return { trustingNs, unbondingNs };
+/** What a new client takes from the user, or from the client that it replaces. */
+export interface GivenPeriods {
+  /** Replaces the chain's own in the client. ibc-go accepts a substitute only with the old one. */
+  readonly unbondingNs?: bigint | undefined;
+  /** Kept, unless the chain's unbonding period has become too short for it. */
+  readonly oldTrustingNs?: bigint | undefined;
 }
 
 /**
- * The periods of a substitute. ibc-go accepts only the old unbonding period, but the trusting period must also suit today's.
+ * The trusting period must be shorter than both the chain's unbonding period and the client's.
+ * @param wantedNs the user's choice. The default is half of that limit.
  * @throws IBC_TRUSTING_PERIOD
  */
-export function periodsLike(chain: string, old: ClientState, todayNs: bigint | null, wantedNs?: bigint): TrustPeriods {
-  const [unbondingNs, oldNs] = [toNs(old.unbondingPeriod), toNs(old.trustingPeriod)];
-  const limitNs = todayNs !== null && todayNs < unbondingNs ? todayNs : unbondingNs;
-  const isOldSafe = limitNs === unbondingNs || 2n * oldNs <= limitNs;
-  return { ...choosePeriods(chain, limitNs, wantedNs ?? (isOldSafe ? oldNs : undefined)), unbondingNs };
+export function choosePeriods(
+  chain: string,
+  ownNs: bigint,
+  wantedNs: bigint | undefined,
+  { unbondingNs = ownNs, oldTrustingNs }: GivenPeriods = {},
+): TrustPeriods {
+  const limitNs = ownNs < unbondingNs ? ownNs : unbondingNs;
+  const isOldSafe = oldTrustingNs !== undefined && (limitNs === unbondingNs || 2n * oldTrustingNs <= limitNs);
+  const chosenNs = wantedNs ?? (isOldSafe ? oldTrustingNs : undefined);
+  const trustingNs = chosenNs ?? limitNs / 2n;
+  const refuse = (advice: string): CodedError =>
+    new CodedError(
+      'IBC_TRUSTING_PERIOD',
+      `Validators of ${chain} unstake in ${limitNs / NS_PER_SECOND} s. ${advice}`,
+    );
+  if (trustingNs >= limitNs) throw refuse('Choose a shorter --trusting-period.');
+  if (chosenNs === undefined && trustingNs < SHORTEST_DEFAULT_TRUST_NS) {
+    throw refuse('A client would expire after less than a day. Raise the unstaking time, or pass --trusting-period.');
+  }
+  return { trustingNs, unbondingNs };
 }
 
 /** @param like the client whose other parameters are copied */
