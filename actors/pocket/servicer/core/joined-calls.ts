@@ -1,4 +1,4 @@
-import { childrenOf, parseJson, toByteText } from './json-spans.ts';
+import { parseJson, splitJson } from '../../chain/json-rpc/json-text.ts';
 
 /**
  * Reads that a node answers from one lookup. They are safe to repeat, and quick enough that none holds up the others in its batch.
@@ -11,13 +11,13 @@ const CHEAP_READS: ReadonlySet<unknown> = new Set([
   ...['getSlot', 'getBlockHeight', 'getBalance', 'getLatestBlockhash', 'getEpochInfo'],
   ...['getblockcount', 'getbestblockhash', 'getblockhash'],
 ]);
-const MEMBERS: ReadonlySet<string> = new Set(['jsonrpc', 'id', 'method', 'params']);
+const MEMBERS: ReadonlySet<string> = new Set(['"jsonrpc"', '"id"', '"method"', '"params"']);
 /** The listed reads need far less. */
 const MAX_CALL_BYTES = 1_024;
 /** Ids that every server returns as they were written. */
 const PLAIN_ID = /^(?:0|[1-9][0-9]*|"[\w .:-]*")$/;
 
-/** A JSON-RPC call, split around its id. */
+/** A JSON-RPC call or response, split around its id. */
 export interface JoinableCall {
   readonly before: string;
   readonly id: string;
@@ -30,13 +30,12 @@ export function toJoinableCall(body: Uint8Array): JoinableCall | null {
   const text = toByteText(body);
   const call = parseJson(text) as { jsonrpc?: unknown; method?: unknown } | null | undefined;
   if (call?.jsonrpc !== '2.0' || !CHEAP_READS.has(call.method)) return null;
-  const members = childrenOf(text);
+  const members = splitJson(text.trim(), Infinity);
   // With a duplicate or an unknown key, the backend might read another method or id.
-  if (members.length !== Object.keys(call).length || !members.every(({ name }) => MEMBERS.has(name))) return null;
-  const span = members.find(({ name }) => name === 'id');
-  if (span === undefined) return null;
-  const id = text.slice(span.start, span.end);
-  return PLAIN_ID.test(id) ? { before: text.slice(0, span.start), id, after: text.slice(span.end) } : null;
+  if (members.length !== 2 * Object.keys(call).length) return null;
+  if (!members.every((key, i) => i % 2 === 1 || MEMBERS.has(key))) return null;
+  const split = splitAroundId(text, members);
+  return split !== null && PLAIN_ID.test(split.id) ? split : null;
 }
 
 /** One JSON-RPC batch. Ids count from 1, because some servers take 0 for a missing id. */
@@ -53,12 +52,28 @@ export function splitResponses(calls: readonly JoinableCall[], body: Uint8Array)
   const parsed = parseJson(text);
   if (!Array.isArray(parsed) || parsed.length !== calls.length) return null;
   const responses = new Map<number, Uint8Array | null>();
-  for (const [i, { start, end }] of childrenOf(text).entries()) {
+  for (const [i, response] of splitJson(text.trim(), calls.length).entries()) {
     const { id, result, error } = (parsed[i] ?? {}) as { id?: unknown; result?: unknown; error?: unknown };
     if (typeof id !== 'number' || calls[id - 1] === undefined || responses.has(id)) return null;
-    const span = childrenOf(text, start).findLast(({ name }) => name === 'id')!;
-    const restored = text.slice(start, span.start) + calls[id - 1]!.id + text.slice(span.end, end);
+    const split = splitAroundId(response, splitJson(response, Infinity));
+    if (split === null) return null;
+    const restored = split.before + calls[id - 1]!.id + split.after;
     responses.set(id, result === undefined || error ? null : Buffer.from(restored, 'latin1'));
   }
   return calls.map((_, i) => responses.get(i + 1) ?? null);
+}
+
+/** Null if the object has no key that is spelled `"id"`. @param members its alternating keys and values */
+function splitAroundId(object: string, members: readonly string[]): JoinableCall | null {
+  const index = members.findLastIndex((key, i) => i % 2 === 0 && key === '"id"') + 1;
+  if (index === 0) return null;
+  let end = 0;
+  for (let i = 0; i <= index; i++) end = object.indexOf(members[i]!, end) + members[i]!.length;
+  const id = members[index]!;
+  return { before: object.slice(0, end - id.length), id, after: object.slice(end) };
+}
+
+/** One character per byte, so that the text converts back to the same bytes. JSON in UTF-8 stays valid JSON. */
+function toByteText(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }
