@@ -8,6 +8,7 @@ import { toHex } from '../chain/encoding/hex.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { ChainView } from '../node-api/chain-view.ts';
 import { NodeApi } from '../node-api/node-api.ts';
+import { StakeMonitor } from '../node-api/stake-monitor.ts';
 import { Accounts } from './accounts/accounts.ts';
 import { SharedBudgets } from './accounts/io/shared-budgets.ts';
 import { UsageFiles } from './accounts/io/usage-files.ts';
@@ -19,7 +20,6 @@ import type { GatewayConfig, GatewayStart } from './config.ts';
 import { Settings } from './core/settings.ts';
 import { LogSplitter } from './events/log-splitter.ts';
 import { FilterRelayer } from './filters/filter-relayer.ts';
-import { ApplicationMonitor } from './io/application-monitor.ts';
 import { BatchSender } from './io/batch-sender.ts';
 import { Fallbacks } from './io/fallback.ts';
 import { RateLimits } from './io/rate-limits.ts';
@@ -86,7 +86,12 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   });
   const relayer = new FilterRelayer({ relayer: cache, settings, metrics, clock, random });
   const gateways = keys.map(({ address }) => address);
-  const monitor = new ApplicationMonitor({ api, settings, gateways, clock, log });
+  const monitor = new StakeMonitor({ role: 'application', api, gateways, clock, log });
+  const watchApplications = (): void => {
+    const { applications } = settings.config;
+    if (applications.length === 0) log.warn('gateway.applications is empty, so every request is rejected');
+    void monitor.start(applications.map(({ address }) => address));
+  };
   const readiness = new Readiness({ chain, monitor, picker, settings, clock });
   metrics.watchAccounts(() => accounts.all);
   metrics.watchTransport(sender);
@@ -109,14 +114,14 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   const url = await listenHttp(server, { ...gateway, address_file: addressFile, section: 'gateway' });
   chain.start();
   usage.start(() => accounts.all);
-  monitor.start();
+  watchApplications();
   log.info({ url, gateways }, 'gateway listening');
   return {
     reconfigure(next) {
       settings.replace(next);
       accounts.reload();
       relayer.deleteRevoked();
-      monitor.start();
+      watchApplications();
     },
     async stop() {
       monitor.stop();

@@ -4,14 +4,14 @@ import type { ChainView } from '../node-api/chain-view.ts';
 import type { ReadinessReport, ServiceReport } from './core/readiness-report.ts';
 import { stateOf } from './core/selection.ts';
 import type { Settings } from './core/settings.ts';
-import type { ApplicationMonitor } from './io/application-monitor.ts';
+import type { StakeMonitor } from '../node-api/stake-monitor.ts';
 import type { RoutePicker, Seat } from './route-picker.ts';
 
 const PLAIN_METHOD = /^\w+(?: \(archival\))?$/;
 
 export interface ReadinessOptions {
   readonly chain: Pick<ChainView, 'height' | 'ageMs' | 'isReachable'>;
-  readonly monitor: Pick<ApplicationMonitor, 'applications'>;
+  readonly monitor: Pick<StakeMonitor, 'statuses'>;
   readonly picker: Pick<RoutePicker, 'seats'>;
   readonly settings: Settings;
   readonly clock: Clock;
@@ -33,7 +33,7 @@ export class Readiness {
     const payers = new Map<string, string | undefined>(
       Object.keys(settings.config.services).map((id) => [id, undefined]),
     );
-    for (const [address, { state, services }] of monitor.applications) {
+    for (const [address, { state, services }] of monitor.statuses) {
       applications[state] = (applications[state] ?? 0) + 1;
       for (const id of services) payers.set(id, payers.get(id) ?? (state === 'staked' ? address : undefined));
     }

@@ -9,13 +9,13 @@ import { minerProtocol } from '../miner/protocol.ts';
 import { BalanceMonitor } from '../node-api/balance-monitor.ts';
 import { ChainView } from '../node-api/chain-view.ts';
 import { NodeApi } from '../node-api/node-api.ts';
+import { StakeMonitor } from '../node-api/stake-monitor.ts';
 import { AnswerSigner } from './answer-signer.ts';
 import { BatchHandler } from './batch-handler.ts';
 import type { ServicerStart } from './config.ts';
 import { Backends } from './io/backends.ts';
 import { SessionCache } from './io/session-cache.ts';
 import { SharedRelayStore } from './io/shared-relay-store.ts';
-import { StakeMonitor } from './io/stake-monitor.ts';
 import { servicerMetrics } from './metrics.ts';
 import { type ServicerProtocol, servicerProtocol } from './protocol.ts';
 import { LocalRelayStore } from './relay-store.ts';
@@ -38,7 +38,7 @@ async function open(
   const valkey = servicer.valkey_url === '' ? undefined : await Valkey.open(servicer.valkey_url, log);
   const store = valkey ? new SharedRelayStore(valkey, log) : new LocalRelayStore(miner);
   const addresses = keys.map(({ address }) => address);
-  const stakes = new StakeMonitor({ api, addresses, backends: backends.byService, clock, log });
+  const stakes = new StakeMonitor({ role: 'servicer', api, backends: backends.byService, clock, log });
   const balances = new BalanceMonitor({ kind: 'claim', addresses, api, chain, clock, log });
   const status = { backends: backends.byService, chain, maxAgeMs: servicer.max_chain_age_ms, stakes, balances, store };
   metrics.watch(status);
@@ -72,7 +72,7 @@ async function open(
   const sockets = new SocketServer(server, transport);
   const url = await listenHttp(server, { ...servicer, address_file: addressFile, section: 'servicer' });
   chain.start();
-  void stakes.start();
+  void stakes.start(addresses);
   void balances.start();
   log.info({ url, servicers: addresses, services: Object.keys(servicer.services) }, 'servicer listening');
   return {

@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 import type { Backend } from './io/backend.ts';
-import type { KeyStatus } from './io/stake-monitor.ts';
+import type { StakeStatus } from '../node-api/stake-monitor.ts';
 import type { RelayStore } from './relay-store.ts';
 import type { StatusSources } from './status-routes.ts';
 
@@ -46,7 +46,7 @@ export function servicerMetrics(registry: Registry) {
       this.set(budget.usedBytes);
     },
   });
-  let keys: ReadonlyMap<string, KeyStatus> = new Map();
+  let keys: ReadonlyMap<string, StakeStatus> = new Map();
   new Gauge({
     name: 'potoroo_servicer_keys',
     help: 'Servicer keys of this process by state: staked, unstaked, paused, unstaking or unknown.',
@@ -135,7 +135,7 @@ export function servicerMetrics(registry: Registry) {
     /** Reports the state of these on every scrape. */
     watch(sources: StatusSources): void {
       watched = sources.backends;
-      keys = sources.stakes.keys;
+      keys = sources.stakes.statuses;
       store = sources.store;
       lowKeys = sources.balances.lowKeys;
     },

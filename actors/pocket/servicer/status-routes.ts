@@ -3,7 +3,7 @@ import type { ServerReply } from '../../../runtime/http/server.ts';
 import type { BalanceMonitor } from '../node-api/balance-monitor.ts';
 import type { ChainView } from '../node-api/chain-view.ts';
 import type { Backend } from './io/backend.ts';
-import type { StakeMonitor } from './io/stake-monitor.ts';
+import type { StakeMonitor } from '../node-api/stake-monitor.ts';
 import type { RelayStore } from './relay-store.ts';
 
 const ROUTE = /^\/v1\/(?:(health)|ready(?:\/([0-9A-Za-z]{4}))?)(?:\?|$)/;
@@ -29,7 +29,7 @@ export function answerStatus({ method, url = '' }: IncomingMessage, sources: Sta
 
 function healthOf({ backends, stakes }: StatusSources): object {
   const services = Object.fromEntries([...backends].map(([id, { calls }]) => [id, { calls }]));
-  return { live: true, servicers: [...stakes.keys.keys()], services };
+  return { live: true, servicers: [...stakes.statuses.keys()], services };
 }
 
 /** Stakes and balances do not count: a relayer must be reachable before the first session of a new stake begins. */
@@ -52,7 +52,7 @@ function readinessOf({ backends, chain, maxAgeMs, stakes, balances, store }: Sta
     node,
     store: { ready: store.problem === null, cause: store.problem ?? '' },
     services: Object.fromEntries(services),
-    servicers: Object.fromEntries(stakes.keys),
+    servicers: Object.fromEntries(stakes.statuses),
     low_balance: [...balances.lowKeys],
   };
 }

@@ -1,7 +1,5 @@
 import type { ServicerState } from './reputation.ts';
 
-export type ApplicationState = 'unknown' | 'staked' | 'unstaked' | 'not_delegated' | 'paused' | 'unstaking';
-
 interface ServicerReport {
   readonly state: ServicerState;
   readonly score: number;
@@ -29,5 +27,5 @@ export interface ReadinessReport {
   readonly node: { readonly ready: boolean; readonly height: number; readonly block_age_ms: number | null };
   readonly services: Readonly<Record<string, ServiceReport>>;
   /** The number of configured applications in each state. */
-  readonly applications: Partial<Record<ApplicationState, number>>;
+  readonly applications: Record<string, number>;
 }

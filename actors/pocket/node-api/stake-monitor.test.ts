@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CodedError } from '../../../../runtime/errors.ts';
-import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
-import { recordLog } from '../../../../test/support/recorded-log.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
+import { recordLog } from '../../../test/support/recorded-log.ts';
 import { StakeMonitor } from './stake-monitor.ts';
 
 test('an unstaked key and a staked service without backend are each logged once, and an outage is not', async () => {
@@ -10,24 +10,24 @@ test('an unstaked key and a staked service without backend are each logged once,
   const ask = async (_path: string, { address }: { address: string }) => {
     if (isAway) throw new CodedError('HTTP_UNREACHABLE', 'away');
     if (address === 'new') throw new CodedError('ACTOR_NOT_FOUND', 'unknown');
-    return { chains: ['0021', '0022'], paused_height: -1, unstaking_height: -1 };
+    return { chains: ['0021', '0022'], gateways: [], paused_height: -1, unstaking_height: -1 };
   };
   const { log, lines } = recordLog();
   const monitor = new StakeMonitor({
     ...{ api: { ask: ask as never }, clock: new VirtualClock(), log },
-    ...{ addresses: ['new', 'staked'], backends: new Map([['0021', {}]]) },
+    ...{ role: 'servicer', backends: new Map([['0021', {}]]) },
   });
-  await monitor.start();
+  await monitor.start(['new', 'staked']);
   assert.equal(lines.length, 0);
   isAway = false;
-  await monitor.start();
-  await monitor.start();
+  await monitor.start(['new', 'staked']);
+  await monitor.start(['new', 'staked']);
   assert.deepEqual(
     lines.map(({ servicer, service }) => servicer ?? service),
     ['new', '0022'],
   );
   assert.deepEqual(
-    [...monitor.keys.values()].map(({ state }) => state),
+    [...monitor.statuses.values()].map(({ state }) => state),
     ['unstaked', 'staked'],
   );
 });
