@@ -38,13 +38,13 @@ test('a report survives a restart at every block, and the history agrees with th
     await ledger.stop();
     await server.stop();
   });
-  const place = { application: APP.address, service: '0001' };
-  const { id: sessionId } = await ledger.persistence.ask.session({ ...place, height: 0n });
+  const seat = { application: APP.address, service: '0001' };
+  const { id: sessionId } = await ledger.persistence.ask.session({ ...seat, height: 0n });
   // Each directory has the samples of one servicer: two answers, of which one is correct, and one failure.
   const [restarted, downForProof, downForReport] = SERVICERS.map((servicer) => {
     const directory = join(server.home, servicer.hex);
     const session = new SampleStore(directory, silent).open(ID);
-    const { records } = serve({ ...place, sessionHeight: 0n, sessionId }, { servicer, gateway: APP }, [1n, 1n]);
+    const { records } = serve({ ...seat, sessionHeight: 0n, sessionId }, { servicer, gateway: APP }, [1n, 1n]);
     for (const [i, record] of [...records, null].entries()) {
       assert.ok(session.add(new Map([[servicer.hex, { record, isCorrect: i === 0, latencyMs: 1.5 }]])));
     }

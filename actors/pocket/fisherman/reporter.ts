@@ -9,7 +9,7 @@ import { settlementHeight } from '../chain/relays/windows.ts';
 import type { MessageReport } from '../chain/transactions/service-messages.ts';
 import { FeeBudget } from '../node-api/fee-budget.ts';
 import type { NodeApi } from '../node-api/node-api.ts';
-import { type Moment, type SessionTerms, termsFinder } from '../node-api/session-terms.ts';
+import { type ChainTip, type SessionTerms, termsFinder } from '../node-api/session-terms.ts';
 import { type SignedSubmission, Submitter } from '../node-api/submitter.ts';
 import { type History, isFinished, keyOf, NO_HISTORY, type ReportEntry, withFinished } from './core/history.ts';
 import { readHistory, writeHistory } from './io/history-file.ts';
@@ -42,44 +42,44 @@ interface PendingReport {
  * the samples on disk, so a restart builds the same transactions and reads their progress from the chain.
  */
 export class Reporter {
-  readonly #parts: ReporterOptions;
+  readonly #options: ReporterOptions;
   readonly #submitter: Submitter;
   readonly #closed = new Map<SessionSamples, PendingReport[]>();
   #history: History = NO_HISTORY;
   #written = '';
 
-  constructor(parts: ReporterOptions) {
-    this.#parts = parts;
-    this.#submitter = new Submitter(parts.api);
+  constructor(options: ReporterOptions) {
+    this.#options = options;
+    this.#submitter = new Submitter(options.api);
     try {
-      this.#history = readHistory(parts.directory);
+      this.#history = readHistory(options.directory);
     } catch (error) {
-      parts.log.error({ error: toErrorRecord(error) }, 'cannot read the history: totals restart from zero');
+      options.log.error({ error: toErrorRecord(error) }, 'cannot read the history: totals restart from zero');
     }
   }
 
   /** Does the work that is due at a height. @throws the errors of NodeApi, file system errors */
-  async follow(moment: Moment): Promise<void> {
-    const { api, store } = this.#parts;
-    const findTerms = termsFinder(moment);
+  async follow(tip: ChainTip): Promise<void> {
+    const { api, store } = this.#options;
+    const findTerms = termsFinder(tip);
     const termsOf = ({ id }: SessionSamples): SessionTerms => findTerms(BigInt(id.session_height));
-    const due = store.sessions.filter((session) => moment.height + 1n >= termsOf(session).windows.claimOpen);
+    const due = store.sessions.filter((session) => tip.height + 1n >= termsOf(session).windows.claimOpen);
     const open = new Map<string, OpenReport>();
     for (const fisherman of new Set(due.map(({ id }) => id.fisherman))) {
       for (const report of await fetchOpenReports(api, fisherman)) open.set(keyOf(report), report);
     }
     const reports: PendingReport[] = [];
     for (const session of due) reports.push(...(await this.#close(session)).filter(({ entry }) => !isFinished(entry)));
-    const budget = new FeeBudget('report', moment.params, (address) => this.#submitter.balance(address));
+    const budget = new FeeBudget('report', tip.params, (address) => this.#submitter.balance(address));
     for (const { session, entry, isSent } of reports) {
       const { claimClose, proofClose } = termsOf(session).windows;
       const committed = open.get(keyOf(entry));
-      if (committed?.proved === false && moment.height < proofClose) budget.reserveProof(entry.fisherman);
-      if (!committed && isSent && moment.height < claimClose) budget.reservePending(entry.fisherman);
+      if (committed?.proved === false && tip.height < proofClose) budget.reserveProof(entry.fisherman);
+      if (!committed && isSent && tip.height < claimClose) budget.reservePending(entry.fisherman);
     }
     for (const report of reports) {
       try {
-        await this.#advance(report, open.get(keyOf(report.entry)), moment.height, termsOf(report.session), budget);
+        await this.#advance(report, open.get(keyOf(report.entry)), tip.height, termsOf(report.session), budget);
       } catch (error) {
         const { code, message } = toErrorRecord(error);
         this.#note(report, `${code}: ${message}`);
@@ -96,7 +96,7 @@ export class Reporter {
         this.#closed.set(session, toReports(session));
       }
     } catch (error) {
-      this.#parts.log.error({ error: toErrorRecord(error), session: session.id }, 'failed to save samples');
+      this.#options.log.error({ error: toErrorRecord(error), session: session.id }, 'failed to save samples');
     }
     return this.#closed.get(session) ?? [];
   }
@@ -172,7 +172,7 @@ export class Reporter {
   }
 
   #seedOf({ fisherman }: ReportEntry): Uint8Array {
-    const seed = this.#parts.keys.get(fisherman);
+    const seed = this.#options.keys.get(fisherman);
     if (seed === undefined) throw new Error(`the key of fisherman ${fisherman} is no longer in the key directory`);
     return seed;
   }
@@ -180,17 +180,17 @@ export class Reporter {
   async #send(report: PendingReport, { bytes }: SignedSubmission): Promise<void> {
     const refused = await this.#submitter.submit(bytes);
     if (refused === null) return;
-    this.#parts.metrics.refused.inc({ code: String(refused.code) });
+    this.#options.metrics.refused.inc({ code: String(refused.code) });
     this.#note(report, `rejected with code ${refused.code}: ${refused.message}`);
   }
 
   #note(report: PendingReport, reason: string): void {
     report.entry = { ...report.entry, reason };
-    this.#parts.log.warn(report.entry, 'failed to process a report');
+    this.#options.log.warn(report.entry, 'failed to process a report');
   }
 
   #finish(report: PendingReport, outcome: Pick<ReportEntry, 'state' | 'upokt' | 'reason'>): void {
-    const { metrics, log } = this.#parts;
+    const { metrics, log } = this.#options;
     report.entry = { ...report.entry, ...outcome };
     metrics.reports.inc({ state: outcome.state });
     log[outcome.state === 'paid' ? 'debug' : 'warn'](report.entry, 'report finished');
@@ -198,7 +198,7 @@ export class Reporter {
 
   /** Writes the history, and then deletes the samples of the sessions whose reports are all finished. */
   #save(): void {
-    const { store, directory } = this.#parts;
+    const { store, directory } = this.#options;
     const open: ReportEntry[] = [];
     const done: SessionSamples[] = [];
     for (const session of store.sessions) {

@@ -47,7 +47,7 @@ interface Assignment {
 
 /** Finds the fisherman's sessions, and runs their rounds at random times. */
 export class Scheduler {
-  readonly #parts: SchedulerOptions;
+  readonly #options: SchedulerOptions;
   readonly #warmAtMs: number;
   #config: FishermanConfig;
   /** By URL and API key. */
@@ -61,10 +61,10 @@ export class Scheduler {
   #rounds = 0;
   #isStopped = false;
 
-  constructor(parts: SchedulerOptions) {
-    this.#parts = parts;
-    this.#config = parts.config;
-    this.#warmAtMs = parts.clock.monotonicMs() + WARM_UP_MS;
+  constructor(options: SchedulerOptions) {
+    this.#options = options;
+    this.#config = options.config;
+    this.#warmAtMs = options.clock.monotonicMs() + WARM_UP_MS;
   }
 
   /** Takes effect in the next session. */
@@ -87,7 +87,7 @@ export class Scheduler {
     if (this.#isStopped) return;
     for (const assignment of this.#assignments) {
       for (const time of assignment.times.filter((one) => one < elapsed + 1)) {
-        const cancel = this.#parts.clock.after((time % 1) * blockIntervalMs, () => {
+        const cancel = this.#options.clock.after((time % 1) * blockIntervalMs, () => {
           this.#timers.delete(cancel);
           void this.#sample(assignment);
         });
@@ -104,7 +104,7 @@ export class Scheduler {
   }
 
   async #findAssignments(height: bigint, elapsed: number): Promise<Assignment[]> {
-    const { fishermen, api, metrics, log } = this.#parts;
+    const { fishermen, api, metrics, log } = this.#options;
     const assignments: Assignment[] = [];
     const counts = { sampled: 0, no_gateway: 0, no_sampler: 0, one_servicer: 0 };
     for (const fisherman of fishermen) {
@@ -125,7 +125,7 @@ export class Scheduler {
         counts.sampled++;
         const id = { fisherman, application, service, session_height: String(session.session_height) };
         assignments.push({
-          ...{ session, gateway, sampler: toSampler(settings), samples: this.#parts.store.open(id) },
+          ...{ session, gateway, sampler: toSampler(settings), samples: this.#options.store.open(id) },
           times: this.#drawTimes(session).filter((time) => time >= elapsed),
           warnings: new Set(),
         });
@@ -148,12 +148,12 @@ export class Scheduler {
     const entry = this.#config.gateways.find((one) => one.application === application);
     if (entry === undefined) return undefined;
     const key = `${entry.url} ${entry.api_key}`;
-    if (!this.#gateways.has(key)) this.#gateways.set(key, new GatewayClient(entry, this.#parts.clock));
+    if (!this.#gateways.has(key)) this.#gateways.set(key, new GatewayClient(entry, this.#options.clock));
     return this.#gateways.get(key);
   }
 
   #drawTimes({ num_session_blocks }: Session): number[] {
-    const { random } = this.#parts;
+    const { random } = this.#options;
     return Array.from(
       { length: this.#config.samples_per_session },
       () => random.fraction() * Number(num_session_blocks),
@@ -162,7 +162,7 @@ export class Scheduler {
 
   /** Never rejects. */
   async #sample(assignment: Assignment): Promise<void> {
-    const { clock, random, log } = this.#parts;
+    const { clock, random, log } = this.#options;
     const { timeout_ms } = this.#config;
     const { session, sampler, gateway, samples } = assignment;
     const { application, service } = samples.id;
@@ -199,7 +199,7 @@ export class Scheduler {
     );
     const isSaved = counted.size > 0 && samples.add(counted);
     for (const sample of round) {
-      this.#parts.metrics.samples.inc({ service: samples.id.service, result: resultOf(isSaved ? sample : null) });
+      this.#options.metrics.samples.inc({ service: samples.id.service, result: resultOf(isSaved ? sample : null) });
     }
   }
 
@@ -208,7 +208,7 @@ export class Scheduler {
     const isEnding = this.#height + 2n >= session.session_height + session.num_session_blocks;
     if (this.#isStopped || isEnding || warnings.has(reason)) return;
     warnings.add(reason);
-    this.#parts.log.warn({ reason, session: samples.id }, 'a request failed without fault of the servicer');
+    this.#options.log.warn({ reason, session: samples.id }, 'a request failed without fault of the servicer');
   }
 }
 

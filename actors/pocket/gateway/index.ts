@@ -14,12 +14,12 @@ import { SharedBudgets } from './accounts/io/shared-budgets.ts';
 import { UsageFiles } from './accounts/io/usage-files.ts';
 import { UsageRecorder } from './accounts/usage-recorder.ts';
 import { Admission } from './admission.ts';
-import { CachingRelayer } from './cache/caching-relayer.ts';
+import { CacheLayer } from './cache/cache-layer.ts';
 import { SharedCache } from './cache/shared-cache.ts';
 import type { GatewayConfig, GatewayStart } from './config.ts';
 import { Settings } from './core/settings.ts';
 import { LogSplitter } from './events/log-splitter.ts';
-import { FilterRelayer } from './filters/filter-relayer.ts';
+import { FilterLayer } from './filters/filter-layer.ts';
 import { BatchSender } from './io/batch-sender.ts';
 import { Fallbacks } from './io/fallback.ts';
 import { RateLimits } from './io/rate-limits.ts';
@@ -28,7 +28,7 @@ import { TargetPolicy } from './io/target-policy.ts';
 import { gatewayMetrics } from './metrics.ts';
 import { type GatewayProtocol, gatewayProtocol } from './protocol.ts';
 import { Readiness } from './readiness.ts';
-import { Relayer } from './relayer.ts';
+import { Dispatcher } from './dispatcher.ts';
 import { RequestHandler } from './request-handler.ts';
 import { RoutePicker } from './route-picker.ts';
 import { ClientSocketServer } from './subscriptions/socket-server.ts';
@@ -69,14 +69,14 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   const admission = new Admission(settings, new RateLimits(clock, metrics, valkey && new SharedRateLimiter(valkey)));
   const picker = new RoutePicker({ sessions, settings, keys, metrics, clock, random, log });
   const fallbacks = new Fallbacks(settings, log);
-  const plainRelayer = new Relayer({ accounts, picker, sender, fallbacks, settings, metrics, clock });
-  const { probes } = plainRelayer;
-  const splitter = new LogSplitter({ relayer: plainRelayer, settings, metrics, clock });
+  const dispatcher = new Dispatcher({ accounts, picker, sender, fallbacks, settings, metrics, clock });
+  const { probes } = dispatcher;
+  const splitter = new LogSplitter({ handler: dispatcher, settings, metrics, clock });
   const cacheValkey =
     gateway.cache_valkey_url === '' ? undefined : await Valkey.open(gateway.cache_valkey_url, log, { isCache: true });
   const sharedCache = cacheValkey && new SharedCache(cacheValkey);
-  const cache = new CachingRelayer({
-    relayer: splitter,
+  const cache = new CacheLayer({
+    handler: splitter,
     picker,
     probes,
     shared: sharedCache,
@@ -84,7 +84,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
     metrics,
     clock,
   });
-  const relayer = new FilterRelayer({ relayer: cache, settings, metrics, clock, random });
+  const handler = new FilterLayer({ handler: cache, settings, metrics, clock, random });
   const gateways = keys.map(({ address }) => address);
   const monitor = new StakeMonitor({ role: 'application', api, gateways, clock, log });
   const watchApplications = (): void => {
@@ -96,15 +96,15 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   metrics.watchAccounts(() => accounts.all);
   metrics.watchTransport(sender);
   metrics.watchReadiness(() => readiness.report());
-  const front = new RequestHandler({ settings, accounts, admission, relayer, readiness, metrics, clock, log });
-  const server = createRelayServer(gateway, front, log);
+  const requests = new RequestHandler({ settings, accounts, admission, handler, readiness, metrics, clock, log });
+  const server = createRelayServer(gateway, requests, log);
   const sockets = new ClientSocketServer(server, {
     settings,
     accounts,
     admission,
     picker,
     probes,
-    relayer,
+    handler,
     sender,
     metrics,
     clock,
@@ -120,7 +120,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
     reconfigure(next) {
       settings.replace(next);
       accounts.reload();
-      relayer.deleteRevoked();
+      handler.deleteRevoked();
       watchApplications();
     },
     async stop() {

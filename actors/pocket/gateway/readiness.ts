@@ -19,15 +19,15 @@ export interface ReadinessOptions {
 
 /** Reports which services the gateway can serve. It sends no relays, so it costs nothing. */
 export class Readiness {
-  readonly #parts: ReadinessOptions;
+  readonly #options: ReadinessOptions;
 
-  constructor(parts: ReadinessOptions) {
-    this.#parts = parts;
+  constructor(options: ReadinessOptions) {
+    this.#options = options;
   }
 
   /** @param only a service ID. By default, all services that are configured or that an application is staked for. */
   async report(only?: string): Promise<ReadinessReport> {
-    const { chain, monitor, settings } = this.#parts;
+    const { chain, monitor, settings } = this.#options;
     const applications: ReadinessReport['applications'] = {};
     /** For each service, the first application that can pay for it. */
     const payers = new Map<string, string | undefined>(
@@ -55,7 +55,7 @@ export class Readiness {
   }
 
   async #reportService(service: string, application: string | undefined): Promise<ServiceReport> {
-    const { settings, clock } = this.#parts;
+    const { settings, clock } = this.#options;
     const { seats, cause: sessionCause } = await this.#findSeats(service, application);
     const nowMs = clock.monotonicMs();
     const isUnusable = ({ isSpent, reputation, view }: Seat): boolean =>
@@ -87,7 +87,7 @@ export class Readiness {
     service: string,
     application: string | undefined,
   ): Promise<{ seats: readonly Seat[]; cause: string }> {
-    const { chain, picker } = this.#parts;
+    const { chain, picker } = this.#options;
     if (!chain.isReachable) return { seats: [], cause: 'NODE_UNREACHABLE' };
     if (application === undefined) return { seats: [], cause: 'NO_APPLICATION' };
     try {

@@ -42,7 +42,7 @@ export interface RelayResult extends RelaySuccess {
   readonly cacheStatus?: CacheStatus;
 }
 
-/** The relayer, or one of the layers in front of it. */
-export interface CallRelayer {
+/** The dispatcher, or one of the layers in front of it. */
+export interface CallHandler {
   relay(call: RelayCall): Promise<RelayResult>;
 }

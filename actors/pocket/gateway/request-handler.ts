@@ -21,7 +21,7 @@ import { gatewayError } from './errors.ts';
 import { compressResponse, Decompressor } from './io/compression.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { Readiness } from './readiness.ts';
-import type { CallRelayer, RelayCall } from './relay-call.ts';
+import type { CallHandler, RelayCall } from './relay-call.ts';
 import { reportError } from './report-error.ts';
 
 /** A request that is rejected by its head alone gets its ids back only up to this size, because parsing costs CPU time. */
@@ -42,7 +42,7 @@ export interface RequestHandlerOptions {
   readonly settings: Settings;
   readonly accounts: Accounts;
   readonly admission: Admission;
-  readonly relayer: CallRelayer;
+  readonly handler: CallHandler;
   readonly readiness: Readiness;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
@@ -53,15 +53,15 @@ type ClientCall = RelayCall & { readonly account: Account; readonly signal: Abor
 
 /** Handles client requests. To a client, the gateway looks like the service itself. */
 export class RequestHandler implements Handler {
-  readonly #parts: RequestHandlerOptions;
+  readonly #options: RequestHandlerOptions;
   readonly #decompressor = new Decompressor();
 
-  constructor(parts: RequestHandlerOptions) {
-    this.#parts = parts;
+  constructor(options: RequestHandlerOptions) {
+    this.#options = options;
   }
 
   async answer(incoming: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<ServerReply> {
-    const { settings, accounts, admission, clock } = this.#parts;
+    const { settings, accounts, admission, clock } = this.#options;
     const begunMs = clock.monotonicMs();
     let request: ParsedRequest | undefined;
     /** Set once the request counts towards the account's `max_in_flight`. */
@@ -109,13 +109,13 @@ export class RequestHandler implements Handler {
   }
 
   refuse(error: unknown, incoming: IncomingMessage, rpc?: RpcBody): ServerReply {
-    const { status, text } = reportError(this.#parts, 'request', error, rpc);
-    this.#parts.metrics.requests.inc({ service: '', status: String(status) });
+    const { status, text } = reportError(this.#options, 'request', error, rpc);
+    this.#options.metrics.requests.inc({ service: '', status: String(status) });
     return this.#reply(incoming, status, [...JSON_TYPE, ...(ERROR_HEADERS[status] ?? [])], text);
   }
 
   async #ready(incoming: IncomingMessage, service: string | undefined): Promise<ServerReply> {
-    const report = await this.#parts.readiness.report(service);
+    const report = await this.#options.readiness.report(service);
     return this.#reply(incoming, report.ready ? 200 : 503, STATUS_HEADERS, JSON.stringify(report));
   }
 
@@ -123,14 +123,14 @@ export class RequestHandler implements Handler {
   async #decompress({ headers }: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<Uint8Array> {
     const coding = headers['content-encoding'];
     if (coding === undefined || body.length === 0) return body;
-    const plain = await this.#decompressor.request(coding, body, this.#parts.settings.config.max_body_bytes);
+    const plain = await this.#decompressor.request(coding, body, this.#options.settings.config.max_body_bytes);
     exchange.reserve(Math.max(0, plain.length - body.length));
     return plain;
   }
 
   async #relay(incoming: IncomingMessage, head: ClientHead, call: ClientCall, begunMs: number): Promise<ServerReply> {
-    const { relayer, metrics, clock } = this.#parts;
-    const { response, servicer, record, stream, cacheStatus } = await relayer.relay(call);
+    const { handler, metrics, clock } = this.#options;
+    const { response, servicer, record, stream, cacheStatus } = await handler.relay(call);
     if (stream !== undefined) holdStream(call, stream);
     const { status, headers, body } = await compressResponse(response, incoming.headers['accept-encoding']?.toString());
     // Clients can name any service, so it becomes a label only if somebody has served it.
@@ -149,7 +149,7 @@ export class RequestHandler implements Handler {
     headers: readonly string[],
     body: Uint8Array | string,
   ): ServerReply {
-    const cors = corsHeaders(incoming, this.#parts.settings.config.cors_origins);
+    const cors = corsHeaders(incoming, this.#options.settings.config.cors_origins);
     return { status, headers: [...headers, ...cors], body: typeof body === 'string' ? Buffer.from(body) : body };
   }
 }

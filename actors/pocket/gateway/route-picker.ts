@@ -69,21 +69,21 @@ export interface PickOptions extends Partial<Pick<SelectionOptions, 'slowAboveMs
 
 /** Picks the servicer for a request, and learns from what is reported about it. */
 export class RoutePicker {
-  readonly #parts: RoutePickerOptions;
+  readonly #options: RoutePickerOptions;
   readonly #scoreboard = new Scoreboard();
   readonly #seats = new WeakMap<Session, { readonly settings: ServiceSettings; readonly seats: readonly Seat[] }>();
   /** For each service that has had a session. */
   readonly #trackers = new Map<string, ChainTracker>();
   readonly #warnings = new RateLimiter(WARNING_RATE, MAX_WARNING_KEYS);
 
-  constructor(parts: RoutePickerOptions) {
-    this.#parts = parts;
+  constructor(options: RoutePickerOptions) {
+    this.#options = options;
   }
 
   /** Returns undefined if every seat is excluded. @param application 40 hex digits. @throws GATEWAY_NO_SESSION */
   async pick(application: string, service: string, options: PickOptions = {}): Promise<Seat | undefined> {
     const { exclude, slowAboveMs = Number.POSITIVE_INFINITY, isArchival = false, trials = 'none' } = options;
-    const { clock, random } = this.#parts;
+    const { clock, random } = this.#options;
     const seats = await this.seats(application, service, options);
     this.#configureTracker(seats);
     const wishes = options.wishes?.(seats);
@@ -102,8 +102,8 @@ export class RoutePicker {
   /** The seats of the current session. @throws GATEWAY_NO_SESSION */
   async seats(application: string, service: string, options: PickOptions = {}): Promise<readonly Seat[]> {
     const session =
-      this.#parts.sessions.cached(application, service) ?? (await this.#fetchSession(application, service, options));
-    const settings = this.#parts.settings.service(service);
+      this.#options.sessions.cached(application, service) ?? (await this.#fetchSession(application, service, options));
+    const settings = this.#options.settings.service(service);
     const cached = this.#seats.get(session);
     if (cached?.settings === settings) return cached.seats;
     const seats = this.#listSeats(session, service, settings);
@@ -118,15 +118,15 @@ export class RoutePicker {
 
   /** Lowers the servicer's score for one method. @param method undefined to count the failure in the metrics only */
   reportMethodFailure(seat: Seat, method: string | undefined, reason: string, detail?: string): void {
-    this.#parts.metrics.failures.inc({ reason });
+    this.#options.metrics.failures.inc({ reason });
     if (method === undefined) return;
-    blame(seat.reputation.method(method), this.#parts.clock.monotonicMs(), reason);
+    blame(seat.reputation.method(method), this.#options.clock.monotonicMs(), reason);
     this.#warn(seat, reason, { method, cause: detail });
   }
 
   /** Counts a failure that has been reported for a method against the whole servicer. */
   blame(seat: Seat, reason: string): void {
-    blame(seat.reputation, this.#parts.clock.monotonicMs(), reason);
+    blame(seat.reputation, this.#options.clock.monotonicMs(), reason);
   }
 
   /** Logs a backend that the tracker has set aside, or a tie between chains. */
@@ -139,13 +139,13 @@ export class RoutePicker {
 
   /** Counts and logs the failure of a WebSocket, which does not lower the servicer's score. */
   reportSocketFailure(seat: Seat, reason: string, cause: string | undefined): void {
-    this.#parts.metrics.failures.inc({ reason });
+    this.#options.metrics.failures.inc({ reason });
     if (cause !== undefined) this.#warn(seat, reason, { cause }, 'cannot open a WebSocket through a servicer');
   }
 
   reportSuccess(seat: Seat): void {
     seat.isSpent = false;
-    seat.reputation.recordSuccess(this.#parts.clock.monotonicMs());
+    seat.reputation.recordSuccess(this.#options.clock.monotonicMs());
   }
 
   /**
@@ -153,7 +153,7 @@ export class RoutePicker {
    * session has been fetched again. Never rejects.
    */
   async reportFailure(seat: Seat, reason: string, circumstances: Circumstances = {}): Promise<void> {
-    const { sessions, metrics, clock } = this.#parts;
+    const { sessions, metrics, clock } = this.#options;
     const { session, service } = seat.route;
     if (reason !== 'RELAY_CANCELLED') metrics.failures.inc({ reason });
     if (SESSION_CODES.has(reason) && (await sessions.hasEnded(session, service))) return;
@@ -165,7 +165,7 @@ export class RoutePicker {
   }
 
   #warn({ route, address }: Seat, reason: string, details: object, message = AVOIDED): void {
-    const { log, clock } = this.#parts;
+    const { log, clock } = this.#options;
     if (!this.#warnings.take(route.service + reason, 1, clock.monotonicMs())) return;
     log.warn(
       { service: route.service, servicer: address, url: route.servicer.service_url, reason, ...details },
@@ -176,7 +176,7 @@ export class RoutePicker {
   #configureTracker(seats: readonly Seat[]): void {
     const [first] = seats;
     if (first === undefined) return;
-    const { chain_id, sync_allowance } = this.#parts.settings.service(first.route.service);
+    const { chain_id, sync_allowance } = this.#options.settings.service(first.route.service);
     const voters = new Set<string>();
     for (const { owner, view, reputation } of seats) {
       if (!view.isForeign && reputation.score >= MIN_VOTING_SCORE) voters.add(owner);
@@ -187,12 +187,12 @@ export class RoutePicker {
       owners: voters.size,
       hasOneOwner: seats.every(({ owner }) => owner === first.owner),
     };
-    first.tracker.configure(rules, this.#parts.clock.monotonicMs());
+    first.tracker.configure(rules, this.#options.clock.monotonicMs());
   }
 
   /** Retries while the node is unreachable, because it may be restarting. */
   async #fetchSession(application: string, service: string, { untilMs, signal }: PickOptions): Promise<Session> {
-    const { sessions, clock } = this.#parts;
+    const { sessions, clock } = this.#options;
     for (;;) {
       try {
         return await sessions.current(
@@ -235,7 +235,7 @@ export class RoutePicker {
 
   /** @throws GATEWAY_NO_SESSION */
   #findSigner({ application }: Session): Route['signer'] {
-    const { keys } = this.#parts;
+    const { keys } = this.#options;
     const allowed = [application.address, ...application.gateways].map(toHex);
     const key = keys.find(({ address }) => allowed.includes(address));
     if (key !== undefined) return { publicKey: fromHex(key.publicKey), seed: key.seed };

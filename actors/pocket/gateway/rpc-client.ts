@@ -5,7 +5,7 @@ import type { HttpHeader } from '../chain/relays/relay.ts';
 import { VIA } from './core/client-request.ts';
 import { JSON_HEADERS, memberText } from './core/rpc/rpc-exchange.ts';
 import { gatewayError } from './errors.ts';
-import type { CallContext, CallRelayer } from './relay-call.ts';
+import type { CallContext, CallHandler } from './relay-call.ts';
 
 const HEADERS = [...JSON_HEADERS, VIA];
 /** The code of an error that the service returned. Its `data.error` is the JSON-RPC error. It never reaches a client as such. */
@@ -24,13 +24,13 @@ export class RpcClient {
   servicer: string | undefined;
   /** The owners of all servicers that answered. */
   readonly owners = new Set<string | undefined>();
-  readonly #relayer: CallRelayer;
+  readonly #handler: CallHandler;
   readonly #context: CallContext;
   readonly #options: RpcClientOptions;
 
-  constructor(relayer: CallRelayer, context: CallContext, options: RpcClientOptions = {}) {
+  constructor(handler: CallHandler, context: CallContext, options: RpcClientOptions = {}) {
     this.servicer = context.servicer;
-    this.#relayer = relayer;
+    this.#handler = handler;
     this.#context = context;
     this.#options = options;
   }
@@ -40,7 +40,7 @@ export class RpcClient {
     return this.#context.servicer === undefined;
   }
 
-  /** Returns the call's result. @throws SERVICE_ERROR, and the errors of `Relayer.relay` */
+  /** Returns the call's result. @throws SERVICE_ERROR, and the errors of `Dispatcher.relay` */
   async call(method: string, params: readonly unknown[]): Promise<unknown> {
     return (await this.#send(method, params)).result;
   }
@@ -53,7 +53,7 @@ export class RpcClient {
   async #send(method: string, params: readonly unknown[]): Promise<{ text: string; result: unknown }> {
     const { path = '/', headers = HEADERS, isPinned = true } = this.#options;
     const body = Buffer.from(JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }));
-    const { response, servicer, owner, stream } = await this.#relayer.relay({
+    const { response, servicer, owner, stream } = await this.#handler.relay({
       ...this.#context,
       request: parseRequest({ method: 'POST', path, headers, body }),
       [isPinned ? 'servicer' : 'preferred']: this.servicer,

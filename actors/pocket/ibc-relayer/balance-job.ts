@@ -1,5 +1,5 @@
 import type { Chain } from './core/chain.ts';
-import type { Job, JobParts, Outcome } from './job.ts';
+import type { Job, JobOptions, Outcome } from './job.ts';
 
 const INTERVAL_MS = 30_000;
 
@@ -7,18 +7,18 @@ const INTERVAL_MS = 30_000;
 export class BalanceJob implements Job {
   readonly subject: Job['subject'];
   readonly #chain: Chain;
-  readonly #parts: JobParts;
+  readonly #options: JobOptions;
   #dueMs = -Infinity;
   #isLow = false;
 
-  constructor(chain: Chain, parts: JobParts) {
+  constructor(chain: Chain, options: JobOptions) {
     this.subject = { chain: chain.name, id: 'account' };
     this.#chain = chain;
-    this.#parts = parts;
+    this.#options = options;
   }
 
   async runRound(): Promise<Outcome> {
-    const { clock, log, metrics } = this.#parts;
+    const { clock, log, metrics } = this.#options;
     if (clock.monotonicMs() < this.#dueMs) return 'idle';
     const { address, denom, balance, minBalance } = await this.#chain.funds();
     this.#dueMs = clock.monotonicMs() + INTERVAL_MS;

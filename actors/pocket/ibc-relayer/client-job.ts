@@ -13,7 +13,7 @@ import {
   trustsValidatorsOf,
 } from './core/client.ts';
 import { Failures } from './core/failures.ts';
-import type { Job, JobParts, Outcome } from './job.ts';
+import type { Job, JobOptions, Outcome } from './job.ts';
 import type { LightClient } from './light-client.ts';
 
 /** The stored states that one round compares, besides the newest. A false one can be inserted at any height. */
@@ -37,7 +37,7 @@ interface Conflict {
 export class ClientJob implements Job {
   readonly subject: Job['subject'];
   readonly #client: LightClient;
-  readonly #parts: JobParts;
+  readonly #options: JobOptions;
   /** The client and the chain that the fields below describe. A recovery replaces either. */
   #id = '';
   #cursor: string | null = null;
@@ -52,10 +52,10 @@ export class ClientJob implements Job {
   /** Spaces out the repeats of each report, and of `freeze`. */
   readonly #repeats = new Failures();
 
-  constructor(client: LightClient, parts: JobParts) {
+  constructor(client: LightClient, options: JobOptions) {
     this.subject = { chain: client.host.name, id: client.id };
     this.#client = client;
-    this.#parts = parts;
+    this.#options = options;
   }
 
   async runRound(): Promise<Outcome> {
@@ -77,11 +77,11 @@ export class ClientJob implements Job {
       }
     }
     this.#client.requireActive(view);
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     if (!(await this.#isRefreshDue(view, newest.header, nowMs - this.#refreshedAtMs))) return 'idle';
     await this.#client.submit(await this.#client.updatesTo(view, newest));
     this.#refreshedAtMs = nowMs;
-    this.#parts.log.info({ ...this.subject, height: String(newest.header.height) }, 'updated an idle client');
+    this.#options.log.info({ ...this.subject, height: String(newest.header.height) }, 'updated an idle client');
     return 'idle';
   }
 
@@ -102,7 +102,7 @@ export class ClientJob implements Job {
   }
 
   #publish(view: ClientView): void {
-    const { metrics } = this.#parts;
+    const { metrics } = this.#options;
     const labels = { chain: this.subject.chain, client: this.subject.id };
     metrics.setExpiry(labels, Number(expiryNs(view) / NS_PER_MS));
     metrics.trustingPeriod.set(labels, Number(toNs(view.state.trustingPeriod) / NS_PER_MS) / 1_000);
@@ -151,7 +151,7 @@ export class ClientJob implements Job {
 
   /** An endpoint that makes up a false state would otherwise have the relayer pay for an update in every block. */
   async #freezeIfDue(view: ClientView, conflict: Conflict): Promise<Outcome> {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     if (!this.#repeats.isDue('freeze', clock.monotonicMs()))
       return this.#repeats.isStuck('freeze') ? 'stuck' : 'waiting';
     await this.#freeze(view, conflict);
@@ -171,8 +171,8 @@ export class ClientJob implements Job {
     }
     // A header that the trusted validators did not sign fails here, so a lying endpoint raises no alarm.
     const updates = await this.#client.buildUpdates(view, trusted, truth);
-    this.#parts.metrics.frozen.set({ chain: host.name, client: this.subject.id }, 1);
-    this.#parts.log.error({ ...this.subject, code: 'IBC_CLIENT_CONFLICT' }, `${problem}; freezing it`);
+    this.#options.metrics.frozen.set({ chain: host.name, client: this.subject.id }, 1);
+    this.#options.log.error({ ...this.subject, code: 'IBC_CLIENT_CONFLICT' }, `${problem}; freezing it`);
     await this.#client.submit(updates);
   }
 
@@ -183,7 +183,7 @@ export class ClientJob implements Job {
   async #reportEvidence(view: ClientView, at: bigint | 'frozen'): Promise<void> {
     const { host, source } = this.#client;
     const key = `report/${view.id}/${at}`;
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     if (source.submitEvidence === undefined || !this.#repeats.isDue(key, nowMs)) return;
     this.#repeats.record([key], nowMs);
     const updates = await host.suspectUpdates(view.id, at === 'frozen' ? undefined : heightOf(view.state.chainId, at));
@@ -191,7 +191,7 @@ export class ClientJob implements Job {
     for (const update of updates) {
       // The chain itself decides whether the header is false.
       const validators = await source.submitEvidence(update);
-      if (validators > 0) this.#parts.log.error({ chain: source.name, validators }, 'reported a false checkpoint');
+      if (validators > 0) this.#options.log.error({ chain: source.name, validators }, 'reported a false checkpoint');
     }
   }
 }

@@ -38,16 +38,16 @@ async function open(context: RelayerContext): Promise<{ stop(): Promise<void> }>
   const chains = new Chains(config, (code, message) => log.warn({ code }, message));
   await chains.unlock(linkedChains(config));
   const metrics = ibcRelayerMetrics(context.metrics, () => clock.now());
-  const parts = { clock, log, metrics };
+  const options = { clock, log, metrics };
   const checks = new CheckJob(
     config.held.map((i) => links[i]!),
     (held) => checkLinks(chains, held),
-    parts,
+    options,
   );
   const relayer = new Relayer(
     { ...config, checks, readSubstitutes: () => readSubstitutes(config.file) },
     chains,
-    parts,
+    options,
   );
   const running = relayer.run().catch((error: unknown) => context.fail(error));
   log.info({ links: links.length }, 'relaying');

@@ -9,7 +9,7 @@ import type { IbcRelayerMetrics } from './metrics.ts';
 /** A node can make up error codes, and each label value would be a new time series. */
 const COUNTED_CODES = new Set(Object.keys({ ...IBC_RELAYER_ERRORS, ...IBC_ERRORS, ...HTTP_ERRORS }));
 
-export interface JobParts {
+export interface JobOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: IbcRelayerMetrics;
@@ -29,7 +29,7 @@ export interface Job {
 }
 
 export function reportFailure(
-  { log, metrics }: JobParts,
+  { log, metrics }: JobOptions,
   { subject }: Pick<Job, 'subject'>,
   error: unknown,
   fields: object = {},

@@ -183,11 +183,11 @@ async function messagesOfStep(
   });
 }
 
-async function waitFor<T>(source: Chain, look: () => Promise<T | undefined>): Promise<T> {
-  const lookAgain = (error: unknown): undefined => {
+async function waitFor<T>(source: Chain, check: () => Promise<T | undefined>): Promise<T> {
+  const ignoreNotYet = (error: unknown): undefined => {
     if (!NOT_YET.some((code) => hasCode(error, code))) throw error;
   };
-  const found = await poll(() => look().catch(lookAgain), PROOF_TIMEOUT_MS);
+  const found = await poll(() => check().catch(ignoreNotYet), PROOF_TIMEOUT_MS);
   if (found !== undefined) return found;
   const problem = `${source.name} produced no new signed header in ${PROOF_TIMEOUT_MS / 1_000} s`;
   throw new CodedError(

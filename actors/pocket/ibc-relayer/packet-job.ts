@@ -11,7 +11,7 @@ import { Failures } from './core/failures.ts';
 import { isProven, keyToProve, packetMessage } from './core/packet-messages.ts';
 import { planRound, type Task, taskKey } from './core/plan.ts';
 import { isOutage } from './io/endpoints.ts';
-import { type Job, type JobParts, type Outcome, reportFailure } from './job.ts';
+import { type Job, type JobOptions, type Outcome, reportFailure } from './job.ts';
 import type { LightClient } from './light-client.ts';
 import { type Item, sendBatch } from './send-batch.ts';
 
@@ -35,7 +35,7 @@ export class PacketJob implements Job {
   readonly subject: Job['subject'];
   readonly #from: ChannelSide;
   readonly #to: ChannelSide;
-  readonly #parts: JobParts;
+  readonly #options: JobOptions;
   readonly #isBacklogOnly: boolean;
   readonly #maxPacketBytes: number | undefined;
   readonly #failures = new Failures();
@@ -46,11 +46,11 @@ export class PacketJob implements Job {
   #lastSequence: bigint | undefined;
 
   /** @param isBacklogOnly ignores the packets that are sent after the first pass */
-  constructor(from: ChannelSide, to: ChannelSide, parts: JobParts, isBacklogOnly: boolean, maxPacketBytes?: number) {
+  constructor(from: ChannelSide, to: ChannelSide, options: JobOptions, isBacklogOnly: boolean, maxPacketBytes?: number) {
     this.subject = { chain: from.client.host.name, id: from.channel };
     this.#from = from;
     this.#to = to;
-    this.#parts = parts;
+    this.#options = options;
     this.#isBacklogOnly = isBacklogOnly;
     this.#maxPacketBytes = maxPacketBytes;
   }
@@ -61,7 +61,7 @@ export class PacketJob implements Job {
     const hasWorked = commitments.length > 0 && (await this.#relay(commitments));
     const { open, stuck, filtered } = this.#pass;
     const labels = { chain: this.subject.chain, channel: this.subject.id };
-    if (this.#cursor === null) this.#parts.metrics.filteredPackets.set(labels, filtered);
+    if (this.#cursor === null) this.#options.metrics.filteredPackets.set(labels, filtered);
     if (hasWorked) return 'worked';
     if (this.#cursor !== null || stuck + filtered < open) return 'waiting';
     return open === filtered ? 'idle' : 'stuck';
@@ -77,7 +77,7 @@ export class PacketJob implements Job {
     this.#pass.open += commitments.length;
     for (const { sequence } of commitments) if (sequence > this.#pass.newest) this.#pass.newest = sequence;
     if (next === null) {
-      this.#parts.metrics.openPackets.set({ chain: this.subject.chain, channel: this.subject.id }, this.#pass.open);
+      this.#options.metrics.openPackets.set({ chain: this.subject.chain, channel: this.subject.id }, this.#pass.open);
       if (this.#isBacklogOnly) this.#lastSequence ??= this.#pass.newest;
     }
     return commitments;
@@ -95,7 +95,7 @@ export class PacketJob implements Job {
       ),
       destination.head(),
     ]);
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const maxPacketBytes = this.#maxPacketBytes;
     const plan = planRound({ open, received, destination: head, failures: this.#failures, nowMs, maxPacketBytes });
     this.#pass.stuck += plan.stuck;
@@ -108,13 +108,13 @@ export class PacketJob implements Job {
     const hasWorked = results.some((result) => result.status === 'fulfilled' && result.value);
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined && !hasWorked) throw failure.reason;
-    if (failure !== undefined) reportFailure(this.#parts, this, failure.reason);
+    if (failure !== undefined) reportFailure(this.#options, this, failure.reason);
     return hasWorked;
   }
 
   /** The packets behind the commitments. One that cannot be found, or does not match, is looked up again later. */
   async #findPackets(commitments: readonly Commitment[]): Promise<Packet[]> {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const cached = ({ sequence, hash }: Commitment): Packet[] => {
       const packet = this.#packets.get(sequence);
       return packet !== undefined && equalBytes(hash, packetCommitment(packet)) ? [packet] : [];
@@ -139,7 +139,7 @@ export class PacketJob implements Job {
         // The round goes on with what is known.
         keep(found);
         if (commitments.flatMap(cached).length === 0) throw error;
-        reportFailure(this.#parts, this, error);
+        reportFailure(this.#options, this, error);
       }
     }
     const packets = commitments.flatMap(cached);
@@ -153,7 +153,7 @@ export class PacketJob implements Job {
     const missing = sequences.filter((sequence) => this.#failures.isStuck(lookupKey(sequence)));
     if (missing.length === 0) return;
     const error = new CodedError('IBC_PACKET_UNAVAILABLE', `The node of ${this.subject.chain} lacks these packets.`);
-    reportFailure(this.#parts, this, error, toLogFields(missing.map(String)));
+    reportFailure(this.#options, this, error, toLogFields(missing.map(String)));
   }
 
   /** A commitment does not cover the channel ends. */
@@ -174,7 +174,7 @@ export class PacketJob implements Job {
       }
     } catch (error) {
       if (!hasWorked) throw error;
-      reportFailure(this.#parts, this, error);
+      reportFailure(this.#options, this, error);
     }
     return hasWorked;
   }
@@ -224,16 +224,16 @@ export class PacketJob implements Job {
   }
 
   #fail(tasks: readonly Task[], error: unknown): void {
-    this.#failures.record(tasks.map(taskKey), this.#parts.clock.monotonicMs());
-    reportFailure(this.#parts, this, error, toLogFields(tasks.map(taskKey)));
+    this.#failures.record(tasks.map(taskKey), this.#options.clock.monotonicMs());
+    reportFailure(this.#options, this, error, toLogFields(tasks.map(taskKey)));
   }
 
   #finish(tasks: readonly Task[]): void {
     // If an endpoint keeps showing these tasks as undone, each repeat costs a fee. So a repeat backs off like a failure.
-    for (const task of tasks) this.#failures.record([taskKey(task)], this.#parts.clock.monotonicMs());
+    for (const task of tasks) this.#failures.record([taskKey(task)], this.#options.clock.monotonicMs());
     const labels = { chain: this.subject.chain, channel: this.subject.id };
-    for (const { action } of tasks) this.#parts.metrics.packets.inc({ ...labels, action });
-    this.#parts.log.info({ ...labels, ...toLogFields(tasks.map(taskKey)) }, 'relayed');
+    for (const { action } of tasks) this.#options.metrics.packets.inc({ ...labels, action });
+    this.#options.log.info({ ...labels, ...toLogFields(tasks.map(taskKey)) }, 'relayed');
   }
 }
 

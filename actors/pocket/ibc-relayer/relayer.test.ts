@@ -172,8 +172,8 @@ test('a false header is reported although it hides behind other updates, and is 
 });
 
 test('a false state at a height whose header is gone is reported, and freezes the client when the header is back', async () => {
-  const { a, b, parts, clientOnB } = await linked();
-  const job = new ClientJob(clientOnB, parts());
+  const { a, b, jobOptions, clientOnB } = await linked();
+  const job = new ClientJob(clientOnB, jobOptions());
   const trusted = a.snapshot();
   await b.submit(await clientOnB.updatesTo(await clientOnB.load(), (await a.header(trusted.height.revisionHeight))!));
   await job.runRound();

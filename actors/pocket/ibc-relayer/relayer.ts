@@ -6,7 +6,7 @@ import { ClientJob } from './client-job.ts';
 import { type CompleteLink, hasAllIds, type IbcRelayerConfig, type Substitute } from './config.ts';
 import type { Chain } from './core/chain.ts';
 import { IBC_RELAYER_ERRORS } from './errors.ts';
-import { type Job, type JobParts, type Outcome, reportFailure } from './job.ts';
+import { type Job, type JobOptions, type Outcome, reportFailure } from './job.ts';
 import { LightClient } from './light-client.ts';
 import { type ChannelSide, PacketJob } from './packet-job.ts';
 
@@ -51,19 +51,19 @@ export function sidesOf({ a, b }: CompleteLink, chains: ChainSource): [ChannelSi
 export class Relayer {
   readonly #config: RelayerConfig;
   readonly #chains: ChainSource;
-  readonly #parts: JobParts;
+  readonly #options: JobOptions;
   readonly #sleepers = new Set<() => void>();
   #isStopped = false;
 
-  constructor(config: RelayerConfig, chains: ChainSource, parts: JobParts) {
+  constructor(config: RelayerConfig, chains: ChainSource, options: JobOptions) {
     this.#config = config;
     this.#chains = chains;
-    this.#parts = parts;
+    this.#options = options;
   }
 
   /** Relays until `stop` is called. */
   async run(): Promise<void> {
-    const balances = linkedChains(this.#config).map((name) => new BalanceJob(this.#chains.get(name), this.#parts));
+    const balances = linkedChains(this.#config).map((name) => new BalanceJob(this.#chains.get(name), this.#options));
     const loops = [...this.#jobs(false), ...balances].map((job) => this.#repeat(job, () => false));
     const { checks } = this.#config;
     await Promise.all([
@@ -75,7 +75,7 @@ export class Relayer {
 
   /** Relays the packets that are open now, to their end. Returns the jobs that could not finish. */
   async runOnce(): Promise<Job['subject'][]> {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     const unfinished = await Promise.all(
       [...this.#jobs(true), ...this.#substitutes().values()].map(async (job) => {
         let deadlineMs = clock.monotonicMs() + MAX_WAIT_MS;
@@ -100,13 +100,13 @@ export class Relayer {
     return completeLinks(this.#config).flatMap((link) => {
       const [a, b] = sidesOf(link, this.#chains);
       const packets = (from: ChannelSide, to: ChannelSide): Job => {
-        const job = new PacketJob(from, to, this.#parts, isBacklogOnly, this.#config.max_packet_bytes);
+        const job = new PacketJob(from, to, this.#options, isBacklogOnly, this.#config.max_packet_bytes);
         return {
           subject: job.subject,
           runRound: async () => (this.#config.checks?.isHeld(link) ? 'stuck' : job.runRound()),
         };
       };
-      return [packets(a, b), packets(b, a), new ClientJob(a.client, this.#parts), new ClientJob(b.client, this.#parts)];
+      return [packets(a, b), packets(b, a), new ClientJob(a.client, this.#options), new ClientJob(b.client, this.#options)];
     });
   }
 
@@ -119,7 +119,7 @@ export class Relayer {
         .filter(({ chain, client }) => !ends.some((end) => end.chain === chain && end.client === client))
         .map(({ chain, client, follows }) => [
           `${chain}/${client}`,
-          new ClientJob(new LightClient(this.#chains.get(chain), this.#chains.get(follows), client), this.#parts),
+          new ClientJob(new LightClient(this.#chains.get(chain), this.#chains.get(follows), client), this.#options),
         ]),
     );
   }
@@ -132,10 +132,10 @@ export class Relayer {
       listed = this.#substitutes();
       for (const [key, job] of listed) {
         if (loops.has(key)) continue;
-        this.#parts.log.info(job.subject, 'keeping a substitute alive');
+        this.#options.log.info(job.subject, 'keeping a substitute alive');
         const loop = this.#repeat(job, () => !listed.has(key)).then(() => {
           loops.delete(key);
-          this.#parts.metrics.forgetClient({ chain: job.subject.chain, client: job.subject.id });
+          this.#options.metrics.forgetClient({ chain: job.subject.chain, client: job.subject.id });
         });
         loops.set(key, loop);
       }
@@ -149,7 +149,7 @@ export class Relayer {
   async #repeat(job: Job, isDone: (outcome: Outcome | null, failedRounds: number) => boolean): Promise<Outcome | null> {
     for (let failedRounds = 0; !this.#isStopped; ) {
       const outcome = await job.runRound().catch((error: unknown) => {
-        if (!this.#isStopped) reportFailure(this.#parts, job, error);
+        if (!this.#isStopped) reportFailure(this.#options, job, error);
         return null;
       });
       failedRounds = outcome === null ? failedRounds + 1 : 0;
@@ -168,7 +168,7 @@ export class Relayer {
         this.#sleepers.delete(wake);
         resolve();
       };
-      const cancel = this.#parts.clock.after(delayMs, wake);
+      const cancel = this.#options.clock.after(delayMs, wake);
       this.#sleepers.add(wake);
     });
   }

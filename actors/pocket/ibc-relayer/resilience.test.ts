@@ -121,10 +121,10 @@ test("pruned validators are taken from the current set, or from the client's las
 });
 
 test('a client is updated before the node prunes a change of its validators, and not without one', async () => {
-  const { a, b, parts, clientOnB } = await linked();
+  const { a, b, jobOptions, clientOnB } = await linked();
   const [head, earliestHeight] = [a.head.bind(a), a.ledger.height];
   a.head = async () => ({ ...(await head()), earliestHeight });
-  const job = new ClientJob(clientOnB, parts());
+  const job = new ClientJob(clientOnB, jobOptions());
   await job.runRound();
   assert.deepEqual(b.sent, []);
   a.ledger.signers = [...a.ledger.signers, testKey(9)];
@@ -186,13 +186,13 @@ test('a handshake that never learns the result of a transaction resumes from its
 });
 
 test("a link's packets wait until it passes its checks, but its clients are kept alive", async () => {
-  const { a, b, clock, links, parts, relayer, metrics } = await linked();
+  const { a, b, clock, links, jobOptions, relayer, metrics } = await linked();
   send(a, times(1));
   clock.nowMs += 3n * DAY_MS;
   const failed = (subject: string): Finding => ({ chain: 'b', subject, check: 'any', status: 'failed', detail: '' });
   const results = [[failed('host')], [failed('channel-0')]];
   const checks = new CheckJob(links as CompleteLink[], async () => results.shift() ?? [failed('channel-7')], {
-    ...parts(),
+    ...jobOptions(),
     clock: { ...systemClock, monotonicMs: () => Infinity },
   });
   assert.equal((await relayer({ checks }).runOnce()).length, 2);
@@ -207,8 +207,8 @@ test("a link's packets wait until it passes its checks, but its clients are kept
 });
 
 test('the balance is published with its minimum', async () => {
-  const { b, parts, metrics } = await linked();
-  await new BalanceJob(b, parts()).runRound();
+  const { b, jobOptions, metrics } = await linked();
+  await new BalanceJob(b, jobOptions()).runRound();
   assert.match(
     await metrics(),
     /relayer_balance\{chain="b",denom="upokt"\} 5\n.*relayer_min_balance\{chain="b",denom="upokt"\} 10\n/s,

@@ -64,7 +64,7 @@ export async function sendBatch(host: Chain, items: readonly Item[], listener: B
   }
 }
 
-/** Sends messages in as few transactions as it takes. Returns what the last one created. @param onSent hears of the last one */
+/** Sends messages in as few transactions as it takes. Returns what the last one created. @param onSent is called for the last one */
 export async function sendMessages(
   host: Chain,
   messages: readonly IbcMessage[],

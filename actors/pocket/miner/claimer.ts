@@ -12,7 +12,7 @@ import { FULL_SCORE } from '../chain/state/report-cards.ts';
 import { submissionFees } from '../chain/transactions/fees.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { FeeBudget } from '../node-api/fee-budget.ts';
-import { type Moment, termsFinder } from '../node-api/session-terms.ts';
+import { type ChainTip, termsFinder } from '../node-api/session-terms.ts';
 import type { SignedSubmission } from '../node-api/submitter.ts';
 import type { Earning } from './core/earnings.ts';
 import type { ChainApi, OpenClaim } from './io/chain-api.ts';
@@ -22,7 +22,7 @@ import type { RelayLogId } from './protocol.ts';
 import type { PendingClaim, RelayLogStore } from './relay-log-store.ts';
 import { SessionTargets, targetOf } from './session-targets.ts';
 
-export interface ClaimerParts {
+export interface ClaimerOptions {
   readonly api: ChainApi;
   readonly logs: RelayLogStore;
   /** Seeds by address in hex. */
@@ -32,9 +32,9 @@ export interface ClaimerParts {
   /** Also claim sessions that are worth no more than the fee. */
   readonly belowFee: boolean;
   /** True while the servicer is still processing relays of a session. */
-  readonly isServing: (place: RelayLogId) => Promise<boolean>;
+  readonly isServing: (id: RelayLogId) => Promise<boolean>;
   /** Called when a session is paid or lost. Resolves once that is saved. @param claimed uPOKT */
-  readonly settled: (earning: Earning, claimed: bigint, place: RelayLogId) => Promise<void>;
+  readonly settled: (earning: Earning, claimed: bigint, id: RelayLogId) => Promise<void>;
 }
 
 /** A transaction derived only from the log, so rebuilding it gives the same bytes. */
@@ -50,7 +50,7 @@ type Fines = Map<string, bigint>;
 
 /** What one claim is advanced with at a height. */
 interface Step {
-  readonly moment: Moment;
+  readonly tip: ChainTip;
   readonly rules: RelayRules;
   readonly fines: Fines;
   readonly budget: FeeBudget;
@@ -63,40 +63,40 @@ interface Step {
  * again.
  */
 export class Claimer {
-  readonly #parts: ClaimerParts;
+  readonly #options: ClaimerOptions;
   /** Submitted transactions that are not yet visible in the state. */
   readonly #sent = new Map<PendingClaim, Sent>();
 
-  constructor(parts: ClaimerParts) {
-    this.#parts = parts;
+  constructor(options: ClaimerOptions) {
+    this.#options = options;
   }
 
   /** Does the work that is due at a height. Failures are retried at the next height. */
-  async follow(moment: Moment): Promise<void> {
-    const findTerms = termsFinder(moment);
-    const targets = new SessionTargets(this.#parts.api, moment.height);
+  async follow(tip: ChainTip): Promise<void> {
+    const findTerms = termsFinder(tip);
+    const targets = new SessionTargets(this.#options.api, tip.height);
     const due: { work: PendingClaim; rules: RelayRules; windows: SessionWindows; key: Uint8Array }[] = [];
-    for (const work of this.#parts.logs.works) {
-      const { rules, windows } = findTerms(work.place.sessionHeight);
+    for (const work of this.#options.logs.works) {
+      const { rules, windows } = findTerms(work.id.sessionHeight);
       await this.#attempt(work, async () => {
         await targets.resolve(work, rules, windows);
         // One block later than the window allows, because the servicer may see blocks later than the miner.
-        if (moment.height >= windows.claimOpen) due.push({ work, rules, windows, key: claimKey(work.place) });
+        if (tip.height >= windows.claimOpen) due.push({ work, rules, windows, key: claimKey(work.id) });
       });
     }
-    const open = await this.#parts.api.claims([...new Set(due.map(({ work }) => work.earning.servicer))]);
-    const claims = new Map(open.map((claim) => [seatOf(claim), claim]));
+    const open = await this.#options.api.claims([...new Set(due.map(({ work }) => work.earning.servicer))]);
+    const claims = new Map(open.map((claim) => [keyOf(claim), claim]));
     const fines: Fines = new Map();
-    const budget = new FeeBudget('claim', moment.params, (address) => this.#parts.api.balance(address));
+    const budget = new FeeBudget('claim', tip.params, (address) => this.#options.api.balance(address));
     for (const { work, windows } of due) {
-      const claim = claims.get(seatOf(work.earning));
-      if (claim?.proved === false && moment.height < windows.proofClose) budget.reserveProof(claim.servicer);
-      if (!claim && this.#sent.has(work) && moment.height < windows.claimClose)
+      const claim = claims.get(keyOf(work.earning));
+      if (claim?.proved === false && tip.height < windows.proofClose) budget.reserveProof(claim.servicer);
+      if (!claim && this.#sent.has(work) && tip.height < windows.claimClose)
         budget.reservePending(work.earning.servicer);
     }
     for (const { work, rules, windows } of due.sort((a, b) => compareBytes(a.key, b.key))) {
-      const claim = claims.get(seatOf(work.earning));
-      await this.#attempt(work, () => this.#advance(work, windows, { moment, rules, fines, budget, claim }));
+      const claim = claims.get(keyOf(work.earning));
+      await this.#attempt(work, () => this.#advance(work, windows, { tip, rules, fines, budget, claim }));
     }
   }
 
@@ -107,46 +107,46 @@ export class Claimer {
     } catch (error) {
       const { code, message } = toErrorRecord(error);
       work.earning = { ...work.earning, reason: `${code}: ${message}` };
-      this.#parts.log.warn({ error: { code, message }, session: work.earning }, 'failed to process a claim');
+      this.#options.log.warn({ error: { code, message }, session: work.earning }, 'failed to process a claim');
     }
   }
 
   async #advance(
     work: PendingClaim,
     windows: SessionWindows,
-    { moment, rules, fines, budget, claim }: Step,
+    { tip, rules, fines, budget, claim }: Step,
   ): Promise<void> {
-    if (claim !== undefined) return this.#claimed(work, windows, { claim, moment, rules });
+    if (claim !== undefined) return this.#claimed(work, windows, { claim, tip, rules });
     if (work.claimed > 0n) {
-      if (moment.height >= BigInt(work.earning.settle_height ?? 0)) await this.#settle(work, windows, rules, fines);
+      if (tip.height >= BigInt(work.earning.settle_height ?? 0)) await this.#settle(work, windows, rules, fines);
       return;
     }
     const worth = priceOfUnits(work.log.units, rules, targetOf(work.earning));
-    const fee = submissionFees('claim', moment.params).submission;
-    if (worth <= fee && !this.#parts.belowFee) {
+    const fee = submissionFees('claim', tip.params).submission;
+    if (worth <= fee && !this.#options.belowFee) {
       return this.#lose(
         work,
         `worth ${worth} uPOKT, which does not exceed the claim fee of ${fee} (see servicer.claim_below_fee)`,
       );
     }
-    if (moment.height < windows.claimClose) {
+    if (tip.height < windows.claimClose) {
       // Wait for relays that a slow backend is still processing, for up to half of the window.
-      const isEarly = 2n * moment.height < windows.claimOpen + windows.claimClose;
-      if (!work.isClosed && isEarly && (await this.#parts.isServing(work.place))) return;
+      const isEarly = 2n * tip.height < windows.claimOpen + windows.claimClose;
+      if (!work.isClosed && isEarly && (await this.#options.isServing(work.id))) return;
       if (!this.#sent.has(work) && !(await this.#canProve(work, budget))) return;
       return this.#send(await this.#claimOf(work, windows), work);
     }
     // The claim may have been committed and settled while this process was down.
-    const { api } = this.#parts;
+    const { api } = this.#options;
     const claimedAt = await api.heightOf((await this.#claimOf(work, windows)).hash);
     if (claimedAt === null) return this.#lose(work, 'the claim was not committed before its window closed');
     const settleHeight = settlementHeight(claimedAt, windows);
     // Still open: it was missed because the pages of claims shifted between two requests.
-    if (moment.height < settleHeight) return;
+    if (tip.height < settleHeight) return;
     const { servicer, application } = work.earning;
     const past = await api.pastClaims({ servicer, application }, claimedAt);
     // The chain may have capped the amount.
-    work.claimed = past.find((one) => seatOf(one) === seatOf(work.earning))?.amount ?? worth;
+    work.claimed = past.find((one) => keyOf(one) === keyOf(work.earning))?.amount ?? worth;
     work.earning = {
       ...work.earning,
       state: 'claimed',
@@ -160,7 +160,7 @@ export class Claimer {
   async #canProve(work: PendingClaim, budget: FeeBudget): Promise<boolean> {
     const { servicer, application, service } = work.earning;
     const sessionId = await work.log.readSessionId();
-    if (sessionId && (await this.#parts.api.isForeign(sessionId, application, service, work.place.sessionHeight))) {
+    if (sessionId && (await this.#options.api.isForeign(sessionId, application, service, work.id.sessionHeight))) {
       await this.#lose(work, 'the relays were served on another network, or on blocks that were rolled back');
       return false;
     }
@@ -172,10 +172,10 @@ export class Claimer {
   async #claimed(
     work: PendingClaim,
     windows: SessionWindows,
-    { claim, moment, rules }: { claim: OpenClaim; moment: Moment; rules: RelayRules },
+    { claim, tip, rules }: { claim: OpenClaim; tip: ChainTip; rules: RelayRules },
   ): Promise<void> {
     const { amount, proved, settle_height, root } = claim;
-    if (work.claimed === 0n) this.#parts.metrics.settled.inc({ state: 'claimed' }, Number(amount));
+    if (work.claimed === 0n) this.#options.metrics.settled.inc({ state: 'claimed' }, Number(amount));
     work.isClosed = true;
     work.claimed = amount;
     work.root = fromHex(root);
@@ -183,7 +183,7 @@ export class Claimer {
     const known = { upokt: String(amount), settle_height: String(settle_height), reason: late };
     work.earning = { ...work.earning, ...known, state: proved ? 'proved' : 'claimed' };
     // The beacon of the block before the proof window decides the draw.
-    if (proved || moment.height < windows.proofOpen - 1n || moment.height >= windows.proofClose) return;
+    if (proved || tip.height < windows.proofOpen - 1n || tip.height >= windows.proofClose) return;
     const draw = await this.#drawOf(work, windows);
     if (draw === null || !needsProof(amount, draw, rules)) return;
     work.earning = { ...work.earning, proof_needed: true };
@@ -192,8 +192,8 @@ export class Claimer {
 
   /** Null if the node started from a snapshot after the draw. */
   async #drawOf(work: PendingClaim, { proofOpen }: SessionWindows): Promise<Uint8Array | null> {
-    const beacon = await this.#parts.api.beacon(proofOpen - 1n);
-    return beacon && computeDraw({ ...work.place, root: await this.#rootOf(work) }, beacon);
+    const beacon = await this.#options.api.beacon(proofOpen - 1n);
+    return beacon && computeDraw({ ...work.id, root: await this.#rootOf(work) }, beacon);
   }
 
   #claimOf(work: PendingClaim, { claimClose }: SessionWindows): Promise<Sent> {
@@ -202,9 +202,9 @@ export class Claimer {
       await work.log.sync();
       return {
         type: 'utility.MessageClaim',
-        ...work.place,
+        ...work.id,
         root: await this.#rootOf(work),
-        signer: work.place.servicer,
+        signer: work.id.servicer,
       };
     });
   }
@@ -217,10 +217,10 @@ export class Claimer {
       trie.release();
       return {
         type: 'utility.MessageProof',
-        ...work.place,
+        ...work.id,
         ...shown,
         ...(mined && { vrfProof: mined.proof }),
-        signer: work.place.servicer,
+        signer: work.id.servicer,
       };
     });
   }
@@ -241,7 +241,7 @@ export class Claimer {
   }
 
   #seedOf({ earning: { servicer } }: PendingClaim): Uint8Array {
-    const seed = this.#parts.keys.get(servicer);
+    const seed = this.#options.keys.get(servicer);
     if (seed === undefined) throw new Error(`the key of servicer ${servicer} is no longer in the key directory`);
     return seed;
   }
@@ -256,19 +256,19 @@ export class Claimer {
     if (before?.kind === kind) return before;
     const seed = this.#seedOf(work);
     const nonce = `${kind} ${work.earning.session_height}`;
-    const sent = { kind, ...(await this.#parts.api.sign(await make(), nonce, last, seed)) };
+    const sent = { kind, ...(await this.#options.api.sign(await make(), nonce, last, seed)) };
     this.#sent.set(work, sent);
     return sent;
   }
 
   /** Called at every height until the state shows the transaction. */
   async #send({ kind, bytes }: Sent, work: PendingClaim): Promise<void> {
-    const refused = await this.#parts.api.submit(bytes);
+    const refused = await this.#options.api.submit(bytes);
     if (refused === null) return;
     const { code, message } = refused;
-    this.#parts.metrics.refused.inc({ code: String(code) });
+    this.#options.metrics.refused.inc({ code: String(code) });
     work.earning = { ...work.earning, reason: `the ${kind} was rejected with code ${code}: ${message}` };
-    this.#parts.log.warn({ kind, code, message, session: work.earning }, 'node rejected a claim or proof');
+    this.#options.log.warn({ kind, code, message, session: work.earning }, 'node rejected a claim or proof');
   }
 
   /** The claim has left the state. Works out whether the chain paid it or returned the amount to the application. */
@@ -276,13 +276,13 @@ export class Claimer {
     const returned = work.earning.state === 'proved' ? null : await this.#findReturnReason(work, windows, rules, fines);
     if (returned !== null) return this.#lose(work, returned);
     const factor = hasRule(rules.version, 'reports')
-      ? await this.#parts.api.payFactor(work.earning, BigInt(work.earning.settle_height ?? 0))
+      ? await this.#options.api.payFactor(work.earning, BigInt(work.earning.settle_height ?? 0))
       : FULL_SCORE;
     const paid = (splitPayment(work.claimed).servicer * factor) / FULL_SCORE;
     const reason =
       factor < FULL_SCORE ? `the report card reduced the pay to ${Number(factor) / 1e4} %` : work.earning.reason;
     await this.#end(work, { ...work.earning, state: 'paid', upokt: String(paid), reason });
-    this.#parts.metrics.settled.inc({ state: 'paid' }, Number(paid));
+    this.#options.metrics.settled.inc({ state: 'paid' }, Number(paid));
   }
 
   /** Why the chain returned the amount of a claim that was not seen as proved; null if the chain paid it. */
@@ -292,7 +292,7 @@ export class Claimer {
     rules: RelayRules,
     fines: Fines,
   ): Promise<string | null> {
-    const { api } = this.#parts;
+    const { api } = this.#options;
     const { servicer } = work.earning;
     const height = BigInt(work.earning.settle_height ?? 0);
     const block = `${servicer} ${height}`;
@@ -323,21 +323,21 @@ export class Claimer {
   async #lose(work: PendingClaim, why: string): Promise<void> {
     const before = work.earning.reason === '' ? '' : ` (${work.earning.reason})`;
     await this.#end(work, { ...work.earning, state: 'lost', reason: `${why}${before}` });
-    this.#parts.metrics.settled.inc({ state: 'lost' }, Number(work.claimed));
+    this.#options.metrics.settled.inc({ state: 'lost' }, Number(work.claimed));
   }
 
   async #end(work: PendingClaim, earning: Earning): Promise<void> {
     this.#sent.delete(work);
     work.earning = earning;
-    await this.#parts.settled(earning, work.claimed, work.place);
-    await this.#parts.logs.remove(work);
+    await this.#options.settled(earning, work.claimed, work.id);
+    await this.#options.logs.remove(work);
     const { state, session_height, relays, upokt, reason } = earning;
-    this.#parts.metrics.relays.inc({ state }, relays);
-    this.#parts.log.info({ state, session_height, relays, upokt, reason }, 'session settled');
+    this.#options.metrics.relays.inc({ state }, relays);
+    this.#options.log.info({ state, session_height, relays, upokt, reason }, 'session settled');
   }
 }
 
 /** Identifies a claim, whether the node or the earnings file describes it. */
-function seatOf({ servicer, application, service, session_height }: OpenClaim | Earning): string {
+function keyOf({ servicer, application, service, session_height }: OpenClaim | Earning): string {
   return `${servicer} ${application} ${service} ${session_height}`;
 }

@@ -30,7 +30,7 @@ const PARALLEL = 256;
 interface Miner {
   /** @throws RELAY_LOG_FAILED */
   append(relays: ServedRelays): void;
-  units(place: RelayLogId): bigint;
+  units(id: RelayLogId): bigint;
   stop(): Promise<void>;
 }
 
@@ -60,15 +60,15 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
     api: chainApi,
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
     belowFee: config.claim_below_fee,
-    settled: async (one, claimed, place) => {
-      if (collector !== undefined && !(await collector.settle(place))) return;
+    settled: async (one, claimed, id) => {
+      if (collector !== undefined && !(await collector.settle(id))) return;
       earnings = withSettled({ ...earnings, sessions: [...earnings.sessions.filter(isSettled), one] }, one, claimed);
       await write();
     },
     // A servicer that does not reply may be busy with relays.
-    isServing: async (place) => {
-      if (collector?.isOpen(place)) return true;
-      const answer = await servicer.ask('underWay', place).catch(() => ({ batches: 1 }));
+    isServing: async (id) => {
+      if (collector?.isOpen(id)) return true;
+      const answer = await servicer.ask('underWay', id).catch(() => ({ batches: 1 }));
       return answer.batches > 0;
     },
     ...{ logs, metrics, log },
@@ -91,9 +91,9 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
     isBusy = true;
     try {
       directory.require(await chainApi.networkId());
-      const moment = { height, params: chain.params, sessionRules: (start: bigint) => chain.sessionRules(start) };
-      await collector?.follow(height, termsFinder(moment));
-      await claimer.follow(moment);
+      const tip = { height, params: chain.params, sessionRules: (start: bigint) => chain.sessionRules(start) };
+      await collector?.follow(height, termsFinder(tip));
+      await claimer.follow(tip);
     } catch (error) {
       if (hasCode(error, 'NETWORK_CHANGED')) return context.fail(error);
       log.warn({ error: toErrorRecord(error) }, 'failed to process claims: retrying at the next block');
@@ -130,7 +130,7 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
         log.warn({ relays: relays.records.length }, 'relays served after their claim will not be paid');
       metrics.recorded.inc(relays.records.length);
     },
-    units: (place) => logs.units(place),
+    units: (id) => logs.units(id),
     async stop() {
       isStopped = true;
       cancel();
@@ -153,7 +153,7 @@ function start(context: Context<MinerProtocol, MinerStart>): Behaviour<MinerProt
         (await opened()).append(relays);
         return {};
       },
-      served: async (place) => ({ units: (await opened()).units(place) }),
+      served: async (id) => ({ units: (await opened()).units(id) }),
     },
     parallel: { consensus: PARALLEL },
     ...{ ready, stop },

@@ -26,35 +26,35 @@ const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: Number.POSITIV
 const UNDRAWN = '20000000';
 
 let node: StandInNode;
-let folder: string;
+let directory: string;
 before(async () => {
   node = await StandInNode.start();
-  folder = mkdtempSync(join(tmpdir(), 'potoroo-miner-'));
-  await createKey(join(folder, 'keys'), { seed: SERVICER, unencrypted: true });
+  directory = mkdtempSync(join(tmpdir(), 'potoroo-miner-'));
+  await createKey(join(directory, 'keys'), { seed: SERVICER, unencrypted: true });
 });
 after(async () => {
   await node.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** The servicer next to the miner, which receives only this request. */
 function servicerWith(underWay: () => Promise<{ batches: number }>): { servicer: Behaviour<Protocol> } {
   return { servicer: { tell: {}, ask: { underWay } } as unknown as Behaviour<Protocol> };
 }
-const AT_REST = servicerWith(async () => ({ batches: 0 }));
+const IDLE = servicerWith(async () => ({ batches: 0 }));
 
 function startOf(name: string): MinerStart {
   return {
     ...{ isBesideNode: false, node_url: node.url, nodeAddressFile: '', password_file: '' },
-    ...{ claim_below_fee: true, keys: join(folder, 'keys'), logs: join(folder, name) },
+    ...{ claim_below_fee: true, keys: join(directory, 'keys'), logs: join(directory, name) },
   };
 }
 
 /** Three relays, of six units. */
 function served(number: number): ServedRelays {
-  const place = { servicer: addressOf(publicKeyOf(SERVICER)), application: node.application.address };
+  const id = { servicer: addressOf(publicKeyOf(SERVICER)), application: node.application.address };
   return {
-    ...place,
+    ...id,
     service: '0021',
     sessionHeight: 20n,
     records: recordsOf(3, number, node.sessionId(20)),
@@ -67,7 +67,7 @@ async function settledAway(name: string, { inBlock, threshold }: { inBlock: bool
   node.params = new Map([...node.params, ['proof_requirement_threshold', threshold]]);
   node.height = CLAIMED - 1;
   const config = startOf(name);
-  const first = await startActor(miner, config, AT_REST);
+  const first = await startActor(miner, config, IDLE);
   const sent = node.submitted.length;
   await first.ask.append(served(3), ENVELOPE);
   node.height++;
@@ -75,7 +75,7 @@ async function settledAway(name: string, { inBlock, threshold }: { inBlock: bool
   await first.stop();
   if (inBlock) node.committed.add(node.submitted.at(-1)!);
   node.height = SETTLED;
-  const second = await startActor(miner, config, AT_REST);
+  const second = await startActor(miner, config, IDLE);
   const settled = (): Earning | undefined =>
     readEarnings(config.logs).sessions.find(({ state }) => /paid|lost/.test(state));
   const earning = await until('the settlement', settled);
@@ -97,7 +97,7 @@ test('a claim waits for in-flight relays', async () => {
   const mining = await startActor(miner, config, busyOnce);
   await mining.ask.append(served(3), ENVELOPE);
   node.height++;
-  await until('the first question', () => asked === 1);
+  await until('the first request', () => asked === 1);
   assert.equal(node.submitted.length, sent);
   node.height++;
   await until('the claim', () => node.submitted.length > sent);

@@ -7,7 +7,7 @@ import type { RelayLogId, ServedRelays } from './protocol.ts';
 
 /** The relays of one claim, and its progress. */
 export interface PendingClaim {
-  readonly place: RelayLogId;
+  readonly id: RelayLogId;
   readonly log: RelayLog;
   /** True once the claim is built. Later relays are not part of it. */
   isClosed: boolean;
@@ -34,10 +34,10 @@ export class RelayLogStore {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     const logs = new RelayLogStore(directory);
     for (const name of readdirSync(directory)) {
-      const place = parseLogName(name);
-      if (place === null) continue;
+      const id = parseLogName(name);
+      if (id === null) continue;
       const log = await RelayLog.reopen(join(directory, name));
-      const work = newWork(place, log);
+      const work = newWork(id, log);
       const before = known.find((one) => isSameSession(one, work.earning));
       // The previous run ended before it could delete this log.
       if (before !== undefined && isSettled(before)) {
@@ -62,24 +62,24 @@ export class RelayLogStore {
   }
 
   /** Adds the records of a closed shared log, all or none. A file from before the servicer used Valkey keeps its records too. */
-  async adopt(place: RelayLogId, pages: AsyncIterable<Uint8Array[]>): Promise<void> {
-    const name = logName(place);
+  async adopt(id: RelayLogId, pages: AsyncIterable<Uint8Array[]>): Promise<void> {
+    const name = logName(id);
     const before = this.#works.get(name);
     const log = await RelayLog.merge(join(this.#directory, name), before?.log, pages);
     before?.log.close();
-    this.#works.set(name, { ...newWork(place, log), isClosed: true });
+    this.#works.set(name, { ...newWork(id, log), isClosed: true });
   }
 
-  units(place: RelayLogId): bigint {
-    return this.#works.get(logName(place))?.log.units ?? 0n;
+  units(id: RelayLogId): bigint {
+    return this.#works.get(logName(id))?.log.units ?? 0n;
   }
 
   /** Returns false if the claim is already built. @throws RELAY_LOG_FAILED */
-  append({ records, units, ...place }: ServedRelays): boolean {
-    const name = logName(place);
+  append({ records, units, ...id }: ServedRelays): boolean {
+    const name = logName(id);
     let work = this.#works.get(name);
     if (work === undefined) {
-      work = newWork(place, RelayLog.create(join(this.#directory, name)));
+      work = newWork(id, RelayLog.create(join(this.#directory, name)));
       this.#works.set(name, work);
     }
     if (work.isClosed) {
@@ -96,8 +96,8 @@ export class RelayLogStore {
     for (const { log } of this.works) await log.sync();
   }
 
-  async remove({ place, log }: PendingClaim): Promise<void> {
-    this.#works.delete(logName(place));
+  async remove({ id, log }: PendingClaim): Promise<void> {
+    this.#works.delete(logName(id));
     await log.remove();
   }
 
@@ -106,6 +106,6 @@ export class RelayLogStore {
   }
 }
 
-function newWork(place: RelayLogId, log: RelayLog): PendingClaim {
-  return { place, log, isClosed: false, late: 0, earning: newEarning(place, log), claimed: 0n };
+function newWork(id: RelayLogId, log: RelayLog): PendingClaim {
+  return { id, log, isClosed: false, late: 0, earning: newEarning(id, log), claimed: 0n };
 }

@@ -31,11 +31,11 @@ export class SessionTargets {
     work.earning = { ...work.earning, target: target === null ? '' : toHex(target), probability };
   }
 
-  async #fetch({ place }: PendingClaim, claimClose: bigint): Promise<Uint8Array | null> {
-    const key = `${place.service} ${place.sessionHeight}`;
+  async #fetch({ id }: PendingClaim, claimClose: bigint): Promise<Uint8Array | null> {
+    const key = `${id.service} ${id.sessionHeight}`;
     const known = this.#found.get(key);
     if (known !== undefined) return known;
-    const target = await this.#api.target(place).catch((error: unknown) => {
+    const target = await this.#api.target(id).catch((error: unknown) => {
       // A wrong target would make a claim that cannot be proved. After the window, no claim is made any more.
       if (hasCode(error, 'SESSION_UNKNOWN') && this.#height >= claimClose) return null;
       throw error;

@@ -54,13 +54,13 @@ export class ChainView {
   /** Ensures that an outage is logged once. */
   #isUnreachable = false;
 
-  constructor(parts: ChainViewOptions) {
-    this.#onNetworkChanged = parts.onNetworkChanged;
-    this.#api = parts.api;
-    this.#rules = new ChainRules(parts.api);
-    this.#clock = parts.clock;
-    this.#log = parts.log;
-    this.#onHeight = parts.onHeight ?? (() => undefined);
+  constructor(options: ChainViewOptions) {
+    this.#onNetworkChanged = options.onNetworkChanged;
+    this.#api = options.api;
+    this.#rules = new ChainRules(options.api);
+    this.#clock = options.clock;
+    this.#log = options.log;
+    this.#onHeight = options.onHeight ?? (() => undefined);
   }
 
   /** The latest committed height; -1 until the node has responded. */

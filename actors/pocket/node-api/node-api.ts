@@ -24,12 +24,12 @@ export interface NodeLocation {
 
 /** A client for the HTTP API of a local or remote node. */
 export class NodeApi {
-  readonly #place: NodeLocation;
+  readonly #location: NodeLocation;
   #url = '';
   #origin: HttpClient | undefined;
 
-  constructor(place: NodeLocation) {
-    this.#place = place;
+  constructor(location: NodeLocation) {
+    this.#location = location;
   }
 
   /** @param body null sends a GET. @throws the node's own codes, NODE_ANSWER, HTTP_* */
@@ -66,7 +66,7 @@ export class NodeApi {
 
   /** Reads the address on every call, because a restarted node may use another port. */
   #connected(): HttpClient {
-    const url = this.#place.url || addressIn(this.#place.address_file);
+    const url = this.#location.url || addressIn(this.#location.address_file);
     if (this.#origin === undefined || url !== this.#url) {
       void this.#origin?.close();
       this.#origin = new HttpClient(url, { connections: CONNECTIONS, maxBytes: MAX_ANSWER_BYTES });

@@ -2,7 +2,7 @@ import { type RelayRules, relayRules } from '../chain/relays/relay-rules.ts';
 import { type SessionWindows, sessionWindows } from '../chain/relays/windows.ts';
 
 /** The chain's current height and parameters. */
-export interface Moment {
+export interface ChainTip {
   readonly height: bigint;
   readonly params: ReadonlyMap<string, string>;
   /** The rules that a session began with. For a session that is no longer known, the current ones are assumed. */
@@ -15,10 +15,10 @@ export interface SessionTerms {
 }
 
 /** Returns a function that gives the rules and the windows of the session that starts at a height. */
-export function termsFinder(moment: Moment): (height: bigint) => SessionTerms {
-  const current = relayRules(moment.params, 0n);
+export function termsFinder(tip: ChainTip): (height: bigint) => SessionTerms {
+  const current = relayRules(tip.params, 0n);
   return (height) => {
-    const rules = moment.sessionRules?.(height) ?? current;
+    const rules = tip.sessionRules?.(height) ?? current;
     return { rules, windows: sessionWindows({ height, blocks: rules.blocksPerSession }, rules.offsets) };
   };
 }

@@ -59,16 +59,16 @@ export interface AcceptedRelay {
 
 /** Checks a batch of relays, cheapest checks first, whichever transport carried it. */
 export class BatchHandler {
-  readonly #parts: BatchHandlerOptions;
+  readonly #options: BatchHandlerOptions;
   readonly #signatures = new SignatureBatcher();
 
-  constructor(parts: BatchHandlerOptions) {
-    this.#parts = parts;
+  constructor(options: BatchHandlerOptions) {
+    this.#options = options;
   }
 
   /** @throws one of SERVICER_ERRORS, which rejects the whole batch. Nothing has been executed then. */
   async accept(batch: RelayBatch): Promise<AcceptedRelay[]> {
-    const { keys, backends, sessions } = this.#parts;
+    const { keys, backends, sessions } = this.#options;
     const seed = keys.get(toHex(batch.servicer));
     if (seed === undefined) throw createServicerError('RELAY_WRONG_SERVICER');
     const backend = backends.get(batch.service);
@@ -89,9 +89,9 @@ export class BatchHandler {
     const record = toErrorRecord(error);
     const code = CODES[record.code] ?? record.code;
     const status = toServicerHttpStatus(code);
-    this.#parts.metrics.refused.inc({ code: status === 500 ? 'INTERNAL_ERROR' : code });
+    this.#options.metrics.refused.inc({ code: status === 500 ? 'INTERNAL_ERROR' : code });
     if (status !== 500) return { status, text: `${code}: ${record.message}` };
-    this.#parts.log.error({ err: error }, 'relay batch failed with an internal error');
+    this.#options.log.error({ err: error }, 'relay batch failed with an internal error');
     return { status, text: "INTERNAL_ERROR: Internal error. See the servicer's log." };
   }
 
@@ -105,12 +105,12 @@ export class BatchHandler {
     const requests = batch.relays.map(({ payload }) => decodeHttpRequest(payload));
     const relays = sha256Each(metas).map((hash, i) => ({ hash, units: batch.relays[i]!.computeUnits }));
     const isPaid = relays.map(({ units }, i) => units >= countComputeUnits(requests[i]!.body, session.prices));
-    const admissions = await this.#parts.store.admit(
+    const admissions = await this.#options.store.admit(
       session,
       relays.filter((_, i) => isPaid[i]),
     );
     const accepted = { seed, backend, session, signed, acceptedMs: performance.now() };
-    this.#parts.metrics.check.observe((accepted.acceptedMs - begunMs) / 1e3);
+    this.#options.metrics.check.observe((accepted.acceptedMs - begunMs) / 1e3);
     let next = 0;
     return relays.map(({ hash, units }, index) => {
       const admission = isPaid[index] ? admissions[next++]! : ANSWER.UNITS_TOO_LOW;

@@ -93,7 +93,7 @@ function start(context: Context<ServicerProtocol, ServicerStart>): Behaviour<Ser
   const { opened, ready, stop } = openResources(context, context.config.isBesideNode, () => open(context));
   return {
     tell: {},
-    ask: { underWay: async (place) => ({ batches: (await opened()).sessions.underWay(place) }) },
+    ask: { underWay: async (id) => ({ batches: (await opened()).sessions.underWay(id) }) },
     reconfigure: async ({ servicer }) => (await opened()).backends.replace(servicer.services),
     ...{ ready, stop },
   };

@@ -103,7 +103,7 @@ async function send(body: Uint8Array): Promise<{ status: number; answers: RelayA
   return { status: response.status, answers: decodeRelayAnswers(new Uint8Array(await response.arrayBuffer())) };
 }
 
-/** Sends new batches until one has the status: the servicer has heard of what the test changed at the node. */
+/** Sends new batches until one has the status: the servicer has seen what the test changed at the node. */
 async function sendUntil(status: number, wish: Partial<Wish> = {}): Promise<RelayAnswers> {
   for (;;) {
     const found = await send(batchOf(wish));

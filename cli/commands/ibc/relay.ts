@@ -59,11 +59,11 @@ export function relayOnce(file: string, json: boolean, isChecked: boolean): Prom
     await chains.unlock(linkedChains(config));
     const { log, close } = openNodeLog(config.log);
     const metrics = ibcRelayerMetrics(new Registry(), systemClock.now);
-    const parts = { clock: systemClock, log, metrics };
+    const options = { clock: systemClock, log, metrics };
     const relayAll = async () => {
       const held = isChecked ? await checkFirst(chains, config, log) : [];
-      const checks = new CheckJob(held, (links) => checkLinks(chains, links), parts);
-      return new Relayer({ ...config, checks, readSubstitutes: () => config.substitutes }, chains, parts).runOnce();
+      const checks = new CheckJob(held, (links) => checkLinks(chains, links), options);
+      return new Relayer({ ...config, checks, readSubstitutes: () => config.substitutes }, chains, options).runOnce();
     };
     const unfinished = await relayAll().finally(close);
     const { values } = await metrics.packets.get();

@@ -33,7 +33,7 @@ const down: Backend = () => ({ kind: 'unanswered' });
 const limited: Backend = () => ({ kind: 'unknown', reason: 'GATEWAY_RATE_EXCEEDED' });
 
 /** What many rounds say about each servicer. */
-async function judge(...backends: Backend[]): Promise<string[]> {
+async function classify(...backends: Backend[]): Promise<string[]> {
   const random = seededRandom(1n);
   const verdicts = backends.map(() => new Set<string>());
   for (let i = 0; i < ROUNDS; i++) {
@@ -73,7 +73,7 @@ const CASES: [string, Backend[], string][] = [
   ],
 ];
 for (const [name, backends, expected] of CASES) {
-  test(name, async () => assert.equal((await judge(...backends)).join(' '), expected));
+  test(name, async () => assert.equal((await classify(...backends)).join(' '), expected));
 }
 
 test('answers are equal whatever their layout, and differ in their last digit', () => {

@@ -21,13 +21,13 @@ export interface AccountsOptions {
 
 /** The accounts of the API keys that have been used. */
 export class Accounts {
-  readonly #parts: AccountsOptions;
+  readonly #options: AccountsOptions;
   readonly #byKey = new Map<string | undefined, Account>();
   /** By application. */
   readonly #own = new Map<string, Account>();
 
-  constructor(parts: AccountsOptions) {
-    this.#parts = parts;
+  constructor(options: AccountsOptions) {
+    this.#options = options;
   }
 
   get all(): Account[] {
@@ -38,7 +38,7 @@ export class Accounts {
   find(key: string | undefined): Account {
     const known = this.#byKey.get(key);
     if (known !== undefined) return known;
-    const client = this.#parts.settings.client(key);
+    const client = this.#options.settings.client(key);
     if (client === undefined) throw gatewayError('GATEWAY_KEY_UNKNOWN');
     const account = this.#open(key === undefined ? 'anonymous' : hash('sha256', key).slice(0, ID_DIGITS), client);
     this.#byKey.set(key, account);
@@ -55,7 +55,7 @@ export class Accounts {
   /** Call this after a reload. A key that now belongs to another application is revoked too, and gets a new account. */
   reload(): void {
     for (const [key, account] of this.#byKey) {
-      const client = this.#parts.settings.client(key);
+      const client = this.#options.settings.client(key);
       if (client?.application === account.client.application) {
         account.client = client;
         account.meter.today.name = client.name;
@@ -67,8 +67,8 @@ export class Accounts {
   }
 
   #open(account: string, client: Client): Account {
-    const meter = this.#parts.ledger.meter({ account, application: client.application });
+    const meter = this.#options.ledger.meter({ account, application: client.application });
     meter.today.name = client.name;
-    return new Account(client, meter, this.#parts.onAnswered);
+    return new Account(client, meter, this.#options.onAnswered);
   }
 }

@@ -22,7 +22,7 @@ export interface UsageRecorderOptions {
 /** Keeps the ledger on disk and on Valkey, and moves it to each new day. Relays never wait for it. */
 export class UsageRecorder {
   readonly ledger: UsageLedger;
-  readonly #parts: UsageRecorderOptions;
+  readonly #options: UsageRecorderOptions;
   /** By day. A day stays here until its write succeeds. */
   readonly #unsaved = new Map<string, UsageDay>();
   /** Meters whose latest exchange with Valkey failed. */
@@ -33,13 +33,13 @@ export class UsageRecorder {
   #isFailing = false;
   #isStopped = false;
 
-  constructor(parts: UsageRecorderOptions) {
-    const { files, clock, log } = parts;
+  constructor(options: UsageRecorderOptions) {
+    const { files, clock, log } = options;
     const day = dayOf(clock.now());
     const stored = files.read(periodOf(day, 'month'), day, (file) =>
       log.error({ file }, 'cannot read a usage file: its day does not count towards budgets'),
     );
-    this.#parts = parts;
+    this.#options = options;
     this.ledger = new UsageLedger(day, stored);
   }
 
@@ -57,7 +57,7 @@ export class UsageRecorder {
 
   #schedule(): void {
     if (this.#isStopped) return;
-    this.#cancelTimer = this.#parts.clock.after(SAVE_MS, () => {
+    this.#cancelTimer = this.#options.clock.after(SAVE_MS, () => {
       this.#saving = this.#save().then(() => this.#schedule());
     });
   }
@@ -67,12 +67,12 @@ export class UsageRecorder {
     const changed = this.ledger.takeChanged();
     if (changed.size > 0) this.#unsaved.set(this.ledger.day, this.ledger.today());
     const sharing = this.#share(changed);
-    this.ledger.advanceTo(dayOf(this.#parts.clock.now()));
+    this.ledger.advanceTo(dayOf(this.#options.clock.now()));
     await Promise.all([sharing, this.#write()]);
   }
 
   async #write(): Promise<void> {
-    const { files, log } = this.#parts;
+    const { files, log } = this.#options;
     try {
       for (const [day, usage] of this.#unsaved) {
         await files.write(usage);
@@ -88,7 +88,7 @@ export class UsageRecorder {
 
   /** While Valkey is down, each gateway spends what was left of a budget by itself. */
   async #share(changed: ReadonlySet<Meter>): Promise<void> {
-    const { shared } = this.#parts;
+    const { shared } = this.#options;
     if (shared === undefined) return;
     const failed = new Set<Meter>();
     const exchanges = this.#accounts().map(async ({ meter, client: { budget } }) => {

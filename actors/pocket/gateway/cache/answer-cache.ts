@@ -40,19 +40,19 @@ export interface CacheSlot {
 
 /** Keeps the answers that cannot change, in memory and on Valkey, and those near the tip until the next head. */
 export class AnswerCache {
-  readonly #parts: AnswerCacheOptions;
+  readonly #options: AnswerCacheOptions;
   readonly #memory = new MemoryCache();
   readonly #finalityChecks = new WeakMap<ChainTracker, { readonly atMs: number; readonly done: Promise<void> }>();
 
-  constructor(parts: AnswerCacheOptions) {
-    this.#parts = parts;
+  constructor(options: AnswerCacheOptions) {
+    this.#options = options;
   }
 
   /** Returns an entry that may be served, and counts that use. */
   take(service: string, { key }: CacheSlot): CacheEntry | undefined {
     const entry = this.#memory.get(key);
-    const tracker = this.#parts.picker.findTracker(service);
-    if (entry === undefined || !isFresh(entry, tracker?.epoch ?? 0, this.#parts.clock.monotonicMs())) return undefined;
+    const tracker = this.#options.picker.findTracker(service);
+    if (entry === undefined || !isFresh(entry, tracker?.epoch ?? 0, this.#options.clock.monotonicMs())) return undefined;
     if (!entry.isConfirmed && tracker?.isDiscredited(entry.servicer)) return undefined;
     entry.hitsLeft--;
     return entry;
@@ -66,7 +66,7 @@ export class AnswerCache {
 
   /** Copies the entries that other gateways have stored into memory. Returns undefined if there is nothing to wait for. */
   load(slots: readonly CacheSlot[]): Promise<unknown> | undefined {
-    const { shared, clock } = this.#parts;
+    const { shared, clock } = this.#options;
     const wanted = shared && slots.filter(({ dependency }) => canBecomeFinal(dependency));
     if (!wanted?.length) return undefined;
     const loads = wanted.map(async ({ key }) => {
@@ -84,7 +84,7 @@ export class AnswerCache {
     { text, json }: CallResponse,
     { servicer, owner, epoch }: Pick<RelayResult, 'servicer' | 'owner'> & { readonly epoch: number },
   ): Promise<boolean> {
-    const { picker, shared, settings, metrics, clock } = this.#parts;
+    const { picker, shared, settings, metrics, clock } = this.#options;
     const { cache_ttl_ms, cache_tip_ms } = settings.service(context.service);
     const tracker = picker.findTracker(context.service);
     const dependency = resolveDependency(asked, json.result);
@@ -107,12 +107,12 @@ export class AnswerCache {
   }
 
   #keep(key: string, entry: CacheEntry): void {
-    this.#memory.set(key, entry, this.#parts.settings.config.cache_bytes);
-    this.#parts.metrics.cacheBytes.set(this.#memory.bytes);
+    this.#memory.set(key, entry, this.#options.settings.config.cache_bytes);
+    this.#options.metrics.cacheBytes.set(this.#memory.bytes);
   }
 
   async #isFinal({ application, service }: CallContext, tracker: ChainTracker, number: bigint): Promise<boolean> {
-    const { probes, settings, clock } = this.#parts;
+    const { probes, settings, clock } = this.#options;
     const height = number + BigInt(settings.service(service).finality_depth);
     if (tracker.agreed >= height) return true;
     let check = this.#finalityChecks.get(tracker);

@@ -91,7 +91,7 @@ test('preference, archives and the last resort', () => {
   assert.equal(select(0), 2, 'the one that has failed least');
 });
 
-test('slowness is judged for each method, even if most servicers are slow', () => {
+test('slowness is measured for each method, even if most servicers are slow', () => {
   const latencies = new Latencies();
   for (let i = 0; i < 96; i++) latencies.add('quick', i % 3 === 0 ? 10 : 900);
   latencies.add('trace', 5_000);

@@ -8,7 +8,7 @@ import { formatResult, isPlainCall, joinResponses, mayHaveError, readResponses }
 import type { Settings } from '../core/settings.ts';
 import { gatewayError } from '../errors.ts';
 import type { GatewayMetrics } from '../metrics.ts';
-import type { CallRelayer, RelayCall, RelayResult } from '../relay-call.ts';
+import type { CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import { RpcClient } from '../rpc-client.ts';
 import { fetchLogPages, isRangeError } from './log-pages.ts';
 
@@ -24,32 +24,32 @@ const CLIENT_ERRORS: ReadonlySet<string> = new Set([
 ]);
 
 export interface LogSplitterOptions {
-  readonly relayer: CallRelayer;
+  readonly handler: CallHandler;
   readonly settings: Settings;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
 }
 
-/** A relayer that fetches a refused `eth_getLogs` in parts. If that fails, the client gets the refusal, and can narrow its range. */
+/** A layer that fetches a refused `eth_getLogs` in parts. If that fails, the client gets the refusal, and can narrow its range. */
 export class LogSplitter {
-  readonly #parts: LogSplitterOptions;
+  readonly #options: LogSplitterOptions;
   #heldBytes = 0;
 
-  constructor(parts: LogSplitterOptions) {
-    this.#parts = parts;
+  constructor(options: LogSplitterOptions) {
+    this.#options = options;
   }
 
   relay(call: RelayCall): Promise<RelayResult> {
     const hasLogs =
       call.servicer === undefined && call.request.rpc.calls.some(({ method }) => method === 'eth_getLogs');
-    return hasLogs ? this.#answer(call) : this.#parts.relayer.relay(call);
+    return hasLogs ? this.#answer(call) : this.#options.handler.relay(call);
   }
 
   async #answer(given: RelayCall): Promise<RelayResult> {
-    const { relayer, settings, clock } = this.#parts;
+    const { handler, settings, clock } = this.#options;
     const { request, service } = given;
     const call = { ...given, untilMs: given.untilMs ?? clock.monotonicMs() + settings.service(service).timeout_ms };
-    const result = await relayer.relay(call).catch((error: unknown) => {
+    const result = await handler.relay(call).catch((error: unknown) => {
       if (request.rpc.isBatch || !hasCode(error, 'GATEWAY_ANSWER_TOO_LARGE')) throw error;
       return undefined;
     });
@@ -78,12 +78,12 @@ export class LogSplitter {
 
   /** Returns the text of the response, or undefined if the range cannot be fetched within the limits. */
   async #split(call: RelayCall, one: RpcCall): Promise<{ text: string; source: Source } | undefined> {
-    const { relayer, settings, metrics } = this.#parts;
+    const { handler, settings, metrics } = this.#options;
     const [filter] = Array.isArray(one.params) ? one.params : [];
     if (!isObject(filter) || (filter.blockHash ?? null) !== null || !isPlainCall(one)) return undefined;
     const { max_answer_bytes } = settings.config;
-    const options = { ...call.request, isPinned: false };
-    let rpc = new RpcClient(relayer, call, options);
+    const rpcOptions = { ...call.request, isPinned: false };
+    let rpc = new RpcClient(handler, call, rpcOptions);
     const pages: string[] = [];
     let bytes = 0;
     let isWhole = false;
@@ -91,7 +91,7 @@ export class LogSplitter {
       const [first, last] = await Promise.all([resolve(rpc, filter.fromBlock), resolve(rpc, filter.toBlock)]);
       if (first === undefined || last === undefined || first >= last) return undefined;
       // A backend that has only the first parts may have them from a replaced branch.
-      rpc = new RpcClient(relayer, { ...call, minHeight: last }, options);
+      rpc = new RpcClient(handler, { ...call, minHeight: last }, rpcOptions);
       for await (const page of fetchLogPages(rpc, filter, { first, last, isRefused: true, isAllOrNothing: true })) {
         bytes += page.text.length;
         this.#heldBytes += page.text.length;

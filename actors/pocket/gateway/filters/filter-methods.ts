@@ -75,7 +75,7 @@ export class FilterMethods {
     this.#store.deleteRevoked();
   }
 
-  /** This and its result throw SERVICE_ERROR with a JSON-RPC error. @throws the errors of `Relayer.relay` */
+  /** This and its result throw SERVICE_ERROR with a JSON-RPC error. @throws the errors of `Dispatcher.relay` */
   async run({ method, params: given }: RpcCall, context: FilterContext): Promise<Commit> {
     const params: unknown[] = Array.isArray(given) ? given : [];
     if (method!.startsWith('eth_new')) {

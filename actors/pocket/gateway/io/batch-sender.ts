@@ -16,7 +16,7 @@ import { priceWithin } from '../core/price-limit.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
 import { BackendSocket } from '../transport/backend-socket.ts';
 import { INVALID_ANSWER } from '../transport/failures.ts';
-import type { TransportParts } from '../transport/parts.ts';
+import type { TransportOptions } from '../transport/options.ts';
 import { type Delivery, PendingRelay } from '../transport/pending-relay.ts';
 import { RelaySigner } from '../transport/relay-signer.ts';
 import { ServicerLink } from '../transport/servicer-link.ts';
@@ -45,14 +45,14 @@ export interface BatchSenderOptions {
 
 /** Sends signed relays to servicers, and returns their verified answers. No method rejects: failures are outcomes. */
 export class BatchSender {
-  readonly #parts: TransportParts;
+  readonly #options: TransportOptions;
   readonly #sessions: BatchSenderOptions['sessions'];
   readonly #links = new Map<string, ServicerLink>();
   #isClosed = false;
 
   constructor({ config, random, guard, sessions, maxUnits = () => config.max_compute_units }: BatchSenderOptions) {
     const budget = new ByteBudget(config.max_buffered_bytes);
-    this.#parts = {
+    this.#options = {
       config,
       guard,
       budget,
@@ -65,7 +65,7 @@ export class BatchSender {
 
   /** The bytes that are on their way to or from servicers. */
   get bufferedBytes(): number {
-    return this.#parts.budget.usedBytes;
+    return this.#options.budget.usedBytes;
   }
 
   /** @param payload an encoded HttpRequest */
@@ -94,7 +94,7 @@ export class BatchSender {
     const body = new Uint8Array();
     let units: bigint;
     try {
-      units = this.#parts.price(route, body);
+      units = this.#options.price(route, body);
       options.payer?.requireUnits(units);
     } catch (error) {
       return { reason: toErrorRecord(error).code, mayBeDone: false };
@@ -107,7 +107,7 @@ export class BatchSender {
     const response = responseIn(outcome);
     if (response === null || outcome.stream === undefined) return INVALID_ANSWER;
     const protocol = response.headers.find(({ name }) => name === 'sec-websocket-protocol')?.value ?? '';
-    return { socket: new BackendSocket(outcome.stream, protocol, this.#parts) };
+    return { socket: new BackendSocket(outcome.stream, protocol, this.#options) };
   }
 
   /** Ends all relays, streams and sockets at once. */
@@ -133,7 +133,7 @@ export class BatchSender {
       this.#links.delete(oldest[0]);
       void oldest[1].close();
     }
-    return new ServicerLink(url, this.#parts);
+    return new ServicerLink(url, this.#options);
   }
 
   async #renew(route: Route): Promise<Route> {

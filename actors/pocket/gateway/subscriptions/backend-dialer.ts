@@ -9,7 +9,7 @@ import type { CallContext } from '../relay-call.ts';
 import { SESSION_CODES, type Seat } from '../route-picker.ts';
 import { RpcClient } from '../rpc-client.ts';
 import type { RelaySocket } from '../transport/types.ts';
-import type { SocketParts } from './parts.ts';
+import type { SocketOptions } from './options.ts';
 
 /** The pause before the servicers of a session are tried again. */
 const RETRY_MS = 500;
@@ -31,27 +31,27 @@ export interface DialOptions {
 
 /** Opens backend WebSockets, and makes the calls that go with them, as one client's handshake says. */
 export class BackendDialer {
-  readonly #parts: SocketParts;
+  readonly #options: SocketOptions;
   readonly #account: Account;
   readonly #head: ClientHead;
   readonly #signal: AbortSignal;
 
   /** @param signal aborts when the client disconnects or its key is revoked */
-  constructor(parts: SocketParts, account: Account, head: ClientHead, signal: AbortSignal) {
-    this.#parts = parts;
+  constructor(options: SocketOptions, account: Account, head: ClientHead, signal: AbortSignal) {
+    this.#options = options;
     this.#account = account;
     this.#head = head;
     this.#signal = signal;
   }
 
   withSignal(signal: AbortSignal): BackendDialer {
-    return new BackendDialer(this.#parts, this.#account, this.#head, signal);
+    return new BackendDialer(this.#options, this.#account, this.#head, signal);
   }
 
   /** Equal subscriptions share a feed if this is equal. Undefined if they must not. */
   get sharingScope(): string | undefined {
     const { service, servicer, key = '', headers } = this.#head;
-    if (servicer !== undefined || !this.#parts.settings.service(service).coalesce) return undefined;
+    if (servicer !== undefined || !this.#options.settings.service(service).coalesce) return undefined;
     return JSON.stringify([this.#application, key, service, sharingKey(headers)]);
   }
 
@@ -61,7 +61,7 @@ export class BackendDialer {
   }
 
   get checkIntervalMs(): number {
-    return this.#parts.settings.service(this.#head.service).subscription_check_ms;
+    return this.#options.settings.service(this.#head.service).subscription_check_ms;
   }
 
   /** Returns a client for ordinary relays to the servicer. A backend's WebSocket may serve nothing but subscriptions. */
@@ -76,7 +76,7 @@ export class BackendDialer {
 
   /** The timeout for one call on a socket. */
   get callTimeoutMs(): number {
-    return this.#parts.settings.service(this.#head.service).try_timeout_ms;
+    return this.#options.settings.service(this.#head.service).try_timeout_ms;
   }
 
   /**
@@ -87,7 +87,7 @@ export class BackendDialer {
     prepare: (backend: PaidSocket) => Promise<T>,
     { isPatient = false, avoided }: DialOptions = {},
   ): Promise<T> {
-    const { picker, probes, settings, clock } = this.#parts;
+    const { picker, probes, settings, clock } = this.#options;
     const { service, servicer } = this.#head;
     const signal = this.#signal;
     const untilMs = clock.monotonicMs() + settings.service(service).timeout_ms;
@@ -145,8 +145,8 @@ export class BackendDialer {
 
   /** The client chooses the path, and a backend may serve HTTP only, so a failed WebSocket does not lower the servicer's score. */
   async reportFailure(seat: Seat, reason: string, cause?: string): Promise<void> {
-    if (SESSION_CODES.has(reason)) await this.#parts.picker.reportFailure(seat, reason);
-    else if (reason !== 'RELAY_CANCELLED') this.#parts.picker.reportSocketFailure(seat, reason, cause);
+    if (SESSION_CODES.has(reason)) await this.#options.picker.reportFailure(seat, reason);
+    else if (reason !== 'RELAY_CANCELLED') this.#options.picker.reportSocketFailure(seat, reason, cause);
   }
 
   get #application(): string {
@@ -154,17 +154,17 @@ export class BackendDialer {
   }
 
   #listSeats(): Promise<readonly Seat[] | undefined> {
-    return this.#parts.picker.seats(this.#application, this.#head.service).catch(() => undefined);
+    return this.#options.picker.seats(this.#application, this.#head.service).catch(() => undefined);
   }
 
   #connect(choice: Pick<CallContext, 'servicer' | 'avoided'>): RpcClient {
     const payment = { account: this.#account, application: this.#application, service: this.#head.service };
     const context = { ...payment, ...choice, signal: this.#signal, isClientsChoice: !this.isTracked, skipsCache: true };
-    return new RpcClient(this.#parts.relayer, context);
+    return new RpcClient(this.#options.handler, context);
   }
 
   async #try<T>(seat: Seat, prepare: (backend: PaidSocket) => Promise<T>, untilMs: number): Promise<T> {
-    const { sender, probes, clock } = this.#parts;
+    const { sender, probes, clock } = this.#options;
     if (this.isTracked && !(await probes.verifyChain(this.#application, seat)))
       throw new CodedError('BACKEND_WRONG_CHAIN', "The backend has not shown the service's chain ID.");
     const timeoutMs = Math.max(1, Math.floor(Math.min(this.callTimeoutMs, untilMs - clock.monotonicMs())));

@@ -19,7 +19,7 @@ import type { ClientSocket } from './client-socket.ts';
 import { CLOSE, toClientCloseCode } from './core/close-code.ts';
 import { classifyMessage, hasValidParams, isManagedCall, MAX_CALL_LENGTH } from './core/message-kind.ts';
 import type { FeedRegistry } from './feed-registry.ts';
-import type { SocketParts } from './parts.ts';
+import type { SocketOptions } from './options.ts';
 import { SubscriptionSet } from './subscription-set.ts';
 import { Tunnel } from './tunnel.ts';
 
@@ -44,7 +44,7 @@ export interface AcceptedClient {
 /** Serves the messages of one WebSocket client. */
 export class ClientConnection {
   readonly socket: ClientSocket;
-  readonly #parts: SocketParts;
+  readonly #options: SocketOptions;
   readonly #client: AcceptedClient;
   readonly #subscriptions: SubscriptionSet;
   #tunnel: Promise<Tunnel> | undefined;
@@ -55,12 +55,12 @@ export class ClientConnection {
   /** Messages are admitted one at a time, which keeps them in order. */
   #admissions: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: SocketParts, feeds: FeedRegistry, client: AcceptedClient) {
-    this.#parts = parts;
+  constructor(options: SocketOptions, feeds: FeedRegistry, client: AcceptedClient) {
+    this.#options = options;
     this.#client = client;
     this.socket = client.socket;
-    this.#silentUntilMs = parts.clock.monotonicMs() + SILENCE_MS;
-    this.#subscriptions = new SubscriptionSet(parts, feeds, client.dialer, {
+    this.#silentUntilMs = options.clock.monotonicMs() + SILENCE_MS;
+    this.#subscriptions = new SubscriptionSet(options, feeds, client.dialer, {
       onEvent: (id, event) => this.#sendEvent(id, event),
       onLost: (error) => this.#closeIfAccountEnded() || this.#close(CLOSE.TRY_AGAIN_LATER, error),
     });
@@ -77,7 +77,7 @@ export class ClientConnection {
   /** Call this about once a second. */
   check(): void {
     if (this.#closeIfAccountEnded()) return;
-    if (this.#parts.clock.monotonicMs() < this.#silentUntilMs) return;
+    if (this.#options.clock.monotonicMs() < this.#silentUntilMs) return;
     this.#silentUntilMs = Number.POSITIVE_INFINITY;
     this.#openTunnel().catch(() => undefined);
   }
@@ -91,12 +91,12 @@ export class ClientConnection {
       account.acquire('in_flight');
       isInFlight = true;
       const admitted = this.#admissions.then(() =>
-        this.#parts.admission.admit(account, head.service, { ...request, path: head.path }),
+        this.#options.admission.admit(account, head.service, { ...request, path: head.path }),
       );
       this.#admissions = admitted.catch(() => undefined);
       await admitted;
       const kind = backend === undefined ? classifyMessage(request.rpc, this.#isEthereum) : 'tunnel';
-      this.#parts.metrics.socketMessages.inc({ kind });
+      this.#options.metrics.socketMessages.inc({ kind });
       if (kind === 'tunnel') return await (await this.#openTunnel()).send(message);
       this.#becomeEthereum();
       if (kind === 'managed') await this.#answerManaged(request.rpc);
@@ -123,7 +123,7 @@ export class ClientConnection {
     const { application } = account.client;
     const { service, servicer } = head;
     const call = { account, application, service, request, signal, servicer, isClientsChoice: servicer !== undefined };
-    const { response, stream } = await this.#parts.relayer.relay({ ...call, preferred: this.#subscriptions.servicer });
+    const { response, stream } = await this.#options.handler.relay({ ...call, preferred: this.#subscriptions.servicer });
     stream?.destroy();
     if (request.rpc.calls.every(({ id }) => id === undefined)) return '';
     // A WebSocket has no statuses, so its client could not match a redirect or an error page to its call.
@@ -161,7 +161,7 @@ export class ClientConnection {
   }
 
   #sendEvent(subscription: string, event: string): void {
-    this.#parts.metrics.subscriptionEvents.inc();
+    this.#options.metrics.subscriptionEvents.inc();
     this.#reply(
       `{"jsonrpc":"2.0","method":"eth_subscription","params":{"subscription":"${subscription}","result":${event}}}`,
     );
@@ -194,7 +194,7 @@ export class ClientConnection {
   }
 
   #errorText(error: unknown, rpc: RpcBody): string {
-    return reportError(this.#parts, 'WebSocket message', error, rpc).text;
+    return reportError(this.#options, 'WebSocket message', error, rpc).text;
   }
 
   /** Returns true if the key is revoked or its budget is spent. */
@@ -209,7 +209,7 @@ export class ClientConnection {
     if (this.#isClosing || (signal.aborted && !account.isRevoked)) return;
     this.#isClosing = true;
     const { code, message } = toErrorRecord(error);
-    this.#parts.metrics.errors.inc({ code });
+    this.#options.metrics.errors.inc({ code });
     this.socket.close(closeCode, `${code}: ${message}`);
   }
 }

@@ -1,6 +1,6 @@
 import { keptBytesFor } from '../events/core/event-history.ts';
 import { Feed, type FeedListener } from './feed.ts';
-import type { SocketParts } from './parts.ts';
+import type { SocketOptions } from './options.ts';
 import type { RpcAnswer } from './rpc-socket.ts';
 import type { Upstream } from './upstream.ts';
 
@@ -19,11 +19,11 @@ type Entry = Omit<Membership, 'leave'> & { readonly feed: Feed };
 
 /** The feeds of all clients. Equal subscriptions share one. */
 export class FeedRegistry {
-  readonly #parts: SocketParts;
+  readonly #options: SocketOptions;
   readonly #entries = new Map<string | symbol, Entry>();
 
-  constructor(parts: SocketParts) {
-    this.#parts = parts;
+  constructor(options: SocketOptions) {
+    this.#options = options;
   }
 
   /** @param upstream carries the feed if it is new */
@@ -48,7 +48,7 @@ export class FeedRegistry {
   }
 
   #create(params: readonly unknown[], upstream: Upstream): Entry {
-    const feed = new Feed(this.#parts, upstream.dialer, params, () => keptBytesFor(this.#entries.size));
+    const feed = new Feed(this.#options, upstream.dialer, params, () => keptBytesFor(this.#entries.size));
     return { feed, upstream, answer: upstream.add(feed) };
   }
 }

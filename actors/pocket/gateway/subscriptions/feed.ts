@@ -10,7 +10,7 @@ import { observeEvent } from '../tracker/core/observe.ts';
 import type { BackendDialer } from './backend-dialer.ts';
 import { RecentTransactions } from './core/recent-transactions.ts';
 import { SilenceWatch } from './core/silence-watch.ts';
-import type { SocketParts } from './parts.ts';
+import type { SocketOptions } from './options.ts';
 import type { RpcAnswer, RpcSocket, SocketEvent } from './rpc-socket.ts';
 
 /** Live events that wait while missed ones are fetched. */
@@ -37,7 +37,7 @@ interface Chain {
 /** The events of one `eth_subscribe`, for all clients that share it. It outlives the backend sockets that supply it. */
 export class Feed {
   readonly listeners = new Set<FeedListener>();
-  readonly #parts: SocketParts;
+  readonly #options: SocketOptions;
   readonly #dialer: BackendDialer;
   readonly #params: readonly unknown[];
   readonly #maxKeptBytes: () => number;
@@ -52,8 +52,8 @@ export class Feed {
   #isChecking = false;
   #reorganizations = 0;
 
-  constructor(parts: SocketParts, dialer: BackendDialer, params: readonly unknown[], maxKeptBytes: () => number) {
-    this.#parts = parts;
+  constructor(options: SocketOptions, dialer: BackendDialer, params: readonly unknown[], maxKeptBytes: () => number) {
+    this.#options = options;
     this.#dialer = dialer;
     this.#params = params;
     this.#maxKeptBytes = maxKeptBytes;
@@ -62,7 +62,7 @@ export class Feed {
 
   /** True if a check has found events that the socket has not sent, or if pending transactions have stopped arriving. */
   get isSilent(): boolean {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     return (
       this.#chain?.watch.isSilent(nowMs) ?? this.#transactions?.isSilent(nowMs, this.#dialer.checkIntervalMs) ?? false
     );
@@ -74,7 +74,7 @@ export class Feed {
       const topic = topicOf(this.#params);
       if ('error' in answer || topic === undefined) return;
       const history = await startHistory(this.#dialer.connect(socket.seat), this.#maxKeptBytes);
-      const watch = new SilenceWatch(this.#dialer.checkIntervalMs, this.#parts.clock.monotonicMs());
+      const watch = new SilenceWatch(this.#dialer.checkIntervalMs, this.#options.clock.monotonicMs());
       this.#chain = { topic, history, watch };
       this.#reorganizations = socket.seat.tracker.reorganizations;
     });
@@ -88,7 +88,7 @@ export class Feed {
     await this.#subscribe(socket, async (answer) => {
       if ('error' in answer) throw new CodedError('ANSWER_FAULTY', 'The backend refused the subscription.');
       await this.#catchUp(this.#dialer.connect(socket.seat));
-      const nowMs = this.#parts.clock.monotonicMs();
+      const nowMs = this.#options.clock.monotonicMs();
       this.#chain?.watch.noteMove(nowMs);
       this.#transactions?.noteMove(nowMs);
     });
@@ -101,7 +101,7 @@ export class Feed {
   /** Compares the delivered events with another servicer's chain, if that is due. Call this about once a second. */
   check({ seat }: RpcSocket): void {
     if (this.#chain === undefined || this.#isChecking) return;
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     const { topic, history, watch } = this.#chain;
     const { announced, reorganizations } = seat.tracker;
     const isLogs = typeof topic === 'object';
@@ -115,7 +115,7 @@ export class Feed {
   }
 
   async #compare({ history, watch }: Chain, seat: Seat): Promise<void> {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     const rpc = this.#dialer.connectElsewhere(seat);
     const beganMs = clock.monotonicMs();
     let hasFoundEvents = false;
@@ -150,7 +150,7 @@ export class Feed {
   }
 
   #receive(socket: RpcSocket, event: SocketEvent): void {
-    this.#chain?.watch.noteEvent(this.#parts.clock.monotonicMs());
+    this.#chain?.watch.noteEvent(this.#options.clock.monotonicMs());
     // The catch-up on the next socket fetches what is dropped here.
     if (this.#inboxBytes > MAX_HELD_BYTES) {
       socket.close();
@@ -181,7 +181,7 @@ export class Feed {
 
   /** Returns false if only a catch-up can tell where the event belongs. */
   #accept({ seat }: RpcSocket, { json, text }: SocketEvent): boolean {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     if (this.#transactions?.isRepeat(json, nowMs)) return true;
     const { topic, history } = this.#chain ?? {};
     const header = topic === 'headers' ? parseBlockId(json) : null;
@@ -202,7 +202,7 @@ export class Feed {
     for (let steps = 0; steps < MAX_STEPS; steps++) {
       const { events, head } = await catchUp(rpc, history, topic);
       const seat = this.#dialer.isTracked && events.length > 0 ? await this.#dialer.findSeat(rpc.servicer) : undefined;
-      if (seat !== undefined) observeEvent(seat, history.tip, this.#parts.clock.monotonicMs());
+      if (seat !== undefined) observeEvent(seat, history.tip, this.#options.clock.monotonicMs());
       this.#emit(events);
       if (head < history.highest) watch.doubt();
       hasEvents ||= events.length > 0;

@@ -13,7 +13,7 @@ import { type AcceptedClient, ClientConnection } from './client-connection.ts';
 import { ClientSocket } from './client-socket.ts';
 import { CLOSE } from './core/close-code.ts';
 import { FeedRegistry } from './feed-registry.ts';
-import type { SocketParts } from './parts.ts';
+import type { SocketOptions } from './options.ts';
 
 /** How often memory is checked. Connections are checked every fourth time, and pinged every 30 s. */
 const TICK_MS = 250;
@@ -24,7 +24,7 @@ type Admitted = Omit<AcceptedClient, 'socket'>;
 
 /** Accepts the WebSockets of clients, and limits the memory that they hold together. */
 export class ClientSocketServer {
-  readonly #parts: SocketParts;
+  readonly #options: SocketOptions;
   readonly #feeds: FeedRegistry;
   readonly #server: WebSocketServer;
   /** Each with a promise that resolves when it has closed. */
@@ -34,14 +34,14 @@ export class ClientSocketServer {
   #cancelTick = (): void => undefined;
   #isDraining = false;
 
-  constructor(server: Server, parts: SocketParts) {
-    this.#parts = parts;
-    this.#feeds = new FeedRegistry(parts);
+  constructor(server: Server, options: SocketOptions) {
+    this.#options = options;
+    this.#feeds = new FeedRegistry(options);
     this.#server = new WebSocketServer({
       noServer: true,
       clientTracking: false,
       perMessageDeflate: false,
-      maxPayload: parts.settings.config.max_body_bytes,
+      maxPayload: options.settings.config.max_body_bytes,
       handleProtocols: (offered, request) =>
         [...offered].find((name) => name === this.#protocols.get(request)) ?? false,
     });
@@ -59,7 +59,7 @@ export class ClientSocketServer {
       if (this.#isDraining) throw gatewayError('GATEWAY_FULL');
       this.#protocols.set(request, client.backend?.socket.protocol ?? '');
       this.#server.handleUpgrade(request, socket, early, (webSocket) => {
-        const connection = new ClientConnection(this.#parts, this.#feeds, {
+        const connection = new ClientConnection(this.#options, this.#feeds, {
           ...client,
           socket: new ClientSocket(webSocket, socket),
         });
@@ -76,7 +76,7 @@ export class ClientSocketServer {
     this.#isDraining = true;
     this.#cancelTick();
     const sockets = [...this.#connections.keys()].map(({ socket }) => socket);
-    const cancel = this.#parts.clock.after(timeoutMs, () => {
+    const cancel = this.#options.clock.after(timeoutMs, () => {
       for (const socket of sockets) socket.terminate();
     });
     for (const socket of sockets) socket.closeWhenIdle(CLOSE.SERVICE_RESTART, 'The gateway is shutting down.');
@@ -85,7 +85,7 @@ export class ClientSocketServer {
   }
 
   async #admit(request: IncomingMessage, connection: AbortSignal): Promise<Admitted> {
-    const { settings, accounts, admission } = this.#parts;
+    const { settings, accounts, admission } = this.#options;
     if (!isOriginAllowed(request, settings.config.cors_origins)) throw gatewayError('GATEWAY_ORIGIN_DENIED');
     const head = readClientHead(request, settings);
     const account = accounts.find(head.key);
@@ -93,7 +93,7 @@ export class ClientSocketServer {
     connection.addEventListener('abort', () => account.release('sockets'));
     const signal = account.signalFor(connection);
     await admission.admit(account, head.service, parseRequest({ ...head, body: Buffer.alloc(0) }));
-    const dialer = new BackendDialer(this.#parts, account, head, signal);
+    const dialer = new BackendDialer(this.#options, account, head, signal);
     // Only the backend can accept a path or select a subprotocol.
     const isTunnel = head.path !== '/' || request.headers['sec-websocket-protocol'] !== undefined;
     const backend = isTunnel ? await dialer.dial(async (opened) => opened) : undefined;
@@ -101,7 +101,7 @@ export class ClientSocketServer {
   }
 
   #refuse(socket: Socket, error: unknown): void {
-    const { status, text } = reportError(this.#parts, 'WebSocket handshake', error);
+    const { status, text } = reportError(this.#options, 'WebSocket handshake', error);
     const lines = [
       `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Error'}`,
       'connection: close',
@@ -112,7 +112,7 @@ export class ClientSocketServer {
   }
 
   #tick(count: number): void {
-    const { metrics, clock } = this.#parts;
+    const { metrics, clock } = this.#options;
     const connections = [...this.#connections.keys()];
     this.#limitMemory(connections.map(({ socket }) => socket));
     let subscriptions = 0;
@@ -129,7 +129,7 @@ export class ClientSocketServer {
 
   /** Drops the clients that hold the most, which are those that do not read. */
   #limitMemory(sockets: ClientSocket[]): void {
-    const { settings, metrics } = this.#parts;
+    const { settings, metrics } = this.#options;
     let excessBytes = sockets.reduce((sum, { heldBytes }) => sum + heldBytes, -settings.config.max_buffered_bytes);
     if (excessBytes <= 0) return;
     for (const socket of sockets.sort((a, b) => b.heldBytes - a.heldBytes)) {

@@ -3,7 +3,7 @@ import { gatewayError } from '../errors.ts';
 import type { BackendDialer } from './backend-dialer.ts';
 import { MAX_HELD_BYTES } from './feed.ts';
 import type { FeedRegistry, Membership } from './feed-registry.ts';
-import type { SocketParts } from './parts.ts';
+import type { SocketOptions } from './options.ts';
 import type { RpcAnswer } from './rpc-socket.ts';
 import { Upstream } from './upstream.ts';
 
@@ -18,7 +18,7 @@ export interface SubscriptionListener {
 
 /** The subscriptions of one client. Those that no other client has share a backend socket. */
 export class SubscriptionSet {
-  readonly #parts: SocketParts;
+  readonly #options: SocketOptions;
   readonly #feeds: FeedRegistry;
   readonly #dialer: BackendDialer;
   readonly #listener: SubscriptionListener;
@@ -27,8 +27,8 @@ export class SubscriptionSet {
   #upstream: Upstream | undefined;
   #isClosed = false;
 
-  constructor(parts: SocketParts, feeds: FeedRegistry, dialer: BackendDialer, listener: SubscriptionListener) {
-    this.#parts = parts;
+  constructor(options: SocketOptions, feeds: FeedRegistry, dialer: BackendDialer, listener: SubscriptionListener) {
+    this.#options = options;
     this.#feeds = feeds;
     this.#dialer = dialer;
     this.#listener = listener;
@@ -49,11 +49,11 @@ export class SubscriptionSet {
    * @throws GATEWAY_TOO_MANY_SUBSCRIPTIONS, and the errors of `dial`
    */
   async subscribe(params: readonly unknown[], announced: Promise<void>): Promise<RpcAnswer> {
-    const limit = this.#parts.settings.config.max_subscriptions;
+    const limit = this.#options.settings.config.max_subscriptions;
     if (this.#isClosed) throw gatewayError('GATEWAY_CANCELLED');
     if (this.size >= limit) throw gatewayError('GATEWAY_TOO_MANY_SUBSCRIPTIONS', `The limit is ${limit}.`);
-    const id = `0x${toHex(this.#parts.random.bytes(ID_BYTES))}`;
-    if (!this.#upstream?.hasRoom) this.#upstream = new Upstream(this.#parts, this.#dialer);
+    const id = `0x${toHex(this.#options.random.bytes(ID_BYTES))}`;
+    if (!this.#upstream?.hasRoom) this.#upstream = new Upstream(this.#options, this.#dialer);
     const membership = this.#feeds.join(params, this.#upstream, {
       onEvent: this.#holdUntil(announced, id),
       onLost: (error) => this.#lose(error),

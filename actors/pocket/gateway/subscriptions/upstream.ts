@@ -4,7 +4,7 @@ import { BACKEND_ERRORS, classifyError, isBackendError } from '../core/rpc/error
 import type { Seat } from '../route-picker.ts';
 import type { BackendDialer, DialOptions } from './backend-dialer.ts';
 import type { Feed } from './feed.ts';
-import type { SocketParts } from './parts.ts';
+import type { SocketOptions } from './options.ts';
 import { type RpcAnswer, RpcSocket } from './rpc-socket.ts';
 
 /** A backend that drops every socket would otherwise be paid in a tight loop. */
@@ -15,7 +15,7 @@ const BEHIND_MOVE_INTERVAL_MS = 60_000;
 /** Feeds that share a backend socket, and move together. It ends with its last feed, not with the client that opened it. */
 export class Upstream {
   readonly dialer: BackendDialer;
-  readonly #parts: SocketParts;
+  readonly #options: SocketOptions;
   readonly #ending = new AbortController();
   /** Each with whether it has started. */
   readonly #feeds = new Map<Feed, boolean>();
@@ -26,15 +26,15 @@ export class Upstream {
   #movedMs = Number.NEGATIVE_INFINITY;
   #leftBehindMs = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: SocketParts, dialer: BackendDialer) {
-    this.#parts = parts;
+  constructor(options: SocketOptions, dialer: BackendDialer) {
+    this.#options = options;
     setMaxListeners(0, this.#ending.signal);
     this.dialer = dialer.withSignal(this.#ending.signal);
   }
 
   /** True if it can take another feed. */
   get hasRoom(): boolean {
-    return !this.#ending.signal.aborted && this.#feeds.size < this.#parts.settings.config.max_subscriptions;
+    return !this.#ending.signal.aborted && this.#feeds.size < this.#options.settings.config.max_subscriptions;
   }
 
   get servicer(): string | undefined {
@@ -106,7 +106,7 @@ export class Upstream {
   /** Opens a socket, resumes every feed on it and runs `then`. Only after that is the previous socket closed. */
   #move<T>(then: (socket: RpcSocket) => Promise<T>, options?: DialOptions): Promise<T> {
     return this.dialer.dial(async (backend) => {
-      const socket = new RpcSocket(backend, this.#parts.clock, this.dialer.callTimeoutMs);
+      const socket = new RpcSocket(backend, this.#options.clock, this.dialer.callTimeoutMs);
       await Promise.all(this.#started.map((feed) => feed.resume(socket)));
       const result = await then(socket);
       this.#socket?.close();
@@ -123,7 +123,7 @@ export class Upstream {
   }
 
   async #recover(cause: 'session' | 'failure' | 'silence', avoided?: Seat): Promise<void> {
-    const { clock, metrics } = this.#parts;
+    const { clock, metrics } = this.#options;
     const waitMs = this.#movedMs + MIN_MOVE_INTERVAL_MS - clock.monotonicMs();
     if (waitMs > 0) await new Promise<void>((resolve) => clock.after(waitMs, resolve));
     try {
@@ -140,7 +140,7 @@ export class Upstream {
   }
 
   #mayLeaveBehind(): boolean {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     if (nowMs < this.#leftBehindMs + BEHIND_MOVE_INTERVAL_MS) return false;
     this.#leftBehindMs = nowMs;
     return true;

@@ -6,7 +6,7 @@ import { formatBlockNumber, max, medianHeight, parseBlockId, parseHeight } from 
 import { needsArchive } from '../core/rpc/named-block.ts';
 import type { ServiceSettings, Settings } from '../core/settings.ts';
 import type { GatewayMetrics } from '../metrics.ts';
-import type { CallRelayer } from '../relay-call.ts';
+import type { CallHandler } from '../relay-call.ts';
 import type { RoutePicker, Seat } from '../route-picker.ts';
 import { RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 import type { BackendView } from './core/backend-view.ts';
@@ -31,7 +31,7 @@ const AUDIT_EXPIRY_MS = 60_000;
 const ETHEREUM_HEIGHT = 'eth_blockNumber';
 
 export interface ProbesOptions {
-  readonly relayer: CallRelayer;
+  readonly handler: CallHandler;
   readonly picker: RoutePicker;
   readonly settings: Settings;
   readonly metrics: GatewayMetrics;
@@ -67,19 +67,19 @@ type HeightOutcome = 'reported' | 'unsupported' | 'failed';
 
 /** Asks backends what client traffic has not revealed. Probes are paid, so traffic triggers them: an idle service costs nothing. */
 export class Probes {
-  readonly #parts: ProbesOptions;
+  readonly #options: ProbesOptions;
   readonly #backends = new WeakMap<BackendView, Schedule>();
   readonly #services = new WeakMap<ChainTracker, ServiceSchedule>();
 
-  constructor(parts: ProbesOptions) {
-    this.#parts = parts;
+  constructor(options: ProbesOptions) {
+    this.#options = options;
   }
 
   /** Starts the probes that are due. @param seats not empty. @param needed the height that the request needs, or -1 */
   noteTraffic(application: string, seats: readonly Seat[], needed: bigint): void {
     const { tracker, route } = seats[0]!;
-    const settings = this.#parts.settings.service(route.service);
-    const nowMs = this.#parts.clock.monotonicMs();
+    const settings = this.#options.settings.service(route.service);
+    const nowMs = this.#options.clock.monotonicMs();
     const schedule = this.#services.get(tracker) ?? new ServiceSchedule(nowMs);
     this.#services.set(tracker, schedule);
     if ((settings.sync_check || settings.archival_check) && nowMs >= (schedule.nextRoundMs.get(application) ?? 0)) {
@@ -99,9 +99,9 @@ export class Probes {
   }
 
   isArchival(service: string, rpc: RpcBody): boolean {
-    const { archival_check, archival_depth } = this.#parts.settings.service(service);
+    const { archival_check, archival_depth } = this.#options.settings.service(service);
     if (!archival_check) return false;
-    return needsArchive(rpc, (this.#parts.picker.findTracker(service)?.highest ?? 0n) - BigInt(archival_depth));
+    return needsArchive(rpc, (this.#options.picker.findTracker(service)?.highest ?? 0n) - BigInt(archival_depth));
   }
 
   /** False if the backend is of another chain, or has not shown the chain ID that the service names. Never rejects. */
@@ -109,7 +109,7 @@ export class Probes {
     const { view, tracker, reputation } = seat;
     if (tracker.rules.chainId === undefined || view.chainId !== undefined) return !view.isForeign;
     const { chainId, chainIdMs } = this.#scheduleOf(seat);
-    const isDue = this.#parts.clock.monotonicMs() - chainIdMs >= MIN_REFRESH_MS;
+    const isDue = this.#options.clock.monotonicMs() - chainIdMs >= MIN_REFRESH_MS;
     await (isDue ? this.#askChainId(application, seat) : chainId);
     if (view.chainId === undefined) reputation.lastFailure ||= 'CHAIN_ID_UNKNOWN';
     return view.chainId !== undefined && !view.isForeign;
@@ -121,7 +121,7 @@ export class Probes {
    */
   async refreshHeight(application: string, seat: Seat, account?: Account): Promise<HeightOutcome> {
     const schedule = this.#scheduleOf(seat);
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     if (schedule.height !== undefined) return schedule.height;
     if (schedule.hasNoHeight && nowMs - schedule.heightMs < MAX_REFRESH_MS) return 'unsupported';
     schedule.heightMs = nowMs;
@@ -141,8 +141,8 @@ export class Probes {
 
   /** Asks servicers for their height until the agreed one has reached a block, or two have answered. Never rejects. */
   async refreshAgreed(application: string, service: string, height: bigint): Promise<void> {
-    const seats = await this.#parts.picker.seats(application, service).catch(() => []);
-    const nowMs = this.#parts.clock.monotonicMs();
+    const seats = await this.#options.picker.seats(application, service).catch(() => []);
+    const nowMs = this.#options.clock.monotonicMs();
     const usable = seats.filter(({ view, reputation }) => view.isCredible && !reputation.isDown(nowMs));
     const lower = usable.filter(({ view }) => view.height < height);
     const missing = Math.max(0, 2 - (usable.length - lower.length));
@@ -173,7 +173,7 @@ export class Probes {
     const wanted = seats.reduce((top, { view }) => max(top, view.shown), needed);
     const skipped = seats.filter(({ view }) => view.isCredible && view.usableHeight < wanted);
     if (skipped.length === 0 || skipped.length === seats.length) return;
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     if (++schedule.skips < CALLS_PER_REFRESH && nowMs - schedule.refreshMs < MAX_REFRESH_MS) return;
     const askedMs = (seat: Seat): number => Math.max(seat.view.reportedMs, this.#scheduleOf(seat).heightMs);
     const oldest = skipped.reduce((a, b) => (askedMs(b) < askedMs(a) ? b : a));
@@ -185,7 +185,7 @@ export class Probes {
 
   /** A servicer could attract all calls by claiming to be a little ahead. It cannot know a future block's hash. */
   async #audit(application: string, seats: readonly Seat[], schedule: ServiceSchedule): Promise<void> {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     const { tracker } = seats[0]!;
     const fetchHash = async (seat: Seat, number: bigint): Promise<string | undefined> => {
       const params = [formatBlockNumber(number), false];
@@ -227,8 +227,8 @@ export class Probes {
     const { tracker } = seats[0]!;
     const heights = results.map(parseHeight);
     for (const [i, height] of heights.entries()) {
-      // The relayer has reported Ethereum's heights already.
-      if (!isEthereum && height !== null) tracker.reportHead(seats[i]!.view, height, this.#parts.clock.monotonicMs());
+      // The dispatcher has reported Ethereum's heights already.
+      if (!isEthereum && height !== null) tracker.reportHead(seats[i]!.view, height, this.#options.clock.monotonicMs());
     }
     const median = medianHeight(
       heights.filter((height, i): height is bigint => height !== null && seats[i]!.view.isCredible),
@@ -242,15 +242,15 @@ export class Probes {
   }
 
   #checkChainId(application: string, seat: Seat): void {
-    const ageMs = this.#parts.clock.monotonicMs() - this.#scheduleOf(seat).chainIdMs;
+    const ageMs = this.#options.clock.monotonicMs() - this.#scheduleOf(seat).chainIdMs;
     if (ageMs >= CHAIN_ID_INTERVAL_MS) void this.#askChainId(application, seat);
   }
 
-  /** The relayer reports the result to the tracker. */
+  /** The dispatcher reports the result to the tracker. */
   #askChainId(application: string, seat: Seat): Promise<unknown> {
     const schedule = this.#scheduleOf(seat);
     if (schedule.chainId !== undefined) return schedule.chainId;
-    schedule.chainIdMs = this.#parts.clock.monotonicMs();
+    schedule.chainIdMs = this.#options.clock.monotonicMs();
     schedule.chainId = this.#probe(application, seat, 'chain_id', 'eth_chainId', []).finally(() => {
       schedule.chainId = undefined;
     });
@@ -259,7 +259,7 @@ export class Probes {
 
   async #checkArchive(application: string, seat: Seat): Promise<void> {
     const { reputation } = seat;
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     if (nowMs < reputation.nextArchivalCheckMs) return;
     const balance = await this.#probe(application, seat, 'archival', 'eth_getBalance', ARCHIVAL_PARAMS);
     if (balance === undefined) return;
@@ -267,7 +267,7 @@ export class Probes {
     reputation.nextArchivalCheckMs = nowMs + ARCHIVAL_INTERVAL_MS;
   }
 
-  /** Returns the result, null for an error of the service, or undefined if the relay failed. The relayer scores that failure. */
+  /** Returns the result, null for an error of the service, or undefined if the relay failed. The dispatcher scores that failure. */
   async #probe(
     application: string,
     { route, address }: Seat,
@@ -276,10 +276,10 @@ export class Probes {
     params: unknown[],
     account?: Account,
   ): Promise<unknown> {
-    const { relayer, metrics, clock } = this.#parts;
+    const { handler, metrics, clock } = this.#options;
     const { service } = route;
     metrics.probes.inc({ service, check });
-    const client = new RpcClient(relayer, {
+    const client = new RpcClient(handler, {
       account,
       application,
       service,

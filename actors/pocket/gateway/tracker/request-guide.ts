@@ -40,7 +40,7 @@ const QUICK_METHODS: ReadonlySet<string | null> = new Set([
 const GENERAL_ERRORS: ReadonlySet<string> = new Set([BACKEND_ERRORS.quota, BACKEND_ERRORS.syncing]);
 const ONLY_ERRORS = 'BACKEND_ONLY_FAILS';
 
-export interface GuideParts {
+export interface GuideOptions {
   readonly picker: RoutePicker;
   readonly probes: Probes;
   readonly clock: Clock;
@@ -60,7 +60,7 @@ interface SeatAttempt extends Attempt {
 export class RequestGuide {
   /** What the next try sends: the calls that have no good response yet. */
   request: ParsedRequest;
-  readonly #parts: GuideParts;
+  readonly #options: GuideOptions;
   readonly #call: RelayCall;
   readonly #settings: ServiceSettings;
   /** A service may have other chains below other paths. */
@@ -77,9 +77,9 @@ export class RequestGuide {
   #isRetryByHeight = false;
   #worstGrade: number = GRADE.good;
 
-  constructor(parts: GuideParts, call: RelayCall, settings: ServiceSettings) {
+  constructor(options: GuideOptions, call: RelayCall, settings: ServiceSettings) {
     this.request = call.request;
-    this.#parts = parts;
+    this.#options = options;
     this.#call = call;
     this.#settings = settings;
     this.#isTracked = call.request.path === '/' && call.request.rpc.form === 'json-rpc';
@@ -98,7 +98,7 @@ export class RequestGuide {
     if (servicer !== undefined || this.#tracker === undefined) return {};
     const needed = this.#needed(this.request.rpc.calls);
     const hasTopics = seats.some(({ reputation }) => reputation.methods.size > 0);
-    if (this.#attempts.size + this.#skipped.size === 0) this.#parts.probes.noteTraffic(application, seats, needed);
+    if (this.#attempts.size + this.#skipped.size === 0) this.#options.probes.noteTraffic(application, seats, needed);
     return {
       topics: hasTopics ? [...new Set(this.#topics())] : [],
       minHeight: this.#isRetryByHeight ? FURTHEST : needed,
@@ -112,8 +112,8 @@ export class RequestGuide {
     if (this.#call.servicer !== undefined) return false;
     if (seat.view.isForeign || this.#skipped.has(seat)) return true;
     if (this.#attempts.size === 0) return false;
-    // A servicer is not paid for repeating what it has just said.
-    const nowMs = this.#parts.clock.monotonicMs();
+    // A servicer is not paid for repeating its last response.
+    const nowMs = this.#options.clock.monotonicMs();
     return this.request.rpc.calls.every(
       (call) =>
         seat.reputation.methods.get(this.#topicOf(call))?.isBackingOff(nowMs, BACKEND_ERRORS.unsupported) ||
@@ -136,7 +136,7 @@ export class RequestGuide {
       (top, seat) => (this.#skipped.has(seat) ? max(top, seat.view.height) : top),
       -1n,
     );
-    if (this.#neededForLogs() <= tracker.announced) tracker.reportUnavailable(reached, this.#parts.clock.monotonicMs());
+    if (this.#neededForLogs() <= tracker.announced) tracker.reportUnavailable(reached, this.#options.clock.monotonicMs());
     const needed = this.#neededForLogs();
     const exists = needed <= tracker.announced || this.#seats.some(({ view }) => hasBlock(view, needed));
     if (exists && needed > reached) return false;
@@ -149,7 +149,7 @@ export class RequestGuide {
   excuses(seat: Seat, reason: string): boolean {
     const { calls, callCount } = this.request.rpc;
     if (!TIMEOUTS.has(reason) || (callCount === 1 && QUICK_METHODS.has(calls[0]?.method ?? null))) return false;
-    this.#parts.picker.reportMethodFailure(seat, callCount === 1 ? this.#topics()[0] : undefined, reason);
+    this.#options.picker.reportMethodFailure(seat, callCount === 1 ? this.#topics()[0] : undefined, reason);
     this.#suspects.set(seat, reason);
     return true;
   }
@@ -162,12 +162,12 @@ export class RequestGuide {
     if (this.#call.isClientsChoice) return result;
     const isFirst = this.#attempts.size === 0;
     const isExamined = this.#record(seat, seat.view, sent, result);
-    if (!this.#suspects.has(seat)) this.#parts.picker.reportSuccess(seat);
+    if (!this.#suspects.has(seat)) this.#options.picker.reportSuccess(seat);
     if (this.#call.servicer !== undefined) return result;
     if (!isExamined && !isFirst) return undefined;
     if (!isExamined) {
       if (seat.reputation.methods.size > 0) {
-        for (const topic of this.#topics()) seat.reputation.recordMethodSuccess(topic, this.#parts.clock.monotonicMs());
+        for (const topic of this.#topics()) seat.reputation.recordMethodSuccess(topic, this.#options.clock.monotonicMs());
       }
       this.#blameSuspects();
       return result;
@@ -192,7 +192,7 @@ export class RequestGuide {
         throw unavailable(this.#neededForLogs());
       return undefined;
     }
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const bests = [...this.#attempts].map(([call, all]) => ({ call, ...findBest(tracker, call, all, nowMs) }));
     if (bests.some(({ grade }) => grade === GRADE.wrong)) return undefined;
     const texts = bests.map(({ call, attempt, grade }) => this.#deliver(tracker, call, attempt, grade));
@@ -204,7 +204,7 @@ export class RequestGuide {
   }
 
   async #check(seat: Seat): Promise<boolean> {
-    const { probes } = this.#parts;
+    const { probes } = this.#options;
     const { application, account } = this.#call;
     let isAdmitted = await probes.verifyChain(application, seat);
     if (isAdmitted && seat.view.usableHeight < this.#neededForLogs()) {
@@ -248,27 +248,27 @@ export class RequestGuide {
     return topic.length > MAX_TOPIC_LENGTH ? Buffer.from(topic.slice(0, MAX_TOPIC_LENGTH)).toString() : topic;
   }
 
-  /** Returns false if the response needs no closer look, or cannot be taken apart. */
+  /** Returns false if the response needs no further check, or cannot be taken apart. */
   #record(seat: Seat | undefined, view: BackendView, sent: ParsedRequest, result: RelayResult): boolean {
     const { body } = result.response;
     if (sent.rpc.form !== 'json-rpc' || result.stream !== undefined) return false;
     const hasLogs = this.#isTracked && sent.rpc.calls.every(isForLatestLogs);
-    if (hasLogs) observeLogs({ tracker: this.#tracker!, view }, body, this.#parts.clock.monotonicMs());
+    if (hasLogs) observeLogs({ tracker: this.#tracker!, view }, body, this.#options.clock.monotonicMs());
     const isWanted = this.#attempts.size > 0 || (this.#isTracked && sent.rpc.calls.some(isObserved));
     if (!isWanted && !mayHaveError(sent, body)) return false;
     const responses = readResponses(sent, body) ?? readBatchError(sent, body);
     const reported = new Set<string>();
     for (const [call, response] of responses ?? []) {
       const earlier = this.#attempts.get(call) ?? [];
-      const attempt = { seat, view, result, text: response.text, ...this.#judge(seat, view, call, response, earlier) };
+      const attempt = { seat, view, result, text: response.text, ...this.#classify(seat, view, call, response, earlier) };
       this.#attempts.set(call, [...earlier, attempt]);
       if (seat !== undefined) this.#score(seat, call, attempt, response, reported);
     }
-    if (seat !== undefined) this.#parts.picker.reportChain(seat);
+    if (seat !== undefined) this.#options.picker.reportChain(seat);
     return responses !== undefined && responses.size > 0;
   }
 
-  #judge(
+  #classify(
     seat: Seat | undefined,
     view: BackendView,
     call: RpcCall,
@@ -278,7 +278,7 @@ export class RequestGuide {
     const tracker = this.#tracker!;
     const canTeach = (): boolean => this.#isTracked && isPlainCall(call);
     if (json.error === undefined || json.error === null) {
-      const nowMs = this.#parts.clock.monotonicMs();
+      const nowMs = this.#options.clock.monotonicMs();
       return isObserved(call) && canTeach() ? observe({ tracker, view }, call, json.result, nowMs) : {};
     }
     const error = classifyError(call.method, json.error);
@@ -298,7 +298,7 @@ export class RequestGuide {
     { json }: CallResponse,
     reported: Set<string>,
   ): void {
-    const { picker, clock } = this.#parts;
+    const { picker, clock } = this.#options;
     const suspect = this.#attempts.get(call)!.find((one) => one.reason === ONLY_ERRORS && one.seat !== seat)?.seat;
     if (reason === undefined && suspect === undefined && seat.reputation.methods.size === 0) return;
     const topic = this.#topicOf(call);
@@ -316,7 +316,7 @@ export class RequestGuide {
 
   #findOpenCalls(): RpcCall[] {
     const tracker = this.#tracker!;
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     this.#worstGrade = GRADE.good;
     this.#isRetryByHeight = false;
     return [...this.#attempts].flatMap(([call, attempts]) => {
@@ -340,7 +340,7 @@ export class RequestGuide {
 
   /** Returns the text that the client gets. @throws GATEWAY_BLOCK_UNAVAILABLE */
   #deliver(tracker: ChainTracker, call: RpcCall, { view, height, isHead, text }: SeatAttempt, grade: number): string {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     if (grade === GRADE.missing) {
       const needed = this.#needed([call]);
       const asked = this.#attempts.get(call)!.map((one) => one.view);
@@ -357,7 +357,7 @@ export class RequestGuide {
   }
 
   #blameSuspects(): void {
-    for (const [seat, reason] of this.#suspects) this.#parts.picker.blame(seat, reason);
+    for (const [seat, reason] of this.#suspects) this.#options.picker.blame(seat, reason);
     this.#suspects.clear();
   }
 }

@@ -3,7 +3,7 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
 import { PART_BYTES, PART_FLAG, partCost, STREAM_METHOD } from '../../chain/relays/frames.ts';
 import { INVALID_ANSWER } from './failures.ts';
-import type { TransportParts } from './parts.ts';
+import type { TransportOptions } from './options.ts';
 import type { RelayStream } from './pending-relay.ts';
 import { canShareBatch } from './servicer-connection.ts';
 import type { RelayFailure, RelaySocket, SocketEnd, SocketMessage } from './types.ts';
@@ -26,17 +26,17 @@ export class BackendSocket implements RelaySocket {
   readonly protocol: string;
   readonly closed: Promise<SocketEnd>;
   readonly #stream: RelayStream;
-  readonly #transport: TransportParts;
+  readonly #transport: TransportOptions;
   readonly #outgoing: Outgoing[] = [];
   #listener: ((message: SocketMessage) => void) | undefined;
   /** The parts of the message that is arriving. */
-  #parts: Uint8Array[] = [];
+  #options: Uint8Array[] = [];
   #partBytes = 0;
   #isPaused = false;
   #isSending = false;
   #endReason: string | undefined;
 
-  constructor(stream: RelayStream, protocol: string, transport: TransportParts) {
+  constructor(stream: RelayStream, protocol: string, transport: TransportOptions) {
     this.#transport = transport;
     this.protocol = protocol;
     this.#stream = stream;
@@ -88,13 +88,13 @@ export class BackendSocket implements RelaySocket {
     if (this.#partBytes + data.length > config.max_answer_bytes) {
       this.#stream.close('RELAY_ANSWER_TOO_LARGE');
     } else if (isLast) {
-      const message = this.#parts.length === 0 ? data : Buffer.concat([...this.#parts, data]);
+      const message = this.#options.length === 0 ? data : Buffer.concat([...this.#options, data]);
       this.#dropParts();
       this.#listener!({ data: message, isBinary: (flags & PART_FLAG.BINARY) !== 0 });
     } else if (data.length !== PART_BYTES) {
       this.#stream.close(INVALID_ANSWER.reason);
     } else if (budget.take(data.length, LARGE_SHARE)) {
-      this.#parts.push(data);
+      this.#options.push(data);
       this.#partBytes += data.length;
     } else {
       this.#stream.close('GATEWAY_FULL');
@@ -103,7 +103,7 @@ export class BackendSocket implements RelaySocket {
 
   #dropParts(): void {
     this.#transport.budget.release(this.#partBytes);
-    this.#parts = [];
+    this.#options = [];
     this.#partBytes = 0;
   }
 

@@ -4,7 +4,7 @@ import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.t
 import { type AddressGuard, openSocket } from '../../../../runtime/http/connector.ts';
 import { CHANNEL_OPTIONS } from '../../../../runtime/http/frame-channel.ts';
 import { MAX_ANSWER_HEADER, MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '../../chain/relays/frames.ts';
-import type { TransportParts } from './parts.ts';
+import type { TransportOptions } from './options.ts';
 
 /** A servicer or proxy that does not answer the upgrade within this time is reached with POST. */
 const HANDSHAKE_TIMEOUT_MS = 3_000;
@@ -17,7 +17,7 @@ const HANDSHAKE_TIMEOUT_MS = 3_000;
  */
 export async function dialServicer<T>(
   url: URL,
-  { guard, config }: Pick<TransportParts, 'guard' | 'config'>,
+  { guard, config }: Pick<TransportOptions, 'guard' | 'config'>,
   adopt: (webSocket: WebSocket, socket: Duplex) => T,
 ): Promise<T | 'refused' | 'reset'> {
   const socket = await connect(url, guard);

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
 import { FRAME, type Frame, type FramedAnswer, PART_BYTES, partCost } from '../../chain/relays/frames.ts';
 import { INVALID_ANSWER } from './failures.ts';
-import type { BodyPort } from './parts.ts';
+import type { BodyPort } from './options.ts';
 import type { PendingRelay } from './pending-relay.ts';
 
 /** Credit is returned for this many parts at a time, a quarter of the window. */
@@ -14,7 +14,7 @@ export class InboundAnswer {
   readonly #answer: FramedAnswer;
   readonly #port: BodyPort;
   readonly #hash = createHash('sha256');
-  #parts: Uint8Array[] = [];
+  #options: Uint8Array[] = [];
   #bytes = 0;
   #confirmed: { record: Uint8Array | undefined } | undefined;
 
@@ -23,15 +23,15 @@ export class InboundAnswer {
     this.#answer = answer;
     this.#port = port;
     void relay.outcome.then(() => {
-      port.parts.budget.release(this.#bytes);
-      this.#parts = [];
+      port.options.budget.release(this.#bytes);
+      this.#options = [];
     });
   }
 
   onFrame({ type, data }: Frame): void {
     if (type !== FRAME.PART || data.length !== Math.min(PART_BYTES, this.#answer.length - this.#bytes)) {
       this.abort(INVALID_ANSWER.reason);
-    } else if (this.#port.parts.budget.take(data.length, LARGE_SHARE)) {
+    } else if (this.#port.options.budget.take(data.length, LARGE_SHARE)) {
       this.#add(data);
     } else {
       this.abort('GATEWAY_FULL');
@@ -55,7 +55,7 @@ export class InboundAnswer {
   #add(part: Uint8Array): void {
     this.#bytes += part.length;
     this.#hash.update(part);
-    if (this.#parts.push(part) % PARTS_PER_CREDIT === 0) this.#port.credit(PARTS_PER_CREDIT * partCost(PART_BYTES));
+    if (this.#options.push(part) % PARTS_PER_CREDIT === 0) this.#port.credit(PARTS_PER_CREDIT * partCost(PART_BYTES));
     if (this.#bytes === this.#answer.length) this.#port.finish();
     this.#deliverIfDone();
   }
@@ -64,7 +64,7 @@ export class InboundAnswer {
     if (this.#confirmed === undefined || this.#bytes < this.#answer.length) return;
     const isIntact = this.#hash.digest().equals(this.#answer.data);
     this.#relay.settle(
-      isIntact ? { payload: Buffer.concat(this.#parts), record: this.#confirmed.record } : INVALID_ANSWER,
+      isIntact ? { payload: Buffer.concat(this.#options), record: this.#confirmed.record } : INVALID_ANSWER,
     );
   }
 }

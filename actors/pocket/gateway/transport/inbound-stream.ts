@@ -12,7 +12,7 @@ import {
 import { encodeHttpRequest } from '../../chain/relays/relay.ts';
 import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../chain/relays/stream-intervals.ts';
 import { INVALID_ANSWER } from './failures.ts';
-import type { BodyPort } from './parts.ts';
+import type { BodyPort } from './options.ts';
 import type { PendingRelay, RelayStream, StreamSink } from './pending-relay.ts';
 import type { SignedRelay } from './relay-signer.ts';
 import type { Payer, Route, SocketEnd } from './types.ts';
@@ -98,11 +98,11 @@ export class InboundStream implements RelayStream {
   }
 
   async sendRelays(requests: readonly { method: string; body: Uint8Array }[]): Promise<PendingRelay[]> {
-    const route = await this.#port.parts.renew(this.#route);
+    const route = await this.#port.options.renew(this.#route);
     this.#route = route;
     const relays = requests.map(({ method, body }) => ({
       payload: encodeHttpRequest({ method, path: `/${this.#port.id}`, headers: [], body }),
-      units: this.#port.parts.price(route, body),
+      units: this.#port.options.price(route, body),
     }));
     this.#payer?.requireUnits(relays.reduce((sum, { units }) => sum + units, 0n));
     return this.#port.send(route, relays, { timeoutMs: RELAY_TIMEOUT_MS, payer: this.#payer });
@@ -115,7 +115,7 @@ export class InboundStream implements RelayStream {
     const isWithinWindow = this.#receivedBytes <= this.#creditedBytes + STREAM_WINDOW_BYTES;
     if (data.length > PART_BYTES || isFull || !isWithinWindow || (!isOpen && count > this.#maxPayments())) {
       this.close(INVALID_ANSWER.reason);
-    } else if (!this.#port.parts.budget.take(bytes, this.#queuedBytes > PART_BYTES ? LARGE_SHARE : 1)) {
+    } else if (!this.#port.options.budget.take(bytes, this.#queuedBytes > PART_BYTES ? LARGE_SHARE : 1)) {
       // Streams whose readers are behind run out of memory before the others do.
       this.abort('GATEWAY_FULL');
     } else {
@@ -159,6 +159,6 @@ export class InboundStream implements RelayStream {
   #release(bytes: number): void {
     this.#queuedBytes -= bytes;
     this.#consumedBytes += bytes;
-    this.#port.parts.budget.release(bytes);
+    this.#port.options.budget.release(bytes);
   }
 }

@@ -7,7 +7,7 @@ import { MAX_ANSWER_HEADER, PART_BYTES, RELAYS_PATH } from '../../chain/relays/f
 import { ANSWER, decodeRelayAnswers, encodeRelayResult } from '../../chain/relays/relay.ts';
 import { sha256Each } from '../../chain/relays/relay-leaves.ts';
 import { describeCause, failureOfCode, failureOfRefusal, INVALID_ANSWER } from './failures.ts';
-import type { TransportParts } from './parts.ts';
+import type { TransportOptions } from './options.ts';
 import type { PendingRelay } from './pending-relay.ts';
 import { recordOf, type SignedRelay } from './relay-signer.ts';
 
@@ -23,14 +23,14 @@ const NOT_SENT: ReadonlySet<string> = new Set(['HTTP_UNREACHABLE', 'HTTP_ADDRESS
 
 /** Sends relays with `POST /v1/relays`, to a servicer that accepts no WebSocket. A response has all answers of its request. */
 export class PostTransport {
-  readonly #parts: TransportParts;
+  readonly #options: TransportOptions;
   readonly #client: HttpClient;
   #requests = 0;
   #lastId = 0;
 
-  constructor(url: URL, parts: TransportParts) {
-    this.#parts = parts;
-    this.#client = new HttpClient(url.href, { connections: CONNECTIONS, maxBytes: FRAMING_BYTES, guard: parts.guard });
+  constructor(url: URL, options: TransportOptions) {
+    this.#options = options;
+    this.#client = new HttpClient(url.href, { connections: CONNECTIONS, maxBytes: FRAMING_BYTES, guard: options.guard });
   }
 
   send(relays: readonly PendingRelay[]): void {
@@ -44,7 +44,7 @@ export class PostTransport {
   }
 
   async #post(pending: readonly PendingRelay[]): Promise<void> {
-    const { signer, config, budget } = this.#parts;
+    const { signer, config, budget } = this.#options;
     const controller = new AbortController();
     const abortIfUnwanted = (): void => {
       if (pending.every(({ isSettled }) => isSettled)) controller.abort();
@@ -76,7 +76,7 @@ export class PostTransport {
 
   /** @param received counts the bytes that are reserved in the budget. @throws RELAY_ANSWER_TOO_LARGE, GATEWAY_FULL, HTTP_* */
   async #readBody(stream: Readable, received: { bytes: number }): Promise<Uint8Array> {
-    const { config, budget } = this.#parts;
+    const { config, budget } = this.#options;
     const body = new BodyBuffer();
     for await (const chunk of stream as AsyncIterable<Buffer>) {
       const bytes = received.bytes + chunk.length;
@@ -106,7 +106,7 @@ export class PostTransport {
     const results = answers.map(({ index, code }, i) =>
       encodeRelayResult({ requestHash: relays[index]!.hash, code, payloadHash: payloadHashes[i]! }),
     );
-    const verified = await this.#parts.signer.verify(relays[0]!.pending.route.servicer.public_key, results, signature);
+    const verified = await this.#options.signer.verify(relays[0]!.pending.route.servicer.public_key, results, signature);
     for (const [i, { index, code, payload }] of answers.entries()) {
       const relay = relays[index]!;
       if (verified === null) relay.pending.settle(INVALID_ANSWER);

@@ -21,7 +21,7 @@ import { sha256Each } from '../../chain/relays/relay-leaves.ts';
 import { failureOfCode, failureOfRefusal, INVALID_ANSWER } from './failures.ts';
 import { InboundAnswer } from './inbound-answer.ts';
 import { InboundStream } from './inbound-stream.ts';
-import type { BodyPort, TransportParts } from './parts.ts';
+import type { BodyPort, TransportOptions } from './options.ts';
 import { PendingRelay } from './pending-relay.ts';
 import { recordOf, type SignedRelay, type VerifiedAnswers } from './relay-signer.ts';
 import { Upload } from './upload.ts';
@@ -48,7 +48,7 @@ interface Exchange {
 /** The gateway's end of a WebSocket: sends batches, and hands each answer to its relay as it arrives. */
 export class ServicerConnection {
   readonly closed: Promise<void>;
-  readonly #parts: TransportParts;
+  readonly #options: TransportOptions;
   readonly #channel: FrameChannel;
   readonly #exchanges = new Map<number, Exchange>();
   #resolveClosed = (): void => undefined;
@@ -56,12 +56,12 @@ export class ServicerConnection {
   #idleTicks = 0;
   #isGoingAway = false;
 
-  constructor(webSocket: WebSocket, socket: Duplex, parts: TransportParts) {
-    this.#parts = parts;
+  constructor(webSocket: WebSocket, socket: Duplex, options: TransportOptions) {
+    this.#options = options;
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
     });
-    this.#channel = new FrameChannel(webSocket, socket, parts.budget, {
+    this.#channel = new FrameChannel(webSocket, socket, options.budget, {
       onFrame: (bytes) => this.#onFrame(decodeFrame(bytes)),
       onTick: () => this.#onTick(),
       onClose: (end) => this.#onClose(end),
@@ -80,7 +80,7 @@ export class ServicerConnection {
       return;
     }
     const firstId = this.#nextId;
-    const { relays, bytes } = this.#parts.signer.sign(firstId, pending);
+    const { relays, bytes } = this.#options.signer.sign(firstId, pending);
     this.#nextId += relays.length;
     this.#idleTicks = 0;
     const isLarge = !canShareBatch(1, pending[0]!.payload.length);
@@ -92,8 +92,8 @@ export class ServicerConnection {
     }
     if (!isLarge) {
       this.#channel.send(encodeFrame(FRAME.BATCH, firstId, relays.length, bytes));
-    } else if (this.#parts.budget.take(bytes.length)) {
-      const upload = new Upload(firstId, bytes, pending[0]!, this.#parts.budget);
+    } else if (this.#options.budget.take(bytes.length)) {
+      const upload = new Upload(firstId, bytes, pending[0]!, this.#options.budget);
       this.#exchanges.get(firstId)!.upload = upload;
       this.#channel.wake(upload);
     } else {
@@ -150,7 +150,7 @@ export class ServicerConnection {
     const results = answers.map(({ requestHash, code, form, data }, i) =>
       encodeRelayResult({ requestHash, code, payloadHash: form === FORM.PARTS ? data : dataHashes[i]! }),
     );
-    this.#parts.signer.verify(publicKey, results, signature).then(
+    this.#options.signer.verify(publicKey, results, signature).then(
       (verified) => {
         for (const [i, exchange] of exchanges.entries()) {
           if (exchange === undefined) continue;
@@ -172,7 +172,7 @@ export class ServicerConnection {
     const { relay } = exchange;
     if (!equalBytes(answer.requestHash, relay.hash) || !relay.pending.isSent)
       relay.pending.abandon(INVALID_ANSWER.reason);
-    else if (length > this.#parts.config.max_answer_bytes) relay.pending.abandon('RELAY_ANSWER_TOO_LARGE');
+    else if (length > this.#options.config.max_answer_bytes) relay.pending.abandon('RELAY_ANSWER_TOO_LARGE');
     else if (form === FORM.INLINE) this.#forget(id);
     else if (form === FORM.PARTS) exchange.body = new InboundAnswer(relay.pending, answer, this.#portOf(id));
     else exchange.body = new InboundStream(relay, this.#portOf(id));
@@ -182,7 +182,7 @@ export class ServicerConnection {
   #portOf(id: number): BodyPort {
     return {
       id,
-      parts: this.#parts,
+      options: this.#options,
       send: (route, relays, options) => {
         const pending = relays.map(({ payload, units }) => new PendingRelay(route, payload, units, options));
         this.send(pending);

@@ -2,7 +2,7 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { SessionServicer } from '../../node-api/session-api.ts';
 import { dialServicer } from './dial.ts';
 import { describeCause } from './failures.ts';
-import type { TransportParts } from './parts.ts';
+import type { TransportOptions } from './options.ts';
 import type { PendingRelay } from './pending-relay.ts';
 import { PostTransport } from './post-transport.ts';
 import { canShareBatch, ServicerConnection } from './servicer-connection.ts';
@@ -18,7 +18,7 @@ interface Batch {
 /** The way to one service URL: gathers relays into batches, and sends them over a WebSocket if possible and with POST if not. */
 export class ServicerLink {
   readonly #url: URL;
-  readonly #parts: TransportParts;
+  readonly #options: TransportOptions;
   /** Each session has its own servicer objects. */
   readonly #batches = new Map<SessionServicer, Batch>();
   /** Connections that are open, including those that only finish their relays. */
@@ -32,9 +32,9 @@ export class ServicerLink {
   #unsettled = 0;
   #isClosed = false;
 
-  constructor(url: URL, parts: TransportParts) {
+  constructor(url: URL, options: TransportOptions) {
     this.#url = url;
-    this.#parts = parts;
+    this.#options = options;
   }
 
   /**
@@ -57,7 +57,7 @@ export class ServicerLink {
       void this.#dispatch(next.relays, true);
     };
     this.#batches.set(servicer, next);
-    const waitMs = this.#parts.config.batch_wait_ms;
+    const waitMs = this.#options.config.batch_wait_ms;
     if (isIdle || waitMs === 0) setImmediate(flush);
     else setTimeout(flush, waitMs);
   }
@@ -81,7 +81,7 @@ export class ServicerLink {
       if (connection !== null) {
         connection.send(relays);
       } else if (canPost && !this.#isClosed) {
-        this.#post ??= new PostTransport(this.#url, this.#parts);
+        this.#post ??= new PostTransport(this.#url, this.#options);
         this.#post.send(relays);
       } else {
         for (const relay of relays) relay.abandon(this.#isClosed ? 'HTTP_UNREACHABLE' : 'RELAY_STREAMS_UNSUPPORTED');
@@ -105,8 +105,8 @@ export class ServicerLink {
     try {
       const connection = await dialServicer(
         this.#url,
-        this.#parts,
-        (webSocket, socket) => new ServicerConnection(webSocket, socket, this.#parts),
+        this.#options,
+        (webSocket, socket) => new ServicerConnection(webSocket, socket, this.#options),
       );
       this.#upgradeAtMs = connection === 'refused' ? performance.now() + UPGRADE_RETRY_MS : undefined;
       if (typeof connection === 'string') return null;

@@ -1,7 +1,7 @@
 import { backoffMs } from '../../../../runtime/backoff.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { CompleteLink } from '../config.ts';
-import { type Job, type JobParts, type Outcome, reportFailure } from '../job.ts';
+import { type Job, type JobOptions, type Outcome, reportFailure } from '../job.ts';
 import { describeFinding, type Finding, problemsOf } from './finding.ts';
 
 /** A check takes about twenty requests to each endpoint. */
@@ -12,18 +12,18 @@ export class CheckJob implements Job {
   readonly subject = { chain: '', id: 'check' };
   readonly #held: Set<CompleteLink>;
   readonly #check: (links: readonly CompleteLink[]) => Promise<Finding[]>;
-  readonly #parts: JobParts;
+  readonly #options: JobOptions;
   #rounds = 0;
   #dueMs = -Infinity;
 
   constructor(
     held: readonly CompleteLink[],
     check: (links: readonly CompleteLink[]) => Promise<Finding[]>,
-    parts: JobParts,
+    options: JobOptions,
   ) {
     this.#held = new Set(held);
     this.#check = check;
-    this.#parts = parts;
+    this.#options = options;
   }
 
   isHeld(link: CompleteLink): boolean {
@@ -31,7 +31,7 @@ export class CheckJob implements Job {
   }
 
   async runRound(): Promise<Outcome> {
-    const { clock, log } = this.#parts;
+    const { clock, log } = this.#options;
     if (this.#held.size === 0) return 'idle';
     if (clock.monotonicMs() < this.#dueMs) return 'waiting';
     const findings = await this.#check([...this.#held]);
@@ -43,7 +43,7 @@ export class CheckJob implements Job {
     }
     for (const problem of new Set([...this.#held].flatMap((link) => problemsOf(link, findings)))) {
       const error = new CodedError('IBC_CHECK_FAILED', describeFinding(problem));
-      reportFailure(this.#parts, { subject: { ...this.subject, chain: problem.chain } }, error);
+      reportFailure(this.#options, { subject: { ...this.subject, chain: problem.chain } }, error);
     }
     return 'waiting';
   }

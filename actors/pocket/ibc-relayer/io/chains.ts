@@ -12,7 +12,7 @@ export class Chains {
   readonly #warn: Warn | undefined;
   readonly #keys = new Map<string, Promise<Uint8Array>>();
 
-  /** @param warn hears of rate limits and failovers */
+  /** @param warn is called for rate limits and failovers */
   constructor({ chains }: Pick<IbcRelayerConfig, 'chains'>, warn?: Warn) {
     this.#configs = new Map(Object.entries(chains));
     this.#warn = warn;

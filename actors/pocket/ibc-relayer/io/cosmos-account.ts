@@ -209,7 +209,7 @@ export class CosmosAccount {
     let resendHeight = sent.height + RESEND_BLOCKS;
     let readmissions = 0;
     let statusDueMs = performance.now() + STATUS_INTERVAL_MS;
-    const look = async (): Promise<IndexedTransaction | 'dropped' | 'redundant' | undefined> => {
+    const check = async (): Promise<IndexedTransaction | 'dropped' | 'redundant' | undefined> => {
       // The height is read first: a transaction that is missing afterwards is in no earlier block.
       const height = performance.now() < statusDueMs ? 0n : (await this.#rpc.status()).height;
       if (height > 0n) statusDueMs = performance.now() + STATUS_INTERVAL_MS;
@@ -227,7 +227,7 @@ export class CosmosAccount {
       if (isUsed) lastHeight = height;
       return undefined;
     };
-    const result = await poll(() => look().catch(ignoreOutage), COMMIT_TIMEOUT_MS, this.#rpc.endpoints.signal);
+    const result = await poll(() => check().catch(ignoreOutage), COMMIT_TIMEOUT_MS, this.#rpc.endpoints.signal);
     if (result === 'redundant') return null;
     if (typeof result === 'object') return result;
     // CometBFT also drops, without an error, a transaction that wants more gas than a block has.

@@ -4,15 +4,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 1_000;
 
-/** Repeats `look` until it returns a value. Returns undefined after the timeout, and rejects when the signal aborts. */
+/** Repeats `check` until it returns a value. Returns undefined after the timeout, and rejects when the signal aborts. */
 export async function poll<T>(
-  look: () => Promise<T | undefined>,
+  check: () => Promise<T | undefined>,
   timeoutMs: number,
   signal?: AbortSignal,
 ): Promise<T | undefined> {
   const deadline = performance.now() + timeoutMs;
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(pauseMs * 1.2, LONGEST_PAUSE_MS)) {
-    const found = await look();
+    const found = await check();
     if (found !== undefined || performance.now() >= deadline) return found;
     await sleep(pauseMs, undefined, { signal });
   }

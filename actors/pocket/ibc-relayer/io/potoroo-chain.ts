@@ -259,7 +259,7 @@ export class PotorooChain implements Chain {
   #confirm(bytes: Uint8Array, hash: string, lastHeight: bigint): Promise<Receipt | null | undefined> {
     let readmissions = 0;
     let resendAtMs = performance.now() + RESEND_MS;
-    const look = async (): Promise<Receipt | null | undefined> => {
+    const check = async (): Promise<Receipt | null | undefined> => {
       // The height is read first: a transaction that is missing afterwards is in no block up to that height.
       const { height } = await this.head();
       const found = await this.#receipt(hash);
@@ -270,7 +270,7 @@ export class PotorooChain implements Chain {
       if (await this.api.ask('/v1/client/broadcast_tx_sync', request, json.isNewlyAdmitted)) readmissions++;
       return readmissions < MAX_READMISSIONS ? undefined : null;
     };
-    return poll(() => look().catch(ignoreOutage), COMMIT_TIMEOUT_MS, this.#endpoints.signal);
+    return poll(() => check().catch(ignoreOutage), COMMIT_TIMEOUT_MS, this.#endpoints.signal);
   }
 
   #receipt(hash: string): Promise<Receipt | null> {

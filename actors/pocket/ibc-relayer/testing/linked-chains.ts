@@ -44,13 +44,13 @@ export async function linked() {
   for (const { sent } of [chains.a, chains.b]) sent.length = 0;
   const registry = new Registry();
   const metrics = ibcRelayerMetrics(registry, () => Number(chains.clock.nowMs));
-  const parts = () => ({ clock: hastyClock(), log: pino({ level: 'silent' }), metrics });
+  const jobOptions = () => ({ clock: hastyClock(), log: pino({ level: 'silent' }), metrics });
   const relayer = (settings: Partial<RelayerConfig> = {}) =>
-    new Relayer({ links, poll_interval_ms: 1_000, ...settings }, chains, parts());
+    new Relayer({ links, poll_interval_ms: 1_000, ...settings }, chains, jobOptions());
   return {
     ...chains,
     links,
-    parts,
+    jobOptions,
     relayer,
     metrics: () => registry.metrics(),
     clientOnB: new LightClient(chains.b, chains.a, CLIENT),

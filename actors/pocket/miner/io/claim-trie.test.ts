@@ -14,13 +14,13 @@ import { CLAIM_TRIE, verifyRelayPath } from '../../chain/relays/relay-path.ts';
 import { ClaimTrie } from './claim-trie.ts';
 import { RelayLog } from './relay-log.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-miner-'));
-after(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-miner-'));
+after(() => rmSync(directory, { recursive: true, force: true }));
 
 const [signer, servicer] = [publicKeyOf(GATEWAY), publicKeyOf(SERVICER)];
 
 test('for any drawn compute unit, the proof reveals its relay and the chain accepts it', async () => {
-  const log = RelayLog.create(join(folder, 'whole'));
+  const log = RelayLog.create(join(directory, 'whole'));
   for (let number = 0; number < 8; number++) log.append(recordsOf(5, number), 15n);
   // Served twice, because the servicer was killed in between.
   log.append(recordsOf(5, 3), 15n);
@@ -51,7 +51,7 @@ test('for any drawn compute unit, the proof reveals its relay and the chain acce
 });
 
 test('written data survives a kill at any byte, and a torn tail is truncated', async () => {
-  const path = join(folder, 'torn');
+  const path = join(directory, 'torn');
   const log = RelayLog.create(path);
   const sizes: number[] = [0];
   for (let number = 0; number < 3; number++) {

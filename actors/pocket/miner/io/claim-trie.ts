@@ -16,7 +16,7 @@ const NO_SECRET = new Uint8Array();
 /**
  * Relays are grouped by the first two bytes of their paths, so that one can be found without holding all in memory.
  */
-const PLACES = 2 ** 16;
+const BUCKETS = 2 ** 16;
 
 /**
  * The trie of a claim, built from the log in one pass. A million relays take about 250 MB in a separate kernel. Building
@@ -36,13 +36,13 @@ export class ClaimTrie {
   }
 
   static async build(log: RelayLog, secret: Uint8Array = NO_SECRET): Promise<ClaimTrie> {
-    const units = new BigUint64Array(PLACES);
+    const units = new BigUint64Array(BUCKETS);
     let trie = SparseMerkleTrie.empty(new TrieKernel(CLAIM_TRIE));
     for await (const records of log.read()) {
       const fresh = firstOnes(loggedRelays(records, secret)).filter(({ digest }) => !trie.has(digest));
       for (const { digest, computeUnits } of fresh) {
-        const place = placeOf(digest);
-        units[place] = units[place]! + computeUnits;
+        const bucket = bucketOf(digest);
+        units[bucket] = units[bucket]! + computeUnits;
       }
       trie = trie.advance(
         fresh.map(({ digest, record, computeUnits }) => ({ key: digest, value: record, weight: computeUnits })),
@@ -64,11 +64,11 @@ export class ClaimTrie {
   /** The record at a compute unit position, and its path to the root. */
   async show(position: bigint): Promise<Pick<MessageProof, 'record' | 'path'>> {
     let before = 0n;
-    let place = 0;
-    while (place < PLACES - 1 && before + this.#units[place]! <= position) before += this.#units[place++]!;
+    let bucket = 0;
+    while (bucket < BUCKETS - 1 && before + this.#units[bucket]! <= position) before += this.#units[bucket++]!;
     const near: LoggedRelay[] = [];
     for await (const records of this.#log.read()) {
-      near.push(...loggedRelays(records, this.#secret).filter(({ digest }) => placeOf(digest) === place));
+      near.push(...loggedRelays(records, this.#secret).filter(({ digest }) => bucketOf(digest) === bucket));
       await turn();
     }
     const drawn = relayAt(firstOnes(near), position - before);
@@ -98,7 +98,7 @@ function loggedRelays(records: readonly Uint8Array[], secret: Uint8Array): Logge
   });
 }
 
-function placeOf(digest: Uint8Array): number {
+function bucketOf(digest: Uint8Array): number {
   const [high = 0, low = 0] = sha256(digest);
   return high * 256 + low;
 }

@@ -78,11 +78,11 @@ export class CallJoiner {
 
   async #send(request: BackendRequest, calls: readonly JoinableCall[]): Promise<(HttpCallResult | null)[]> {
     const { client, config, joined } = this.#options;
-    const patienceMs = Math.max(MIN_JOINED_TIMEOUT_MS, config.timeout_ms * JOINED_TIMEOUT_PART);
+    const joinedTimeoutMs = Math.max(MIN_JOINED_TIMEOUT_MS, config.timeout_ms * JOINED_TIMEOUT_PART);
     const { status, headers, body } = await client.send(
       { ...request, body: joinCalls(calls) },
       {
-        timeoutMs: Math.min(patienceMs, config.timeout_ms / 2),
+        timeoutMs: Math.min(joinedTimeoutMs, config.timeout_ms / 2),
         maxBytes: Math.min(MAX_JOINED_BYTES, config.max_answer_bytes),
       },
     );

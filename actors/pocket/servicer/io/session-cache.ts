@@ -48,15 +48,15 @@ export interface SessionCacheOptions {
 
 /** Looks up each served session at the node once, and caches it. Its callers are not authenticated yet. */
 export class SessionCache {
-  readonly #parts: SessionCacheOptions;
+  readonly #options: SessionCacheOptions;
   readonly #cached = new Map<string, ServedSession>();
   readonly #pending = new Map<string, Promise<ServedSession>>();
   readonly #failures = new FailureCache();
   readonly #applications: ApplicationFilter;
 
-  constructor(parts: SessionCacheOptions) {
-    this.#parts = parts;
-    this.#applications = new ApplicationFilter(parts.api, parts.clock);
+  constructor(options: SessionCacheOptions) {
+    this.#options = options;
+    this.#applications = new ApplicationFilter(options.api, options.clock);
   }
 
   /**
@@ -64,7 +64,7 @@ export class SessionCache {
    * RELAY_SERVER_FULL
    */
   async getServedSession(key: SessionKey): Promise<ServedSession> {
-    const { chain, maxAgeMs } = this.#parts;
+    const { chain, maxAgeMs } = this.#options;
     // Right after the start, the node has not reported its height yet.
     if (chain.height < 0n) await chain.reached(0n, CATCH_UP_MS);
     if (chain.height < 0n || chain.ageMs > maxAgeMs) throw createServicerError('RELAY_NODE_BEHIND');
@@ -81,7 +81,7 @@ export class SessionCache {
   async #lookUp(key: SessionKey): Promise<ServedSession> {
     const cacheKey = cacheKeyOf(key);
     await this.#requireOpenSession(key.sessionHeight);
-    this.#failures.throwIfFailed(cacheKey, this.#parts.clock.monotonicMs());
+    this.#failures.throwIfFailed(cacheKey, this.#options.clock.monotonicMs());
     if (!this.#pending.has(cacheKey) && !(await this.#applications.canLookUp(toHex(key.application)))) {
       throw createServicerError('RELAY_APPLICATION_UNKNOWN');
     }
@@ -96,7 +96,7 @@ export class SessionCache {
 
   /** Rejects, without a node query, every height at which no session is being served. */
   async #requireOpenSession(height: bigint): Promise<void> {
-    const { chain } = this.#parts;
+    const { chain } = this.#options;
     if (chain.params === undefined) throw createServicerError('RELAY_NODE_BEHIND');
     if (height > chain.height + CATCH_UP_BLOCKS) throw createServicerError('RELAY_SESSION_UNKNOWN');
     await chain.reached(height - 1n, CATCH_UP_MS);
@@ -115,7 +115,7 @@ export class SessionCache {
     } catch (error) {
       const failure = toErrorRecord(error);
       const lifetimeMs = PERMANENT_CODES.has(failure.code) ? PERMANENT_FAILURE_MS : TRANSIENT_FAILURE_MS;
-      this.#failures.add(cacheKey, failure, this.#parts.clock.monotonicMs() + lifetimeMs);
+      this.#failures.add(cacheKey, failure, this.#options.clock.monotonicMs() + lifetimeMs);
       throw error;
     } finally {
       this.#pending.delete(cacheKey);
@@ -123,7 +123,7 @@ export class SessionCache {
   }
 
   async #fetch({ servicer, application, service, sessionHeight }: SessionKey): Promise<ServedSession> {
-    const { api, miner, volumeAccuracy } = this.#parts;
+    const { api, miner, volumeAccuracy } = this.#options;
     // Height 0 would select the next session. Any height inside the wanted session works.
     const height = sessionHeight === 0n ? 1n : sessionHeight;
     const session = await fetchSession(api, toHex(application), service, height).catch(throwAsRefusal);
@@ -140,7 +140,7 @@ export class SessionCache {
   }
 
   #rulesOf(sessionHeight: bigint): RelayRules {
-    const rules = this.#parts.chain.sessionRules(sessionHeight);
+    const rules = this.#options.chain.sessionRules(sessionHeight);
     if (rules === undefined) throw createServicerError('RELAY_SESSION_UNKNOWN');
     return rules;
   }

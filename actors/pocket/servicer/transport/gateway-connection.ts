@@ -6,7 +6,7 @@ import { ensure } from '../../chain/encoding/canonical.ts';
 import { DRAINED_CLOSE_CODE, decodeFrame, encodeFrame, FRAME, type Frame } from '../../chain/relays/frames.ts';
 import { decodeRelayBatch, MAX_RELAYS } from '../../chain/relays/relay.ts';
 import { createServicerError } from '../core/served-session.ts';
-import type { TransportParts } from './parts.ts';
+import type { TransportOptions } from './options.ts';
 import { RelayTasks } from './relay-tasks.ts';
 import { Upload } from './upload.ts';
 
@@ -36,7 +36,7 @@ export interface ConnectionOptions {
 export class GatewayConnection {
   /** Resolves once the socket is closed and all its relays are concluded. */
   readonly closed: Promise<void>;
-  readonly #parts: TransportParts;
+  readonly #options: TransportOptions;
   readonly #channel: FrameChannel;
   readonly #tasks: RelayTasks;
   readonly #uploads = new Map<number, Upload>();
@@ -46,18 +46,18 @@ export class GatewayConnection {
   #isAuthenticated = false;
   #idleTicks = 0;
 
-  constructor(parts: TransportParts, { webSocket, socket, maxAnswerBytes, onAuthenticated }: ConnectionOptions) {
-    this.#parts = parts;
+  constructor(options: TransportOptions, { webSocket, socket, maxAnswerBytes, onAuthenticated }: ConnectionOptions) {
+    this.#options = options;
     this.#onAuthenticated = onAuthenticated;
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
     });
-    this.#channel = new FrameChannel(webSocket, socket, parts.budget, {
+    this.#channel = new FrameChannel(webSocket, socket, options.budget, {
       onFrame: (bytes) => this.#onFrame(decodeFrame(bytes)),
       onTick: () => this.#onTick(),
       onClose: (end) => this.#onClose(end),
     });
-    this.#tasks = new RelayTasks(parts, this.#channel, { maxAnswerBytes, onIdle: () => this.#closeIfDone() });
+    this.#tasks = new RelayTasks(options, this.#channel, { maxAnswerBytes, onIdle: () => this.#closeIfDone() });
   }
 
   /** Rejects further batches, and closes the socket once the relays in progress are answered. */
@@ -92,7 +92,7 @@ export class GatewayConnection {
   }
 
   #onBatch(id: number, count: number, bytes: Uint8Array): void {
-    const { budget, maxBodyBytes } = this.#parts;
+    const { budget, maxBodyBytes } = this.#options;
     const hasRoom = this.#tasks.size + count <= (this.#isAuthenticated ? MAX_TASKS : MAX_UNAUTHENTICATED_TASKS);
     if (this.#state !== 'open') this.#tasks.refuse(id, count, createServicerError('RELAY_SERVICER_STOPPING'));
     else if (bytes.length > maxBodyBytes) this.#tasks.refuse(id, count, createServicerError('RELAY_TOO_LARGE'));
@@ -106,7 +106,7 @@ export class GatewayConnection {
   }
 
   async #serve(id: number, count: number, bytes: Uint8Array): Promise<void> {
-    const { handler, budget } = this.#parts;
+    const { handler, budget } = this.#options;
     try {
       const batch = decodeRelayBatch(bytes);
       ensure(batch.relays.length === count, 'RELAY', 'relays', 'must be as many as the frame states');
@@ -125,7 +125,7 @@ export class GatewayConnection {
 
   /** The first part states the total length. The later parts of a rejected upload are ignored. */
   #onUpload({ id, value: totalBytes, data }: Frame): void {
-    const { budget, maxBodyBytes } = this.#parts;
+    const { budget, maxBodyBytes } = this.#options;
     let batch: Uint8Array | undefined;
     try {
       if (totalBytes > 0) {
@@ -169,8 +169,8 @@ export class GatewayConnection {
 
   #onClose({ cause, error }: ChannelEnd): void {
     this.#state = 'closed';
-    this.#parts.metrics.disconnects.inc({ cause });
-    if (cause === 'failed') this.#parts.log.error({ err: error }, 'gateway connection failed with an internal error');
+    this.#options.metrics.disconnects.inc({ cause });
+    if (cause === 'failed') this.#options.log.error({ err: error }, 'gateway connection failed with an internal error');
     for (const id of this.#uploads.keys()) this.#dropUpload(id);
     this.#tasks.cancelAll();
     this.#closeIfDone();

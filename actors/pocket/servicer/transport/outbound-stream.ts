@@ -8,7 +8,7 @@ import type { RelayLogId } from '../../miner/protocol.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import type { ServedSession } from '../core/served-session.ts';
 import { StreamAccount } from '../core/stream-account.ts';
-import type { TransportParts } from './parts.ts';
+import type { TransportOptions } from './options.ts';
 
 /** One more than the quotient, because the first tick can come at once. */
 const INTERVAL_TICKS = INTERVAL_MS / TICK_MS + 1;
@@ -32,7 +32,7 @@ export class OutboundStream implements FrameSource {
   readonly #id: number;
   readonly #seed: Uint8Array;
   readonly #channel: FrameChannel;
-  readonly #parts: Pick<TransportParts, 'budget' | 'chain'>;
+  readonly #options: Pick<TransportOptions, 'budget' | 'chain'>;
   readonly #intervals: StreamIntervals;
   readonly #account: StreamAccount;
   readonly #input: StreamInput;
@@ -51,14 +51,14 @@ export class OutboundStream implements FrameSource {
     id: number,
     { hash, batch }: AcceptedRelay,
     channel: FrameChannel,
-    parts: Pick<TransportParts, 'budget' | 'chain'>,
+    options: Pick<TransportOptions, 'budget' | 'chain'>,
     connect: (stream: OutboundStream) => StreamInput,
   ) {
     this.#logId = batch.session.logId;
     this.#id = id;
     this.#seed = batch.seed;
     this.#channel = channel;
-    this.#parts = parts;
+    this.#options = options;
     this.#intervals = new StreamIntervals(hash);
     this.#account = new StreamAccount(batch.session.lastHeight);
     this.#input = connect(this);
@@ -89,7 +89,7 @@ export class OutboundStream implements FrameSource {
     if (this.isEnding) return;
     const bytes = partCost(data.length);
     // Streams that wait for their gateway run out of memory before the others do.
-    if (this.#parts.budget.take(bytes, this.#queuedBytes > 0 ? LARGE_SHARE : undefined)) {
+    if (this.#options.budget.take(bytes, this.#queuedBytes > 0 ? LARGE_SHARE : undefined)) {
       this.#queue.push({ data, flags });
       this.#queuedBytes += bytes;
       if (this.#queuedBytes > PART_BYTES) this.#input.pause();
@@ -177,7 +177,7 @@ export class OutboundStream implements FrameSource {
   /** If nothing prevents the part, and it begins an interval, that interval is charged. */
   #findObstacle(part: Uint8Array): keyof typeof WAIT_TICKS | undefined {
     if (partCost(part.length) > this.#credit) return 'RELAY_STREAM_STALLED';
-    const isPaid = this.#intervals.isOpen || this.#account.beginInterval(this.#parts.chain.height);
+    const isPaid = this.#intervals.isOpen || this.#account.beginInterval(this.#options.chain.height);
     return isPaid ? undefined : 'RELAY_STREAM_UNPAID';
   }
 
@@ -197,6 +197,6 @@ export class OutboundStream implements FrameSource {
 
   #release(bytes: number): void {
     this.#queuedBytes -= bytes;
-    this.#parts.budget.release(bytes);
+    this.#options.budget.release(bytes);
   }
 }

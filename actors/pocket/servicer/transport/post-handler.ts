@@ -7,7 +7,7 @@ import type { RelayAnswer } from '../answer-signer.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import { createServicerError } from '../core/served-session.ts';
 import { readAnswerLimit } from './answer-limit.ts';
-import type { TransportParts } from './parts.ts';
+import type { TransportOptions } from './options.ts';
 
 /**
  * A batch that has an answer ready waits no longer than this for its other relays. Gateways give up on the whole batch after 12 s
@@ -20,14 +20,14 @@ const NOTHING = new Uint8Array();
 
 /** Serves `POST /v1/relays`, which returns all answers of a batch in one response. */
 export class PostHandler implements Handler {
-  readonly #parts: TransportParts;
+  readonly #options: TransportOptions;
 
-  constructor(parts: TransportParts) {
-    this.#parts = parts;
+  constructor(options: TransportOptions) {
+    this.#options = options;
   }
 
   async answer(request: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<ServerReply> {
-    const { handler, signer, budget } = this.#parts;
+    const { handler, signer, budget } = this.#options;
     if (request.method !== 'POST' || request.url !== RELAYS_PATH) throw createServicerError('RELAY_ROUTE_UNKNOWN');
     const batch = decodeRelayBatch(body);
     const ready = await this.#callAll(await handler.accept(batch), exchange.signal);
@@ -45,7 +45,7 @@ export class PostHandler implements Handler {
   }
 
   refuse(error: unknown): ServerReply {
-    const { status, text } = this.#parts.handler.refuse(error);
+    const { status, text } = this.#options.handler.refuse(error);
     return {
       status,
       headers: HEADERS,
@@ -82,7 +82,7 @@ export class PostHandler implements Handler {
   async #call(relay: AcceptedRelay, signal: AbortSignal): Promise<RelayAnswer> {
     if (relay.admission !== ANSWER.SERVED) return { relay, code: relay.admission, payload: NOTHING };
     const { code, payload } = await relay.batch.backend.call(relay.request, { signal });
-    if (!this.#parts.budget.take(payload.length)) return { relay, code: ANSWER.NO_ROOM, payload: NOTHING };
+    if (!this.#options.budget.take(payload.length)) return { relay, code: ANSWER.NO_ROOM, payload: NOTHING };
     return { relay, code, payload };
   }
 }

@@ -8,7 +8,7 @@ import { AnswerQueue } from './answer-queue.ts';
 import { BackendSocket, pipeBody } from './backend-streams.ts';
 import { LargeAnswer } from './large-answer.ts';
 import { OutboundStream } from './outbound-stream.ts';
-import type { TransportParts } from './parts.ts';
+import type { TransportOptions } from './options.ts';
 
 const NOTHING = new Uint8Array();
 
@@ -33,7 +33,7 @@ interface Result {
 
 /** Runs the relays of one connection independently of each other. */
 export class RelayTasks {
-  readonly #parts: TransportParts;
+  readonly #options: TransportOptions;
   readonly #channel: FrameChannel;
   readonly #answers: AnswerQueue;
   readonly #maxAnswerBytes: number;
@@ -42,13 +42,13 @@ export class RelayTasks {
   #isDraining = false;
 
   constructor(
-    parts: TransportParts,
+    options: TransportOptions,
     channel: FrameChannel,
     { maxAnswerBytes, onIdle }: { maxAnswerBytes: number; onIdle(): void },
   ) {
-    this.#parts = parts;
+    this.#options = options;
     this.#channel = channel;
-    this.#answers = new AnswerQueue(parts.signer, channel);
+    this.#answers = new AnswerQueue(options.signer, channel);
     this.#maxAnswerBytes = maxAnswerBytes;
     this.#onIdle = onIdle;
   }
@@ -70,7 +70,7 @@ export class RelayTasks {
     const { code, payload } = this.#reserve(task, await this.#execute(id, task, relay));
     try {
       if (task.signal.aborted && code !== ANSWER.SERVED) {
-        this.#parts.signer.discard(relay);
+        this.#options.signer.discard(relay);
       } else {
         if (payload.length > PART_BYTES) task.body = new LargeAnswer(id, payload, this.#channel);
         await this.#answers.send({ id, relay, code, payload, form: formOf(task) });
@@ -80,14 +80,14 @@ export class RelayTasks {
       this.refuse(id, 1, error);
     } finally {
       task.body?.cancel();
-      this.#parts.budget.release(payload.length);
+      this.#options.budget.release(payload.length);
       this.remove(id);
     }
   }
 
   /** Tells the gateway that consecutive relays get no answer. */
   refuse(firstId: number, count: number, error: unknown): void {
-    const { text } = this.#parts.handler.refuse(error);
+    const { text } = this.#options.handler.refuse(error);
     this.#channel.send(encodeFrame(FRAME.REFUSAL, firstId, count, Buffer.from(text)));
   }
 
@@ -134,7 +134,7 @@ export class RelayTasks {
     const outcome = await batch.backend.call(request, task);
     if (outcome.stream !== undefined) {
       const { stream: body } = outcome;
-      task.body = new OutboundStream(id, relay, this.#channel, this.#parts, (stream) => pipeBody(body, stream));
+      task.body = new OutboundStream(id, relay, this.#channel, this.#options, (stream) => pipeBody(body, stream));
     }
     return outcome;
   }
@@ -142,7 +142,7 @@ export class RelayTasks {
   async #openSocket(id: number, task: Task, relay: AcceptedRelay): Promise<Result> {
     const { code, socket: webSocket } = await relay.batch.backend.dial(relay.request, task);
     if (webSocket === undefined) return withoutPayload(code);
-    const stream = new OutboundStream(id, relay, this.#channel, this.#parts, (opened) => {
+    const stream = new OutboundStream(id, relay, this.#channel, this.#options, (opened) => {
       task.socket = new BackendSocket(webSocket, relay.batch.backend, opened);
       return task.socket;
     });
@@ -161,7 +161,7 @@ export class RelayTasks {
   #reserve(task: Task, result: Result): Result {
     const { length } = result.payload;
     const isTooLarge = length > (task.body === undefined ? this.#maxAnswerBytes : PART_BYTES);
-    if (!isTooLarge && (length === 0 || this.#parts.budget.take(length))) return result;
+    if (!isTooLarge && (length === 0 || this.#options.budget.take(length))) return result;
     task.body?.cancel();
     task.body = undefined;
     return withoutPayload(isTooLarge ? ANSWER.ANSWER_TOO_LARGE : ANSWER.NO_ROOM);

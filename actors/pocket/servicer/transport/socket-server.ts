@@ -6,14 +6,14 @@ import { isWebSocketHandshake, onUpgrade } from '../../../../runtime/http/upgrad
 import { MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '../../chain/relays/frames.ts';
 import { readAnswerLimit } from './answer-limit.ts';
 import { GatewayConnection } from './gateway-connection.ts';
-import type { TransportParts } from './parts.ts';
+import type { TransportOptions } from './options.ts';
 
 /** Connections that have not sent a valid batch yet. Beyond this, upgrades are refused, and gateways use POST. */
 const MAX_UNAUTHENTICATED = 256;
 
 /** Accepts the WebSockets of gateways on /v1/relays. */
 export class SocketServer {
-  readonly #parts: TransportParts;
+  readonly #options: TransportOptions;
   readonly #connections = new Set<GatewayConnection>();
   readonly #unauthenticated = new Set<GatewayConnection>();
   readonly #server = new WebSocketServer({
@@ -22,8 +22,8 @@ export class SocketServer {
   });
   #isDraining = false;
 
-  constructor(server: Server, parts: TransportParts) {
-    this.#parts = parts;
+  constructor(server: Server, options: TransportOptions) {
+    this.#options = options;
     onUpgrade(
       server,
       (request) => request.url === RELAYS_PATH && isWebSocketHandshake(request),
@@ -38,17 +38,17 @@ export class SocketServer {
       return;
     }
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
-      const connection: GatewayConnection = new GatewayConnection(this.#parts, {
+      const connection: GatewayConnection = new GatewayConnection(this.#options, {
         ...{ webSocket, socket, maxAnswerBytes: readAnswerLimit(request) },
         onAuthenticated: () => this.#unauthenticated.delete(connection),
       });
       this.#connections.add(connection);
       this.#unauthenticated.add(connection);
-      this.#parts.metrics.connections.inc();
+      this.#options.metrics.connections.inc();
       void connection.closed.then(() => {
         this.#connections.delete(connection);
         this.#unauthenticated.delete(connection);
-        this.#parts.metrics.connections.dec();
+        this.#options.metrics.connections.dec();
       });
     });
   }

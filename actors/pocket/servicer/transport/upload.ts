@@ -11,7 +11,7 @@ const UPLOAD_TICKS = 60_000 / TICK_MS;
 export class Upload {
   readonly #totalBytes: number;
   readonly #budget: ByteBudget;
-  #parts: Uint8Array[] = [];
+  #options: Uint8Array[] = [];
   #bytes = 0;
   #ticks = 0;
 
@@ -33,8 +33,8 @@ export class Upload {
     );
     if (!this.#budget.take(part.length, share)) throw createServicerError('RELAY_SERVER_FULL');
     this.#bytes += part.length;
-    this.#parts.push(part);
-    return this.#bytes === this.#totalBytes ? Buffer.concat(this.#parts) : undefined;
+    this.#options.push(part);
+    return this.#bytes === this.#totalBytes ? Buffer.concat(this.#options) : undefined;
   }
 
   /** Returns false once the upload has taken too long. */
@@ -44,7 +44,7 @@ export class Upload {
 
   release(): void {
     this.#budget.release(this.#bytes);
-    this.#parts = [];
+    this.#options = [];
     this.#bytes = 0;
   }
 }

@@ -157,8 +157,8 @@ export class ChainTracker {
   reportUnavailable(height: bigint, nowMs: number): void {
     if (height >= this.#announced) return;
     this.#missedSinceMs ??= nowMs;
-    const patienceMs = this.highest >= this.#announced ? UNREACHABLE_MS : DENIED_MS;
-    if (nowMs - this.#missedSinceMs > patienceMs) this.#fallTo(height);
+    const timeoutMs = this.highest >= this.#announced ? UNREACHABLE_MS : DENIED_MS;
+    if (nowMs - this.#missedSinceMs > timeoutMs) this.#fallTo(height);
   }
 
   /** The credible backend that alone has reported the highest block. */

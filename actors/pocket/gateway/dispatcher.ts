@@ -19,7 +19,7 @@ import type { GatewayMetrics } from './metrics.ts';
 import type { RelayCall, RelayResult } from './relay-call.ts';
 import { type RoutePicker, SESSION_CODES, type Seat } from './route-picker.ts';
 import { Probes } from './tracker/probes.ts';
-import { type GuideParts, RequestGuide } from './tracker/request-guide.ts';
+import { type GuideOptions, RequestGuide } from './tracker/request-guide.ts';
 import type { RelayFailure } from './transport/types.ts';
 
 /** Tries per request, including hedges. Each goes to a servicer with a different owner. */
@@ -36,7 +36,7 @@ const SERVICERS_TIME_SHARE = 2 / 3;
 const FALLBACK = 'fallback';
 const STREAM_TYPE = /event-stream|ndjson/i;
 
-export interface RelayerOptions {
+export interface DispatcherOptions {
   readonly accounts: Pick<Accounts, 'own'>;
   readonly picker: RoutePicker;
   readonly sender: Pick<BatchSender, 'send'>;
@@ -72,18 +72,18 @@ interface Delivery {
 }
 
 /** Relays a request. It tries other servicers after a failure, unless the request may have written something. */
-export class Relayer {
+export class Dispatcher {
   readonly probes: Probes;
-  readonly #parts: RelayerOptions;
+  readonly #options: DispatcherOptions;
   readonly #latencies = new Latencies();
   readonly #known = new KnownRequests();
   readonly #decompressor = new Decompressor();
-  readonly #guideParts: GuideParts;
+  readonly #guideOptions: GuideOptions;
 
-  constructor(parts: RelayerOptions) {
-    this.#parts = parts;
-    this.probes = new Probes({ ...parts, relayer: this });
-    this.#guideParts = { ...parts, probes: this.probes };
+  constructor(options: DispatcherOptions) {
+    this.#options = options;
+    this.probes = new Probes({ ...options, handler: this });
+    this.#guideOptions = { ...options, probes: this.probes };
   }
 
   /** @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_ANSWER_TOO_LARGE, GATEWAY_SERVICER_UNKNOWN, GATEWAY_BLOCK_UNAVAILABLE, GATEWAY_CANCELLED */
@@ -120,8 +120,8 @@ export class Relayer {
 
   #begin(call: RelayCall): Delivery {
     const { service, request } = call;
-    const settings = this.#parts.settings.service(service);
-    const nowMs = this.#parts.clock.monotonicMs();
+    const settings = this.#options.settings.service(service);
+    const nowMs = this.#options.clock.monotonicMs();
     const untilMs = call.untilMs ?? nowMs + settings.timeout_ms;
     const hasFallback = settings.fallback_url !== '' && (call.servicer ?? FALLBACK) === FALLBACK;
     const canRepeat = isRead(request, settings.reads);
@@ -133,7 +133,7 @@ export class Relayer {
       hasFallback,
       isRead: canRepeat,
       kind: `${service} ${kindOf(request)}`,
-      guide: new RequestGuide(this.#guideParts, call, settings),
+      guide: new RequestGuide(this.#guideOptions, call, settings),
       owners: new Set(),
       rejections: new Map(),
       withoutStreams: call.servicer === undefined && acceptsStream(request) ? new Set() : undefined,
@@ -168,7 +168,7 @@ export class Relayer {
   }
 
   async #askFallback(delivery: Delivery): Promise<RelayResult | undefined> {
-    const { fallbacks, metrics, clock } = this.#parts;
+    const { fallbacks, metrics, clock } = this.#options;
     const { service, request, signal } = delivery.call;
     const timeoutMs = Math.floor(delivery.untilMs - clock.monotonicMs());
     if (!delivery.hasFallback || !maySend(delivery) || timeoutMs <= 0 || !delivery.guide.wantsFallback)
@@ -196,11 +196,11 @@ export class Relayer {
 
   /** The time that is left for servicers. */
   #leftMs({ servicersUntilMs }: Delivery): number {
-    return Math.max(0, Math.floor(servicersUntilMs - this.#parts.clock.monotonicMs()));
+    return Math.max(0, Math.floor(servicersUntilMs - this.#options.clock.monotonicMs()));
   }
 
   async #pick(delivery: Delivery): Promise<Seat | undefined> {
-    const { picker, clock } = this.#parts;
+    const { picker, clock } = this.#options;
     const { call, owners, rejections, hasFallback, guide } = delivery;
     const { application, service, request, servicer, signal } = call;
     const isFirst = owners.size === 0 && rejections.size === 0;
@@ -239,7 +239,7 @@ export class Relayer {
 
   /** Asks a second servicer if the first takes longer than 95 % of such requests do. The first answer cancels the other try. */
   async #tryWithHedge(delivery: Delivery, seat: Seat): Promise<RelayResult | undefined> {
-    const { clock, metrics } = this.#parts;
+    const { clock, metrics } = this.#options;
     const { service, signal } = delivery.call;
     const controller = new AbortController();
     const cancel = (): void => controller.abort();
@@ -275,7 +275,7 @@ export class Relayer {
 
   /** Returns undefined after a failure, which it records in `delivery`. @throws GATEWAY_ANSWER_TOO_LARGE, GATEWAY_PRICE_TOO_HIGH, GATEWAY_BUDGET_SPENT */
   async #try(delivery: Delivery, seat: Seat, signal: AbortSignal | undefined): Promise<RelayResult | undefined> {
-    const { accounts, picker, sender, settings, clock } = this.#parts;
+    const { accounts, picker, sender, settings, clock } = this.#options;
     const { application, service, isClientsChoice: wantsRecord } = delivery.call;
     const payer = delivery.call.account ?? accounts.own(application);
     const { request } = delivery.guide;
@@ -332,7 +332,7 @@ export class Relayer {
       return;
     }
     delivery.lastFailure = reason;
-    if (!delivery.guide.excuses(seat, reason)) await this.#parts.picker.reportFailure(seat, reason, { cause });
+    if (!delivery.guide.excuses(seat, reason)) await this.#options.picker.reportFailure(seat, reason, { cause });
     // Every backend would produce the same large answer.
     if (reason === 'RELAY_ANSWER_TOO_LARGE') throw gatewayError('GATEWAY_ANSWER_TOO_LARGE');
     if (!SESSION_CODES.has(reason)) return;

@@ -6,7 +6,7 @@ import type { RelaySigner } from './relay-signer.ts';
 import type { Route, SendOptions } from './types.ts';
 
 /** What the connections to all servicers share. */
-export interface TransportParts {
+export interface TransportOptions {
   readonly config: Pick<GatewayConfig, 'batch_wait_ms' | 'max_answer_bytes'>;
   readonly guard: AddressGuard;
   readonly signer: RelaySigner;
@@ -22,7 +22,7 @@ export interface TransportParts {
 export interface BodyPort {
   /** The ID of the relay that is being answered. */
   readonly id: number;
-  readonly parts: TransportParts;
+  readonly options: TransportOptions;
   /** Sends a batch of relays over the same connection. */
   send(route: Route, relays: readonly Pick<PendingRelay, 'payload' | 'units'>[], options: SendOptions): PendingRelay[];
   credit(bytes: number): void;

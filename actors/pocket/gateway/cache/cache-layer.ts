@@ -13,7 +13,7 @@ import {
 import type { ServiceSettings } from '../core/settings.ts';
 import { sharingKey } from '../core/sharing-key.ts';
 import { gatewayError } from '../errors.ts';
-import type { CacheStatus, CallRelayer, RelayCall, RelayResult } from '../relay-call.ts';
+import type { CacheStatus, CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import { AnswerCache, type AnswerCacheOptions, type CacheSlot } from './answer-cache.ts';
 import { canBecomeFinal, findDependency } from './core/cache-policy.ts';
 
@@ -28,8 +28,8 @@ const SHARED_ERRORS: ReadonlySet<string> = new Set([
   'GATEWAY_BLOCK_UNAVAILABLE',
 ]);
 
-export interface CachingRelayerOptions extends AnswerCacheOptions {
-  readonly relayer: CallRelayer;
+export interface CacheLayerOptions extends AnswerCacheOptions {
+  readonly handler: CallHandler;
 }
 
 interface Answer {
@@ -58,24 +58,24 @@ interface Job {
   readonly answers: Map<RpcCall, Answer>;
 }
 
-/** A relayer that answers reads from the cache, and lets equal reads share one relay. */
-export class CachingRelayer {
-  readonly #parts: CachingRelayerOptions;
+/** A layer that answers reads from the cache, and lets equal reads share one relay. */
+export class CacheLayer {
+  readonly #options: CacheLayerOptions;
   readonly #cache: AnswerCache;
   /** By application and cache key. */
   readonly #flights = new Map<string, Flight>();
 
-  constructor(parts: CachingRelayerOptions) {
-    this.#parts = parts;
-    this.#cache = new AnswerCache(parts);
+  constructor(options: CacheLayerOptions) {
+    this.#options = options;
+    this.#cache = new AnswerCache(options);
   }
 
   async relay(call: RelayCall): Promise<RelayResult> {
-    const { relayer, picker, clock } = this.#parts;
+    const { handler, picker, clock } = this.#options;
     const { service, request } = call;
-    const given = this.#parts.settings.service(service);
+    const given = this.#options.settings.service(service);
     const settings = call.skipsCache ? { ...given, cache: false } : given;
-    if (request.rpc.form !== 'json-rpc' || !(settings.cache || settings.coalesce)) return relayer.relay(call);
+    if (request.rpc.form !== 'json-rpc' || !(settings.cache || settings.coalesce)) return handler.relay(call);
     const isReading = isRead(request, settings.reads);
     const slots = isReading ? findSlots(call, settings) : undefined;
     if (slots?.size) {
@@ -83,7 +83,7 @@ export class CachingRelayer {
       return this.#answer({ call, settings, untilMs, slots, answers: new Map() });
     }
     try {
-      const result = await relayer.relay(call);
+      const result = await handler.relay(call);
       return settings.cache ? this.#label(service, result, 'bypass') : result;
     } finally {
       // A client must see its own write, so later reads share nothing with earlier ones.
@@ -98,7 +98,7 @@ export class CachingRelayer {
     const loading = settings.cache && this.#cache.load(open.flatMap((one) => slots.get(one) ?? []));
     if (loading) open = await loading.then(() => this.#takeCached(job, open));
     for (let round = 0; open.length > 0; round++) {
-      const epoch = this.#parts.picker.findTracker(service)?.epoch ?? 0;
+      const epoch = this.#options.picker.findTracker(service)?.epoch ?? 0;
       const own = new Map<RpcCall, Flight>();
       const joins: Promise<void>[] = [];
       for (const one of open) {
@@ -168,7 +168,7 @@ export class CachingRelayer {
     const owners = [...own.keys()].map((one) => this.#findOwners(job, one)).find(({ length }) => length > 0);
     let failure: Error | undefined;
     try {
-      const result = await this.#parts.relayer.relay({ ...call, request, untilMs, avoided: owners ?? call.avoided });
+      const result = await this.#options.handler.relay({ ...call, request, untilMs, avoided: owners ?? call.avoided });
       const isWanted = !isWhole || settings.cache || [...own.values()].some(({ waiters }) => waiters.length > 0);
       if (isWanted) await this.#takeApart(job, request, result, epoch);
       if (isWhole) return result;
@@ -210,7 +210,7 @@ export class CachingRelayer {
   }
 
   #label(service: string, result: RelayResult, status: CacheStatus): RelayResult {
-    this.#parts.metrics.cacheRequests.inc({ service, status });
+    this.#options.metrics.cacheRequests.inc({ service, status });
     return { ...result, cacheStatus: status };
   }
 }

@@ -6,17 +6,17 @@ import type { Admission } from '../admission.ts';
 import type { Settings } from '../core/settings.ts';
 import type { BatchSender } from '../io/batch-sender.ts';
 import type { GatewayMetrics } from '../metrics.ts';
-import type { CallRelayer } from '../relay-call.ts';
+import type { CallHandler } from '../relay-call.ts';
 import type { RoutePicker } from '../route-picker.ts';
 import type { Probes } from '../tracker/probes.ts';
 
 /** The parts of the gateway that all WebSocket clients share. */
-export interface SocketParts {
+export interface SocketOptions {
   readonly settings: Settings;
   readonly accounts: Accounts;
   readonly admission: Admission;
   readonly picker: RoutePicker;
-  readonly relayer: CallRelayer;
+  readonly handler: CallHandler;
   readonly probes: Probes;
   readonly sender: Pick<BatchSender, 'openSocket'>;
   readonly metrics: GatewayMetrics;

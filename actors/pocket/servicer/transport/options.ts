@@ -5,7 +5,7 @@ import type { BatchHandler } from '../batch-handler.ts';
 import type { ServicerMetrics } from '../metrics.ts';
 
 /** What both transports need from the rest of the servicer. */
-export interface TransportParts {
+export interface TransportOptions {
   readonly handler: BatchHandler;
   readonly signer: AnswerSigner;
   /** Counts the answers in memory, and everything that WebSockets buffer. */

@@ -11,27 +11,27 @@ import { formatResult, JSON_HEADERS } from '../core/rpc/rpc-exchange.ts';
 import type { Settings } from '../core/settings.ts';
 import { gatewayError } from '../errors.ts';
 import type { GatewayMetrics } from '../metrics.ts';
-import type { CallRelayer, RelayCall, RelayResult } from '../relay-call.ts';
+import type { CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import { RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 import { type Commit, FILTER_METHODS, type FilterContext, FilterMethods } from './filter-methods.ts';
 
-export interface FilterRelayerOptions {
-  readonly relayer: CallRelayer;
+export interface FilterLayerOptions {
+  readonly handler: CallHandler;
   readonly settings: Settings;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
   readonly random: Random;
 }
 
-/** A relayer that answers filter calls itself, also within a batch, and relays all other calls. */
-export class FilterRelayer {
-  readonly #parts: FilterRelayerOptions;
+/** A layer that answers filter calls itself, also within a batch, and relays all other calls. */
+export class FilterLayer {
+  readonly #options: FilterLayerOptions;
   readonly #methods: FilterMethods;
 
-  constructor(parts: FilterRelayerOptions) {
-    this.#parts = parts;
-    this.#methods = new FilterMethods(parts.settings, parts.clock, parts.random);
-    parts.metrics.watchFilters(() => this.#methods.count);
+  constructor(options: FilterLayerOptions) {
+    this.#options = options;
+    this.#methods = new FilterMethods(options.settings, options.clock, options.random);
+    options.metrics.watchFilters(() => this.#methods.count);
   }
 
   /** Frees the filters of revoked keys. */
@@ -44,18 +44,18 @@ export class FilterRelayer {
     const hasFilters = method === 'POST' && call.servicer === undefined && rpc.calls.some(isFilterCall);
     return hasFilters && call.account !== undefined
       ? this.#answer(call, call.account)
-      : this.#parts.relayer.relay(call);
+      : this.#options.handler.relay(call);
   }
 
   async #answer(call: RelayCall, account: Account): Promise<RelayResult> {
-    const { relayer, settings, clock } = this.#parts;
+    const { handler, settings, clock } = this.#options;
     const { service, request, signal } = call;
     const untilMs = call.untilMs ?? clock.monotonicMs() + settings.service(service).timeout_ms;
     // Many paid calls may wait on the client's signal at once.
     if (signal !== undefined) setMaxListeners(0, signal);
     const clients: RpcClient[] = [];
     const connect: FilterContext['connect'] = (choice) => {
-      clients.push(new RpcClient(relayer, { ...call, ...choice, untilMs, skipsCache: true }, { path: request.path }));
+      clients.push(new RpcClient(handler, { ...call, ...choice, untilMs, skipsCache: true }, { path: request.path }));
       return clients.at(-1)!;
     };
     // A filter call without an id has no effect that its sender could see.
@@ -86,7 +86,7 @@ export class FilterRelayer {
     });
     const hasIds = others.some(({ id }) => id !== undefined);
     try {
-      const { response, stream } = await this.#parts.relayer.relay({ ...call, request });
+      const { response, stream } = await this.#options.handler.relay({ ...call, request });
       stream?.destroy();
       const text = decodeText(response.body);
       if (text.startsWith('[') && checkResponse(request.rpc, response).isAnswer) return splitJson(text, others.length);
