@@ -55,8 +55,12 @@ test('a report survives a restart at every block, and the history agrees with th
   const { params } = parseGenesis(GENESIS);
   const runOnce = (directory: string, height: bigint): Promise<void> =>
     new Reporter({
-      ...{ api, directory, store: new SampleStore(directory, silent), log: silent },
-      ...{ keys: new Map([[FISHERMAN.hex, FISHERMAN.seed]]), metrics: fishermanMetrics(new Registry()) },
+      api,
+      directory,
+      store: new SampleStore(directory, silent),
+      log: silent,
+      keys: new Map([[FISHERMAN.hex, FISHERMAN.seed]]),
+      metrics: fishermanMetrics(new Registry()),
     }).follow({ height, params });
   for (let height = 1n; height <= 22n; height++) {
     await ledger.advance(pending.splice(0));

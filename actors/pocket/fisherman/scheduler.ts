@@ -125,7 +125,10 @@ export class Scheduler {
         counts.sampled++;
         const id = { fisherman, application, service, session_height: String(session.session_height) };
         assignments.push({
-          ...{ session, gateway, sampler: toSampler(settings), samples: this.#options.store.open(id) },
+          session,
+          gateway,
+          sampler: toSampler(settings),
+          samples: this.#options.store.open(id),
           times: this.#drawTimes(session).filter((time) => time >= elapsed),
           warnings: new Set(),
         });
@@ -172,7 +175,10 @@ export class Scheduler {
     this.#rounds++;
     try {
       const round = await runRound({
-        ...{ sampler, application, random, servicers: session.servicers.length },
+        sampler,
+        application,
+        random,
+        servicers: session.servicers.length,
         ask: async (position, request, purpose) => {
           const timeoutMs = purpose === 'height' ? Math.min(HEIGHT_TIMEOUT_MS, timeout_ms) : timeout_ms;
           const reply = await gateway.ask(

@@ -37,7 +37,9 @@ before(async () => {
   for (const number of [1, 2]) servicers.push(await world.servicer(number, await world.backend(backend(number))));
   const address = toHex(world.node.application.address);
   url = await world.gateway({
-    ...{ timeout_ms: 30_000, try_timeout_ms: 10_000, max_body_bytes: 10_000 },
+    timeout_ms: 30_000,
+    try_timeout_ms: 10_000,
+    max_body_bytes: 10_000,
     applications: [{ address }, { address, api_keys: [API_KEY], requests_per_s: 1 }],
   });
 });

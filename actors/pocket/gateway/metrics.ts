@@ -142,7 +142,10 @@ function readinessGauges(registry: Registry): (source: () => Promise<ReadinessRe
     fill: (gauge: Gauge, report: ReadinessReport) => void,
   ): Gauge =>
     new Gauge({
-      ...{ name, help, labelNames, registers: [registry] },
+      name,
+      help,
+      labelNames,
+      registers: [registry],
       async collect() {
         const current = await report?.();
         this.reset();

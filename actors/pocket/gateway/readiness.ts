@@ -1,10 +1,10 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { ChainView } from '../node-api/chain-view.ts';
+import type { StakeMonitor } from '../node-api/stake-monitor.ts';
 import type { ReadinessReport, ServiceReport } from './core/readiness-report.ts';
 import { stateOf } from './core/selection.ts';
 import type { Settings } from './core/settings.ts';
-import type { StakeMonitor } from '../node-api/stake-monitor.ts';
 import type { RoutePicker, Seat } from './route-picker.ts';
 
 const PLAIN_METHOD = /^\w+(?: \(archival\))?$/;
@@ -68,8 +68,12 @@ export class Readiness {
       // Clients choose method names and paths, and anyone can read this report.
       const lowered = [...methods].filter(([name, method]) => method.lastFailure !== '' && PLAIN_METHOD.test(name));
       const report = {
-        ...{ state: stateOf(seat, nowMs), score, last_failure: lastFailure, archival: isArchival },
-        ...{ height: height < 0n ? null : Number(height), chain_id: chainId === undefined ? null : Number(chainId) },
+        state: stateOf(seat, nowMs),
+        score,
+        last_failure: lastFailure,
+        archival: isArchival,
+        height: height < 0n ? null : Number(height),
+        chain_id: chainId === undefined ? null : Number(chainId),
         method_scores: Object.fromEntries(lowered.map(([name, method]) => [name, method.score])),
       };
       return [seat.address, report] as const;

@@ -46,7 +46,13 @@ export class PacketJob implements Job {
   #lastSequence: bigint | undefined;
 
   /** @param isBacklogOnly ignores the packets that are sent after the first pass */
-  constructor(from: ChannelSide, to: ChannelSide, options: JobOptions, isBacklogOnly: boolean, maxPacketBytes?: number) {
+  constructor(
+    from: ChannelSide,
+    to: ChannelSide,
+    options: JobOptions,
+    isBacklogOnly: boolean,
+    maxPacketBytes?: number,
+  ) {
     this.subject = { chain: from.client.host.name, id: from.channel };
     this.#from = from;
     this.#to = to;

@@ -106,7 +106,12 @@ export class Relayer {
           runRound: async () => (this.#config.checks?.isHeld(link) ? 'stuck' : job.runRound()),
         };
       };
-      return [packets(a, b), packets(b, a), new ClientJob(a.client, this.#options), new ClientJob(b.client, this.#options)];
+      return [
+        packets(a, b),
+        packets(b, a),
+        new ClientJob(a.client, this.#options),
+        new ClientJob(b.client, this.#options),
+      ];
     });
   }
 

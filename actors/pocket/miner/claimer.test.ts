@@ -31,8 +31,11 @@ const GENESIS = genesisText(
     servicers: [stakedEntry(staked, 200_000_000n), stakedEntry(understaked, 199_999_999n)],
     params: {
       ...SHORT_SESSIONS,
-      ...{ message_claim_fee: '0', app_minimum_stake: '1', proof_request_probability_ppm: '1' },
-      ...{ proof_requirement_threshold: '1000', proof_missing_penalty: '1000000000' },
+      message_claim_fee: '0',
+      app_minimum_stake: '1',
+      proof_request_probability_ppm: '1',
+      proof_requirement_threshold: '1000',
+      proof_missing_penalty: '1000000000',
     },
   },
 );
@@ -84,7 +87,11 @@ test('the earnings agree with what the chain paid, and all keys share one reques
     }
     const settled = new Map<string, Earning>();
     const claimer = new Claimer({
-      ...{ api: new ChainApi(api), logs, metrics: minerMetrics(new Registry()), log: silent, belowFee: true },
+      api: new ChainApi(api),
+      logs,
+      metrics: minerMetrics(new Registry()),
+      log: silent,
+      belowFee: true,
       keys: new Map(servicers.map(({ hex, seed }) => [hex, seed])),
       isServing: async () => false,
       settled: async (earning) => void settled.set(earning.servicer, earning),

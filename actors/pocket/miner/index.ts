@@ -53,7 +53,8 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
       miner: `${hostname()}:${config.logs}`,
       servicers: keys.map(({ address }) => address),
       sessions: () => earnings.sessions,
-      ...{ logs, log },
+      logs,
+      log,
     });
   const chainApi = new ChainApi(api);
   const claimer = new Claimer({
@@ -71,7 +72,9 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
       const answer = await servicer.ask('underWay', id).catch(() => ({ batches: 1 }));
       return answer.batches > 0;
     },
-    ...{ logs, metrics, log },
+    logs,
+    metrics,
+    log,
   });
 
   const write = async (): Promise<void> => {
@@ -156,7 +159,8 @@ function start(context: Context<MinerProtocol, MinerStart>): Behaviour<MinerProt
       served: async (id) => ({ units: (await opened()).units(id) }),
     },
     parallel: { consensus: PARALLEL },
-    ...{ ready, stop },
+    ready,
+    stop,
   };
 }
 

@@ -45,8 +45,13 @@ const IDLE = servicerWith(async () => ({ batches: 0 }));
 
 function startOf(name: string): MinerStart {
   return {
-    ...{ isBesideNode: false, node_url: node.url, nodeAddressFile: '', password_file: '' },
-    ...{ claim_below_fee: true, keys: join(directory, 'keys'), logs: join(directory, name) },
+    isBesideNode: false,
+    node_url: node.url,
+    nodeAddressFile: '',
+    password_file: '',
+    claim_below_fee: true,
+    keys: join(directory, 'keys'),
+    logs: join(directory, name),
   };
 }
 

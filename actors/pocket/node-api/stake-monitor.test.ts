@@ -14,8 +14,11 @@ test('an unstaked key and a staked service without backend are each logged once,
   };
   const { log, lines } = recordLog();
   const monitor = new StakeMonitor({
-    ...{ api: { ask: ask as never }, clock: new VirtualClock(), log },
-    ...{ role: 'servicer', backends: new Map([['0021', {}]]) },
+    api: { ask: ask as never },
+    clock: new VirtualClock(),
+    log,
+    role: 'servicer',
+    backends: new Map([['0021', {}]]),
   });
   await monitor.start(['new', 'staked']);
   assert.equal(lines.length, 0);

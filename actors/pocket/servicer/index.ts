@@ -53,11 +53,19 @@ async function open(
   const handler = new BatchHandler({
     keys: new Map(keys.map(({ address, seed }) => [address, seed])),
     backends: backends.byService,
-    ...{ sessions, store, metrics, log },
+    sessions,
+    store,
+    metrics,
+    log,
   });
   const transport = {
-    ...{ handler, signer: new AnswerSigner(store, metrics), chain, metrics, log },
-    ...{ budget: new ByteBudget(servicer.max_buffered_bytes), maxBodyBytes: servicer.max_body_bytes },
+    handler,
+    signer: new AnswerSigner(store, metrics),
+    chain,
+    metrics,
+    log,
+    budget: new ByteBudget(servicer.max_buffered_bytes),
+    maxBodyBytes: servicer.max_body_bytes,
   };
   metrics.watchBudget(transport.budget);
   const posts = new PostHandler(transport);
@@ -95,7 +103,8 @@ function start(context: Context<ServicerProtocol, ServicerStart>): Behaviour<Ser
     tell: {},
     ask: { underWay: async (id) => ({ batches: (await opened()).sessions.underWay(id) }) },
     reconfigure: async ({ servicer }) => (await opened()).backends.replace(servicer.services),
-    ...{ ready, stop },
+    ready,
+    stop,
   };
 }
 

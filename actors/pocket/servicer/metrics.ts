@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
-import type { Backend } from './io/backend.ts';
 import type { StakeStatus } from '../node-api/stake-monitor.ts';
+import type { Backend } from './io/backend.ts';
 import type { RelayStore } from './relay-store.ts';
 import type { StatusSources } from './status-routes.ts';
 
@@ -16,7 +16,10 @@ export function servicerMetrics(registry: Registry) {
   let watched: ReadonlyMap<string, Backend> = new Map();
   const backendGauge = (name: string, help: string, read: (backend: Backend) => number): Gauge =>
     new Gauge({
-      ...{ name, help, labelNames: ['service'], registers },
+      name,
+      help,
+      labelNames: ['service'],
+      registers,
       collect() {
         this.reset();
         for (const [service, backend] of watched) this.set({ service }, read(backend));

@@ -165,7 +165,10 @@ test('each batch validation failure has its own status and code', async () => {
 
 test('each relay rejection has its own code, and does not affect other relays in the batch', async () => {
   assert.deepEqual(await codesOf({ paths: ['/', '/slow', '/huge', '/cut'] }), [
-    ...[ANSWER.SERVED, ANSWER.BACKEND_TIMEOUT, ANSWER.ANSWER_TOO_LARGE, ANSWER.BACKEND_TIMEOUT],
+    ANSWER.SERVED,
+    ANSWER.BACKEND_TIMEOUT,
+    ANSWER.ANSWER_TOO_LARGE,
+    ANSWER.BACKEND_TIMEOUT,
   ]);
   assert.deepEqual(await codesOf({ service: '0099' }), [ANSWER.BACKEND_DOWN]);
   const nonce = randomBytes(16);

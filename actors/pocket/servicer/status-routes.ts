@@ -2,8 +2,8 @@ import type { IncomingMessage } from 'node:http';
 import type { ServerReply } from '../../../runtime/http/server.ts';
 import type { BalanceMonitor } from '../node-api/balance-monitor.ts';
 import type { ChainView } from '../node-api/chain-view.ts';
-import type { Backend } from './io/backend.ts';
 import type { StakeMonitor } from '../node-api/stake-monitor.ts';
+import type { Backend } from './io/backend.ts';
 import type { RelayStore } from './relay-store.ts';
 
 const ROUTE = /^\/v1\/(?:(health)|ready(?:\/([0-9A-Za-z]{4}))?)(?:\?|$)/;

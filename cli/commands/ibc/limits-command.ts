@@ -96,8 +96,14 @@ function formatLimits({ time_ms, rate_limits }: Page): string[] {
       const { max, used, available, releases } = limit[direction];
       const next = releases[0];
       return [
-        ...[limit.channel_id, limit.path ?? limit.denom, direction, formatDuration(limit.window_ms)],
-        ...[max ?? 'none', used, direction === 'outflow' ? limit.pending : '-', available ?? '-'],
+        limit.channel_id,
+        limit.path ?? limit.denom,
+        direction,
+        formatDuration(limit.window_ms),
+        max ?? 'none',
+        used,
+        direction === 'outflow' ? limit.pending : '-',
+        available ?? '-',
         next === undefined ? '-' : `${next.amount} in ${formatDuration(next.time_ms - time_ms)}`,
       ];
     }),

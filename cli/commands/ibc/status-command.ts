@@ -98,7 +98,11 @@ async function showLinks(file: string, json: boolean): Promise<void> {
   );
   if (json) return printJson(ends);
   const rows = ends.map((end) => [
-    ...[end.chain, end.channel, end.to_chain, end.client, end.status],
+    end.chain,
+    end.channel,
+    end.to_chain,
+    end.client,
+    end.status,
     timeLeft(end.status, end.expires_at_ms - end.time_ms),
     `${end.open_packets}${end.truncated ? '+' : ''}`,
   ]);

@@ -38,3 +38,8 @@ export class NamePatterns {
     );
   }
 }
+
+/** Splits a long list of names that is written as text. */
+export function words(text: string): string[] {
+  return text.trim().split(/\s+/);
+}

@@ -38,7 +38,10 @@ async function classify(...backends: Backend[]): Promise<string[]> {
   const verdicts = backends.map(() => new Set<string>());
   for (let i = 0; i < ROUNDS; i++) {
     const round = await runRound({
-      ...{ sampler: ethereum, application: '', servicers: backends.length, random },
+      sampler: ethereum,
+      application: '',
+      servicers: backends.length,
+      random,
       ask: async (servicer, { body }) => {
         const block = (JSON.parse(body!).params as unknown[]).findLast((one) => typeof one === 'string');
         return backends[servicer]!(block === undefined ? undefined : Number(block));

@@ -14,8 +14,13 @@ const CONNECTIONS = 1_024;
 const MAX_ANSWER_BYTES = 2 ** 20;
 /** The failures of GATEWAY_NO_ANSWER that are the servicer's. Others, such as a session change or a spent allowance, are not. */
 const SERVICER_FAILURES: ReadonlySet<string> = new Set([
-  ...['HTTP_UNREACHABLE', 'HTTP_TIMEOUT', 'HTTP_BROKEN', 'RELAY_ANSWER_INVALID'],
-  ...['RELAY_BUSY', 'RELAY_BACKEND_DOWN', 'RELAY_BACKEND_TIMEOUT'],
+  'HTTP_UNREACHABLE',
+  'HTTP_TIMEOUT',
+  'HTTP_BROKEN',
+  'RELAY_ANSWER_INVALID',
+  'RELAY_BUSY',
+  'RELAY_BACKEND_DOWN',
+  'RELAY_BACKEND_TIMEOUT',
 ]);
 
 export interface SampleTarget {
@@ -44,7 +49,8 @@ export class GatewayClient {
         method: body === null ? 'GET' : 'POST',
         path: `/v1/${target.service}${path}`,
         headers: [
-          ...['relay-servicer', toHex(target.servicer.address)],
+          'relay-servicer',
+          toHex(target.servicer.address),
           ...(this.#apiKey === '' ? [] : ['x-api-key', this.#apiKey]),
           ...(body === null ? [] : ['content-type', 'application/json']),
         ],

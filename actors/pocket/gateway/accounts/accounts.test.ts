@@ -118,8 +118,14 @@ test('the accounts add up to what the servicer has recorded, and `gateway usage`
   assert.deepEqual(
     rows.find(({ account }) => account === idOf(SECOND)),
     {
-      ...{ account: idOf(SECOND), name: 'Acme', application: address },
-      ...{ calls: 3, rejected: 0, relays: 5, compute_units: 5, unconfirmed_units: 0 },
+      account: idOf(SECOND),
+      name: 'Acme',
+      application: address,
+      calls: 3,
+      rejected: 0,
+      relays: 5,
+      compute_units: 5,
+      unconfirmed_units: 0,
     },
   );
   assert.match(table.stdout, new RegExp(`${idOf(FIRST)} +Acme[^]*: ${recorded} compute units`));
@@ -264,8 +270,12 @@ test("credentials never reach a servicer, and a service's list admits only its h
   ];
   const headers = {
     ...Object.fromEntries(secrets.map((name) => [name, 'hidden'])),
-    ...{ 'x-api-key': FIRST, 'x-echo': `key=${FIRST}`, 'content-type': 'application/json' },
-    ...{ 'x-cosmos-block-height': '5', 'x-algo-api-token': 'next', 'x-auth-token': 'listed' },
+    'x-api-key': FIRST,
+    'x-echo': `key=${FIRST}`,
+    'content-type': 'application/json',
+    'x-cosmos-block-height': '5',
+    'x-algo-api-token': 'next',
+    'x-auth-token': 'listed',
   };
   const received = async () => {
     assert.equal((await post(url, callOf('test_write'), { headers })).status, 200);

@@ -7,7 +7,10 @@ import type { UsageLedger } from './core/ledger.ts';
 
 const ID_DIGITS = 16;
 const OWN_SETTINGS: Omit<Client, 'application'> = {
-  ...{ name: '', rateKey: '', rate: null, budget: null },
+  name: '',
+  rateKey: '',
+  rate: null,
+  budget: null,
   methods: new MethodPolicy({ allowed_methods: [], denied_methods: [] }),
   limits: { in_flight: 0, sockets: 0, streams: 0, filters: 0 },
 };

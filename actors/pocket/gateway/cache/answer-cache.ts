@@ -52,7 +52,8 @@ export class AnswerCache {
   take(service: string, { key }: CacheSlot): CacheEntry | undefined {
     const entry = this.#memory.get(key);
     const tracker = this.#options.picker.findTracker(service);
-    if (entry === undefined || !isFresh(entry, tracker?.epoch ?? 0, this.#options.clock.monotonicMs())) return undefined;
+    if (entry === undefined || !isFresh(entry, tracker?.epoch ?? 0, this.#options.clock.monotonicMs()))
+      return undefined;
     if (!entry.isConfirmed && tracker?.isDiscredited(entry.servicer)) return undefined;
     entry.hitsLeft--;
     return entry;

@@ -22,11 +22,8 @@ export function corsHeaders(incoming: IncomingHead, origins: readonly string[]):
   if (!isOpen && (origin === undefined || !isOriginAllowed(incoming, origins))) return headers;
   headers.push('access-control-allow-origin', isOpen ? '*' : String(origin));
   if (!isPreflight(incoming)) return [...headers, 'access-control-expose-headers', '*'];
-  return [
-    ...headers,
-    ...['access-control-allow-methods', 'GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS'],
-    // A wildcard would not cover `authorization`.
-    ...['access-control-allow-headers', String(requested ?? 'authorization, content-type, x-api-key')],
-    ...['access-control-max-age', String(PREFLIGHT_MAX_AGE_S)],
-  ];
+  headers.push('access-control-allow-methods', 'GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS');
+  // A wildcard would not cover `authorization`.
+  headers.push('access-control-allow-headers', String(requested ?? 'authorization, content-type, x-api-key'));
+  return [...headers, 'access-control-max-age', String(PREFLIGHT_MAX_AGE_S)];
 }

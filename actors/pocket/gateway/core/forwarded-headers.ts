@@ -1,3 +1,4 @@
+import { words } from '../../chain/json-rpc/name-patterns.ts';
 import { filterRequestHeaders, normalizeHeaderName } from '../../chain/relays/http-policy.ts';
 import type { HttpHeader } from '../../chain/relays/relay.ts';
 
@@ -13,17 +14,17 @@ const GATEWAY_HEADER = /^(?:x-api-key|accept-encoding|content-encoding|origin|ac
  * The starts of the names under which front proxies pass a credential or a user's identity. Names are not guessed from words such
  * as `token`, because services need headers such as `x-algo-api-token`.
  */
-const PROXY_PREFIXES = [
-  ...['cf-access-', 'cf-client-cert', 'cf-cert-', 'fastly-key', 'x-vercel-'],
-  ...['x-amz-security-token', 'x-amzn-oidc-', 'x-amzn-mtls-', 'x-amzn-ava-', 'x-origin-verify'],
-  ...['x-goog-iap-', 'x-goog-authenticated-', 'x-serverless-authorization', 'x-apigateway-api-', 'x-endpoint-api-'],
-  ...['x-ms-token-', 'x-ms-client-principal', 'x-arr-', 'x-azure-fdid', 'ocp-apim-'],
-  ...['x-auth-', 'x-authenticated-', 'x-authentik-', 'x-pomerium-', 'x-vouch-', 'x-webauth-', 'oidc-'],
-  ...['x-access-token', 'x-id-token', 'x-refresh-token', 'x-userinfo', 'x-jwt-assertion'],
-  ...['remote-user', 'remote-groups', 'remote-name', 'remote-email', 'x-remote-user', 'x-remote-group'],
-  ...['tailscale-', 'teleport-', 'ngrok-auth-', 'x-consumer-', 'x-credential-', 'x-rapidapi-'],
-  ...['ssl-client-', 'x-ssl-', 'client-cert', 'x-client-cert'],
-];
+const PROXY_PREFIXES = words(`
+  cf-access- cf-client-cert cf-cert- fastly-key x-vercel-
+  x-amz-security-token x-amzn-oidc- x-amzn-mtls- x-amzn-ava- x-origin-verify
+  x-goog-iap- x-goog-authenticated- x-serverless-authorization x-apigateway-api- x-endpoint-api-
+  x-ms-token- x-ms-client-principal x-arr- x-azure-fdid ocp-apim-
+  x-auth- x-authenticated- x-authentik- x-pomerium- x-vouch- x-webauth- oidc-
+  x-access-token x-id-token x-refresh-token x-userinfo x-jwt-assertion
+  remote-user remote-groups remote-name remote-email x-remote-user x-remote-group
+  tailscale- teleport- ngrok-auth- x-consumer- x-credential- x-rapidapi-
+  ssl-client- x-ssl- client-cert x-client-cert
+`);
 const PROXY_HEADER = new RegExp(`^(?:${PROXY_PREFIXES.join('|')})`);
 
 /** A backend cannot read a body or select a subprotocol without these. */

@@ -1,8 +1,6 @@
 import type { ParsedRequest } from '../../chain/json-rpc/json-rpc.ts';
-import { NamePatterns } from '../../chain/json-rpc/name-patterns.ts';
+import { NamePatterns, words } from '../../chain/json-rpc/name-patterns.ts';
 import { parseTarget } from '../../chain/json-rpc/request-target.ts';
-
-const words = (text: string): string[] => text.trim().split(/\s+/);
 
 /**
  * Methods and paths that are known to change nothing. There is no `eth_get*` or `get*`: eth_getFilterChanges consumes events, and

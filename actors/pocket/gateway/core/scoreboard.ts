@@ -7,8 +7,11 @@ const MAX_TRACKED = 20_000;
 const MAJOR_PENALTY = 25;
 const MINOR_PENALTY = 10;
 const MAJOR_FAULTS: ReadonlySet<string> = new Set([
-  ...['BACKEND_REFUSED', 'ANSWER_FAULTY', 'RELAY_ANSWER_INVALID'],
-  ...['RELAY_SESSION_OVER', 'HTTP_ADDRESS_BLOCKED'],
+  'BACKEND_REFUSED',
+  'ANSWER_FAULTY',
+  'RELAY_ANSWER_INVALID',
+  'RELAY_SESSION_OVER',
+  'HTTP_ADDRESS_BLOCKED',
   ...Object.values(BACKEND_ERRORS),
 ]);
 /** Failures that say nothing about the servicer. */

@@ -14,8 +14,12 @@ import { type Filter, type FilterOwner, FilterStore } from './filter-store.ts';
 
 const PENDING_FILTER = 'eth_newPendingTransactionFilter';
 export const FILTER_METHODS: ReadonlySet<string | null> = new Set([
-  ...['eth_newFilter', 'eth_newBlockFilter', PENDING_FILTER],
-  ...['eth_getFilterChanges', 'eth_getFilterLogs', 'eth_uninstallFilter'],
+  'eth_newFilter',
+  'eth_newBlockFilter',
+  PENDING_FILTER,
+  'eth_getFilterChanges',
+  'eth_getFilterLogs',
+  'eth_uninstallFilter',
 ]);
 /** A poll starts over with another servicer if its servicer fails between two of its calls. */
 const MAX_POLL_TRIES = 3;

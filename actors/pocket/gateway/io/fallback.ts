@@ -61,7 +61,11 @@ class Endpoint {
     const login = authorization === null ? [] : ['authorization', authorization];
     try {
       const result = await this.#http.call({
-        ...{ method, timeoutMs, signal, path: this.#url.toTarget(path), body: body.length === 0 ? null : body },
+        method,
+        timeoutMs,
+        signal,
+        path: this.#url.toTarget(path),
+        body: body.length === 0 ? null : body,
         headers: [...headers.flatMap(({ name, value }) => [name, value]), ...login],
       });
       this.#isDown = false;

@@ -123,7 +123,10 @@ export class ClientConnection {
     const { application } = account.client;
     const { service, servicer } = head;
     const call = { account, application, service, request, signal, servicer, isClientsChoice: servicer !== undefined };
-    const { response, stream } = await this.#options.handler.relay({ ...call, preferred: this.#subscriptions.servicer });
+    const { response, stream } = await this.#options.handler.relay({
+      ...call,
+      preferred: this.#subscriptions.servicer,
+    });
     stream?.destroy();
     if (request.rpc.calls.every(({ id }) => id === undefined)) return '';
     // A WebSocket has no statuses, so its client could not match a redirect or an error page to its call.

@@ -10,7 +10,7 @@ import type { CallHandler } from '../relay-call.ts';
 import type { RoutePicker } from '../route-picker.ts';
 import type { Probes } from '../tracker/probes.ts';
 
-/** The parts of the gateway that all WebSocket clients share. */
+/** The components that all WebSocket clients share. */
 export interface SocketOptions {
   readonly settings: Settings;
   readonly accounts: Accounts;

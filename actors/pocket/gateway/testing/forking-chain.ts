@@ -47,7 +47,10 @@ export class ForkingChain {
     for (let i = 0; i <= replaced; i++) {
       const [number, hash] = [hex(blocks.length), word(++this.#mined)];
       const logs = Array.from({ length: Math.floor(3 * this.#random.fraction()) }, (_, index) => ({
-        ...{ blockNumber: number, blockHash: hash, logIndex: hex(index), removed: false },
+        blockNumber: number,
+        blockHash: hash,
+        logIndex: hex(index),
+        removed: false,
       }));
       blocks.push({ header: { number, hash, parentHash: blocks.at(-1)?.header.hash ?? word(0) }, logs });
     }

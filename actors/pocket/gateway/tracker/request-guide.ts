@@ -1,6 +1,7 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { formatRpcResponse, type ParsedRequest, type RpcCall } from '../../chain/json-rpc/json-rpc.ts';
 import { decodeText, isObject, parseJson } from '../../chain/json-rpc/json-text.ts';
+import { words } from '../../chain/json-rpc/name-patterns.ts';
 import { formatBlockNumber, max, min } from '../core/rpc/block-number.ts';
 import { BACKEND_ERRORS, classifyError, isBackendError } from '../core/rpc/error-kind.ts';
 import { findNamedBlock } from '../core/rpc/named-block.ts';
@@ -32,10 +33,12 @@ const MAX_TOPIC_LENGTH = 100;
 const MAX_MESSAGE_LENGTH = 200;
 const TIMEOUTS: ReadonlySet<string> = new Set(['HTTP_TIMEOUT', 'RELAY_BACKEND_TIMEOUT']);
 /** No client can make these slow. */
-const QUICK_METHODS: ReadonlySet<string | null> = new Set([
-  ...['eth_blockNumber', 'eth_chainId', 'eth_gasPrice', 'eth_getBalance', 'eth_getTransactionCount', 'net_version'],
-  ...['getSlot', 'getblockcount', 'status'],
-]);
+const QUICK_METHODS: ReadonlySet<string | null> = new Set(
+  words(`
+  eth_blockNumber eth_chainId eth_gasPrice eth_getBalance eth_getTransactionCount net_version
+  getSlot getblockcount status
+`),
+);
 /** These errors affect all of a backend's methods. */
 const GENERAL_ERRORS: ReadonlySet<string> = new Set([BACKEND_ERRORS.quota, BACKEND_ERRORS.syncing]);
 const ONLY_ERRORS = 'BACKEND_ONLY_FAILS';
@@ -136,7 +139,8 @@ export class RequestGuide {
       (top, seat) => (this.#skipped.has(seat) ? max(top, seat.view.height) : top),
       -1n,
     );
-    if (this.#neededForLogs() <= tracker.announced) tracker.reportUnavailable(reached, this.#options.clock.monotonicMs());
+    if (this.#neededForLogs() <= tracker.announced)
+      tracker.reportUnavailable(reached, this.#options.clock.monotonicMs());
     const needed = this.#neededForLogs();
     const exists = needed <= tracker.announced || this.#seats.some(({ view }) => hasBlock(view, needed));
     if (exists && needed > reached) return false;
@@ -167,7 +171,8 @@ export class RequestGuide {
     if (!isExamined && !isFirst) return undefined;
     if (!isExamined) {
       if (seat.reputation.methods.size > 0) {
-        for (const topic of this.#topics()) seat.reputation.recordMethodSuccess(topic, this.#options.clock.monotonicMs());
+        for (const topic of this.#topics())
+          seat.reputation.recordMethodSuccess(topic, this.#options.clock.monotonicMs());
       }
       this.#blameSuspects();
       return result;
@@ -260,7 +265,13 @@ export class RequestGuide {
     const reported = new Set<string>();
     for (const [call, response] of responses ?? []) {
       const earlier = this.#attempts.get(call) ?? [];
-      const attempt = { seat, view, result, text: response.text, ...this.#classify(seat, view, call, response, earlier) };
+      const attempt = {
+        seat,
+        view,
+        result,
+        text: response.text,
+        ...this.#classify(seat, view, call, response, earlier),
+      };
       this.#attempts.set(call, [...earlier, attempt]);
       if (seat !== undefined) this.#score(seat, call, attempt, response, reported);
     }

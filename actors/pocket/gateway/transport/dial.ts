@@ -23,7 +23,9 @@ export async function dialServicer<T>(
   const socket = await connect(url, guard);
   return new Promise((resolve) => {
     const webSocket = new WebSocket(url.origin + url.pathname.replace(/\/+$/, '') + RELAYS_PATH, SUBPROTOCOL, {
-      ...{ ...CHANNEL_OPTIONS, maxPayload: MAX_FRAME_BYTES, followRedirects: false },
+      ...CHANNEL_OPTIONS,
+      maxPayload: MAX_FRAME_BYTES,
+      followRedirects: false,
       headers: { [MAX_ANSWER_HEADER]: String(config.max_answer_bytes) },
       // The handshake uses the connection that the guard has allowed, and opens no other.
       createConnection: (() => socket) as never,

@@ -5,7 +5,11 @@ import type { RelayFailure } from './types.ts';
 
 /** Codes of single relays that guarantee that the backend did not execute the request. */
 const NOT_DONE: ReadonlySet<number> = new Set([
-  ...[ANSWER.REPEATED, ANSWER.UNITS_TOO_LOW, ANSWER.ALLOWANCE_SPENT, ANSWER.BUSY, ANSWER.BACKEND_DOWN],
+  ANSWER.REPEATED,
+  ANSWER.UNITS_TOO_LOW,
+  ANSWER.ALLOWANCE_SPENT,
+  ANSWER.BUSY,
+  ANSWER.BACKEND_DOWN,
   ANSWER.REQUEST_FORBIDDEN,
 ]);
 const MAX_CAUSE_LENGTH = 300;

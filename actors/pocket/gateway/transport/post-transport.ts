@@ -30,7 +30,11 @@ export class PostTransport {
 
   constructor(url: URL, options: TransportOptions) {
     this.#options = options;
-    this.#client = new HttpClient(url.href, { connections: CONNECTIONS, maxBytes: FRAMING_BYTES, guard: options.guard });
+    this.#client = new HttpClient(url.href, {
+      connections: CONNECTIONS,
+      maxBytes: FRAMING_BYTES,
+      guard: options.guard,
+    });
   }
 
   send(relays: readonly PendingRelay[]): void {
@@ -59,7 +63,11 @@ export class PostTransport {
         relay.onAbandon = abortIfUnwanted;
       }
       const { stream } = await this.#client.call({
-        ...{ method: 'POST', path: RELAYS_PATH, body: bytes, timeoutMs: MAX_TIMEOUT_MS, signal: controller.signal },
+        method: 'POST',
+        path: RELAYS_PATH,
+        body: bytes,
+        timeoutMs: MAX_TIMEOUT_MS,
+        signal: controller.signal,
         headers: ['content-type', 'application/x-protobuf', MAX_ANSWER_HEADER, String(config.max_answer_bytes)],
         isStream: () => true,
       });
@@ -106,7 +114,11 @@ export class PostTransport {
     const results = answers.map(({ index, code }, i) =>
       encodeRelayResult({ requestHash: relays[index]!.hash, code, payloadHash: payloadHashes[i]! }),
     );
-    const verified = await this.#options.signer.verify(relays[0]!.pending.route.servicer.public_key, results, signature);
+    const verified = await this.#options.signer.verify(
+      relays[0]!.pending.route.servicer.public_key,
+      results,
+      signature,
+    );
     for (const [i, { index, code, payload }] of answers.entries()) {
       const relay = relays[index]!;
       if (verified === null) relay.pending.settle(INVALID_ANSWER);

@@ -90,12 +90,12 @@ test('a slow or large answer does not hold up its batch, and every record is a v
   response.end('slow');
   assert.equal(textOf(await outcome), 'slow');
   const terms = {
-    ...{
-      sessionId: route.session.session_id,
-      servicer: servicer.key.publicKey,
-      signers: route.session.application.gateways,
-    },
-    ...{ minUnits: 1n, target: null, secret: new Uint8Array() },
+    sessionId: route.session.session_id,
+    servicer: servicer.key.publicKey,
+    signers: route.session.application.gateways,
+    minUnits: 1n,
+    target: null,
+    secret: new Uint8Array(),
   };
   for (const { record } of [...answers, served(await outcome)])
     assert.equal(verifyRecord(record!, terms).computeUnits, 1n);

@@ -100,10 +100,7 @@ export function choosePeriods(
   const chosenNs = wantedNs ?? (isOldSafe ? oldTrustingNs : undefined);
   const trustingNs = chosenNs ?? limitNs / 2n;
   const refuse = (advice: string): CodedError =>
-    new CodedError(
-      'IBC_TRUSTING_PERIOD',
-      `Validators of ${chain} unstake in ${limitNs / NS_PER_SECOND} s. ${advice}`,
-    );
+    new CodedError('IBC_TRUSTING_PERIOD', `Validators of ${chain} unstake in ${limitNs / NS_PER_SECOND} s. ${advice}`);
   if (trustingNs >= limitNs) throw refuse('Choose a shorter --trusting-period.');
   if (chosenNs === undefined && trustingNs < SHORTEST_DEFAULT_TRUST_NS) {
     throw refuse('A client would expire after less than a day. Raise the unstaking time, or pass --trusting-period.');

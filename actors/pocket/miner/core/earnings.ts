@@ -51,9 +51,17 @@ export const NO_EARNINGS: Earnings = { settled: { relays: 0, claimed: '0', paid:
 /** The entry of a session that has not been claimed yet. */
 export function newEarning(id: RelayLogId, { relays, units }: { relays: number; units: bigint }): Earning {
   return {
-    ...{ servicer: toHex(id.servicer), application: toHex(id.application), service: id.service },
-    ...{ session_height: String(id.sessionHeight), relays, units: String(units) },
-    ...{ state: 'served', upokt: '0', settle_height: null, proof_needed: false, reason: '' },
+    servicer: toHex(id.servicer),
+    application: toHex(id.application),
+    service: id.service,
+    session_height: String(id.sessionHeight),
+    relays,
+    units: String(units),
+    state: 'served',
+    upokt: '0',
+    settle_height: null,
+    proof_needed: false,
+    reason: '',
   };
 }
 

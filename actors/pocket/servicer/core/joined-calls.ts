@@ -1,16 +1,19 @@
 import { parseJson, splitJson } from '../../chain/json-rpc/json-text.ts';
+import { words } from '../../chain/json-rpc/name-patterns.ts';
 
 /**
  * Reads that a node answers from one lookup. They are safe to repeat, and quick enough that none holds up the others in its batch.
  * `eth_call` and whole blocks are left out, because their cost depends on their parameters.
  */
-const CHEAP_READS: ReadonlySet<unknown> = new Set([
-  ...['eth_blockNumber', 'eth_chainId', 'eth_gasPrice', 'eth_maxPriorityFeePerGas', 'eth_blobBaseFee', 'eth_syncing'],
-  ...['eth_getBalance', 'eth_getTransactionCount', 'eth_getStorageAt', 'eth_getCode'],
-  ...['eth_getTransactionByHash', 'eth_getTransactionReceipt', 'net_version', 'net_listening', 'web3_clientVersion'],
-  ...['getSlot', 'getBlockHeight', 'getBalance', 'getLatestBlockhash', 'getEpochInfo'],
-  ...['getblockcount', 'getbestblockhash', 'getblockhash'],
-]);
+const CHEAP_READS: ReadonlySet<unknown> = new Set(
+  words(`
+  eth_blockNumber eth_chainId eth_gasPrice eth_maxPriorityFeePerGas eth_blobBaseFee eth_syncing
+  eth_getBalance eth_getTransactionCount eth_getStorageAt eth_getCode
+  eth_getTransactionByHash eth_getTransactionReceipt net_version net_listening web3_clientVersion
+  getSlot getBlockHeight getBalance getLatestBlockhash getEpochInfo
+  getblockcount getbestblockhash getblockhash
+`),
+);
 const MEMBERS: ReadonlySet<string> = new Set(['"jsonrpc"', '"id"', '"method"', '"params"']);
 /** The listed reads need far less. */
 const MAX_CALL_BYTES = 1_024;

@@ -52,7 +52,10 @@ function open(t: TestContext, config: object) {
     const { code, payload, stream } = await backend.call(request, options);
     const response = code === ANSWER.SERVED ? decodeHttpResponse(payload) : { status: 0, headers: [], body: payload };
     return {
-      ...{ code, stream, status: response.status, body: Buffer.from(response.body).toString() },
+      code,
+      stream,
+      status: response.status,
+      body: Buffer.from(response.body).toString(),
       headers: Object.fromEntries(response.headers.map(({ name, value }) => [name, value])),
     };
   };

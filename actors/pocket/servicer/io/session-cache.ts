@@ -153,7 +153,11 @@ function cacheKeyOf({ sessionHeight, service, application, servicer }: SessionKe
 function termsOf(session: Session): SessionTerms {
   const { session_id, session_height, num_session_blocks, application, servicers, prices, target } = session;
   return {
-    ...{ id: session_id, height: session_height, blocks: num_session_blocks, prices, target },
+    id: session_id,
+    height: session_height,
+    blocks: num_session_blocks,
+    prices,
+    target,
     signers: [application.address, ...application.gateways],
     stake: application.staked_amount,
     services: application.chains.length,

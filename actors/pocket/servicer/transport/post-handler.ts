@@ -35,7 +35,9 @@ export class PostHandler implements Handler {
       const answers = fitAnswers(ready, readAnswerLimit(request));
       const { signature } = await signer.sign(answers);
       const encoded = encodeRelayAnswers({
-        ...{ id: batch.id, signature, error: '' },
+        id: batch.id,
+        signature,
+        error: '',
         answers: answers.map(({ code, payload }, index) => ({ index, code, payload })),
       });
       return { status: 200, headers: HEADERS, body: encoded };

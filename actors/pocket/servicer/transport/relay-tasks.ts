@@ -7,8 +7,8 @@ import type { CallOptions } from '../io/backend.ts';
 import { AnswerQueue } from './answer-queue.ts';
 import { BackendSocket, pipeBody } from './backend-streams.ts';
 import { LargeAnswer } from './large-answer.ts';
-import { OutboundStream } from './outbound-stream.ts';
 import type { TransportOptions } from './options.ts';
+import { OutboundStream } from './outbound-stream.ts';
 
 const NOTHING = new Uint8Array();
 

@@ -17,7 +17,10 @@ export class SocketServer {
   readonly #connections = new Set<GatewayConnection>();
   readonly #unauthenticated = new Set<GatewayConnection>();
   readonly #server = new WebSocketServer({
-    ...{ ...CHANNEL_OPTIONS, noServer: true, clientTracking: false, maxPayload: MAX_FRAME_BYTES },
+    ...CHANNEL_OPTIONS,
+    noServer: true,
+    clientTracking: false,
+    maxPayload: MAX_FRAME_BYTES,
     handleProtocols: () => SUBPROTOCOL,
   });
   #isDraining = false;
@@ -39,7 +42,9 @@ export class SocketServer {
     }
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
       const connection: GatewayConnection = new GatewayConnection(this.#options, {
-        ...{ webSocket, socket, maxAnswerBytes: readAnswerLimit(request) },
+        webSocket,
+        socket,
+        maxAnswerBytes: readAnswerLimit(request),
         onAuthenticated: () => this.#unauthenticated.delete(connection),
       });
       this.#connections.add(connection);
