@@ -1,6 +1,7 @@
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
 import { openResources } from '../../../runtime/actor/resources.ts';
 import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import { SerialQueue } from '../../../runtime/serial-queue.ts';
 import { hasRule } from '../chain/governance/versions.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { BalanceMonitor } from '../node-api/balance-monitor.ts';
@@ -38,7 +39,7 @@ async function open(context: Context<FishermanProtocol, FishermanStart>): Promis
   const reporter = new Reporter({ api, store, directory, keys, metrics, log });
 
   let isStopped = false;
-  let working = Promise.resolve();
+  const blocks = new SerialQueue();
   let lastBlockMs: number | undefined;
   const warn = (error: unknown): void => {
     if (hasCode(error, 'NETWORK_CHANGED')) context.fail(error);
@@ -58,7 +59,7 @@ async function open(context: Context<FishermanProtocol, FishermanStart>): Promis
     const nowMs = clock.monotonicMs();
     const intervalMs = lastBlockMs === undefined ? FIRST_INTERVAL_MS : nowMs - lastBlockMs;
     lastBlockMs = nowMs;
-    working = working.then(() => follow(height, intervalMs).catch(warn));
+    blocks.run(() => follow(height, intervalMs)).catch(warn);
   };
   const chain = new ChainView({
     api,
@@ -79,7 +80,7 @@ async function open(context: Context<FishermanProtocol, FishermanStart>): Promis
       balances.stop();
       await scheduler.stop();
       await api.close();
-      await working;
+      await blocks.settled();
     },
   };
 }

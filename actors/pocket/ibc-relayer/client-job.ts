@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../runtime/bounded-map.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { Header } from '../chain/gen/ibc/cometbft_pb.ts';
 import { heightOf, revisionOf } from '../chain/ibc/tendermint/height.ts';
@@ -48,7 +49,7 @@ export class ClientJob implements Job {
    * By height: `true` if the state matches the true header, else the number of failed lookups. A state that was added after the
    * first pass and has no header is a `suspect`: a forger can choose a height whose header is no longer kept.
    */
-  readonly #compared = new Map<bigint, true | 'suspect' | number>();
+  readonly #compared = new BoundedMap<bigint, true | 'suspect' | number>(MAX_REMEMBERED);
   /** Spaces out the repeats of each report, and of `freeze`. */
   readonly #repeats = new Failures();
 
@@ -145,7 +146,6 @@ export class ClientJob implements Job {
     if (isFound && contradicts(stored, truth.header)) return truth;
     const isSuspect = known === 'suspect' || (known === 0 && this.#hasSeenAll);
     this.#compared.set(stored.height, isFound || (isSuspect ? 'suspect' : known + 1));
-    if (this.#compared.size > MAX_REMEMBERED) this.#compared.delete(this.#compared.keys().next().value!);
     return null;
   }
 

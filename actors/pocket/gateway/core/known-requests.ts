@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import type { ParsedRequest } from '../../chain/json-rpc/json-rpc.ts';
 
 /** Beyond this, the oldest is forgotten. */
@@ -9,11 +10,10 @@ const MAX_KEY_LENGTH = 200;
  * does not offer, so only the refusal of a known request shows that a servicer is broken.
  */
 export class KnownRequests {
-  readonly #keys = new Set<string>();
+  readonly #keys = new BoundedMap<string, true>(MAX_KNOWN);
 
   add(service: string, request: ParsedRequest): void {
-    this.#keys.add(keyOf(service, request));
-    if (this.#keys.size > MAX_KNOWN) this.#keys.delete(this.#keys.values().next().value!);
+    this.#keys.set(keyOf(service, request), true);
   }
 
   has(service: string, request: ParsedRequest): boolean {

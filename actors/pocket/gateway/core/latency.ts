@@ -1,3 +1,5 @@
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+
 /** The latest samples of a method that are kept. */
 const WINDOW = 64;
 /** Quantiles are recomputed after this many samples, and after each of the first ones. */
@@ -21,12 +23,11 @@ interface Samples {
 
 /** How long each kind of request usually takes, over all servicers. A trace is not compared with a block number. */
 export class Latencies {
-  readonly #byKind = new Map<string, Samples>();
+  readonly #byKind = new BoundedMap<string, Samples>(MAX_METHODS);
 
   add(kind: string, latencyMs: number): void {
     const samples = this.#byKind.get(kind) ?? { recentMs: [], count: 0, p25Ms: 0, p95Ms: 0 };
     this.#byKind.set(kind, samples);
-    if (this.#byKind.size > MAX_METHODS) this.#byKind.delete(this.#byKind.keys().next().value!);
     samples.recentMs[samples.count++ % WINDOW] = latencyMs;
     if (samples.count > REFRESH_EVERY && samples.count % REFRESH_EVERY !== 0) return;
     const sorted = samples.recentMs.toSorted((a, b) => a - b);

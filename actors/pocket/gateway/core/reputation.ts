@@ -1,3 +1,6 @@
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+
 const MAX_SCORE = 100;
 /** Below this score a servicer gets trial requests only, even if its last response was good. */
 const PROBATION_SCORE = 50;
@@ -34,7 +37,7 @@ export class Reputation {
   isArchival: boolean | undefined;
   nextArchivalCheckMs = 0;
   /** The reputation for single methods. A method is here from its first error until it has recovered. */
-  readonly methods = new Map<string, Reputation>();
+  readonly methods = new BoundedMap<string, Reputation>(MAX_METHODS);
   #errors = 0;
   #failures = 0;
   #excuses = 0;
@@ -69,7 +72,7 @@ export class Reputation {
 
   method(name: string): Reputation {
     const reputation = this.methods.get(name) ?? new Reputation();
-    if (this.methods.set(name, reputation).size > MAX_METHODS) this.methods.delete(this.methods.keys().next().value!);
+    this.methods.set(name, reputation);
     return reputation;
   }
 
@@ -138,7 +141,7 @@ export class Reputation {
     // Requests that were under way together fail together. That is one failure.
     if (this.#failures > 0 && nowMs < this.#backoffUntilMs) return;
     this.score = Math.max(0, this.score - failure.penalty);
-    this.#backoffUntilMs = nowMs + Math.min(BACKOFF_MS * 2 ** this.#failures++, MAX_BACKOFF_MS);
+    this.#backoffUntilMs = nowMs + exponentialDelayMs(this.#failures++, BACKOFF_MS, MAX_BACKOFF_MS);
   }
 
   recordLatency(latencyMs: number, isSlow: boolean): void {

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import { Reputation } from './reputation.ts';
 import { BACKEND_ERRORS } from './rpc/error-kind.ts';
 
@@ -48,14 +49,13 @@ export function blame(
 
 /** The reputation of each servicer for each service. It outlives sessions. */
 export class Scoreboard {
-  readonly #reputations = new Map<string, Reputation>();
+  readonly #reputations = new BoundedMap<string, Reputation>(MAX_TRACKED);
 
   /** @param servicer 40 hex digits */
   get(service: string, servicer: string): Reputation {
     const key = service + servicer;
     const known = this.#reputations.get(key);
     if (known !== undefined) return known;
-    if (this.#reputations.size >= MAX_TRACKED) this.#reputations.delete(this.#reputations.keys().next().value!);
     const reputation = new Reputation();
     this.#reputations.set(key, reputation);
     return reputation;

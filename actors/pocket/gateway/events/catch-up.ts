@@ -4,7 +4,7 @@ import { type BlockId, formatBlockNumber, max, min, parseBlockId, parseBlockNumb
 import { withoutMembers } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError } from '../errors.ts';
 import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
-import { REORG_DEPTH } from '../tracker/core/chain-tracker.ts';
+import { REORG_DEPTH } from '../tracker/core/backend-view.ts';
 import { type Anchor, EventHistory, type Log, parseLog } from './core/event-history.ts';
 import { fetchLogPages } from './log-pages.ts';
 

@@ -2,6 +2,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { decodeBody } from '../../../../runtime/http/content-coding.ts';
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import type { HttpHeader, HttpResponse } from '../../chain/relays/relay.ts';
 import { gatewayError } from '../errors.ts';
 import type { RelayOutcome } from '../transport/types.ts';
@@ -15,7 +16,7 @@ const gzipAsync = promisify(gzip);
 
 /** Decompresses bodies one at a time, so that many small ones cannot inflate in memory together. */
 export class Decompressor {
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   /** @throws GATEWAY_BODY_TOO_LARGE, GATEWAY_ENCODING_UNSUPPORTED, GATEWAY_REQUEST_INVALID */
   async request(contentEncoding: string, body: Uint8Array, maxBytes: number): Promise<Uint8Array> {
@@ -47,12 +48,7 @@ export class Decompressor {
   }
 
   #decode(coding: string, body: Uint8Array, maxBytes: number): Promise<Uint8Array> {
-    const decoded = this.#queue.then(() => decodeBody(coding, body, maxBytes));
-    this.#queue = decoded.then(
-      () => undefined,
-      () => undefined,
-    );
-    return decoded;
+    return this.#queue.run(() => decodeBody(coding, body, maxBytes));
   }
 }
 

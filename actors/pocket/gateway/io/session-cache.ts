@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { FailureCache } from '../../../../runtime/http/failure-cache.ts';
@@ -26,7 +27,7 @@ export class SessionCache {
   readonly #api: NodeApi;
   readonly #chain: ChainView;
   readonly #clock: Clock;
-  readonly #cached = new Map<string, CachedSession>();
+  readonly #cached = new BoundedMap<string, CachedSession>(MAX_SESSIONS);
   readonly #pending = new Map<string, Promise<Session>>();
   readonly #failures = new FailureCache();
   /** The services of each configured application, as of its latest session. */
@@ -101,7 +102,6 @@ export class SessionCache {
       this.#outage = undefined;
       this.#stakedServices.set(application, session.application.chains);
       this.#cached.set(key, { session, lastHeight: session.session_height + session.num_session_blocks - 1n });
-      if (this.#cached.size > MAX_SESSIONS) this.#cached.delete(this.#cached.keys().next().value!);
       return session;
     } catch (error) {
       const failure = toErrorRecord(error);

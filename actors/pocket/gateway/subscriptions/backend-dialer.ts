@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Account } from '../accounts/account.ts';
 import type { ClientHead } from '../core/client-request.ts';
@@ -24,7 +25,7 @@ export interface PaidSocket {
 
 export interface DialOptions {
   /** If true, servicers that have failed are tried again until the service's timeout. */
-  readonly isPatient?: boolean;
+  readonly keepsTrying?: boolean;
   /** Used only if no other servicer is as good. */
   readonly avoided?: Seat | undefined;
 }
@@ -85,7 +86,7 @@ export class BackendDialer {
    */
   async dial<T>(
     prepare: (backend: PaidSocket) => Promise<T>,
-    { isPatient = false, avoided }: DialOptions = {},
+    { keepsTrying = false, avoided }: DialOptions = {},
   ): Promise<T> {
     const { picker, probes, settings, clock } = this.#options;
     const { service, servicer } = this.#head;
@@ -103,9 +104,9 @@ export class BackendDialer {
     for (let tries = 0; tries < MAX_TRIES && clock.monotonicMs() < untilMs && !signal.aborted; ) {
       const seat = await picker.pick(this.#application, service, { exclude, wishes, untilMs, signal });
       if (seat === undefined) {
-        if (!isPatient && !SESSION_CODES.has(reason)) break;
+        if (!keepsTrying && !SESSION_CODES.has(reason)) break;
         failed.clear();
-        await sleep(Math.max(0, Math.min(RETRY_MS * 2 ** rounds++, untilMs - clock.monotonicMs())));
+        await sleep(Math.max(0, exponentialDelayMs(rounds++, RETRY_MS, untilMs - clock.monotonicMs())));
         continue;
       }
       let cause: string | undefined;

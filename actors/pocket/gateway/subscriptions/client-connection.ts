@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import {
   formatRpcResponse,
   type ParsedRequest,
@@ -53,7 +54,7 @@ export class ClientConnection {
   /** When a client that has not sent anything yet gets a tunnel. */
   #silentUntilMs: number;
   /** Messages are admitted one at a time, which keeps them in order. */
-  #admissions: Promise<unknown> = Promise.resolve();
+  readonly #admissions = new SerialQueue();
 
   constructor(options: SocketOptions, feeds: FeedRegistry, client: AcceptedClient) {
     this.#options = options;
@@ -90,11 +91,9 @@ export class ClientConnection {
     try {
       account.acquire('in_flight');
       isInFlight = true;
-      const admitted = this.#admissions.then(() =>
+      await this.#admissions.run(() =>
         this.#options.admission.admit(account, head.service, { ...request, path: head.path }),
       );
-      this.#admissions = admitted.catch(() => undefined);
-      await admitted;
       const kind = backend === undefined ? classifyMessage(request.rpc, this.#isEthereum) : 'tunnel';
       this.#options.metrics.socketMessages.inc({ kind });
       if (kind === 'tunnel') return await (await this.#openTunnel()).send(message);

@@ -1,4 +1,5 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { isObject } from '../../chain/json-rpc/json-text.ts';
 import { parseBlockId } from '../core/rpc/block-number.ts';
 import { gatewayError } from '../errors.ts';
@@ -48,7 +49,7 @@ export class Feed {
   #inbox: { readonly socket: RpcSocket; readonly event: SocketEvent }[] = [];
   #inboxBytes = 0;
   /** Catch-ups and live events change the history, so they take turns. */
-  #turns: Promise<unknown> = Promise.resolve();
+  readonly #turns = new SerialQueue();
   #isChecking = false;
   #reorganizations = 0;
 
@@ -124,7 +125,7 @@ export class Feed {
     try {
       // Live events do not wait for this call, which may have to find a servicer that responds.
       const head = await fetchBlock(rpc, 'latest');
-      if (history.hashAt(head.number) !== head.hash) hasFoundEvents = await this.#takeTurn(() => this.#catchUp(rpc));
+      if (history.hashAt(head.number) !== head.hash) hasFoundEvents = await this.#turns.run(() => this.#catchUp(rpc));
     } catch (error) {
       if (hasCode(error, 'GATEWAY_EVENTS_LOST')) this.lose(error);
       watch.doubt();
@@ -135,7 +136,7 @@ export class Feed {
 
   /** Live events wait until `prepare` has ended, and are dropped if it fails. */
   #subscribe(socket: RpcSocket, prepare: (answer: RpcAnswer) => Promise<void>): Promise<RpcAnswer> {
-    return this.#takeTurn(async () => {
+    return this.#turns.run(async () => {
       try {
         const answer = await socket.subscribe(this.#params, (event) => this.#receive(socket, event));
         if ('result' in answer) this.#backendIds.set(socket, answer.result);
@@ -157,7 +158,7 @@ export class Feed {
       return;
     }
     this.#inboxBytes += event.text.length;
-    if (this.#inbox.push({ socket, event }) === 1) void this.#takeTurn(() => this.#drain());
+    if (this.#inbox.push({ socket, event }) === 1) void this.#turns.run(() => this.#drain());
   }
 
   async #drain(): Promise<void> {
@@ -213,12 +214,6 @@ export class Feed {
 
   #emit(events: readonly string[]): void {
     for (const event of events) for (const listener of this.listeners) listener.onEvent(event);
-  }
-
-  #takeTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#turns.then(work);
-    this.#turns = result.catch(() => undefined);
-    return result;
   }
 }
 

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { BACKEND_ERRORS, classifyError, isBackendError } from '../core/rpc/error-kind.ts';
 import type { Seat } from '../route-picker.ts';
 import type { BackendDialer, DialOptions } from './backend-dialer.ts';
@@ -21,7 +22,7 @@ export class Upstream {
   readonly #feeds = new Map<Feed, boolean>();
   #socket: RpcSocket | undefined;
   /** Changes run one at a time, in the order in which they were requested. */
-  #changes: Promise<unknown> = Promise.resolve();
+  readonly #changes = new SerialQueue();
   #isChecking = false;
   #movedMs = Number.NEGATIVE_INFINITY;
   #leftBehindMs = Number.NEGATIVE_INFINITY;
@@ -44,7 +45,7 @@ export class Upstream {
   /** Returns the backend's answer. Call `remove` afterwards, whatever the outcome. @throws the errors of `dial` */
   add(feed: Feed): Promise<RpcAnswer> {
     this.#feeds.set(feed, false);
-    return this.#change(async () => {
+    return this.#changes.run(async () => {
       const answer = await this.#start(feed);
       if ('result' in answer && this.#feeds.has(feed)) this.#feeds.set(feed, true);
       return answer;
@@ -53,7 +54,7 @@ export class Upstream {
 
   remove(feed: Feed): void {
     this.#feeds.delete(feed);
-    if (this.#feeds.size > 0) void this.#change(async () => this.#socket && feed.stop(this.#socket));
+    if (this.#feeds.size > 0) void this.#changes.run(async () => this.#socket && feed.stop(this.#socket));
     else this.#ending.abort();
   }
 
@@ -62,27 +63,23 @@ export class Upstream {
     const socket = this.#socket;
     if (socket === undefined || this.#isChecking) return;
     this.#isChecking = true;
-    void this.#change(async () => {
-      if (socket !== this.#socket) return;
-      const { seat } = socket;
-      if (this.dialer.isForeign(seat)) this.#lose('The backend is on another chain.');
-      else if (!(await this.dialer.isSeated(seat))) await this.#recover('session');
-      else if (this.#started.some(({ isSilent }) => isSilent)) await this.#recover('silence', seat);
-      else if (this.dialer.isBehind(seat) && this.#mayLeaveBehind()) await this.#recover('failure', seat);
-      else for (const feed of this.#started) feed.check(socket);
-    }).finally(() => {
-      this.#isChecking = false;
-    });
+    void this.#changes
+      .run(async () => {
+        if (socket !== this.#socket) return;
+        const { seat } = socket;
+        if (this.dialer.isForeign(seat)) this.#lose('The backend is on another chain.');
+        else if (!(await this.dialer.isSeated(seat))) await this.#recover('session');
+        else if (this.#started.some(({ isSilent }) => isSilent)) await this.#recover('silence', seat);
+        else if (this.dialer.isBehind(seat) && this.#mayLeaveBehind()) await this.#recover('failure', seat);
+        else for (const feed of this.#started) feed.check(socket);
+      })
+      .finally(() => {
+        this.#isChecking = false;
+      });
   }
 
   get #started(): Feed[] {
     return [...this.#feeds].flatMap(([feed, hasStarted]) => (hasStarted ? [feed] : []));
-  }
-
-  #change<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#changes.then(work);
-    this.#changes = result.catch(() => undefined);
-    return result;
   }
 
   /** An error about the backend, such as a spent quota, is the answer only if no other servicer does better. */
@@ -111,7 +108,7 @@ export class Upstream {
       const result = await then(socket);
       this.#socket?.close();
       this.#socket = socket;
-      void socket.closed.then((reason) => this.#change(() => this.#replace(socket, reason)));
+      void socket.closed.then((reason) => this.#changes.run(() => this.#replace(socket, reason)));
       return result;
     }, options);
   }
@@ -127,7 +124,7 @@ export class Upstream {
     const waitMs = this.#movedMs + MIN_MOVE_INTERVAL_MS - clock.monotonicMs();
     if (waitMs > 0) await new Promise<void>((resolve) => clock.after(waitMs, resolve));
     try {
-      await this.#move(async () => undefined, { isPatient: true, avoided });
+      await this.#move(async () => undefined, { keepsTrying: true, avoided });
       this.#movedMs = clock.monotonicMs();
       metrics.subscriptionMoves.inc({ cause });
     } catch (error) {

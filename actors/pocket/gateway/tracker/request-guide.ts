@@ -20,8 +20,8 @@ import { gatewayError } from '../errors.ts';
 import type { RelayCall, RelayResult } from '../relay-call.ts';
 import type { RoutePicker, Seat } from '../route-picker.ts';
 import { type Attempt, findBest, GRADE, neededHeight } from './core/attempts.ts';
-import type { BackendView } from './core/backend-view.ts';
-import { type ChainTracker, REORG_DEPTH } from './core/chain-tracker.ts';
+import { type BackendView, REORG_DEPTH } from './core/backend-view.ts';
+import type { ChainTracker } from './core/chain-tracker.ts';
 import { isObserved, observe, observeLogs } from './core/observe.ts';
 import type { Probes } from './probes.ts';
 

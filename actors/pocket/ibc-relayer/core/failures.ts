@@ -1,3 +1,5 @@
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import { MAX_IBC_MESSAGES } from '../../chain/transactions/ibc-messages.ts';
 
 /**
@@ -18,7 +20,7 @@ export function batchLimit(failures: number): number {
 
 /** Remembers what failed, and when to try it again. Losing it in a restart costs a few failed transactions. */
 export class Failures {
-  readonly #entries = new Map<string, { count: number; dueMs: number }>();
+  readonly #entries = new BoundedMap<string, { count: number; dueMs: number }>(MAX_ENTRIES);
 
   count(key: string): number {
     return this.#entries.get(key)?.count ?? 0;
@@ -39,10 +41,8 @@ export class Failures {
       const isAlone = keys.length === 1;
       const count =
         Math.max(this.count(key), isAlone ? ALONE : BATCH_LIMITS.findLastIndex((n) => n >= keys.length)) + 1;
-      const delayMs = isAlone ? Math.min(FIRST_DELAY_MS * 2 ** (count - ALONE - 1), LONGEST_DELAY_MS) : 0;
-      this.#entries.delete(key);
-      this.#entries.set(key, { count, dueMs: nowMs + delayMs });
-      if (this.#entries.size > MAX_ENTRIES) this.#entries.delete(this.#entries.keys().next().value!);
+      const delayMs = isAlone ? exponentialDelayMs(count - ALONE - 1, FIRST_DELAY_MS, LONGEST_DELAY_MS) : 0;
+      this.#entries.setNewest(key, { count, dueMs: nowMs + delayMs });
     }
   }
 }

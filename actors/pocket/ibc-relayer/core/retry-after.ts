@@ -1,3 +1,5 @@
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+
 /** A longer pause could let a client expire, so the endpoint is asked again after this time. */
 const LONGEST_PAUSE_MS = 3_600_000;
 const FIRST_GUESS_MS = 1_000;
@@ -12,5 +14,5 @@ export function rateLimitPauseMs(header: unknown, refusals: number, nowMs: numbe
   const text = typeof header === 'string' ? header.trim() : '';
   const askedMs = /^\d+(\.\d+)?$/.test(text) ? Number(text) * 1_000 : Date.parse(text) - nowMs;
   if (askedMs > 0) return Math.min(askedMs, LONGEST_PAUSE_MS);
-  return Math.min(FIRST_GUESS_MS * 2 ** refusals, LONGEST_GUESS_MS);
+  return exponentialDelayMs(refusals, FIRST_GUESS_MS, LONGEST_GUESS_MS);
 }

@@ -1,5 +1,6 @@
 import { create, toBinary } from '@bufbuild/protobuf';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import {
@@ -60,7 +61,7 @@ export class CosmosAccount {
   readonly #config: CosmosChainConfig;
   readonly #secretKey: Uint8Array;
   /** Each caller awaits its transaction, so the queue is no longer than the number of loops. */
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #raised = { gasPrice: '', untilMs: 0 };
 
   constructor(rpc: CometRpc, config: CosmosChainConfig, secretKey: Uint8Array) {
@@ -77,9 +78,7 @@ export class CosmosAccount {
 
   /** Resolves with the events of the committed transaction. @throws IBC_TX_*, IBC_ACCOUNT_UNFUNDED */
   async send(messages: readonly Packed[], onSent?: (hash: string) => void): Promise<CometEvent[]> {
-    const admission = this.#queue.then(() => this.#admit(messages));
-    this.#queue = admission.catch(() => undefined);
-    const sent = await admission;
+    const sent = await this.#queue.run(() => this.#admit(messages));
     if (sent === null) return [];
     onSent?.(sent.hash);
     const committed = await this.#confirm(sent);

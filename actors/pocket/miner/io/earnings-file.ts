@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import type { Logger } from 'pino';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { type Earnings, earningsSchema, NO_EARNINGS } from '../core/earnings.ts';
 
 /**
@@ -10,7 +11,7 @@ import { type Earnings, earningsSchema, NO_EARNINGS } from '../core/earnings.ts'
 export class EarningsFile {
   readonly #path: string;
   #written = '';
-  #writing: Promise<void> = Promise.resolve();
+  readonly #writing = new SerialQueue();
 
   constructor(path: string) {
     this.#path = path;
@@ -33,9 +34,7 @@ export class EarningsFile {
 
   /** Replaces the file atomically. Writes are serialized, and each resolves once it is on disk. */
   write(earnings: Earnings): Promise<void> {
-    const next = this.#writing.then(() => this.#replace(`${JSON.stringify(earnings, null, 1)}\n`));
-    this.#writing = next.catch(() => undefined);
-    return next;
+    return this.#writing.run(() => this.#replace(`${JSON.stringify(earnings, null, 1)}\n`));
   }
 
   async #replace(text: string): Promise<void> {

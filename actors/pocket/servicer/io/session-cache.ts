@@ -1,4 +1,5 @@
 import type { Peer } from '../../../../runtime/actor/actor.ts';
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { FailureCache } from '../../../../runtime/http/failure-cache.ts';
@@ -49,7 +50,7 @@ export interface SessionCacheOptions {
 /** Looks up each served session at the node once, and caches it. Its callers are not authenticated yet. */
 export class SessionCache {
   readonly #options: SessionCacheOptions;
-  readonly #cached = new Map<string, ServedSession>();
+  readonly #cached = new BoundedMap<string, ServedSession>(MAX_SESSIONS);
   readonly #pending = new Map<string, Promise<ServedSession>>();
   readonly #failures = new FailureCache();
   readonly #applications: ApplicationFilter;
@@ -110,7 +111,6 @@ export class SessionCache {
     try {
       const session = await this.#fetch(key);
       this.#cached.set(cacheKey, session);
-      if (this.#cached.size > MAX_SESSIONS) this.#cached.delete(this.#cached.keys().next().value!);
       return session;
     } catch (error) {
       const failure = toErrorRecord(error);

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
 import { isObject } from '../../../chain/json-rpc/json-text.ts';
 import { parseHash } from '../../core/rpc/block-number.ts';
 
@@ -7,7 +8,7 @@ const OVERLAP_MS = 10_000;
 
 /** The pending transactions that a subscription has delivered. It recognizes those that are repeated because of a move. */
 export class RecentTransactions {
-  readonly #hashes = new Set<string>();
+  readonly #hashes = new BoundedMap<string, true>(MAX_HASHES);
   #movedMs = Number.NEGATIVE_INFINITY;
   #eventMs = Number.NEGATIVE_INFINITY;
 
@@ -26,7 +27,7 @@ export class RecentTransactions {
     if (hash === null) return false;
     this.#eventMs = nowMs;
     if (this.#hashes.has(hash)) return nowMs - this.#movedMs < OVERLAP_MS;
-    if (this.#hashes.add(hash).size > MAX_HASHES) this.#hashes.delete(this.#hashes.values().next().value!);
+    this.#hashes.set(hash, true);
     return false;
   }
 }

@@ -1,4 +1,8 @@
+import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
 import { min } from '../../core/rpc/block-number.ts';
+
+/** Reorganizations are followed to this depth, which is two epochs of Ethereum. */
+export const REORG_DEPTH = 64n;
 
 /** What one servicer has reported about its backend's chain. Only ChainTracker changes it. Times are monotonic. */
 export class BackendView {
@@ -23,7 +27,7 @@ export class BackendView {
   /** A height that clients have seen from this backend, and that is not plausible yet. */
   shown = -1n;
   /** The hashes of recent blocks, by number. */
-  readonly hashes = new Map<bigint, string>();
+  readonly hashes = new BoundedMap<bigint, string>(Number(REORG_DEPTH));
   /** While its height is at most `upTo`, the backend's blocks from `from` on may be those of a replaced branch. */
   staleBranch: { readonly from: bigint; readonly upTo: bigint } | undefined;
 

@@ -1,8 +1,7 @@
+import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
 import { type BlockId, max } from '../../core/rpc/block-number.ts';
-import { BackendView } from './backend-view.ts';
+import { BackendView, REORG_DEPTH } from './backend-view.ts';
 
-/** Reorganizations are followed to this depth, which is two epochs of Ethereum. */
-export const REORG_DEPTH = 64n;
 const MAX_BACKENDS = 256;
 const MAX_BLOCK_NUMBERS = 1_024;
 /** An older height no longer counts as a vote. */
@@ -40,10 +39,10 @@ export class ChainTracker {
   reorganizations = 0;
   /** True if as many owners report one chain ID as another. Heights then mean nothing. */
   isSplit = false;
-  readonly #backends = new Map<string, BackendView>();
+  readonly #backends = new BoundedMap<string, BackendView>(MAX_BACKENDS);
   /** The recent hashes of the canonical chain, and the numbers of recent blocks of any branch. */
-  readonly #hashes = new Map<bigint, string>();
-  readonly #numbers = new Map<string, bigint>();
+  readonly #hashes = new BoundedMap<bigint, string>(2 * Number(REORG_DEPTH));
+  readonly #numbers = new BoundedMap<string, bigint>(MAX_BLOCK_NUMBERS);
   #majorityId: bigint | undefined;
   #announced = -1n;
   #missedSinceMs: number | undefined;
@@ -65,8 +64,7 @@ export class ChainTracker {
   view(servicer: string, owner: string): BackendView {
     const view = this.#backends.get(servicer) ?? new BackendView(owner);
     view.owner = owner;
-    this.#backends.delete(servicer);
-    setBounded(this.#backends, servicer, view, MAX_BACKENDS);
+    this.#backends.setNewest(servicer, view);
     return view;
   }
 
@@ -130,7 +128,7 @@ export class ChainTracker {
 
   /** Lets calls for this hash find a backend that has the block. */
   rememberNumber(hash: string, number: bigint): void {
-    if (number > this.#announced - REORG_DEPTH) setBounded(this.#numbers, hash, number, MAX_BLOCK_NUMBERS);
+    if (number > this.#announced - REORG_DEPTH) this.#numbers.set(hash, number);
   }
 
   /** The block is in the backend's chain. Report its height first. Returns false if it is of a replaced branch. */
@@ -176,7 +174,7 @@ export class ChainTracker {
   #reportHash(view: BackendView, number: bigint, hash: string, nowMs: number): boolean {
     const known = this.#hashes.get(number);
     const isUpToDate = view.height >= this.#announced;
-    setBounded(view.hashes, number, hash, Number(REORG_DEPTH));
+    view.hashes.set(number, hash);
     if (known !== undefined && known !== hash) {
       if (!isUpToDate) {
         view.markStale(number, this.#announced);
@@ -188,7 +186,7 @@ export class ChainTracker {
       if (!isSeconded && (this.findLeader() !== view || !this.isPlausible(view, view.height, nowMs))) return true;
       this.#reorganize(number, hash);
     }
-    setBounded(this.#hashes, number, hash, 2 * Number(REORG_DEPTH));
+    this.#hashes.set(number, hash);
     if ((known === hash || isUpToDate) && number >= (view.staleBranch?.from ?? 0n)) view.staleBranch = undefined;
     return true;
   }
@@ -298,8 +296,4 @@ function topOwners(views: BackendView[]): BackendView[] {
   const [first, ...rest] = views.sort((a, b) => Number(b.height - a.height));
   const second = rest.find(({ owner }) => owner !== first!.owner);
   return [first, second].filter((view) => view !== undefined);
-}
-
-function setBounded<K, V>(map: Map<K, V>, key: K, value: V, maxSize: number): void {
-  if (map.set(key, value).size > maxSize) map.delete(map.keys().next().value!);
 }
