@@ -5,7 +5,9 @@ export class SerialQueue {
   /** Starts the task when all earlier ones have settled. Its failure does not affect later tasks. */
   run<T>(task: () => T | Promise<T>): Promise<T> {
     const result = this.#last.then(task);
-    this.#last = result.catch(() => undefined);
+    // The result is dropped, because it may be large.
+    const drop = (): void => undefined;
+    this.#last = result.then(drop, drop);
     return result;
   }
 
