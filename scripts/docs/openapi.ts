@@ -4,6 +4,7 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { SharedTip } from '../../actors/pocket/chain/blocks/shared-tip.ts';
 import { rpcConfigSchema } from '../../actors/pocket/rpc/config.ts';
+import { NodePosition } from '../../actors/pocket/rpc/core/node-position.ts';
 import { createApi } from '../../actors/pocket/rpc/io/api.ts';
 import { Database } from '../../actors/pocket/rpc/io/database.ts';
 import { rpcMetrics } from '../../actors/pocket/rpc/metrics.ts';
@@ -16,13 +17,15 @@ export async function openapiReference(built: string): Promise<string> {
   const { version } = JSON.parse(readFileSync(join(built, '..', 'package.json'), 'utf8')) as { version: string };
   const config = rpcConfigSchema.parse({});
   const metrics = rpcMetrics(new Registry());
+  const tip = new SharedTip();
   const nobody = {
     ready: false,
     tell: () => false,
     ask: () => Promise.reject(new CodedError('ACTOR_RESTARTED', 'the reference is made without a node')),
   };
   const { app } = await createApi({
-    tip: new SharedTip(),
+    tip,
+    position: new NodePosition('', tip),
     config,
     version,
     genesis: keptText(''),

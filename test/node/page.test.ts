@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
-import type { BroadcastsResponse } from '../../actors/pocket/rpc/core/broadcasts.ts';
+import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { JoinedBroadcast } from '../../cli/commands/debug/join.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
@@ -153,7 +153,7 @@ describe('the web page in a browser', { skip }, () => {
     assert.deepEqual(await findCutContent(page), []);
 
     // A repair needs a fault at one exact moment, so a real response is edited instead.
-    const real = (await (await fetch(`${network.node(1).rpc_url}/v1/node/broadcasts`)).json()) as BroadcastsResponse;
+    const real = (await (await fetch(`${network.node(1).rpc_url}/v1/node/broadcasts`)).json()) as TreeBroadcasts;
     const repaired = { ...real.broadcasts.at(-1), source: 'neighbour', from: network.node(2).address };
     let json: object = { ...real, broadcasts: [repaired] };
     await page.route('**/v1/node/broadcasts', (route) => route.fulfill({ json }));
@@ -166,7 +166,7 @@ describe('the web page in a browser', { skip }, () => {
   test('`debug` lists the broadcasts of a node, and joins those of all nodes', async () => {
     const debug = async (...parameters: string[]) =>
       JSON.parse((await potoroo('debug', ...parameters, '--dir', network.directory, '--json')).stdout);
-    const { broadcasts } = (await debug('broadcasts', '--node', '2')) as BroadcastsResponse;
+    const { broadcasts } = (await debug('broadcasts', '--node', '2')) as TreeBroadcasts;
     const { id, author } = broadcasts.at(-1)!;
     const joined = (await debug('broadcast', '--id', id)) as JoinedBroadcast;
     assert.deepEqual(joined.nodes.map(({ node }) => node).sort(), [1, 2, 3, 4]);

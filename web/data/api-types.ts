@@ -1,39 +1,24 @@
-import type { GroupJson } from '../../actors/pocket/chain/state/groups/group-json.ts';
-import type { ReportJson, ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
-import type { BroadcastResponse, BroadcastsResponse } from '../../actors/pocket/rpc/core/broadcasts.ts';
-import type { GovernanceResponse } from '../../actors/pocket/rpc/core/governance.ts';
-import type { ProposalResponse } from '../../actors/pocket/rpc/core/group-responses.ts';
-import type { SummaryResponse, TokenBalancesResponse } from '../../actors/pocket/rpc/core/ibc/state.ts';
-import type * as live from '../../actors/pocket/rpc/core/live/events.ts';
-import type { ActorStats } from '../../actors/pocket/rpc/core/node-responses.ts';
-import type * as api from '../../actors/pocket/rpc/core/responses.ts';
-import type { ReportCardResponse } from '../../actors/pocket/rpc/core/service-responses.ts';
+import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
+import type { LiveEvent } from '../../actors/pocket/api/routes/events.ts';
 
-export type { GatewayStatus, RelayStatus, ServicerStatus } from '../../actors/pocket/relay-status/core/schema.ts';
+export type { BalanceChange as Balance } from '../../actors/pocket/api/routes/accounts.ts';
+export type { StakedActor as Actor } from '../../actors/pocket/api/routes/actors.ts';
+export type { Block, BlockSummary as BlockLine } from '../../actors/pocket/api/routes/blocks.ts';
+export type {
+  ActorStats as Figures,
+  TreeBroadcast as Broadcast,
+  TreeBroadcasts as BroadcastsAnswer,
+} from '../../actors/pocket/api/routes/diagnostics.ts';
+export type { LiveEvent, NodeEvent } from '../../actors/pocket/api/routes/events.ts';
+export type { Governance } from '../../actors/pocket/api/routes/governance.ts';
+export type { Proposal } from '../../actors/pocket/api/routes/groups.ts';
+export type { IbcSummary, TokenBalances } from '../../actors/pocket/api/routes/ibc.ts';
+export type { GatewayStatus, RelayStatus, ServicerStatus } from '../../actors/pocket/api/routes/relay-status.ts';
+export type { Claim, Session } from '../../actors/pocket/api/routes/relays.ts';
+export type { ReportCard } from '../../actors/pocket/api/routes/services.ts';
+export type { CommittedTx as Transaction } from '../../actors/pocket/api/routes/transactions.ts';
+export type { GroupJson as Group } from '../../actors/pocket/chain/state/groups/group-json.ts';
+export type { ReportJson as Report, ServiceJson as Service } from '../../actors/pocket/chain/state/record-json.ts';
 
-/** An API response as JSON.parse returns it, with integers as numbers. */
-type Parsed<T> = T extends bigint ? never : T extends object ? { readonly [K in keyof T]: Parsed<T[K]> } : T;
-
-export type Actor = Parsed<api.ActorResponse>;
-export type Balance = Parsed<api.BalanceResponse>;
-export type Block = Parsed<api.BlockResponse>;
-export type BlockLine = Parsed<api.BlockLineResponse>;
-export type Broadcast = Parsed<BroadcastResponse>;
-export type BroadcastsAnswer = Parsed<BroadcastsResponse>;
-export type PlannedTree = NonNullable<BroadcastsAnswer['tree']>;
-export type Claim = Parsed<api.ClaimResponse>;
-export type Governance = Parsed<GovernanceResponse>;
-export type Group = Parsed<GroupJson>;
-export type Proposal = Parsed<ProposalResponse>;
-export type IbcSummary = Parsed<SummaryResponse>;
-export type Report = Parsed<ReportJson>;
-export type ReportCard = Parsed<ReportCardResponse>;
-export type Service = Parsed<ServiceJson>;
-export type Session = Parsed<api.SessionResponse>;
-export type TokenBalances = Parsed<TokenBalancesResponse>;
-export type Transaction = Parsed<api.TxResponse>;
-
-export type LiveEvent = Parsed<live.LiveEvent>;
-export type NodeEvent = Parsed<live.NodeEvent>;
+export type PlannedTree = NonNullable<TreeBroadcasts['tree']>;
 export type ActorEvent = Extract<LiveEvent, { readonly event: 'actor' }>;
-export type Figures = Parsed<ActorStats>;

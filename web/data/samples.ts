@@ -1,4 +1,4 @@
-import type { HistorySample } from '../../actors/pocket/rpc/core/node-responses.ts';
+import type { HistorySample } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { NodeEvent } from './api-types.ts';
 
 export type Sample = HistorySample;

@@ -36,11 +36,7 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
                   <Height value={one.height} />
                 </td>
               )}
-              {hasHeights && (
-                <td>
-                  <Time atMs={one.timestamp_ms} />
-                </td>
-              )}
+              {hasHeights && <td>{one.timestamp_ms !== undefined && <Time atMs={one.timestamp_ms} />}</td>}
               <td>
                 <Hex value={one.tx.hash} what="hash" view="transaction" />
               </td>

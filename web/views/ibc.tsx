@@ -12,7 +12,12 @@ const LINES = 100;
 type List = 'channels' | 'clients' | 'packets' | 'escrows' | 'denoms';
 type Columns<L extends List> = readonly Column<IbcSummary[L][number]>[];
 
-const STATUS_TAGS = { active: 'tag up', expired: 'tag down', frozen: 'tag down', replaced: 'tag' };
+const STATUS_TAGS: Readonly<Record<string, string>> = {
+  active: 'tag up',
+  expired: 'tag down',
+  frozen: 'tag down',
+  replaced: 'tag',
+};
 
 const CHANNEL = { name: 'Channel', cell: (row: { channel_id: string }) => <code>{row.channel_id}</code> };
 const CLIENT = { name: 'Client', cell: (row: { client_id: string }) => <code>{row.client_id}</code> };

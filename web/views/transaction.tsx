@@ -61,7 +61,7 @@ function Contents({ transaction }: { transaction: TransactionAnswer }) {
                 <Height value={height} />, index {formatNumber(index)}
               </span>,
             ],
-            ['Time', <Time key="time" atMs={timestamp_ms} isWhole />],
+            ['Time', timestamp_ms !== undefined && <Time key="time" atMs={timestamp_ms} isWhole />],
             ...(memo ? [['Memo', <ChainText key="memo" value={memo} />] as const] : []),
             ...(created ? [['Created', <ChainText key="created" value={created.join(', ')} />] as const] : []),
             ['Fee', <Amount key="fee" value={fee.amount} />],

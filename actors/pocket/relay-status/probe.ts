@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { lockHolder } from '../../../runtime/files/file-lock.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import type { RelayStatus, Role } from '../api/routes/relay-status.ts';
 import { buildFishermanStatus, buildGatewayStatus, buildServicerStatus, type RoleProbe } from './core/report.ts';
-import type { RelayStatus, Role } from './core/schema.ts';
 
 /** The roles answer from memory, except that a gateway may have to ask its node for a session. */
 const TIMEOUT_MS = 4_000;

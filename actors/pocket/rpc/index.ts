@@ -7,6 +7,7 @@ import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
 import type { RpcStart } from './config.ts';
+import { NodePosition } from './core/node-position.ts';
 import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';
 import { createValidatorReader, exportValidatorMetrics } from './io/own-validator.ts';
@@ -35,6 +36,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
   exportStandbyMetrics(context.metrics, () => database.standbys);
   const parts = {
     tip,
+    position: new NodePosition(networkId, tip),
     config,
     version,
     genesis,
@@ -70,6 +72,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
       ...listen(persistenceProtocol, {
         committed: (block) => {
           recent.add(block);
+          parts.position.onCommit(block.height);
           hub.onCommit(block.height);
         },
       }),
@@ -81,7 +84,11 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
       return serve(app, parts);
     },
     // Its next incarnation may have found another chain in the database.
-    rebound: (peer) => (peer === persistenceProtocol.name ? recent.clear() : undefined),
+    rebound(peer) {
+      if (peer !== persistenceProtocol.name) return;
+      recent.clear();
+      parts.position.clear();
+    },
     async stop() {
       await close(app, parts);
       await database.stop();

@@ -11,6 +11,7 @@ import { WebSocket } from 'ws';
 import type { ActorEvent } from '../../../runtime/actor/main-protocol.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
 import { until } from '../../../test/support/command.ts';
+import { getNodeHistory } from '../api/routes/diagnostics.ts';
 import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Tip } from '../persistence/protocol.ts';
@@ -25,7 +26,6 @@ import {
   VALIDATOR,
 } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
-import { historyResponse } from './core/node-responses.ts';
 import { type Answer, call, healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: tests look into events of any shape
@@ -359,7 +359,7 @@ test('recent statistics are recorded while there are no subscribers', async () =
   heard(node).committed(tip.height);
   heard(node).committed(await commit());
   await sampled;
-  const [sample] = historyResponse.parse((await node.get('/v1/node/history')).body).samples;
+  const [sample] = getNodeHistory.response.parse((await node.get('/v1/node/history')).body).samples;
   assert.deepEqual([sample?.mempool_transactions, sample?.peers], [3, 1]);
   assert.ok(sample!.block_interval_ms! > 0 && sample!.commit_ms !== null, JSON.stringify(sample));
 });
@@ -439,7 +439,7 @@ test('polls are answered from memory exactly as SQL answers them, also while a b
     const [fast, slow] = [await node.get(path), await plain.get(path)];
     const parts = ({ status, headers, text }: Answer) => [
       status,
-      [...headers].filter(([name]) => name !== 'date'),
+      [...headers].filter(([name]) => name !== 'date' && name !== 'potoroo-height'),
       text,
     ];
     assert.deepEqual(parts(fast), parts(slow), path);

@@ -1,6 +1,6 @@
 import { Gauge, type Registry } from 'prom-client';
 import { Counter, Histogram } from '../../../runtime/plain-metrics.ts';
-import type { StandbyStatus } from './core/responses.ts';
+import type { StandbyStatus } from '../api/routes/node.ts';
 
 /** Metrics of the HTTP API. */
 export function rpcMetrics(registry: Registry) {

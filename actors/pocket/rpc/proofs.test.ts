@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
 import { CodedError } from '../../../runtime/errors.ts';
+import { getIbcSummary, listRateLimits } from '../api/routes/ibc.ts';
 import { bodyRoot, decodeBlock, decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../chain/encoding/sizes.ts';
@@ -40,8 +41,6 @@ import {
   verifyIbcProof,
 } from '../persistence/testing/ibc-history.ts';
 import type { RpcConfig } from './config.ts';
-import { rateLimitsResponse } from './core/ibc/rate-limits.ts';
-import { summaryResponse } from './core/ibc/state.ts';
 import { type Answer, healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 /** Blocks of the chain; the state of the last three can be proven. */
@@ -245,7 +244,7 @@ test('token balances list uPOKT and the vouchers that an account held at a heigh
 
 test('the IBC summary shows the status of clients, and follows a channel to the substitute of its client', async () => {
   const node = await start();
-  const summary = summaryResponse.parse((await node.post('/v1/ibc/summary', {})).body);
+  const summary = getIbcSummary.response.parse((await node.post('/v1/ibc/summary', {})).body);
   assert.deepEqual(
     summary.clients.map((one) => [one.client_id, one.chain_id, one.status, one.substitute, one.expires_at_ms - 1.8e12]),
     [
@@ -279,7 +278,7 @@ test('the IBC summary shows the status of clients, and follows a channel to the 
 test('rate limits are listed by channel and token, without the flow that has left the window', async () => {
   const node = await start();
   const post = (request: object) => node.post('/v1/ibc/rate_limits', request);
-  const ask = async (request: object) => rateLimitsResponse.parse((await post(request)).body);
+  const ask = async (request: object) => listRateLimits.response.parse((await post(request)).body);
   const pathsOf = async (request: object) => (await ask(request)).rate_limits.map(({ path }) => path);
   assert.deepEqual((await post({ channel_id: 'channel-1', denom: ATOM })).body.rate_limits, [
     {

@@ -7,6 +7,7 @@ import { after, afterEach, before, test } from 'node:test';
 import { pino } from 'pino';
 import postgres from 'postgres';
 import { potoroo } from '../../../test/support/command.ts';
+import { listAccountTxs } from '../api/routes/transactions.ts';
 import { blockHash, bodyRoot, encodeHeader, type Header } from '../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../chain/consensus/consensus.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
@@ -14,7 +15,6 @@ import { replayKey, signTransaction } from '../chain/transactions/transaction.ts
 import { type EmbeddedDatabase, startEmbedded } from '../persistence/io/server/embedded.ts';
 import { migrateSchema, ROW_VERSION } from '../persistence/testing/earlier-rows.ts';
 import type { RpcConfig } from './config.ts';
-import * as answers from './core/responses.ts';
 import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 const SILENT = pino({ level: 'silent' });
@@ -138,7 +138,6 @@ test('a block shows header, certificates and transactions; height 0 is the lates
   const node = await start();
   const { status, body } = await node.post('/v1/query/block', { height: 2 });
   assert.equal(status, 200);
-  answers.blockResponse.parse(body);
   const header = body.block.block_header;
   assert.equal(header.height, 2);
   assert.equal(header.state_hash, '03'.repeat(32));
@@ -207,7 +206,6 @@ test('the transactions of a block are paginated in either order', async () => {
   const node = await start();
   const page = (part: object) => node.post('/v1/query/block_txs', { height: 4, ...part });
   const all = await page({});
-  answers.blockTxsResponse.parse(all.body);
   assert.deepEqual([all.body.total_txs, all.body.page, all.body.total_pages], [TXS, 1, 1]);
   const found = (answer: { body: { transactions: { tx: { hash: string } }[] } }) =>
     answer.body.transactions.map((one) => one.tx.hash);
@@ -226,7 +224,6 @@ test('blocks are paginated, each with the validators that decided it', async () 
   const node = await start();
   const page = async (part: object) => (await node.post('/v1/query/blocks', part)).body;
   const all = await page({});
-  answers.blocksResponse.parse(all);
   const heights = ({ blocks }: { blocks: { height: number }[] }) => blocks.map(({ height }) => height);
   assert.deepEqual([heights(all), all.total_blocks, all.total_pages], [[5, 4, 3, 2, 1, 0], BLOCKS + 1, 1]);
   const { hash, ...line } = all.blocks[1];
@@ -271,7 +268,6 @@ test('account history lists transactions and balances, newest first', async () =
   for (const who of [{ address: toHex(ALICE) }, { address: toHex(BOB).toUpperCase() }, null]) {
     const route = who === null ? 'txs' : 'account_txs';
     const { body } = await node.post(`/v1/query/${route}`, { ...who, page: 2, per_page: 10 });
-    answers.accountTxsResponse.parse(body);
     assert.deepEqual([found(body), body.total_txs, body.total_pages], [latest.slice(10, 20), BLOCKS * TXS, 4]);
     const fees = new Set(
       body.txs.map((one: { height: number; tx: { txMsg: { fee: { amount: string } } } }) =>
@@ -284,7 +280,6 @@ test('account history lists transactions and balances, newest first', async () =
   assert.deepEqual(nobody.body, { txs: [], total_txs: 0, page: 1, total_pages: 1 });
 
   const { body } = await node.post('/v1/query/balances', { address: toHex(ALICE) });
-  answers.balancesResponse.parse(body);
   const balances = [
     { height: 3, amount: '5' },
     { height: 0, amount: String(RICH) },
@@ -305,7 +300,7 @@ test('cursors walk the whole history of an account, across and within blocks', a
     return pages;
   };
   for (const perPage of [3, TXS, BLOCKS * TXS]) {
-    const pages = (await walk('account_txs', perPage)).map((page) => answers.accountTxsResponse.parse(page));
+    const pages = (await walk('account_txs', perPage)).map((page) => listAccountTxs.response.parse(page));
     assert.deepEqual(
       pages.flatMap(({ txs }) => txs.map(({ tx }) => tx.hash)),
       hashes.flat().reverse(),
@@ -333,7 +328,6 @@ test('validators are listed as of a given height, with pagination', async () => 
   const node = await start();
   const at = async (height: number, rest = {}) => (await node.post('/v1/query/validators', { height, ...rest })).body;
   const early = await at(2, { sort: 'asc' });
-  answers.actorsResponse('validators').parse(early);
   const shown = ({ validators }: { validators: { address: string; staked_amount: string; paused_height: number }[] }) =>
     validators.map((one) => [one.address, one.staked_amount, one.paused_height]);
   assert.deepEqual(shown(early), [
@@ -346,7 +340,6 @@ test('validators are listed as of a given height, with pagination', async () => 
   assert.deepEqual(shown(await at(0)), [[toHex(BOB), String(RICH), -1]], 'who left is gone');
 
   const one = await node.post('/v1/query/validator', { address: toHex(ALICE).toUpperCase(), height: 3 });
-  answers.actorResponse.parse(one.body);
   assert.deepEqual(one.body, {
     address: toHex(ALICE),
     actor_type: 'validator',
@@ -367,7 +360,6 @@ test('validators are listed as of a given height, with pagination', async () => 
 test('a transaction is found by its case-insensitive hash, with its result and fee', async () => {
   const node = await start();
   const { body } = await node.post('/v1/query/tx', { hash: `0X${hashes[4]![3]!.toUpperCase()}` });
-  answers.txResponse.parse(body);
   assert.deepEqual([body.height, body.index, body.result_code, body.error], [4, 3, 41, 'insufficient amount']);
   assert.equal(body.timestamp_ms, 1_700_000_002_000);
   assert.deepEqual(body.tx.txMsg.fee, { amount: '20000', denom: 'upokt' });
@@ -393,7 +385,6 @@ test('balances are exact integers, at any height', async () => {
 test('supply and parameters', async () => {
   const node = await start();
   const now = await node.post('/v1/query/supply', {});
-  answers.supplyResponse.parse(now.body);
   assert.deepEqual(
     now.body.pools.map((pool: { name: string; amount: string }) => [pool.name, pool.amount]),
     [
@@ -411,7 +402,6 @@ test('supply and parameters', async () => {
 test('hashes of a range of heights, for load drivers', async () => {
   const node = await start();
   const { body } = await node.get('/v1/query/tx_hashes?from=0&to=100');
-  answers.hashesResponse.parse(body);
   assert.deepEqual(
     body.map((one: { height: number; hashes: string[] }) => [one.height, one.hashes]),
     hashes.map((list, height) => [height, list]),
@@ -427,7 +417,6 @@ test('mempool transactions are decoded and paginated', async () => {
   const node = await startNode(peers, {}, server.url);
   running.push(node);
   const { body } = await node.post('/v1/query/unconfirmed_txs', { page: 2, per_page: 40 });
-  answers.unconfirmedTxsResponse.parse(body);
   assert.deepEqual([body.total_txs, body.page, body.total_pages], [41, 2, 2]);
   assert.equal(body.transactions[0].hash, toHex(one.hash));
   assert.equal(body.transactions[0].txMsg.fee.amount, '20000');
@@ -438,7 +427,6 @@ test('health is ready while all actors respond and the node is not syncing', asy
   const node = await startNode(peers, {}, server.url);
   running.push(node);
   const ready = await node.get('/v1/health/ready');
-  answers.healthResponse.parse(ready.body);
   assert.deepEqual(
     [ready.status, ready.body],
     [
@@ -467,7 +455,6 @@ test('a node without telemetry is degraded, but still serves requests', async ()
   const node = await startNode(peers, {}, server.url);
   running.push(node);
   const { status, body } = await node.get('/v1/health/ready');
-  answers.healthResponse.parse(body);
   const expected = [200, true, true, ['telemetry: RESTING PORT_BUSY']];
   assert.deepEqual([status, body.ready, body.degraded, body.reasons], expected);
 });

@@ -193,6 +193,12 @@ test('every query route reads only the rows that it returns, among 20,000 actors
   assert.deepEqual(excess, []);
 });
 
+/** The IBC values of this database are filler, so their decoded fields do not fit the route table. */
+async function postUnchecked(path: string, body: object): Promise<Record<string, unknown[]>> {
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+  return (await fetch(node.url + path, request)).json();
+}
+
 test('the IBC routes skip closed packets, old consensus states and entries outside their prefix', async () => {
   const keys = Array.from({ length: 10 }, (_, n) => `clients/07-tendermint-0/consensusStates/0-${n + 1}`);
   for (const [route, body, list] of [
@@ -204,7 +210,7 @@ test('the IBC routes skip closed packets, old consensus states and entries outsi
     // From the sixth request on, the server may switch to a generic plan.
     for (let run = 0; run < 7; run++) {
       const pages = await pagesTouchedBy(async () =>
-        assert.equal((await node.post(`/v1/ibc/${route}`, body)).body[list]?.length, 10),
+        assert.equal((await postUnchecked(`/v1/ibc/${route}`, body))[list]?.length, 10),
       );
       assert.ok(run === 0 || pages <= counting(10), `${route} ${JSON.stringify(body)}: ${pages} pages`);
     }

@@ -7,7 +7,6 @@ import { signTransaction } from '../chain/transactions/transaction.ts';
 import { type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../utility/testing/fixtures.ts';
 import { claimOf, serve } from '../utility/testing/relays.ts';
-import * as answers from './core/responses.ts';
 import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
 
 const STAKE = 15_000_000_000n;
@@ -48,7 +47,6 @@ test('sessions, claims and actors can be queried, the first two with proofs', as
   const ask = (chain: string, sessionHeight?: number) =>
     node.post('/v1/client/get_session', { app_address: app.hex, chain, session_height: sessionHeight });
   const first = (await ask('0001')).body;
-  answers.sessionResponse.parse(first);
   assert.deepEqual([first.session_height, first.session_number, first.servicers.length], [0, 0, 1]);
   assert.deepEqual(first.application.gateways, []);
   for (const [chain, height, code] of [
@@ -74,7 +72,6 @@ test('sessions, claims and actors can be queried, the first two with proofs', as
   await ledger.advance([signTransaction(unsigned, seated.seed).bytes]);
 
   const claims = (await node.post('/v1/query/claims', { servicer: seated.hex })).body;
-  answers.claimsResponse.parse(claims);
   assert.deepEqual([claims.total_claims, claims.claims[0].amount, claims.claims[0].proved], [1, String(7 * 42), false]);
   assert.equal((await node.post('/v1/query/claims', { application: servicer.hex })).body.total_claims, 0);
   assert.deepEqual((await node.post('/v1/query/supported_chains', {})).body, { supported_chains: ['0001'] });
@@ -82,7 +79,6 @@ test('sessions, claims and actors can be queried, the first two with proofs', as
   assert.deepEqual(param, { parameter_name: 'blocks_per_session', parameter_value: '4', height: 0 });
   assert.equal((await node.post('/v1/query/param', { param_name: 'no_such' })).body.code, 'PARAM_NOT_FOUND');
   const apps = (await node.post('/v1/query/apps', {})).body;
-  answers.actorsResponse('apps').parse(apps);
   assert.deepEqual([apps.total_apps, apps.apps[0].staked_amount], [1, String(STAKE - 7n * 42n)]);
 
   const asked = { servicer: seated.hex, application: app.hex, service: '0001', session_height: 0 };

@@ -9,8 +9,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { buildCommit } from '../../../runtime/build-commit.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { HEIGHT_HEADER, NETWORK_HEADER } from '../api/routes/route.ts';
+import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { submitReply, submitted } from '../utility/testing/submit.ts';
 import { type RpcConfig, rpcConfigSchema } from './config.ts';
+import { ALL_ROUTES } from './testing/check-response.ts';
 import { call, GENESIS, healthyPeers, type Peers, startNode, type TestNode } from './testing/node.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
@@ -137,7 +140,7 @@ test('query parameters are validated before the database is queried', async () =
   refused(await node.post('/v1/query/tx', { hash: 'ab' }), 400, 'HEX_INVALID');
   refused(await node.post('/v1/query/tx', {}), 400, 'INVALID_REQUEST');
   refused(await node.post('/v1/query/balance', { address: "'; drop table block; --" }), 400, 'HEX_INVALID');
-  for (const range of ['', '?from=1', '?from=2&to=1', '?from=1&to=201', '?from=a&to=b', '?from=1&to=2&x=1']) {
+  for (const range of ['', '?from=1', '?from=2&to=1', '?from=1&to=201', '?from=a&to=b', '?from=1&x=1']) {
     refused(await node.get(`/v1/query/tx_hashes${range}`), 400, 'INVALID_REQUEST');
   }
 });
@@ -287,7 +290,7 @@ test('the request limit is enforced, and aborted requests release their slot', a
     peers.consensus.state = () => {
       reached();
       return new Promise((resolve) => {
-        release = () => resolve({ height: 1n, round: 0, step: 1 });
+        release = () => resolve(healthyPeers().consensus.state({}));
       });
     };
   });
@@ -379,6 +382,41 @@ test('a cross-origin request is allowed only from a configured origin', async ()
   assert.match(preflight.headers.get('access-control-allow-methods') ?? '', /POST/);
 });
 
+test('every response names the network, and the height once it is known, also to other origins', async () => {
+  const sharedTip = SharedTip.createMemory();
+  const tip = new SharedTip(sharedTip);
+  const node = await start({ ...healthyPeers(), sharedTip });
+  const positions = async (): Promise<string[]> => {
+    const answers = [
+      await node.get('/v1/version'),
+      await node.get('/v1/nothing'),
+      await node.post('/v1/query/tx', '{'),
+      await node.post(SINGLE, { raw_hex_bytes: '00' }),
+      await node.get('/v1/query/tx_hashes?from=50&to=50'),
+    ];
+    return [...new Set(answers.map(({ headers }) => `${headers.get(NETWORK_HEADER)} ${headers.get(HEIGHT_HEADER)}`))];
+  };
+  assert.deepEqual(await positions(), ['test null']);
+  tip.show(7n);
+  assert.deepEqual(await positions(), ['test 7']);
+  assert.equal((await node.get('/v1/genesis')).headers.get(HEIGHT_HEADER), null, 'a cache would keep it');
+  tip.hide();
+  assert.deepEqual(await positions(), ['test 7']);
+  node.behaviour.rebound?.('persistence');
+  assert.deepEqual(await positions(), ['test null']);
+  const open = await start(healthyPeers(), { cors_origins: ['*'] });
+  const { headers } = await call(`${open.url}/v1/version`, { headers: { origin: 'https://explorer.example' } });
+  assert.equal(headers.get('access-control-expose-headers'), 'potoroo-network, potoroo-height, retry-after');
+});
+
+test('the server has exactly the routes of the table', async () => {
+  const { paths } = (await (await start()).get('/v1/openapi.json')).body;
+  assert.deepEqual(
+    Object.keys(paths).sort(),
+    [...ALL_ROUTES.keys()].map((path) => path.replace(/:(\w+)/, '{$1}')).sort(),
+  );
+});
+
 test('the OpenAPI document describes every route', async () => {
   const node = await start();
   const { body } = await node.get('/v1/openapi.json');
@@ -457,7 +495,7 @@ test('shutdown waits for in-flight requests, up to a timeout', async () => {
   const inWork = () => new Promise<void>((resolve) => (reached = resolve));
   peers.consensus.state = () => {
     reached();
-    return new Promise((resolve) => setTimeout(() => resolve({ height: 1n, round: 0, step: 1 }), workMs));
+    return new Promise((resolve) => setTimeout(() => resolve(healthyPeers().consensus.state({})), workMs));
   };
   const node = await startNode(peers, { drain_timeout_ms: 60_000 });
   const first = inWork();

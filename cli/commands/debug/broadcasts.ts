@@ -1,9 +1,9 @@
 import {
-  type BroadcastResponse,
-  type BroadcastsResponse,
-  broadcastsResponse,
   isRepair,
-} from '../../../actors/pocket/rpc/core/broadcasts.ts';
+  listTreeBroadcasts,
+  type TreeBroadcast,
+  type TreeBroadcasts,
+} from '../../../actors/pocket/api/routes/diagnostics.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { NodeClient } from '../../client/node-client.ts';
 import { formatColumns } from '../../terminal/columns.ts';
@@ -24,10 +24,10 @@ const HEADER = [
 ];
 
 /** @throws NODE_ANSWER, and the node's errors */
-export async function fetchBroadcasts(url: string): Promise<BroadcastsResponse> {
+export async function fetchBroadcasts(url: string): Promise<TreeBroadcasts> {
   const client = new NodeClient(url);
   try {
-    const answer = broadcastsResponse.safeParse(await client.getJson('/v1/node/broadcasts'));
+    const answer = listTreeBroadcasts.response.safeParse(await client.getJson('/v1/node/broadcasts'));
     if (answer.success) return answer.data;
     throw new CodedError('NODE_ANSWER', `${client.url}/v1/node/broadcasts returned an unexpected response`);
   } catch (error) {
@@ -42,20 +42,21 @@ export async function fetchBroadcasts(url: string): Promise<BroadcastsResponse> 
 }
 
 /** Says why a node has no broadcasts to show. */
-export function explainNone(mode: BroadcastsResponse['mode']): string {
-  return {
+export function explainNone(mode: TreeBroadcasts['mode']): string {
+  const reasons: Record<string, string> = {
     auto: 'Messages go directly, because the network or its blocks are too small to need the tree. To use it anyway, set p2p.tree to "always", or start `potoroo localnet --tree always`.',
     always: 'Only validators take part in the tree, and the list is cleared when p2p restarts.',
     off: 'This node sends its messages directly, because p2p.tree is "off".',
-  }[mode];
+  };
+  return reasons[mode] ?? `p2p.tree is "${mode}".`;
 }
 
-export function formatBroadcasts({ broadcasts, mode }: BroadcastsResponse): string[] {
+export function formatBroadcasts({ broadcasts, mode }: TreeBroadcasts): string[] {
   if (broadcasts.length === 0) return ['No tree broadcasts.', explainNone(mode)];
   return formatColumns([HEADER, ...broadcasts.map(toRow)], [0, 2, 3, 5, 6, 7]);
 }
 
-function toRow(broadcast: BroadcastResponse): string[] {
+function toRow(broadcast: TreeBroadcast): string[] {
   const { height, id, author, size, parent, from, source, elapsed_ms, copies_received, copies_sent } = broadcast;
   const time = new Date(broadcast.announced_ms).toJSON()?.slice(11, 23);
   const how = isRepair(broadcast) ? `${source} (repair)` : (source ?? 'missing');

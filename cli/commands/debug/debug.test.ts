@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { BroadcastResponse } from '../../../actors/pocket/rpc/core/broadcasts.ts';
+import type { TreeBroadcast } from '../../../actors/pocket/api/routes/diagnostics.ts';
 import { formatBroadcasts } from './broadcasts.ts';
 import { chooseMessage, formatJoined, joinBroadcast, listMessages, type NodeReport } from './join.ts';
 import { formatPlan, planExample } from './plan.ts';
@@ -8,7 +8,7 @@ import { formatPlan, planExample } from './plan.ts';
 const ID = 'ab'.repeat(32);
 const address = (node: number): string => String(node).repeat(40);
 
-function record(fields: Partial<BroadcastResponse>): BroadcastResponse {
+function record(fields: Partial<TreeBroadcast>): TreeBroadcast {
   return {
     ...{ id: ID, author: address(1), height: 7, size: 500, announced_ms: 0 },
     ...{ parent: address(1), children: [], neighbours: [], source: 'parent', from: address(1), elapsed_ms: 5 },
@@ -16,7 +16,7 @@ function record(fields: Partial<BroadcastResponse>): BroadcastResponse {
   };
 }
 
-function reports(...records: (BroadcastResponse[] | null)[]): NodeReport[] {
+function reports(...records: (TreeBroadcast[] | null)[]): NodeReport[] {
   return records.map((broadcasts, index) => ({ number: index + 1, address: address(index + 1), broadcasts }));
 }
 

@@ -1,4 +1,4 @@
-import { type BroadcastResponse, isRepair } from '../../../actors/pocket/rpc/core/broadcasts.ts';
+import { isRepair, type TreeBroadcast } from '../../../actors/pocket/api/routes/diagnostics.ts';
 import { short } from './broadcasts.ts';
 import { drawTree } from './draw-tree.ts';
 
@@ -7,7 +7,7 @@ export interface NodeReport {
   readonly number: number;
   readonly address: string;
   /** Null if the node did not respond. */
-  readonly broadcasts: readonly BroadcastResponse[] | null;
+  readonly broadcasts: readonly TreeBroadcast[] | null;
 }
 
 interface JoinedNode {
@@ -25,7 +25,7 @@ interface JoinedNode {
   readonly requests: number;
 }
 
-export interface JoinedBroadcast extends Pick<BroadcastResponse, 'id' | 'author' | 'height' | 'size'> {
+export interface JoinedBroadcast extends Pick<TreeBroadcast, 'id' | 'author' | 'height' | 'size'> {
   readonly repairs: number;
   readonly nodes: readonly JoinedNode[];
   /** Numbers of the nodes that no record places in the tree. */
@@ -33,8 +33,8 @@ export interface JoinedBroadcast extends Pick<BroadcastResponse, 'id' | 'author'
 }
 
 /** One record of each message, oldest first. It is the author's if there is one, because only its height is certain. */
-export function listMessages(reports: readonly NodeReport[]): BroadcastResponse[] {
-  const byId = new Map<string, BroadcastResponse>();
+export function listMessages(reports: readonly NodeReport[]): TreeBroadcast[] {
+  const byId = new Map<string, TreeBroadcast>();
   for (const record of reports.flatMap(({ broadcasts }) => broadcasts ?? [])) {
     if (record.source === 'self' || !byId.has(record.id)) byId.set(record.id, record);
   }
@@ -45,7 +45,7 @@ export function listMessages(reports: readonly NodeReport[]): BroadcastResponse[
  * Chooses the largest message of a height, which is its proposal.
  * @param height by default the latest one that is over, because a broadcast in progress is incomplete
  */
-export function chooseMessage(messages: readonly BroadcastResponse[], height?: number): BroadcastResponse | undefined {
+export function chooseMessage(messages: readonly TreeBroadcast[], height?: number): TreeBroadcast | undefined {
   const heights = [...new Set(messages.map((message) => message.height))].sort((a, b) => b - a);
   const wanted = height ?? heights[1] ?? heights[0];
   return messages
@@ -55,9 +55,9 @@ export function chooseMessage(messages: readonly BroadcastResponse[], height?: n
 }
 
 /** Joins the nodes' records of one message. A node without a record is placed by those of its parent and children. */
-export function joinBroadcast(message: BroadcastResponse, reports: readonly NodeReport[]): JoinedBroadcast {
+export function joinBroadcast(message: TreeBroadcast, reports: readonly NodeReport[]): JoinedBroadcast {
   const { id, author, height, size } = message;
-  const records = new Map<string, BroadcastResponse>();
+  const records = new Map<string, TreeBroadcast>();
   for (const { address, broadcasts } of reports) {
     const record = broadcasts?.find((one) => one.id === id);
     if (record !== undefined) records.set(address, record);
@@ -80,7 +80,7 @@ export function joinBroadcast(message: BroadcastResponse, reports: readonly Node
   return { id, author, height, size, repairs, nodes, outside };
 }
 
-function stateOf(record: BroadcastResponse | undefined): JoinedNode['state'] {
+function stateOf(record: TreeBroadcast | undefined): JoinedNode['state'] {
   if (record === undefined) return 'unknown';
   if (record.source === null) return 'missing';
   return isRepair(record) ? 'repaired' : 'received';

@@ -4,7 +4,7 @@ import type {
   RelayStatus,
   RoleState,
   ServicerStatus,
-} from '../../../actors/pocket/relay-status/core/schema.ts';
+} from '../../../actors/pocket/api/routes/relay-status.ts';
 
 const STATE_TEXTS: Readonly<Record<RoleState, string>> = {
   stopped: 'stopped',

@@ -1,6 +1,6 @@
-import type { RelayStatus } from '../../../actors/pocket/relay-status/core/schema.ts';
+import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
+import type { RelayStatus } from '../../../actors/pocket/api/routes/relay-status.ts';
 import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/advice.ts';
-import type { StateSize } from '../../../actors/pocket/rpc/core/state-size.ts';
 import { formatDuration, formatMegabytes } from '../actor/format-status.ts';
 import type { ActorSummary, NodeProbe, StandbySummary } from './probe.ts';
 import { formatRelayRoles } from './relay-lines.ts';

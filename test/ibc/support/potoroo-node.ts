@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import * as z from 'zod';
+import { getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
+import {
+  getIbcSummary,
+  type IbcSummary,
+  listIbcEntries,
+  listTokenBalances,
+} from '../../../actors/pocket/api/routes/ibc.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
 import { type SignedSubmission, Submitter } from '../../../actors/pocket/node-api/submitter.ts';
-import {
-  type SummaryResponse,
-  stateResponse,
-  summaryResponse,
-  tokenBalancesResponse,
-} from '../../../actors/pocket/rpc/core/ibc/state.ts';
-import { supplyResponse } from '../../../actors/pocket/rpc/core/responses.ts';
 import { orNull } from '../../../runtime/errors.ts';
 
 /** The longest list that a node accepts or returns. */
@@ -68,20 +68,20 @@ export class PotorooNode {
   /** By denomination, `upokt` included. */
   async balances(address: string): Promise<Map<string, bigint>> {
     const request = { address, limit: LIMIT };
-    const { balances } = await this.#api.ask('/v1/query/token_balances', request, tokenBalancesResponse);
+    const { balances } = await this.#api.ask('/v1/query/token_balances', request, listTokenBalances.response);
     return new Map(balances.map(({ denom, amount }) => [denom, BigInt(amount)]));
   }
 
   /** The uPOKT in the pool `IbcEscrow`, and in all pools and accounts together. */
   async supply(): Promise<{ escrowed: bigint; total: bigint }> {
-    const { pools, total, accounts } = await this.#api.ask('/v1/query/supply', {}, supplyResponse);
+    const { pools, total, accounts } = await this.#api.ask('/v1/query/supply', {}, getSupply.response);
     const escrow = pools.find(({ address }) => address === toHex(POOL_IBC_ESCROW));
     return { escrowed: BigInt(escrow?.amount ?? 0), total: BigInt(total.amount) + BigInt(accounts.amount) };
   }
 
   /** Clients, channels, open packets, escrows and the supply of each voucher. */
-  summary(): Promise<SummaryResponse> {
-    return this.#api.ask('/v1/ibc/summary', { limit: LIMIT }, summaryResponse);
+  summary(): Promise<IbcSummary> {
+    return this.#api.ask('/v1/ibc/summary', { limit: LIMIT }, getIbcSummary.response);
   }
 
   /** All values of the trie `ibc` whose keys have this prefix, in hex. */
@@ -89,7 +89,7 @@ export class PotorooNode {
     const entries = new Map<string, string>();
     let cursor: string | undefined;
     do {
-      const page = await this.#api.ask('/v1/ibc/state', { prefix, cursor, limit: LIMIT }, stateResponse);
+      const page = await this.#api.ask('/v1/ibc/state', { prefix, cursor, limit: LIMIT }, listIbcEntries.response);
       for (const { key, value } of page.entries) entries.set(key, value);
       cursor = page.next_cursor;
     } while (cursor !== undefined);

@@ -1,13 +1,10 @@
 import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { SnapshotEntrySchema } from '../gen/snapshot_pb.ts';
+import { IBC_KEY, IBC_TREES } from './paths.ts';
 
-/** The tries whose keys are text paths: what other chains verify, and the ledger of tokens. */
-export const IBC_TREES = ['ibc', 'token'] as const;
+export { IBC_KEY, IBC_TREES };
 export type IbcTree = (typeof IBC_TREES)[number];
-
-/** Printable ASCII without spaces and backslashes. The longest key that the ledger writes has under 200 characters. */
-export const IBC_KEY = /^[!-[\]-~]{1,512}$/;
 
 export interface IbcKey {
   readonly tree: IbcTree;

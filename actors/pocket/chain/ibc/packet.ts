@@ -5,17 +5,14 @@ import { fromBech32, HEX_ADDRESS } from '../encoding/address-text.ts';
 import { toHex } from '../encoding/hex.ts';
 import { hasControlCharacter } from '../encoding/text.ts';
 import type { Packet } from '../gen/ibc/channel_pb.ts';
-import type { ChannelEnd } from './paths.ts';
+import { type ChannelEnd, NATIVE_DENOM, VOUCHER_DENOM } from './paths.ts';
 import { compareHeights, type IbcHeight, isZeroHeight } from './tendermint/height.ts';
 import { encodeUint64 } from './values.ts';
 
 /** Packets (ICS-04), and the data, acknowledgements and denominations of token transfers (ICS-20). */
 
 export const ICS20_VERSION = 'ics20-1';
-/** The name and the path of uPOKT. */
-export const NATIVE_DENOM = 'upokt';
-/** The name of every other token. */
-export const VOUCHER_DENOM = /^ibc\/[0-9A-F]{64}$/;
+export { NATIVE_DENOM, VOUCHER_DENOM };
 
 /** Corrects the letter case of a token's name. It does not check the name. */
 export function normalizeDenom(text: string): string {

@@ -2,6 +2,16 @@ import type { IbcHeight } from './tendermint/height.ts';
 
 /** The keys of the state tries `ibc` and `token`. Those of `ibc` are the paths of ICS-24, so they also apply to other chains. */
 
+/** The tries whose keys are text paths: what other chains verify, and the ledger of tokens. */
+export const IBC_TREES = ['ibc', 'token'] as const;
+/** Printable ASCII without spaces and backslashes. The longest key that the ledger writes has under 200 characters. */
+export const IBC_KEY = /^[!-[\]-~]{1,512}$/;
+
+/** The name and the path of uPOKT. */
+export const NATIVE_DENOM = 'upokt';
+/** The name of every other token. */
+export const VOUCHER_DENOM = /^ibc\/[0-9A-F]{64}$/;
+
 /** The name of the store that holds Potoroo's IBC state. */
 export const COMMITMENT_PREFIX = 'ibc';
 /** The only port on Potoroo. */

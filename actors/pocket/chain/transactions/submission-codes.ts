@@ -4,6 +4,7 @@ export const RESULT_OK = 0;
 /** The mempool already has the transaction. */
 export const RESULT_DUPLICATE = 35;
 export const RESULT_COMMITTED = 95;
+export const RESULT_EXPIRED = 202;
 export const RESULT_MAX_FEE_EXCEEDED = 331;
 
 /** True if the node has stored the transaction, now or earlier. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create, toBinary } from '@bufbuild/protobuf';
+import { submitEvidence } from '../../api/routes/checkpoints.ts';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
@@ -11,7 +12,7 @@ import type { CheckpointVote } from '../../chain/ibc/checkpoint-vote.ts';
 import { pack, packIbcMessage } from '../../chain/ibc/messages.ts';
 import { testVote } from '../../chain/ibc/testing/checkpoints.ts';
 import { TEST_NETWORK, type TestValidator, testValidators } from '../../chain/testing/fixtures.ts';
-import { accusedVotes, evidenceRequest } from '../../rpc/core/ibc/checkpoints.ts';
+import { accusedVotes } from '../../rpc/core/ibc/checkpoints.ts';
 import { reduceToEvidence } from './evidence.ts';
 import { updatesIn } from './untrusted.ts';
 
@@ -46,7 +47,7 @@ function accused({
     signed_header: toHex(toBinary(SignedHeaderSchema, signedHeader!)),
     validator_set: validatorSet && toHex(toBinary(ValidatorSetSchema, validatorSet)),
   };
-  return accusedVotes(evidenceRequest.parse(request), TEST_NETWORK);
+  return accusedVotes(submitEvidence.request!.parse(request), TEST_NETWORK);
 }
 
 const reported = (update: ClientUpdate) => accused({ signedHeader: reduceToEvidence(update)! });

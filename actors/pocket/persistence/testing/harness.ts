@@ -332,8 +332,14 @@ export async function advance(actor: TestActor, options: Parameters<typeof draft
 }
 
 /** Stages and commits one block on the tip, with a certificate that the validator of `testGenesis` signed. */
-export async function decide(actor: TestActor, changes: Partial<ChangeSet>): Promise<void> {
-  const block = draft(await actor.ask.tip({}));
+export async function decide(
+  actor: TestActor,
+  changes: Partial<ChangeSet>,
+  options?: Parameters<typeof draft>[1],
+  onDraft?: (block: ReturnType<typeof draft>) => void,
+): Promise<void> {
+  const block = draft(await actor.ask.tip({}), options);
+  onDraft?.(block);
   const { header, blockHash } = await actor.ask.stage({ ...block, changes: { ...block.changes, ...changes } });
   const { height, networkId } = decodeHeader(header);
   const vote = { height, round: 0, step: STEP_COMMIT, blockHash };

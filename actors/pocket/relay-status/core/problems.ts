@@ -1,5 +1,11 @@
+import type {
+  GatewayReadiness,
+  RelayProblem,
+  Role,
+  RoleState,
+  ServicerReadiness,
+} from '../../api/routes/relay-status.ts';
 import { getBackendAdvice } from './backend-advice.ts';
-import type { GatewayReadiness, RelayProblem, Role, RoleState, ServicerReadiness } from './schema.ts';
 
 /** The sections of the troubleshooting page. */
 export const SECTIONS = {

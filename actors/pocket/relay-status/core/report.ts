@@ -1,7 +1,4 @@
 import type * as z from 'zod';
-import { ANSWER } from '../../chain/relays/relay.ts';
-import { readSeries, type Series, sumBy } from './counters.ts';
-import { findBalanceProblems, findGatewayProblems, findProcessProblems, findServicerProblems } from './problems.ts';
 import {
   earningsSummarySchema,
   type FishermanStatus,
@@ -11,7 +8,10 @@ import {
   type ServicerStatus,
   servicerReadinessSchema,
   type Traffic,
-} from './schema.ts';
+} from '../../api/routes/relay-status.ts';
+import { ANSWER } from '../../chain/relays/relay.ts';
+import { readSeries, type Series, sumBy } from './counters.ts';
+import { findBalanceProblems, findGatewayProblems, findProcessProblems, findServicerProblems } from './problems.ts';
 
 /** `potoroo servicer earnings` lists the older ones. */
 const MAX_SESSIONS = 10;

@@ -6,7 +6,7 @@ import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
 import { cached } from './cached.ts';
 import { toJson } from './json.ts';
 import { Limiter } from './limiter.ts';
-import { paginate } from './paging.ts';
+import { paginate, rangeOf } from './paging.ts';
 
 test('JSON output matches JSON.stringify for values without a bigint', () => {
   fc.assert(
@@ -28,15 +28,15 @@ test('a bigint of any size is encoded as an exact JSON integer', () => {
 test('pages cover every item once', () => {
   fc.assert(
     fc.property(fc.nat(5_000), fc.integer({ min: 1, max: 1_000 }), (total, perPage) => {
-      const { total_pages } = paginate(1, perPage, total);
+      const { total_pages } = paginate({ page: 1, per_page: perPage }, total);
       let next = 0;
       for (let page = 1; page <= total_pages; page++) {
-        assert.equal(paginate(page, perPage, total).offset, next);
+        assert.equal(rangeOf({ page, per_page: perPage }).offset, next);
         next += Math.min(perPage, total - next);
       }
       assert.equal(next, total);
       assert.throws(
-        () => paginate(total_pages + 1, perPage, total),
+        () => paginate({ page: total_pages + 1, per_page: perPage }, total),
         (error) => hasCode(error, 'PAGE_NOT_FOUND'),
       );
     }),

@@ -1,4 +1,4 @@
-import * as z from 'zod';
+import { rangeOf } from './paging.ts';
 
 /** The last item of a page. The next page starts below it, so new blocks shift nothing. */
 export interface Position {
@@ -7,20 +7,20 @@ export interface Position {
   readonly index: number;
 }
 
-/** Clients treat a cursor as opaque. It depends only on the chain, so it is valid on every node. */
-export const cursorField = z
-  .string()
-  .regex(/^\d{1,15}-\d{1,8}$/, 'must be the next_cursor of an earlier response')
-  .transform((text): Position => {
-    const [height, index] = text.split('-');
-    return { height: BigInt(height!), index: Number(index) };
-  })
-  .meta({
-    type: 'string',
-    description: 'The `next_cursor` of the previous page. Unlike `page`, it reaches the whole history.',
-  });
+export interface CursorRequest {
+  readonly page: number;
+  readonly per_page: number;
+  readonly cursor?: string | undefined;
+}
 
-/** Splits rows that were read with a limit of `perPage + 1` into a page and, if more follow, its cursor. */
+/** The rows to read for a page. One more than its size shows whether more follow. */
+export function cursorRangeOf(request: CursorRequest): { offset: number; limit: number; cursor: Position | undefined } {
+  const [height, index] = request.cursor?.split('-') ?? [];
+  const cursor = height === undefined ? undefined : { height: BigInt(height), index: Number(index) };
+  return { offset: rangeOf(request).offset, limit: request.per_page + 1, cursor };
+}
+
+/** Splits those rows into a page and, if more follow, its cursor. */
 export function cutPage<Row extends { readonly height: bigint | number; readonly index?: number }>(
   rows: readonly Row[],
   perPage: number,

@@ -38,7 +38,7 @@ test('a healthy node is ready and not degraded', () => {
 });
 
 test('a standby that stays unusable degrades the node, which remains ready', () => {
-  const standby = { address: 'two:5432', state: 'lagging', height: 5n, lag_blocks: 2n, error: '' } as const;
+  const standby = { address: 'two:5432', state: 'lagging', height: 5, lag_blocks: 2, error: '' } as const;
   assert.deepEqual(verdict({ standbys: [{ ...standby, lag_seconds: 9 }] }).reasons, []);
   const expected = { ready: true, degraded: true, reasons: ['standby: LAGGING two:5432'] };
   assert.deepEqual(verdict({ standbys: [{ ...standby, lag_seconds: 10 }] }), expected);

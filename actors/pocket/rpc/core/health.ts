@@ -1,11 +1,12 @@
 import type { ActorHealth } from '../../../../runtime/actor/main-protocol.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
+import type { Health, StandbyStatus } from '../../api/routes/node.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { describeUnsupported } from '../../chain/governance/halt.ts';
 import { findUnsupported, type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import type { SyncStatus } from '../../consensus/protocol.ts';
 import type { DeliveryStatus, PendingCause } from '../../utility/protocol.ts';
-import type { HealthResponse, StandbyStatus } from './responses.ts';
+import type { Serializable } from './json.ts';
 import { renderStateSize } from './state-size.ts';
 import { type OwnValidator, validatorProblem } from './validator-status.ts';
 
@@ -83,7 +84,7 @@ export function computeHealth({
   standbys,
   delivery,
   ...findings
-}: ProbeResults): HealthResponse {
+}: ProbeResults): Serializable<Health> {
   const causes = new Map<string, string>();
   // Keep the first reason for each part: it is the most actionable.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));

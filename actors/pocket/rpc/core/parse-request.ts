@@ -1,20 +1,7 @@
-import * as z from 'zod';
+import type * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { NOT_AN_ADDRESS } from '../../api/routes/fields.ts';
 import { convertIfBech32 } from '../../chain/encoding/address-text.ts';
-import { normalizeHex } from '../../chain/encoding/hex.ts';
-
-const NOT_AN_ADDRESS = 'must be hex, 40 digits, or a Bech32 address';
-
-/** An address in hex or Bech32. The parsed value is lower-case hex without 0x. Only `parseRequest` reads Bech32. */
-export const addressField = (what: string) =>
-  z
-    .string()
-    .regex(/^(?:0[xX])?[0-9a-fA-F]{40}$/, NOT_AN_ADDRESS)
-    .overwrite(normalizeHex)
-    .meta({
-      description: `${what} Hex or Bech32.`,
-      pattern: '^(?:(?:0[xX])?[0-9a-fA-F]{40}|[a-z]{2,16}1[0-9a-z]{38}|[A-Z]{2,16}1[0-9A-Z]{38})$',
-    });
 
 /**
  * Validates a body or a query string. Schemas are the same on every network, so Bech32 is converted here, in `value` itself.

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
+import { knownMessage } from '../../api/routes/messages.ts';
+import { getTx } from '../../api/routes/transactions.ts';
 import { MESSAGE_PROPOSE, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
 import { MsgTimeoutSchema } from '../../chain/gen/ibc/channel_pb.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, signTransaction } from '../../chain/transactions/transaction.ts';
+import { toJson } from './json.ts';
 import { renderIndexed } from './render.ts';
-import { txResponse } from './responses.ts';
 
 const bytesOf = (length: number, byte: number) => new Uint8Array(length).fill(byte);
 const hex = (length: number, byte: string) => byte.repeat(length);
@@ -25,7 +27,8 @@ function indexed(bytes: Uint8Array, outcome = {}) {
     { ...row, ...outcome, bytes, signer: bytesOf(20, 1), recipient: new Uint8Array() },
     fees,
   );
-  txResponse.parse(answer);
+  const { message: sent } = getTx.response.parse(JSON.parse(toJson(answer))).tx.txMsg;
+  knownMessage.parse(sent);
   return answer;
 }
 

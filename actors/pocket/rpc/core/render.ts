@@ -1,3 +1,5 @@
+import type { Block, QuorumCert } from '../../api/routes/blocks.ts';
+import type { CommittedTx, DecodedTx } from '../../api/routes/transactions.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { blockHash, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
@@ -7,7 +9,7 @@ import { transactionFee } from '../../chain/transactions/fees.ts';
 import { messageJson } from '../../chain/transactions/message-codecs.ts';
 import { upokt } from '../../chain/transactions/rows/row.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
-import type { BlockResponse, QuorumCertResponse, TransactionResponse, TxResponse } from './responses.ts';
+import type { Serializable } from './json.ts';
 
 /** An indexed transaction as read from the database. */
 export interface IndexedTransaction {
@@ -30,7 +32,7 @@ export interface IndexedTransaction {
 export type Fees = ReadonlyMap<string, bigint>;
 
 /** A quorum certificate, decoded; null where there is none. */
-function renderQc(bytes: Uint8Array | null): QuorumCertResponse | null {
+function renderQc(bytes: Uint8Array | null): Serializable<QuorumCert> | null {
   if (bytes === null || bytes.length === 0) return null;
   const qc = decodeQc(bytes);
   return {
@@ -45,7 +47,11 @@ function renderQc(bytes: Uint8Array | null): QuorumCertResponse | null {
   };
 }
 
-export function renderBlock(header: Header, transactions: Uint8Array[], commitQc: Uint8Array | null): BlockResponse {
+export function renderBlock(
+  header: Header,
+  transactions: Uint8Array[],
+  commitQc: Uint8Array | null,
+): Serializable<Block> {
   return {
     block: {
       block_header: {
@@ -86,7 +92,7 @@ export function renderTransaction(
   bytes: Uint8Array,
   place: { hash: string; height: bigint; index: number },
   fees: Fees,
-): TransactionResponse {
+): Serializable<DecodedTx> {
   const transaction = decodeTransaction(bytes);
   const { message, memo, maxFee } = transaction;
   const fee = transactionFee(message, bytes.length, fees);
@@ -107,7 +113,7 @@ export function renderTransaction(
   };
 }
 
-export function renderIndexed(row: IndexedTransaction, fees: Fees): TxResponse {
+export function renderIndexed(row: IndexedTransaction, fees: Fees): Serializable<CommittedTx> {
   return {
     height: row.height,
     index: row.index,

@@ -1,8 +1,9 @@
+import type { BlockSummary } from '../../api/routes/blocks.ts';
 import type { HeaderCertificates } from '../../chain/blocks/header-certificates.ts';
 import { presentValidators } from '../../chain/blocks/late-votes.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { BlockLineResponse } from './responses.ts';
+import type { Serializable } from './json.ts';
 
 /**
  * Who signed a block, and who missed it. A node commits with the first quorum that it sees, so its own certificate omits late
@@ -15,7 +16,7 @@ export function summarizeSigners(
   commitQc: Uint8Array | null,
   next: HeaderCertificates | undefined,
   validators: readonly string[],
-): Pick<BlockLineResponse, 'round' | 'signers' | 'missed'> {
+): Pick<Serializable<BlockSummary>, 'round' | 'signers' | 'missed'> {
   if (commitQc === null) return { round: 0, signers: [], missed: [] };
   const own = decodeQc(commitQc);
   const isFinal = next !== undefined && next.quorumCertificate.length > 0;

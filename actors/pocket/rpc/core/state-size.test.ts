@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { renderStateSize, stateSize } from './state-size.ts';
+import { stateSize } from '../../api/routes/fields.ts';
+import { renderStateSize } from './state-size.ts';
 
 test('a response has the size, limit and price of the state from protocol version 4 on', () => {
   const params = new Map(Object.entries({ protocol_version: '4', max_state_bytes: '3200', state_byte_price: '40' }));

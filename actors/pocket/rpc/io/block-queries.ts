@@ -1,7 +1,8 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { BlockEvent } from '../../api/routes/events.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
-import type { BlockEvent } from '../core/live/events.ts';
+import type { Serializable } from '../core/json.ts';
 import type { Database } from './database.ts';
 import { type HeightQueries, prunedHint, unknownHeight } from './height-queries.ts';
 
@@ -12,11 +13,13 @@ export interface BlockRecord {
 }
 
 /** A block as sent to subscribers. */
-interface CommittedBlock extends Omit<BlockEvent, 'event'> {
+interface CommittedBlock extends Omit<Serializable<BlockEvent>, 'event'> {
+  readonly transactions: number;
   readonly header: Header;
 }
 
-interface CommittedRow extends Omit<BlockEvent, 'event' | 'round' | 'signers'> {
+interface CommittedRow extends Omit<Serializable<BlockEvent>, 'event' | 'round' | 'signers'> {
+  transactions: number;
   header: Uint8Array;
   commit_qc: Uint8Array | null;
 }

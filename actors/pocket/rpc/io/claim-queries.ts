@@ -1,4 +1,5 @@
-import type { ClaimResponse } from '../core/responses.ts';
+import type { Claim } from '../../api/routes/relays.ts';
+import type { Serializable } from '../core/json.ts';
 import type { Database, Sql } from './database.ts';
 
 /** Selects open claims. A party that is left out matches all. */
@@ -13,10 +14,10 @@ export interface ClaimFilter {
 export function claimQueries(database: Database) {
   return {
     /** A page of claims, in the order in which they are settled. */
-    async claims(filter: ClaimFilter, page: { offset: number; limit: number }): Promise<ClaimResponse[]> {
+    async claims(filter: ClaimFilter, page: { offset: number; limit: number }): Promise<Serializable<Claim>[]> {
       const rows = await database.query(
         'claims',
-        (sql) => sql<ClaimResponse[]>`
+        (sql) => sql<Serializable<Claim>[]>`
         select servicer, application, service, session_height, root, amount::text as amount, proved, settle_height
         from (${matching(sql, filter)}) c
         order by settle_height, session_height, servicer, application, service limit ${page.limit} offset ${page.offset}`,

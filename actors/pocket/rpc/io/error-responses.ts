@@ -33,7 +33,7 @@ const FASTIFY_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
 };
 
 /** Maps transient error codes of other actors to API codes. */
-const PASSING_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
+const TRANSIENT_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
   INTAKE_FULL: 'BACKPRESSURE',
   JOURNAL_FULL: 'BACKPRESSURE',
   JOURNAL_IO: 'STORAGE_UNAVAILABLE',
@@ -48,12 +48,13 @@ const PASSING_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
 
 /** Counts a failed request, logs it if the fault is ours, and returns the parts of its response. */
 export function describeError(parts: ErrorParts, route: string | undefined, error: unknown) {
-  const { code, message } = clientError(error);
+  const { code, message, data } = clientError(error);
   const status = getHttpStatus(code);
   parts.metrics.refused.inc({ code });
   if (status === 500) parts.log.error({ err: error, route }, 'request failed');
   const retryAfter = status === 503 || status === 504 ? RETRY_AFTER_S : null;
-  return { status, retryAfter, body: { code, message: message.slice(0, MESSAGE_LENGTH) } };
+  const details = code === 'TX_NOT_FOUND' && { searched: data?.searched };
+  return { status, retryAfter, body: { code, message: message.slice(0, MESSAGE_LENGTH), ...details } };
 }
 
 export function sendError(parts: ErrorParts, reply: FastifyReply, error: unknown): FastifyReply {
@@ -77,11 +78,11 @@ function isWorthDraining({ headers }: FastifyRequest, { max_buffered_bytes }: Rp
 }
 
 /** The part of an error that a client may see. Details of internal errors go only to the log. */
-function clientError(error: unknown): { code: string; message: string } {
+function clientError(error: unknown): { code: string; message: string; data?: Readonly<Record<string, unknown>> } {
   const record = toErrorRecord(error);
   if (Object.hasOwn(RPC_ERRORS, record.code) && record.code !== INTERNAL_ERROR) return record;
-  const passing = PASSING_CODES[record.code];
-  if (passing !== undefined) return { code: passing, message: RPC_ERRORS[passing] };
+  const transient = TRANSIENT_CODES[record.code];
+  if (transient !== undefined) return { code: transient, message: RPC_ERRORS[transient] };
   const mapped = FASTIFY_CODES[record.code];
   // Fastify's message is more specific than ours only for a bad URL.
   if (mapped !== undefined)

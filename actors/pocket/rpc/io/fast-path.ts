@@ -1,16 +1,15 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
+import { listTxHashes, MAX_HASH_BLOCKS } from '../../api/routes/blocks.ts';
+import { broadcastTxSync, broadcastTxsSync, MAX_BATCH } from '../../api/routes/broadcast.ts';
 import type { RecentBlocks } from '../core/recent-blocks.ts';
-import { MAX_BATCH, MAX_HASH_BLOCKS } from '../core/requests.ts';
 import { describeError, JSON_TYPE } from './error-responses.ts';
 import type { RequestGate } from './request-gate.ts';
-import { SUBMIT_BATCH_ROUTE, SUBMIT_ROUTE } from './routes/client-routes.ts';
-import { HASHES_ROUTE } from './routes/query-routes.ts';
 import type { ServerParts } from './server.ts';
 import type { Submitter } from './submitter.ts';
 
 /** Bodies that arrive with their headers. For a larger one, the cost of the framework no longer matters. */
 const MAX_BODY_BYTES = 16 * 1024;
-const HASHES_URL = new RegExp(`^${HASHES_ROUTE}\\?from=(0|[1-9]\\d{0,14})&to=(0|[1-9]\\d{0,14})$`);
+const HASHES_URL = new RegExp(`^${listTxHashes.path}\\?from=(0|[1-9]\\d{0,14})&to=(0|[1-9]\\d{0,14})$`);
 const ONE_BODY = /^\{"raw_hex_bytes":"((?:[0-9a-f]{2})+)"\}$/;
 const BATCH_BODY = /^\{"raw_hex_bytes":\["((?:[0-9a-f]{2})+(?:","(?:[0-9a-f]{2})+)*)"\]\}$/;
 
@@ -48,9 +47,11 @@ export class FastPath {
       setImmediate(() => this.#submit(request, response));
       return;
     }
+    // Read first, because persistence commits on another thread.
+    const position = this.#parts.position.headers();
     const json = request.method === 'GET' ? this.#poll(request.url!) : null;
     if (json === null) this.#fastify(request, response);
-    else if (this.#enter(HASHES_ROUTE, response, null)) this.#send(response, 200, json);
+    else if (this.#enter(listTxHashes.path, response, null, position)) this.#send(response, 200, json);
   }
 
   #poll(url: string): string | null {
@@ -63,7 +64,7 @@ export class FastPath {
   #isSmallSubmission({ method, url, headers }: IncomingMessage): boolean {
     return (
       method === 'POST' &&
-      (url === SUBMIT_BATCH_ROUTE || url === SUBMIT_ROUTE) &&
+      (url === broadcastTxsSync.path || url === broadcastTxSync.path) &&
       headers['content-type'] === 'application/json' &&
       Number(headers['content-length']) <= Math.min(MAX_BODY_BYTES, this.#parts.config.max_body_bytes)
     );
@@ -78,18 +79,19 @@ export class FastPath {
       this.#fastify(request, response);
       return;
     }
-    if (!this.#enter(route, response, body.length)) return;
+    if (!this.#enter(route, response, body.length, this.#parts.position.headers())) return;
     const { submitter } = this.#parts;
-    (route === SUBMIT_ROUTE ? submitter.submitOne(texts[0]!) : submitter.submitBatch(texts)).then(
+    (route === broadcastTxSync.path ? submitter.submitOne(texts[0]!) : submitter.submitBatch(texts)).then(
       (json) => this.#send(response, 200, json),
       (error: unknown) => this.#fail(route, response, error),
     );
   }
 
   /** Returns false if a limit has refused the request. */
-  #enter(route: string, response: ServerResponse, bodyBytes: number | null): boolean {
+  #enter(route: string, response: ServerResponse, bodyBytes: number | null, position: Record<string, string>): boolean {
     const { gate } = this.#parts;
     gate.count(route, response);
+    for (const name in position) response.setHeader(name, position[name]!);
     try {
       gate.admit(response, bodyBytes);
       return true;
@@ -114,7 +116,7 @@ export class FastPath {
 
 /** The hex transactions of a valid body in its shortest form; otherwise null. */
 function parseBody(route: string, body: Buffer): string[] | null {
-  const match = (route === SUBMIT_ROUTE ? ONE_BODY : BATCH_BODY).exec(body.toString('latin1'));
+  const match = (route === broadcastTxSync.path ? ONE_BODY : BATCH_BODY).exec(body.toString('latin1'));
   if (match === null) return null;
   const texts = match[1]!.split('","');
   return texts.length <= MAX_BATCH ? texts : null;

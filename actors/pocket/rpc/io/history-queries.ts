@@ -1,9 +1,11 @@
+import type { BalanceChange } from '../../api/routes/accounts.ts';
+import type { BlockSummary } from '../../api/routes/blocks.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { checkPageSize, MAX_PAGE_IBC_BYTES } from '../../chain/transactions/page-limit.ts';
 import type { Position } from '../core/cursor.ts';
+import type { Serializable } from '../core/json.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
-import type { BalanceResponse, BlockLineResponse } from '../core/responses.ts';
 import { summarizeSigners } from '../core/signers.ts';
 import type { Database, Sql } from './database.ts';
 import { isIbcRow, type TransactionRow, toIndexedTransaction, transactionColumns } from './transaction-queries.ts';
@@ -24,7 +26,7 @@ interface Page {
   readonly cursor?: Position | undefined;
 }
 
-interface BlockRow extends Omit<BlockLineResponse, 'round' | 'signers' | 'missed'> {
+interface BlockRow extends Omit<Serializable<BlockSummary>, 'round' | 'signers' | 'missed'> {
   readonly header: Uint8Array;
   readonly commit_qc: Uint8Array | null;
 }
@@ -52,7 +54,7 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
 
   return {
     /** Blocks of a range of heights. Reads one more, because its header holds the final signers of the last one. */
-    async blocks(from: bigint, to: bigint, order: 'asc' | 'desc'): Promise<BlockLineResponse[]> {
+    async blocks(from: bigint, to: bigint, order: 'asc' | 'desc'): Promise<Serializable<BlockSummary>[]> {
       const rows = await database.query(
         'blocks',
         (sql) => sql<BlockRow[]>`
@@ -111,11 +113,11 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
     },
 
     /** A page of the balances that an address had, the latest first. */
-    async balances(address: string, { offset, limit, cursor }: Page): Promise<BalanceResponse[]> {
+    async balances(address: string, { offset, limit, cursor }: Page): Promise<Serializable<BalanceChange>[]> {
       const upTo = cursor === undefined ? ANY_HEIGHT : cursor.height - 1n;
       const rows = await database.query(
         'balances',
-        (sql) => sql<BalanceResponse[]>`
+        (sql) => sql<Serializable<BalanceChange>[]>`
         select height, amount::text as amount from latest_balances_of(${address}, ${upTo}, ${offset + limit})
         order by height desc offset ${offset}`,
       );

@@ -2,6 +2,7 @@ import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import type { Health } from '../../api/routes/node.ts';
 import { openNetworkWarning } from '../../chain/governance/voting-rules.ts';
 import type { ConsensusProtocol, ConsensusState } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
@@ -9,7 +10,7 @@ import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { DeliveryStatus, UtilityProtocol } from '../../utility/protocol.ts';
 import { cached } from '../core/cached.ts';
 import { computeHealth, type ProbeResult } from '../core/health.ts';
-import type { HealthResponse } from '../core/responses.ts';
+import type { Serializable } from '../core/json.ts';
 import type { OwnValidator } from '../core/validator-status.ts';
 import type { Database } from './database.ts';
 import { createValidatorReader } from './own-validator.ts';
@@ -42,7 +43,7 @@ export interface StateParts {
 
 /** The state that other actors report, cached for all callers. */
 export interface NodeState {
-  health(): Promise<HealthResponse>;
+  health(): Promise<Serializable<Health>>;
   consensus(): Promise<ConsensusState>;
 }
 
@@ -107,7 +108,7 @@ async function askHealth(
   parts: StateParts,
   validator: ValidatorLookup,
   delivery: Promise<DeliveryStatus | null>,
-): Promise<HealthResponse> {
+): Promise<Serializable<Health>> {
   const { queries, consensus, p2p, persistence, supervisor } = parts;
   const options = { timeoutMs: HEALTH_TIMEOUT_MS };
   const asked = {

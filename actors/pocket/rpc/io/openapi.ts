@@ -1,48 +1,48 @@
 import swagger from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
+import { HEIGHT_HEADER, NETWORK_HEADER } from '../../api/routes/route.ts';
 
-/** Serves the OpenAPI document, generated from the schemas that validate requests. */
+const DESCRIPTION =
+  'Pocket Network V1 routes and shapes. Every error is {code, message}; the codes are in errors.md. ' +
+  `The response header ${NETWORK_HEADER} names the network, and ${HEIGHT_HEADER} a height that the node had committed when the request arrived.`;
+
+/** Serves the OpenAPI document, generated from the route table. */
 export async function registerOpenApi(app: FastifyInstance, version: string): Promise<void> {
   await app.register(swagger, {
-    openapi: {
-      openapi: '3.1.0',
-      info: {
-        title: 'Potoroo node API',
-        version,
-        description: 'Pocket Network V1 routes and shapes. Every error is {code, message}; the codes are in errors.md.',
-      },
-    },
-    transform: ({ schema, url }) => ({ schema: jsonSchemas(schema ?? {}), url }),
+    openapi: { openapi: '3.1.0', info: { title: 'Potoroo node API', version, description: DESCRIPTION } },
+    transform: ({ schema, url }) => ({ schema: convertSchemas(schema ?? {}, 'input') as object, url }),
   });
   app.get('/v1/openapi.json', { schema: { hide: true } }, (_request, reply) => reply.send(app.swagger()));
 }
 
-function jsonSchemas(schema: object): Record<string, unknown> {
-  const out: Record<string, unknown> = { ...schema };
-  for (const part of ['body', 'querystring'] as const) {
-    if (out[part] instanceof z.ZodType) out[part] = jsonSchema(out[part], 'input');
-  }
-  const answers = Object.entries((out.response ?? {}) as Record<string, unknown>);
-  if (answers.length > 0) {
-    out.response = Object.fromEntries(answers.map(([status, answer]) => [status, answerSchema(answer)]));
-  }
-  return out;
+/** Replaces each zod schema in the description of a route with its JSON schema. */
+function convertSchemas(value: unknown, io: 'input' | 'output'): unknown {
+  if (value instanceof z.core.$ZodType) return jsonSchema(value, io);
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, inner]) => [key, convertSchemas(inner, key === 'response' ? 'output' : io)]),
+  );
 }
 
-/** Converts a response schema. Responses other than JSON list their schemas by content type. */
-function answerSchema(answer: unknown): unknown {
-  if (answer instanceof z.ZodType) return schemaOf(answer);
-  const { content = {}, ...rest } = answer as { content?: Record<string, { schema: unknown }> };
-  const parts = Object.entries(content).map(([type, { schema }]) => [type, { schema: schemaOf(schema) }]);
-  return { ...rest, content: Object.fromEntries(parts) };
-}
-
-function schemaOf(schema: unknown): unknown {
-  return schema instanceof z.ZodType ? jsonSchema(schema, 'output') : schema;
-}
-
-function jsonSchema(schema: z.ZodType, io: 'input' | 'output'): unknown {
-  const { $schema: _, ...rest } = z.toJSONSchema(schema, { io, unrepresentable: 'any' });
-  return rest;
+/** Clients accept more than this version sends. The document describes what it sends: see `recentField` and `txMessage`. */
+function jsonSchema(schema: z.core.$ZodType, io: 'input' | 'output'): object {
+  const metaOf = (inner: z.core.$ZodType) => z.globalRegistry.get(inner) ?? {};
+  const { $schema: _, ...converted } = z.toJSONSchema(schema, {
+    io,
+    unrepresentable: 'any',
+    override({ zodSchema, jsonSchema: json }) {
+      const { documentedAs } = metaOf(zodSchema);
+      if (documentedAs instanceof z.ZodType) Object.assign(json, jsonSchema(documentedAs, io));
+      if (zodSchema instanceof z.ZodObject && json.required) {
+        const { shape } = zodSchema;
+        json.required = Object.keys(shape).filter(
+          (key) => json.required!.includes(key) || metaOf(shape[key]).isAlwaysSent,
+        );
+      }
+      delete json.documentedAs;
+      delete json.isAlwaysSent;
+    },
+  });
+  return converted;
 }

@@ -18,7 +18,7 @@ export function createQueries(database: Database) {
     ...heights,
     // biome-ignore lint/nursery/noMisusedPromises: a false positive; the function returns a plain object
     ...blockQueries(database, heights),
-    ...transactionQueries(database, heights),
+    ...transactionQueries(database),
     ...stateQueries(database, heights),
     ...claimQueries(database),
     ...serviceQueries(database),

@@ -5,8 +5,10 @@ import type * as z from 'zod';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/http/listen.ts';
+import { HEIGHT_HEADER, NETWORK_HEADER } from '../../api/routes/route.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
+import type { NodePosition } from '../core/node-position.ts';
 import { parseRequest } from '../core/parse-request.ts';
 import type { RpcMetrics } from '../metrics.ts';
 import { sendError, sendMalformedHttpError } from './error-responses.ts';
@@ -29,6 +31,7 @@ export interface ServerParts {
   readonly log: Logger;
   readonly clock: Clock;
   readonly metrics: RpcMetrics;
+  readonly position: NodePosition;
 }
 
 /** The HTTP server: limits, errors and the OpenAPI document; routes are added to it. */
@@ -70,9 +73,10 @@ export async function createServer(parts: ServerParts, gate: RequestGate): Promi
       new CodedError('ROUTE_NOT_FOUND', `no route ${request.method} ${request.url}: see /v1/openapi.json`),
     ),
   );
-  countRequests(app, gate);
+  beginRequests(app, gate, parts.position);
   const { cors_origins: origins } = config;
-  if (origins.length > 0) await app.register(cors, { origin: origins.includes('*') ? '*' : origins });
+  const exposedHeaders = [NETWORK_HEADER, HEIGHT_HEADER, 'retry-after'];
+  if (origins.length > 0) await app.register(cors, { origin: origins.includes('*') ? '*' : origins, exposedHeaders });
   // This must follow CORS, because a cross-origin page can read a rejection only if it has the CORS headers.
   admitRequests(app, gate);
   await registerOpenApi(app, parts.version);
@@ -96,12 +100,12 @@ export async function listen(app: FastifyInstance, { config, log }: ServerParts)
 
 /** If an automatically chosen port is now taken, picks another free one. A configured port is never replaced. */
 async function listenOn(app: FastifyInstance, config: RpcConfig, port: number): Promise<void> {
-  const place = { host: config.host, backlog: config.max_connections };
+  const options = { host: config.host, backlog: config.max_connections };
   try {
-    await app.listen({ ...place, port });
+    await app.listen({ ...options, port });
   } catch (error) {
     if (config.port !== 0 || port === 0) throw error;
-    await app.listen({ ...place, port: 0 });
+    await app.listen({ ...options, port: 0 });
   }
 }
 
@@ -122,10 +126,12 @@ declare module 'fastify' {
   }
 }
 
-function countRequests(app: FastifyInstance, gate: RequestGate): void {
+/** Counts each request, and sets the headers of every response. */
+function beginRequests(app: FastifyInstance, gate: RequestGate, position: NodePosition): void {
   app.addHook('onRequest', (request, reply, done) => {
     const { url, config } = request.routeOptions;
     gate.count(url ?? 'unknown', reply.raw, config.isLasting);
+    reply.headers(position.headers());
     done();
   });
 }

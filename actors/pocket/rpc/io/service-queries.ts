@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { ReportCard } from '../../api/routes/services.ts';
 import type { ReportJson, ServiceJson } from '../../chain/state/record-json.ts';
-import type { ReportCardResponse } from '../core/service-responses.ts';
 import type { Database, Sql } from './database.ts';
 import { type Listed, listRows, type PageRange } from './list-rows.ts';
 
@@ -47,7 +47,7 @@ export function serviceQueries(database: Database) {
         page,
       ),
 
-    reportCards: (height: bigint, { servicer }: Parties, page: PageRange): Promise<Listed<ReportCardResponse>> =>
+    reportCards: (height: bigint, { servicer }: Parties, page: PageRange): Promise<Listed<ReportCard>> =>
       listRows(
         database,
         'report_cards',

@@ -1,8 +1,9 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { StakedActor } from '../../api/routes/actors.ts';
+import type { ValidatorStake } from '../../api/routes/events.ts';
 import { actorOptionsJson, parseActorOptionsJson } from '../../chain/state/actor-options.ts';
-import type { ValidatorStake } from '../core/live/events.ts';
+import type { Serializable } from '../core/json.ts';
 import type { Fees } from '../core/render.ts';
-import type { ActorResponse } from '../core/responses.ts';
 import type { Database, Sql } from './database.ts';
 import type { HeightQueries } from './height-queries.ts';
 
@@ -13,7 +14,7 @@ export interface PoolRecord {
 }
 
 /** A staked actor as read from the database. Lists are JSON. */
-interface ActorRow extends Omit<ActorResponse, 'chains' | 'output_addr' | 'gateways' | 'revenue_shares'> {
+interface ActorRow extends Omit<Serializable<StakedActor>, 'chains' | 'output_addr' | 'gateways' | 'revenue_shares'> {
   chains: string;
   output_address: string;
   gateways: string;
@@ -54,7 +55,7 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
       type: string,
       height: bigint,
       page: { offset: number; limit: number; sort: 'asc' | 'desc' },
-    ): Promise<ActorResponse[]> {
+    ): Promise<Serializable<StakedActor>[]> {
       const rows = await database.query(
         'actors',
         (sql) => sql<ActorRow[]>`
@@ -73,7 +74,7 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
       return row?.count ?? 0;
     },
 
-    async actor(type: string, address: string, height: bigint): Promise<ActorResponse> {
+    async actor(type: string, address: string, height: bigint): Promise<Serializable<StakedActor>> {
       const at = await resolve(height);
       const [row] = await database.query(
         'actor',
@@ -147,7 +148,14 @@ function actorColumns(sql: Sql) {
     punished_height, to_json(gateways)::text as gateways, geo_zone, revenue_shares::text as revenue_shares`;
 }
 
-function actorAnswer({ chains, output_address, gateways, geo_zone, revenue_shares, ...row }: ActorRow): ActorResponse {
+function actorAnswer({
+  chains,
+  output_address,
+  gateways,
+  geo_zone,
+  revenue_shares,
+  ...row
+}: ActorRow): Serializable<StakedActor> {
   const options = actorOptionsJson(parseActorOptionsJson({ geo_zone, revenue_shares: JSON.parse(revenue_shares) }));
   const answer = { ...row, chains: JSON.parse(chains) as string[], output_addr: output_address, ...options };
   return row.actor_type === 'application' ? { ...answer, gateways: JSON.parse(gateways) as string[] } : answer;

@@ -6,10 +6,11 @@ import { transactionTrace } from '../../chain/transactions/trace.ts';
 import { type SubmitReply, submitResults, type UtilityProtocol } from '../../utility/protocol.ts';
 import type { RpcConfig } from '../config.ts';
 import { Limiter } from '../core/limiter.ts';
-import { packHex, resultsJson } from '../core/submit/encoding.ts';
+import { expiredHashes, packHex, resultsJson } from '../core/submit/encoding.ts';
 import { Gatherer } from '../core/submit/gatherer.ts';
 import { RPC_ERRORS } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
+import type { Queries } from './queries.ts';
 
 interface SubmitterParts {
   readonly config: RpcConfig;
@@ -23,12 +24,14 @@ interface SubmitterParts {
 /** Submits validated hex transactions to utility, and resolves with the JSON of the response once they are durable. */
 export class Submitter {
   readonly #parts: SubmitterParts;
+  readonly #queries: Pick<Queries, 'findCommitted'>;
   readonly #limiter: Limiter;
   readonly #gatherer: Gatherer;
 
-  constructor(parts: SubmitterParts) {
+  constructor(parts: SubmitterParts, queries: Pick<Queries, 'findCommitted'>) {
     const { clock, config, utility } = parts;
     this.#parts = parts;
+    this.#queries = queries;
     this.#limiter = new Limiter(config.max_concurrent_submits, 'rpc.max_concurrent_submits');
     // Submissions that only wait must not use up the limit.
     const limits = { intervalMs: config.submit_interval_ms, maxWaiting: config.max_concurrent_submits / 2 };
@@ -36,16 +39,26 @@ export class Submitter {
   }
 
   async submitOne(text: string): Promise<string> {
-    return resultsJson(await this.#submit([text]));
+    return this.#render(await this.#submit([text]));
   }
 
   async submitBatch(texts: readonly string[]): Promise<string> {
-    return `{"results":[${resultsJson(await this.#submit(texts))}]}`;
+    return `{"results":[${await this.#render(await this.#submit(texts))}]}`;
   }
 
   /** Ends the wait of gathered submissions. */
   flush(): void {
     this.#gatherer.flush();
+  }
+
+  #render(reply: SubmitReply): string | Promise<string> {
+    const expired = expiredHashes(reply);
+    if (expired.length === 0) return resultsJson(reply);
+    // The other results of a batch are durable, and must not be lost to a busy database.
+    return this.#queries.findCommitted(expired).then(
+      (search) => resultsJson(reply, search),
+      () => resultsJson(reply),
+    );
   }
 
   async #submit(texts: readonly string[]): Promise<SubmitReply> {

@@ -1,9 +1,12 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { listTxHashes } from '../../api/routes/blocks.ts';
+import type { SearchedHeights } from '../../api/routes/fields.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
+import type { Reply } from '../core/json.ts';
 import type { IndexedTransaction } from '../core/render.ts';
-import type { HashesResponse } from '../core/responses.ts';
+import type { Search } from '../core/submit/encoding.ts';
 import type { Database, Sql } from './database.ts';
-import { type HeightQueries, prunedHint, unknownHeight } from './height-queries.ts';
+import { prunedHint, unknownHeight } from './height-queries.ts';
 
 /** The limit of hashes in a tx_hashes response, which is about 3.5 MB of JSON. */
 const MAX_HASHES = 50_000n;
@@ -23,8 +26,20 @@ export interface TransactionRow {
   timestamp_ms: bigint;
 }
 
+/** The stored blocks. They are read in the statement that searches them, so no commit and no pruning can come between. */
+interface SearchRow {
+  blocks_from: bigint;
+  /** Null before genesis is stored. */
+  latest: bigint | null;
+}
+
+/** Genesis has no transactions. */
+function searchedOf({ blocks_from, latest }: SearchRow): SearchedHeights {
+  return { from: Math.max(1, Number(blocks_from)), to: Number(latest ?? 0) };
+}
+
 /** The SQL for committed transactions. */
-export function transactionQueries(database: Database, { prunedBelow }: HeightQueries) {
+export function transactionQueries(database: Database) {
   return {
     async transactionCount(height: bigint): Promise<number> {
       const [row] = await database.query(
@@ -52,24 +67,36 @@ export function transactionQueries(database: Database, { prunedBelow }: HeightQu
       return rows.map(toIndexedTransaction);
     },
 
+    /** @throws TX_NOT_FOUND, with the heights that were searched */
     async transaction(hash: string): Promise<IndexedTransaction> {
       const [row] = await database.query(
         'tx',
-        (sql) => sql<TransactionRow[]>`
-        select ${transactionColumns(sql)} from transaction_by_hash(${hash})`,
+        (sql) => sql<(SearchRow & (TransactionRow | { hash: null }))[]>`
+        select r.blocks_from, r.latest, t.* from v_retention r
+        left join (select ${transactionColumns(sql)} from transaction_by_hash(${hash})) t on true`,
       );
-      if (row === undefined) {
-        throw new CodedError(
-          'TX_NOT_FOUND',
-          `no committed transaction has this hash${prunedHint(await prunedBelow())}`,
-          { hash },
-        );
-      }
-      return toIndexedTransaction(row);
+      if (row!.hash !== null) return toIndexedTransaction(row as TransactionRow);
+      const hint = prunedHint(row!.blocks_from > 0n ? { pruned_below: row!.blocks_from } : {});
+      const searched = searchedOf(row!);
+      const message = `no committed transaction up to height ${searched.to} has this hash${hint}`;
+      throw new CodedError('TX_NOT_FOUND', message, { hash, searched });
+    },
+
+    /** Finds which of these transactions are committed. */
+    async findCommitted(hashes: readonly string[]): Promise<Search> {
+      const [row] = await database.query(
+        'committed_txs',
+        (sql) => sql<(SearchRow & { found: string | null })[]>`
+        select blocks_from, latest, (
+          select string_agg(wanted, ',') from unnest(string_to_array(${hashes.join()}, ',')) wanted
+          cross join lateral (select from transaction_by_hash(wanted) offset 0) t
+        ) as found from v_retention`,
+      );
+      return { committed: new Set(row!.found?.split(',')), searched: searchedOf(row!) };
     },
 
     /** The hashes of a range of heights, truncated at MAX_HASHES. The first height is always included. */
-    async hashes(from: bigint, to: bigint): Promise<HashesResponse> {
+    async hashes(from: bigint, to: bigint): Promise<Reply<typeof listTxHashes>> {
       const rows = await database.query(
         'tx_hashes',
         (sql) => sql<

@@ -16,6 +16,7 @@ import { submitReply, submitted } from '../../utility/testing/submit.ts';
 import { type RpcConfig, type RpcStart, rpcConfigSchema } from '../config.ts';
 import definition from '../index.ts';
 import type { RpcProtocol } from '../protocol.ts';
+import { checkResponse } from './check-response.ts';
 
 /** The stub responses of the actors that rpc calls. */
 export interface Peers {
@@ -173,12 +174,14 @@ export async function startNode(
   };
 }
 
-/** Sends a request and reads the whole response. */
+/** Sends a request, reads the whole response, and compares it with the route table. */
 export async function call(url: string, init: RequestInit): Promise<Answer> {
   const response = await fetch(url, init);
   const text = await response.text();
   const json = response.headers.get('content-type')?.startsWith('application/json') ?? false;
-  return { status: response.status, headers: response.headers, text, body: json ? JSON.parse(text) : text };
+  const body = json && text !== '' ? JSON.parse(text) : text;
+  if (json && text !== '') checkResponse(new URL(url).pathname, response.status, body);
+  return { status: response.status, headers: response.headers, text, body };
 }
 
 function fakePeer(handlers: object): Peer<Protocol> {

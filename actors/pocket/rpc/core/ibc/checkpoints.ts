@@ -1,93 +1,17 @@
 import { fromBinary } from '@bufbuild/protobuf';
-import * as z from 'zod';
 import { CodedError } from '../../../../../runtime/errors.ts';
+import type { getCheckpoint, getCheckpointValidators, submitEvidence } from '../../../api/routes/checkpoints.ts';
+import type { ParsedRequestOf } from '../../../api/routes/route.ts';
 import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
 import { addressOf } from '../../../chain/encoding/address.ts';
-import { equalBytes, fromHex, normalizeHex, toHex } from '../../../chain/encoding/hex.ts';
+import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { SignedHeaderSchema, ValidatorSetSchema } from '../../../chain/gen/ibc/cometbft_pb.ts';
 import { decodeCheckpointSet, decodeSignedHeader } from '../../../chain/ibc/checkpoint.ts';
 import { type CheckpointVote, findVoteProblem, votesOfCommit } from '../../../chain/ibc/checkpoint-vote.ts';
 import { NS_PER_MS, toNs } from '../../../chain/ibc/tendermint/time.ts';
-import { hex, integer } from '../responses.ts';
+import type { Reply } from '../json.ts';
 
-/** The signed header or the set of MAX_VALIDATORS has about 110,000 bytes. */
-const MAX_PROTOBUF_BYTES = 262_144;
-
-const protobuf = (what: string) =>
-  z
-    .string()
-    .max(2 + 2 * MAX_PROTOBUF_BYTES)
-    .regex(/^(?:0[xX])?[0-9a-fA-F]+$/, 'must be hex')
-    .overwrite(normalizeHex)
-    .refine((text) => text.length % 2 === 0, 'must be hex with an even number of digits')
-    .describe(`${what} Hex.`);
-
-const heightField = (min: number) => z.int().min(min).transform(BigInt);
-
-export const checkpointRequest = z.strictObject({
-  height: heightField(0)
-    .prefault(0)
-    .meta({ type: 'integer', format: 'int64', minimum: 0, description: '0 means the newest complete checkpoint.' }),
-});
-
-export const validatorsRequest = z.strictObject({
-  height: heightField(1).meta({
-    type: 'integer',
-    format: 'int64',
-    minimum: 1,
-    description: 'At most the next height.',
-  }),
-});
-
-export const evidenceRequest = z.strictObject({
-  signed_header: protobuf('A false tendermint.types.SignedHeader with the chain ID of this network.'),
-  validator_set: protobuf(
-    "The header's tendermint.types.ValidatorSet. Its keys identify the signers if the commit has wrong addresses.",
-  ).optional(),
-});
-
-export const checkpointResponse = z.strictObject({
-  height: integer('Height of the block.'),
-  chain_id: z.string().describe('The network ID.'),
-  time: z.string().describe('Time of the block, ISO 8601.'),
-  block_hash: hex('Hash of the block.'),
-  app_hash: hex('The state hash after the block.'),
-  header_hash: hex('Hash of the CometBFT header.'),
-  validators_hash: hex("CometBFT's hash of the validators of this height."),
-  next_validators_hash: hex("CometBFT's hash of the validators of the next height."),
-  signed_header: hex('tendermint.types.SignedHeader, in protobuf.'),
-});
-
-export const validatorsResponse = z.strictObject({
-  height: integer('The requested height.'),
-  hash: hex("CometBFT's hash of the set."),
-  validator_set: hex('tendermint.types.ValidatorSet, in protobuf.'),
-  validators: z
-    .array(
-      z.strictObject({
-        address: hex('20 bytes.'),
-        public_key: hex('Ed25519, 32 bytes.'),
-        voting_power: z.string().describe("Scaled down to CometBFT's limit. Base 10."),
-      }),
-    )
-    .describe('By falling power, then by address.'),
-});
-
-export const evidenceResponse = z.strictObject({
-  height: integer('The height that the signatures name.'),
-  results: z
-    .array(
-      z.strictObject({
-        address: hex('The accused validator.'),
-        hash: hex('Hash of the evidence transaction.'),
-        code: z.int().describe('0 if the mempool accepted it. Otherwise a result code, see errors.md.'),
-        message: z.string().describe('Why it was refused. Empty for code 0.'),
-      }),
-    )
-    .describe('One for each vote in the commit; two if the commit and the validator set name different signers.'),
-});
-
-export function checkpointJson(signedHeader: Uint8Array): z.infer<typeof checkpointResponse> {
+export function checkpointJson(signedHeader: Uint8Array): Reply<typeof getCheckpoint> {
   const { header, commit } = decodeSignedHeader(signedHeader);
   return {
     height: header.height,
@@ -109,7 +33,7 @@ export function missingCheckpoint(height: bigint): CodedError {
   return new CodedError('CHECKPOINT_NOT_FOUND', message, { height });
 }
 
-export function validatorsJson(height: bigint, set: Uint8Array): z.infer<typeof validatorsResponse> {
+export function validatorsJson(height: bigint, set: Uint8Array): Reply<typeof getCheckpointValidators> {
   const { members, hash } = decodeCheckpointSet(set);
   const validators = members.map(({ address, pubKey, votingPower }) => ({
     address: toHex(address),
@@ -120,7 +44,7 @@ export function validatorsJson(height: bigint, set: Uint8Array): z.infer<typeof 
 }
 
 /** The well-formed votes of a submitted header, at least one. The ledger decides whether they are false. @throws INVALID_REQUEST */
-export function accusedVotes(request: z.infer<typeof evidenceRequest>, networkId: string): CheckpointVote[] {
+export function accusedVotes(request: ParsedRequestOf<typeof submitEvidence>, networkId: string): CheckpointVote[] {
   const { header, commit } = parse('signed_header', () =>
     fromBinary(SignedHeaderSchema, fromHex(request.signed_header)),
   );

@@ -1,4 +1,5 @@
-import type { NodeEvent } from './events.ts';
+import type { NodeEvent } from '../../../api/routes/events.ts';
+import type { Serializable } from '../json.ts';
 
 /** Number of blocks over which throughput and block interval are averaged. */
 export const PACE_BLOCKS = 10;
@@ -18,7 +19,7 @@ export interface LastCommit {
   readonly isLive: boolean;
 }
 
-export type Pace = Pick<NodeEvent, 'transactions_per_s' | 'block_interval_ms' | 'commit_ms'>;
+export type Pace = Pick<Serializable<NodeEvent>, 'transactions_per_s' | 'block_interval_ms' | 'commit_ms'>;
 
 /** @param latest up to PACE_BLOCKS consecutive blocks, newest first */
 export function measurePace(latest: readonly PaceBlock[], commit: LastCommit, nowMs: number): Pace {

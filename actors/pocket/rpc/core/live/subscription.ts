@@ -1,4 +1,5 @@
-import type { EventName, TransactionEvent } from './events.ts';
+import type { EventName, TransactionEvent } from '../../../api/routes/events.ts';
+import type { Serializable } from '../json.ts';
 
 /** The events that one client subscribed to. */
 export interface Subscription {
@@ -21,7 +22,7 @@ export function hasChainEvents({ events }: Subscription): boolean {
 
 export function matchesFilter(
   { sender, recipient, type }: TransactionFilter,
-  transaction: Pick<TransactionEvent, 'sender' | 'recipient' | 'type'>,
+  transaction: Pick<Serializable<TransactionEvent>, 'sender' | 'recipient' | 'type'>,
 ): boolean {
   if (sender !== undefined && sender !== transaction.sender) return false;
   if (recipient !== undefined && recipient !== transaction.recipient) return false;

@@ -1,5 +1,9 @@
+import type { SubmitResult } from '../../../api/routes/broadcast.ts';
+import type { SearchedHeights } from '../../../api/routes/fields.ts';
 import { type ByteList, LENGTH_BYTES } from '../../../chain/encoding/byte-list.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import { RESULT_COMMITTED, RESULT_EXPIRED } from '../../../chain/transactions/submission-codes.ts';
 import type { SubmitReply } from '../../../utility/protocol.ts';
 
 /** Decodes validated hex strings into one buffer. */
@@ -15,8 +19,29 @@ export function packHex(texts: readonly string[]): ByteList {
   return list;
 }
 
-/** The JSON objects of the results, separated by commas. */
-export function resultsJson({ hashes, refusals }: SubmitReply): string {
+/** The result of looking up hex hashes in the committed blocks. */
+export interface Search {
+  readonly committed: ReadonlySet<string>;
+  readonly searched: SearchedHeights;
+}
+
+/** The hex hashes of the transactions that were refused as expired. */
+export function expiredHashes({ hashes, refusals }: SubmitReply): string[] {
+  return refusals
+    .filter(({ code }) => code === RESULT_EXPIRED)
+    .map(({ index }) => toHex(hashes.subarray(index * HASH_BYTES, (index + 1) * HASH_BYTES)));
+}
+
+/** The mempool forgets a transaction once it expires, so only the blocks can tell whether it was committed. */
+function refusalOf({ code, message }: SubmitReply['refusals'][number], hash: string, search?: Search): SubmitResult {
+  if (code !== RESULT_EXPIRED || search === undefined) return { code, hash, message };
+  if (search.committed.has(hash))
+    return { code: RESULT_COMMITTED, hash, message: 'The transaction is already committed.' };
+  return { code, hash, message, searched: search.searched };
+}
+
+/** The JSON objects of the results, separated by commas. @param search for the expired transactions */
+export function resultsJson({ hashes, refusals }: SubmitReply, search?: Search): string {
   const all = Buffer.from(hashes.buffer, hashes.byteOffset, hashes.length);
   let json = '';
   let refused = 0;
@@ -27,7 +52,7 @@ export function resultsJson({ hashes, refusals }: SubmitReply): string {
     json +=
       refusal === undefined
         ? `{"code":0,"hash":"${hash}","message":""}`
-        : JSON.stringify({ code: refusal.code, hash, message: refusal.message });
+        : JSON.stringify(refusalOf(refusal, hash, search));
   }
   return json;
 }

@@ -1,11 +1,8 @@
+import type { getIbcSummary, listIbcEntries, listRateLimits, TokenBalances } from '../../../api/routes/ibc.ts';
+import type { ParsedRequestOf } from '../../../api/routes/route.ts';
 import { RATE_LIMITS_PREFIX, rateLimitKey } from '../../../chain/ibc/paths.ts';
-import {
-  type RateLimitRow,
-  type RateLimitsRequest,
-  type RateLimitsResponse,
-  renderRateLimit,
-} from '../../core/ibc/rate-limits.ts';
-import type { StateRequest, StateResponse, SummaryResponse, TokenBalancesResponse } from '../../core/ibc/state.ts';
+import { type RateLimitRow, renderRateLimit } from '../../core/ibc/rate-limits.ts';
+import type { Reply } from '../../core/json.ts';
 import type { Database } from '../database.ts';
 
 /** A page of entries ends with the value that exceeds this. Most have under 100 bytes, and a packet up to 60 KB. */
@@ -50,7 +47,13 @@ interface StateRow {
 /** The SQL for the tries `ibc` and `token`. Each result comes from one statement, and so from one height. */
 export function ibcStateQueries(database: Database) {
   return {
-    async entries({ tree, prefix, keys, cursor = '', limit }: StateRequest): Promise<StateResponse> {
+    async entries({
+      tree,
+      prefix,
+      keys,
+      cursor = '',
+      limit,
+    }: ParsedRequestOf<typeof listIbcEntries>): Promise<Reply<typeof listIbcEntries>> {
       const rows = await database.query('ibc_state', (sql) => {
         const source =
           keys === undefined
@@ -79,11 +82,16 @@ export function ibcStateQueries(database: Database) {
     vouchers: (address: string, height: bigint, after: string, limit: number) =>
       database.query(
         'vouchers',
-        (sql) => sql<TokenBalancesResponse['balances']>`
+        (sql) => sql<TokenBalances['balances']>`
           select denom, path, amount::text from vouchers_of(${address}, ${height}, ${after}) limit ${limit}`,
       ),
 
-    async rateLimits({ channel_id, denom, cursor = '', limit }: RateLimitsRequest): Promise<RateLimitsResponse> {
+    async rateLimits({
+      channel_id,
+      denom,
+      cursor = '',
+      limit,
+    }: ParsedRequestOf<typeof listRateLimits>): Promise<Reply<typeof listRateLimits>> {
       const prefix = channel_id === undefined ? RATE_LIMITS_PREFIX : rateLimitKey(channel_id, '');
       const rows = await database.query(
         'ibc_rate_limits',
@@ -107,7 +115,7 @@ export function ibcStateQueries(database: Database) {
       };
     },
 
-    async summary(limit: number): Promise<SummaryResponse> {
+    async summary(limit: number): Promise<Reply<typeof getIbcSummary>> {
       const [row] = await database.query('ibc_summary', (sql) => sql.unsafe(SUMMARY, [limit], { prepare: true }));
       const lists = Object.keys(SUMMARY_LISTS).map(
         (name) => [name, JSON.parse(row?.[name] ?? '[]') as object[]] as const,
@@ -117,7 +125,7 @@ export function ibcStateQueries(database: Database) {
         time_ms: row?.time_ms ?? 0n,
         truncated: lists.some(([, items]) => items.length > limit),
         ...Object.fromEntries(lists.map(([name, items]) => [name, items.slice(0, limit)])),
-      } as SummaryResponse;
+      } as Reply<typeof getIbcSummary>;
     },
   };
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
+import type { ValidatorStake, ValidatorsEvent } from '../../../api/routes/events.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
-import type { ValidatorStake, ValidatorsEvent } from '../../core/live/events.ts';
+import type { Serializable } from '../../core/json.ts';
 import type { Queries } from '../queries.ts';
 import { HeightEvents } from './height-events.ts';
 
@@ -38,7 +39,7 @@ export class Feed {
     this.#kept.set(height, kept);
     kept.events.then(
       ({ block }) => {
-        kept.bytes = block.size_bytes;
+        kept.bytes = Number(block.size_bytes);
         this.#forgetOldest();
       },
       // A failed read is not cached.
@@ -79,7 +80,7 @@ export class Feed {
     });
   }
 
-  async #changeAt(height: bigint): Promise<ValidatorsEvent> {
+  async #changeAt(height: bigint): Promise<Serializable<ValidatorsEvent>> {
     const [before, after] = await Promise.all([this.#queries.active(height - 1n), this.#queries.active(height)]);
     const stakes = new Map(before.map((one) => [one.address, one.staked_amount]));
     const members = new Set(after.map((one) => one.address));

@@ -1,5 +1,6 @@
+import type { LiveEvent } from '../../../api/routes/events.ts';
+import type { Serializable } from '../../core/json.ts';
 import { toJson } from '../../core/json.ts';
-import type { LiveEvent } from '../../core/live/events.ts';
 
 /** The transport of events: WebSocket frames or server-sent events. */
 export type Transport = 'ws' | 'sse';
@@ -11,7 +12,7 @@ const SHORT = 126;
 const MEDIUM = 127;
 
 /** Encodes an event. Server frames are not masked, so all clients can share the same bytes. */
-export function encodeEvent(transport: Transport, event: LiveEvent): Buffer {
+export function encodeEvent(transport: Transport, event: Serializable<LiveEvent>): Buffer {
   const json = toJson(event);
   if (transport === 'sse') {
     const id = event.event === 'block' ? idLine(event.height) : '';

@@ -1,9 +1,10 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
+import type { BlockEvent, LiveEvent, TransactionEvent, ValidatorsEvent } from '../../../api/routes/events.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { voucherOf } from '../../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { cached } from '../../core/cached.ts';
-import type { BlockEvent, LiveEvent, TransactionEvent, ValidatorsEvent } from '../../core/live/events.ts';
+import type { Serializable } from '../../core/json.ts';
 import { matchesFilter, type Subscription } from '../../core/live/subscription.ts';
 import type { IndexedTransaction } from '../../core/render.ts';
 import { encodeEvent, encodeEventId, type Transport } from './frames.ts';
@@ -13,17 +14,17 @@ const PIECE_BYTES = 64 * 1024;
 
 /** Loads the parts that few subscribers need, on first use. */
 interface HeightSource {
-  readonly block: BlockEvent;
+  readonly block: Serializable<BlockEvent>;
   transactions(): Promise<IndexedTransaction[]>;
   /** Null if the validator set is unchanged. */
-  validators(): Promise<ValidatorsEvent | null>;
+  validators(): Promise<Serializable<ValidatorsEvent> | null>;
 }
 
 /** The events of one committed height. Each is loaded and encoded once for all subscribers. */
 export class HeightEvents {
-  readonly #block: Encoded<BlockEvent>;
-  readonly #transactions: () => Promise<Encoded<TransactionEvent>[]>;
-  readonly #validators: () => Promise<Encoded<ValidatorsEvent> | null>;
+  readonly #block: Encoded<Serializable<BlockEvent>>;
+  readonly #transactions: () => Promise<Encoded<Serializable<TransactionEvent>>[]>;
+  readonly #validators: () => Promise<Encoded<Serializable<ValidatorsEvent>> | null>;
 
   constructor(clock: Clock, { block, transactions, validators }: HeightSource) {
     this.#block = new Encoded(block);
@@ -36,7 +37,7 @@ export class HeightEvents {
     });
   }
 
-  get block(): BlockEvent {
+  get block(): Serializable<BlockEvent> {
     return this.#block.event;
   }
 
@@ -50,7 +51,10 @@ export class HeightEvents {
   *#frames(
     { events, filter }: Subscription,
     transport: Transport,
-    [transactions, validators]: [Encoded<TransactionEvent>[], Encoded<ValidatorsEvent> | null],
+    [transactions, validators]: [
+      Encoded<Serializable<TransactionEvent>>[],
+      Encoded<Serializable<ValidatorsEvent>> | null,
+    ],
   ): Generator<Buffer> {
     for (const one of transactions) if (matchesFilter(filter, one.event)) yield one.frame(transport);
     if (validators !== null) yield validators.frame(transport);
@@ -60,7 +64,7 @@ export class HeightEvents {
 }
 
 /** An event that is encoded on first use. */
-class Encoded<Event extends LiveEvent> {
+class Encoded<Event extends Serializable<LiveEvent>> {
   readonly event: Event;
   readonly #frames: Partial<Record<Transport, Buffer>> = {};
 
@@ -88,7 +92,7 @@ function* joined(frames: Iterable<Buffer>): Generator<Buffer> {
   if (piece.length > 0) yield Buffer.concat(piece);
 }
 
-function transactionEvent(row: IndexedTransaction): TransactionEvent {
+function transactionEvent(row: IndexedTransaction): Serializable<TransactionEvent> {
   const { message, memo } = decodeTransaction(row.bytes);
   const voucher = voucherOf(message);
   return {

@@ -3,8 +3,9 @@ import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { ActorEvent } from '../../../../../runtime/actor/main-protocol.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
+import type { EventName, LiveEvent } from '../../../api/routes/events.ts';
 import type { ConsensusProtocol } from '../../../consensus/protocol.ts';
-import type { EventName, LiveEvent } from '../../core/live/events.ts';
+import type { Serializable } from '../../core/json.ts';
 import type { Subscription } from '../../core/live/subscription.ts';
 import { RPC_ERRORS } from '../../errors.ts';
 import type { RpcMetrics } from '../../metrics.ts';
@@ -127,7 +128,7 @@ export class Hub {
   /** Sends the current state to a new subscriber. */
   async #greet(subscriber: Subscriber): Promise<void> {
     const { consensus, figures, state } = this.#parts;
-    const say = (event: LiveEvent): void => subscriber.send(encodeEvent(subscriber.transport, event));
+    const say = (event: Serializable<LiveEvent>): void => subscriber.send(encodeEvent(subscriber.transport, event));
     const greetings: Partial<Record<EventName, () => Promise<void>>> = {
       actor: async () => {
         for (const { name, group, phase, last_death, restarts } of await figures.actors()) {
@@ -154,7 +155,7 @@ export class Hub {
     return false;
   }
 
-  #tell(event: Exclude<LiveEvent, { event: 'end' }>): void {
+  #tell(event: Exclude<Serializable<LiveEvent>, { event: 'end' }>): void {
     const frames: Partial<Record<Transport, Buffer>> = {};
     for (const subscriber of this.#subscribers) {
       if (!subscriber.wants(event.event)) continue;

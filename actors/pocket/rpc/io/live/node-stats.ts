@@ -2,13 +2,14 @@ import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { MainProtocol } from '../../../../../runtime/actor/main-protocol.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { ActorStatus } from '../../../../../runtime/supervision/child-spec.ts';
+import type { ActorStats } from '../../../api/routes/diagnostics.ts';
+import type { NodeEvent } from '../../../api/routes/events.ts';
 import type { ConsensusState } from '../../../consensus/protocol.ts';
 import type { UtilityProtocol } from '../../../utility/protocol.ts';
 import { cached } from '../../core/cached.ts';
+import type { Serializable } from '../../core/json.ts';
 import { CpuUsage } from '../../core/live/cpu-usage.ts';
-import type { NodeEvent } from '../../core/live/events.ts';
 import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';
-import type { ActorStats } from '../../core/node-responses.ts';
 import { redactText } from '../../core/redact.ts';
 import { HEALTH_TIMEOUT_MS, type NodeState } from '../node-state.ts';
 import type { Queries } from '../queries.ts';
@@ -28,7 +29,7 @@ export interface NodeStatsParts {
 /** Collects the node's statistics on demand. Concurrent callers share one result. */
 export class NodeStats {
   readonly actors: () => Promise<ActorStats[]>;
-  readonly node: () => Promise<NodeEvent>;
+  readonly node: () => Promise<Serializable<NodeEvent>>;
   readonly #parts: NodeStatsParts;
   readonly #shares = new CpuUsage();
   #lastCommit: LastCommit = { height: -1n, seenAtMs: 0, isLive: false };
@@ -50,7 +51,7 @@ export class NodeStats {
     return consensus?.syncing === false ? this.#lastCommit : { ...this.#lastCommit, isLive: false };
   }
 
-  async #look(): Promise<NodeEvent> {
+  async #look(): Promise<Serializable<NodeEvent>> {
     const { clock, version, state, queries, utility } = this.#parts;
     const options = { timeoutMs: HEALTH_TIMEOUT_MS };
     const [health, consensus, mempool, pace, actors] = await Promise.all([

@@ -1,9 +1,10 @@
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
+import type { HistorySample } from '../../../api/routes/diagnostics.ts';
 import type { ConsensusState } from '../../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../../p2p/protocol.ts';
 import { cached } from '../../core/cached.ts';
+import type { Serializable } from '../../core/json.ts';
 import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';
-import type { HistorySample } from '../../core/node-responses.ts';
 import { HEALTH_TIMEOUT_MS } from '../node-state.ts';
 import { type NodeStats, type NodeStatsParts, orNull } from './node-stats.ts';
 
@@ -40,7 +41,7 @@ interface Sample extends Omit<Reading, 'consensus'>, Pick<HistorySample, 'time_m
  */
 export class Recorder {
   /** Oldest first. */
-  readonly history: () => Promise<HistorySample[]>;
+  readonly history: () => Promise<Serializable<HistorySample>[]>;
   readonly #parts: RecorderParts;
   readonly #samples: Sample[] = [];
   /** The last reading, if it showed a synced node whose actors all responded. */
@@ -93,7 +94,7 @@ export class Recorder {
     return reading;
   }
 
-  async #readHistory(): Promise<HistorySample[]> {
+  async #readHistory(): Promise<Serializable<HistorySample>[]> {
     const { figures, queries } = this.#parts;
     this.#watchedUntil = this.#sampleCount + MAX_SAMPLES;
     const samples = [...this.#samples];

@@ -1,64 +1,44 @@
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type * as z from 'zod';
+import type { IncomingMessage } from 'node:http';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { DIAGNOSTIC_EVENTS, subscribeEvents } from '../../../api/routes/events.ts';
+import type { ParsedRequestOf } from '../../../api/routes/route.ts';
 import type { RpcConfig } from '../../config.ts';
 import { Limiter } from '../../core/limiter.ts';
-import { DIAGNOSTIC_EVENTS, liveEvent } from '../../core/live/events.ts';
 import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';
-import { subscribeQuery } from '../../core/live/request.ts';
 import { hasChainEvents, type Subscription } from '../../core/live/subscription.ts';
-import { errorResponse } from '../../core/responses.ts';
 import type { Queries } from '../queries.ts';
+import { registerRaw } from '../register.ts';
 import { createEventStreamConnection, createWebSocketConnection } from './connections.ts';
 import { lastEventHeight, startEventStream } from './event-stream.ts';
 import type { Hub } from './hub.ts';
 import type { Connection } from './subscriber.ts';
-import { SUBSCRIBE_PATH, Upgrades } from './upgrades.ts';
+import { Upgrades } from './upgrades.ts';
 
-type Query = z.infer<typeof subscribeQuery>;
-
-const ANSWER = {
-  description:
-    'Server-sent events whose data is one of these objects. A WebSocket receives each object as one text message.',
-  content: { 'text/event-stream': { schema: liveEvent } },
-};
-const FAILURES = { 400: errorResponse, 403: errorResponse, 404: errorResponse, 410: errorResponse, 503: errorResponse };
+type Query = ParsedRequestOf<typeof subscribeEvents>;
 
 /** The subscription route. */
 export function registerSubscribeRoute(app: FastifyInstance, config: RpcConfig, hub: Hub, queries: Queries): void {
   const upgrades = new Upgrades(app);
   const gate = new Limiter(config.max_subscribers, 'rpc.max_subscribers');
   app.addHook('preClose', async () => hub.close());
-  app.get<{ Querystring: Query }>(
-    SUBSCRIBE_PATH,
-    {
-      // A HEAD request would never finish.
-      exposeHeadRoute: false,
-      config: { isLasting: true },
-      schema: {
-        tags: ['node'],
-        summary: 'Subscribe to events over WebSocket or server-sent events. Extension of V1.',
-        querystring: subscribeQuery,
-        response: { 200: ANSWER, ...FAILURES },
-      },
-    },
-    async (request, reply) => {
-      const wish = admitted(request, config);
-      reply.raw.once('close', gate.acquire());
-      // Diagnostic events do not need the database.
-      const next = hasChainEvents(wish) ? await beginning(request, await hub.knownTip(), queries) : 0n;
-      const hasPosition = request.query.from !== undefined || lastEventHeight(request.raw) !== null;
-      const outlet = await openOutlet(reply, upgrades, hasChainEvents(wish) && !hasPosition ? next - 1n : null);
-      await hub.subscribe(wish, outlet, next);
-    },
-  );
+  const subscribe = async (query: Query, reply: FastifyReply): Promise<void> => {
+    const { raw } = reply.request;
+    const subscription = admit(raw, query, config);
+    reply.raw.once('close', gate.acquire());
+    // Diagnostic events do not need the database.
+    const needsChain = hasChainEvents(subscription);
+    const next = needsChain ? await firstHeight(raw, query, await hub.knownTip(), queries) : 0n;
+    const hasPosition = query.from !== undefined || lastEventHeight(raw) !== null;
+    const connection = await openConnection(reply, upgrades, needsChain && !hasPosition ? next - 1n : null);
+    await hub.subscribe(subscription, connection, next);
+  };
+  // A HEAD request would never finish.
+  registerRaw(app, subscribeEvents, subscribe, { exposeHeadRoute: false, config: { isLasting: true } });
 }
 
 /** Checks access and returns the requested subscription. @throws ORIGIN_FORBIDDEN, INVALID_REQUEST */
-function admitted(
-  { headers, query }: FastifyRequest<{ Querystring: Query }>,
-  { cors_origins, page }: RpcConfig,
-): Subscription {
+function admit({ headers }: IncomingMessage, query: Query, { cors_origins, page }: RpcConfig): Subscription {
   const visitor = { host: headers.host, origin: headers.origin };
   checkOrigin(visitor, cors_origins);
   const { events, from: _, ...filter } = query;
@@ -71,11 +51,7 @@ function admitted(
 }
 
 /** The first height to send. It may be in the future. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
-async function beginning(
-  { raw, query }: FastifyRequest<{ Querystring: Query }>,
-  tip: bigint,
-  queries: Queries,
-): Promise<bigint> {
+async function firstHeight(raw: IncomingMessage, query: Query, tip: bigint, queries: Queries): Promise<bigint> {
   const last = lastEventHeight(raw);
   // A reconnecting EventSource repeats its original query, so the header takes precedence.
   const from = last === null ? (query.from ?? tip + 1n) : last + 1n;
@@ -83,7 +59,11 @@ async function beginning(
   return from;
 }
 
-async function openOutlet(reply: FastifyReply, upgrades: Upgrades, resumeAfter: bigint | null): Promise<Connection> {
+async function openConnection(
+  reply: FastifyReply,
+  upgrades: Upgrades,
+  resumeAfter: bigint | null,
+): Promise<Connection> {
   const { raw } = reply.request;
   const { socket } = raw;
   reply.hijack();

@@ -2,15 +2,14 @@ import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { FastifyInstance } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { isWebSocketHandshake, onUpgrade } from '../../../../../runtime/http/upgrades.ts';
+import { subscribeEvents } from '../../../api/routes/events.ts';
 
 /** Maximum size of a client message. Client messages are ignored. */
 const MAX_MESSAGE_BYTES = 4_096;
 
-export const SUBSCRIBE_PATH = '/v1/subscribe';
-
 /** True for the only upgrade that the API accepts: a WebSocket handshake, without a body, on the subscription route. */
 export function isWebSocketRequest(request: IncomingMessage): boolean {
-  return request.url?.split('?', 1)[0] === SUBSCRIBE_PATH && isWebSocketHandshake(request);
+  return request.url?.split('?', 1)[0] === subscribeEvents.path && isWebSocketHandshake(request);
 }
 
 /** WebSocket handshakes. They pass through the same hooks and validation as other requests until they are accepted. */

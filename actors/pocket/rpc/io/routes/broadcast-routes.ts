@@ -1,17 +1,11 @@
 import type { FastifyInstance } from 'fastify';
-import type * as z from 'zod';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { listTreeBroadcasts, type TreeBroadcast, type TreeBroadcasts } from '../../../api/routes/diagnostics.ts';
 import type { BroadcastRecord, P2pProtocol, PlannedTree } from '../../../p2p/protocol.ts';
 import type { RpcConfig } from '../../config.ts';
-import {
-  type BroadcastResponse,
-  type BroadcastsResponse,
-  broadcastsRequest,
-  broadcastsResponse,
-} from '../../core/broadcasts.ts';
 import { cached } from '../../core/cached.ts';
-import { errorResponse } from '../../core/responses.ts';
+import { register } from '../register.ts';
 import { diagnosticGuard } from './diagnostic-routes.ts';
 
 /** However many clients ask, p2p is asked for the list at most four times a second. */
@@ -28,35 +22,28 @@ export function registerBroadcastRoutes(app: FastifyInstance, { clock, config, p
   const read = cached(clock, CACHE_MS, () => p2p.ask('broadcasts', {}));
   /** By message id. p2p reconstructs the tree of a listed message at most once. */
   const trees = new Map<string, () => Promise<{ tree: PlannedTree | null }>>();
-  const treeOf = async (id: string): Promise<BroadcastsResponse['tree']> => {
+  const treeOf = async (id: string): Promise<TreeBroadcasts['tree']> => {
     const ask = trees.get(id) ?? cached(clock, Number.POSITIVE_INFINITY, () => p2p.ask('plannedTree', { id }));
     trees.set(id, ask);
     const { tree } = await ask();
     return tree && { id, ...tree };
   };
-  app.get<{ Querystring: z.infer<typeof broadcastsRequest> }>(
-    '/v1/node/broadcasts',
-    {
-      onRequest: diagnosticGuard(config),
-      schema: {
-        tags: ['node'],
-        summary: "List this node's part in recent tree broadcasts. Extension of V1.",
-        querystring: broadcastsRequest,
-        response: { 200: broadcastsResponse, 400: errorResponse, 403: errorResponse, 503: errorResponse },
-      },
-    },
-    async ({ query }): Promise<BroadcastsResponse> => {
+  register(
+    app,
+    listTreeBroadcasts,
+    async (request) => {
       const { self, mode, broadcasts: records } = await read();
       const broadcasts = records.map(renderBroadcast);
-      const wanted = query.id?.toLowerCase();
+      const wanted = request.id?.toLowerCase();
       const chosen = broadcasts.findLast(({ id }) => wanted === undefined || id === wanted);
       for (const id of trees.keys()) if (!broadcasts.some((one) => one.id === id)) trees.delete(id);
       return { address: self, mode, broadcasts, tree: chosen ? await treeOf(chosen.id) : null };
     },
+    { onRequest: diagnosticGuard(config) },
   );
 }
 
-function renderBroadcast(record: BroadcastRecord): BroadcastResponse {
+function renderBroadcast(record: BroadcastRecord): TreeBroadcast {
   const { height, announcedAtMs, elapsedMs, copiesReceived, copiesSent, ...same } = record;
   return {
     ...same,

@@ -1,31 +1,25 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type * as z from 'zod';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { homeLayout } from '../../../../../runtime/files/home-layout.ts';
 import { crashReportSchema, readRecord, readRecords } from '../../../../../runtime/supervision/records.ts';
-import { relayStatusSchema } from '../../../relay-status/core/schema.ts';
+import { getCrash, getNodeHistory, listCrashes, listNodeActors } from '../../../api/routes/diagnostics.ts';
+import { getRelayStatus } from '../../../api/routes/relay-status.ts';
 import { probeRelayRoles } from '../../../relay-status/probe.ts';
 import type { RpcConfig } from '../../config.ts';
 import { cached } from '../../core/cached.ts';
+import type { Reply } from '../../core/json.ts';
 import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';
-import {
-  type CrashesResponse,
-  crashesResponse,
-  crashResponse,
-  historyResponse,
-  nodeActorsResponse,
-} from '../../core/node-responses.ts';
 import { redactText, redactValue } from '../../core/redact.ts';
-import { errorResponse } from '../../core/responses.ts';
 import { RPC_ERRORS } from '../../errors.ts';
 import type { NodeStats } from '../live/node-stats.ts';
 import type { Recorder } from '../live/recorder.ts';
+import { register } from '../register.ts';
 
 /** Report files and the relay roles are read at most once per second. */
 const CACHE_MS = 1_000;
 
-interface InsideParts {
+interface DiagnosticParts {
   readonly clock: Clock;
   readonly config: RpcConfig;
   readonly figures: NodeStats;
@@ -38,35 +32,19 @@ interface InsideParts {
 /** Diagnostic routes for the operator: actor status, recent figures, relay roles and crash reports. */
 export function registerDiagnosticRoutes(
   app: FastifyInstance,
-  { clock, config, figures, recorder, crashes, home }: InsideParts,
+  { clock, config, figures, recorder, crashes, home }: DiagnosticParts,
 ): void {
   const reports = cached(clock, CACHE_MS, async () => reportsIn(crashes));
   const relays = cached(clock, CACHE_MS, async () => {
     const actors = (await figures.actors()).map(({ name }) => name);
     return probeRelayRoles(homeLayout(home), { actors });
   });
-  const about = (summary: string, answer: z.ZodType) => ({
-    onRequest: diagnosticGuard(config),
-    schema: { tags: ['node'], summary, response: { 200: answer, 403: errorResponse, 503: errorResponse } },
-  });
-
-  app.get('/v1/node/actors', about('Get the status of each actor. Extension of V1.', nodeActorsResponse), async () => ({
-    actors: await figures.actors(),
-  }));
-  app.get('/v1/node/history', about("Get the node's recent figures. Extension of V1.", historyResponse), async () => ({
-    samples: await recorder.history(),
-  }));
-  app.get(
-    '/v1/node/relays',
-    about("Get the state of this home's relay roles. Extension of V1.", relayStatusSchema),
-    () => relays(),
-  );
-  app.get('/v1/node/crashes', about('List stored crash reports. Extension of V1.', crashesResponse), () => reports());
-  app.get<{ Params: { name: string } }>(
-    '/v1/node/crashes/:name',
-    about('Get a crash report, with secrets redacted. Extension of V1.', crashResponse),
-    async ({ params }) => reportOf(crashes, params.name),
-  );
+  const guarded = { onRequest: diagnosticGuard(config) };
+  register(app, listNodeActors, async () => ({ actors: await figures.actors() }), guarded);
+  register(app, getNodeHistory, async () => ({ samples: await recorder.history() }), guarded);
+  register(app, getRelayStatus, relays, guarded);
+  register(app, listCrashes, reports, guarded);
+  register(app, getCrash, ({ name }) => reportOf(crashes, name), guarded);
 }
 
 /** Returns a hook that keeps other web sites from reading a diagnostic route. */
@@ -78,7 +56,7 @@ export function diagnosticGuard({ cors_origins }: RpcConfig): (request: FastifyR
   };
 }
 
-function reportsIn(directory: string): CrashesResponse {
+function reportsIn(directory: string): Reply<typeof listCrashes> {
   const { records } = readRecords(directory, crashReportSchema);
   return {
     crashes: records.map(({ id, content: { actor, time, reason } }) => ({
@@ -92,9 +70,9 @@ function reportsIn(directory: string): CrashesResponse {
 }
 
 /** @throws REPORT_MISSING, REPORT_UNREADABLE */
-function reportOf(directory: string, name: string): unknown {
+function reportOf(directory: string, name: string): Reply<typeof getCrash> {
   try {
-    return redactValue(readRecord(directory, name, crashReportSchema).content);
+    return redactValue(readRecord(directory, name, crashReportSchema).content) as Reply<typeof getCrash>;
   } catch (error) {
     const code = toErrorRecord(error).code as keyof typeof RPC_ERRORS;
     // The original message would reveal the path of the home directory.

@@ -3,9 +3,11 @@ import type { FastifyInstance } from 'fastify';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { genesisStatePath } from '../../../../../runtime/files/home-layout.ts';
 import { type PinnedText, readPinnedText } from '../../../../../runtime/files/pinned-text.ts';
+import { getGenesis, getGenesisState } from '../../../api/routes/node.ts';
+import { HEIGHT_HEADER } from '../../../api/routes/route.ts';
 import { Limiter } from '../../core/limiter.ts';
-import { errorResponse } from '../../core/responses.ts';
 import { RPC_ERRORS } from '../../errors.ts';
+import { registerRaw } from '../register.ts';
 
 /** A state file can have gigabytes, and each new node downloads it once. */
 const MAX_STATE_DOWNLOADS = 8;
@@ -25,48 +27,21 @@ function genesisRoute(app: FastifyInstance, genesis: PinnedText): void {
     shared = new WeakRef(bytes);
     return bytes;
   };
-  app.get(
-    '/v1/genesis',
-    {
-      schema: {
-        tags: ['node'],
-        summary: 'Get the genesis file, byte for byte. The ETag is its SHA-256. Extension of V1.',
-        response: {
-          200: { description: 'Genesis file.', content: { 'application/json': { schema: { type: 'object' } } } },
-        },
-      },
-    },
-    (_request, reply) => {
-      const bytes = read();
-      return reply
-        .headers({ etag, 'cache-control': 'public, max-age=3600', 'content-type': 'application/json; charset=utf-8' })
-        .send(bytes);
-    },
-  );
+  registerRaw(app, getGenesis, (_request, reply) => {
+    const bytes = read();
+    return reply
+      .removeHeader(HEIGHT_HEADER)
+      .headers({ etag, 'cache-control': 'public, max-age=3600', 'content-type': 'application/json; charset=utf-8' })
+      .send(bytes);
+  });
 }
 
 function stateRoute(app: FastifyInstance, file: string): void {
   const downloads = new Limiter(MAX_STATE_DOWNLOADS, 'downloads of the state file');
-  app.get(
-    '/v1/genesis/state',
-    {
-      schema: {
-        tags: ['node'],
-        summary: 'Get the state file that the genesis file names in `state_file`. Extension of V1.',
-        response: {
-          200: { description: 'State file.', content: { 'application/jsonl': { schema: { type: 'string' } } } },
-          404: errorResponse,
-          503: errorResponse,
-        },
-      },
-    },
-    (_request, reply) => {
-      const size = statSync(file, { throwIfNoEntry: false })?.size;
-      if (size === undefined) throw new CodedError('STATE_FILE_NOT_FOUND', RPC_ERRORS.STATE_FILE_NOT_FOUND);
-      reply.raw.on('close', downloads.acquire());
-      return reply
-        .headers({ 'content-length': size, 'content-type': 'application/jsonl' })
-        .send(createReadStream(file));
-    },
-  );
+  registerRaw(app, getGenesisState, (_request, reply) => {
+    const size = statSync(file, { throwIfNoEntry: false })?.size;
+    if (size === undefined) throw new CodedError('STATE_FILE_NOT_FOUND', RPC_ERRORS.STATE_FILE_NOT_FOUND);
+    reply.raw.on('close', downloads.acquire());
+    return reply.headers({ 'content-length': size, 'content-type': 'application/jsonl' }).send(createReadStream(file));
+  });
 }

@@ -3,9 +3,10 @@ import { extname } from 'node:path';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { BUILT } from '../../../../../runtime/built.ts';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
+import { HEIGHT_HEADER } from '../../../api/routes/route.ts';
 
 /** The output of scripts/page.mjs. Each file also has a compressed `.gz` copy. */
-const FOLDER = new URL('page/', BUILT);
+const DIRECTORY = new URL('page/', BUILT);
 
 const TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -59,11 +60,14 @@ async function send(
   const type = NAME.test(name) ? TYPES[extname(name)] : undefined;
   if (type === undefined) throw missing(name);
   const isCompressed = /\bgzip\b/.test(String(request.headers['accept-encoding']));
-  const bytes = await readFile(new URL(isCompressed ? `${name}.gz` : name, FOLDER)).catch((error: unknown) => {
+  const bytes = await readFile(new URL(isCompressed ? `${name}.gz` : name, DIRECTORY)).catch((error: unknown) => {
     throw hasCode(error, 'ENOENT') ? missing(name) : error;
   });
   if (isCompressed) reply.header('content-encoding', 'gzip');
-  return reply.headers({ ...HEADERS, 'cache-control': caching, 'content-type': type }).send(bytes);
+  return reply
+    .removeHeader(HEIGHT_HEADER)
+    .headers({ ...HEADERS, 'cache-control': caching, 'content-type': type })
+    .send(bytes);
 }
 
 function missing(name: string): CodedError {

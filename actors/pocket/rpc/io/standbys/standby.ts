@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import { errorCode, QUERY_CANCELED } from '../../../../../runtime/postgres/errors.ts';
-import type { StandbyStatus } from '../../core/responses.ts';
+import type { StandbyStatus } from '../../../api/routes/node.ts';
 import type { ReadPool, Sql } from '../pool.ts';
 import { type BlockId, type PrimaryChain, readLatestBlock } from './primary-chain.ts';
 
@@ -60,8 +60,8 @@ export class Standby {
     return {
       address,
       state: this.#state,
-      height: this.#height,
-      lag_blocks: this.#lagBlocks,
+      height: this.#height === null ? null : Number(this.#height),
+      lag_blocks: this.#lagBlocks === null ? null : Number(this.#lagBlocks),
       lag_seconds: this.isServing ? 0 : Math.round((clock.monotonicMs() - this.#sinceMs) / 100) / 10,
       error: this.#error,
     };

@@ -1,5 +1,5 @@
 import { parseReadUrl } from '../../../../../runtime/postgres/url.ts';
-import type { StandbyStatus } from '../../core/responses.ts';
+import type { StandbyStatus } from '../../../api/routes/node.ts';
 import type { RpcMetrics } from '../../metrics.ts';
 import type { ReadPool, Sql } from '../pool.ts';
 import { Standby, type StandbyOptions } from './standby.ts';

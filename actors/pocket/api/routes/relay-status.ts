@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { defineRoute } from './route.ts';
 
 const amount = z.string().describe('uPOKT.');
 const countsByCode = z.record(z.string(), z.number());
@@ -60,15 +61,15 @@ export const earningsSummarySchema = z.object({
     .describe('The latest sessions, oldest first.'),
 });
 
-const problem = z.strictObject({
+const problem = z.object({
   reason: z.string(),
   todo: z.string().describe('The suggested fix.'),
   page: z.string().describe('The section of the manual that explains it.'),
 });
 export type RelayProblem = z.infer<typeof problem>;
 
-const traffic = z.strictObject({
-  services: z.record(z.string(), z.strictObject({ total: z.number(), failed: z.number() })),
+const traffic = z.object({
+  services: z.record(z.string(), z.object({ total: z.number(), failed: z.number() })),
   errors: countsByCode.describe('Failures by cause.'),
 });
 export type Traffic = z.infer<typeof traffic>;
@@ -80,17 +81,17 @@ const role = {
   problems: z.array(problem),
 };
 
-const servicer = z.strictObject({
+const servicer = z.object({
   ...role,
   readiness: servicerReadinessSchema.nullable(),
   earnings: earningsSummarySchema.nullable(),
 });
 export type ServicerStatus = z.infer<typeof servicer>;
 
-const gateway = z.strictObject({ ...role, readiness: gatewayReadinessSchema.nullable() });
+const gateway = z.object({ ...role, readiness: gatewayReadinessSchema.nullable() });
 export type GatewayStatus = z.infer<typeof gateway>;
 
-const fisherman = z.strictObject({
+const fisherman = z.object({
   state: role.state.describe('`ready` while it runs. It has no readiness route.'),
   pid: role.pid,
   samples: countsByCode.describe('Samples since it started, by result.'),
@@ -99,9 +100,18 @@ const fisherman = z.strictObject({
 export type FishermanStatus = z.infer<typeof fisherman>;
 
 export const relayStatusSchema = z
-  .strictObject({ servicer: servicer.nullable(), gateway: gateway.nullable(), fisherman: fisherman.nullable() })
+  .object({ servicer: servicer.nullable(), gateway: gateway.nullable(), fisherman: fisherman.nullable() })
   .describe('The relay roles of a home. A role that it does not have is null. Extension of V1.');
 export type RelayStatus = z.infer<typeof relayStatusSchema>;
 
 export type Role = keyof RelayStatus;
 export type RoleState = ServicerStatus['state'];
+
+export const getRelayStatus = defineRoute({
+  method: 'GET',
+  path: '/v1/node/relays',
+  tag: 'node',
+  summary: "Get the state of this home's relay roles. Extension of V1.",
+  response: relayStatusSchema,
+  errors: [403, 503],
+});

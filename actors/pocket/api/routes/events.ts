@@ -1,6 +1,8 @@
 import * as z from 'zod';
-import { actorStats } from '../node-responses.ts';
-import { consensusStateResponse, healthResponse, hex, integer } from '../responses.ts';
+import { actorStats } from './diagnostics.ts';
+import { addressField, hex, integer, queryHeight, recentField } from './fields.ts';
+import { getConsensusState, getHealth } from './node.ts';
+import { defineRoute } from './route.ts';
 
 /** The events that clients can subscribe to. */
 export const EVENTS = ['block', 'transaction', 'validators', 'consensus', 'actor', 'node'] as const;
@@ -10,7 +12,7 @@ export type EventName = (typeof EVENTS)[number];
 export const DIAGNOSTIC_EVENTS: readonly EventName[] = ['actor', 'node'];
 
 const block = z
-  .strictObject({
+  .object({
     event: z.literal('block'),
     height: integer('Height.'),
     block_hash: hex('Hash of the block.'),
@@ -29,18 +31,18 @@ const block = z
   .describe('A block was committed. The last event of its height.');
 
 const transaction = z
-  .strictObject({
+  .object({
     event: z.literal('transaction'),
     height: integer('Height.'),
     index: z.int().describe('Index in the block.'),
-    timestamp_ms: integer('Time of its block, ms since the epoch.'),
+    timestamp_ms: recentField(integer('Time of its block, ms since the epoch.')),
     hash: hex('SHA3-256 of the transaction.'),
     type: z.string().describe('Full protobuf name.'),
     sender: hex('Signer.'),
     recipient: hex('Recipient of a transfer, or the offender named by evidence. Otherwise empty.'),
     amount: z.string().nullable().describe('uPOKT of a transfer or stake, base 10. Null for a voucher.'),
     voucher: z
-      .strictObject({ denom: z.string(), amount: z.string() })
+      .object({ denom: z.string(), amount: z.string() })
       .optional()
       .describe('The IBC voucher that a transfer moves.'),
     memo: z.string().optional().describe('The memo of the transaction, if it has one.'),
@@ -50,9 +52,9 @@ const transaction = z
   })
   .describe('A transaction was committed.');
 
-const staked = z.strictObject({ address: hex('20 bytes.'), staked_amount: z.string().describe('uPOKT, base 10.') });
+const staked = z.object({ address: hex('20 bytes.'), staked_amount: z.string().describe('uPOKT, base 10.') });
 const validators = z
-  .strictObject({
+  .object({
     event: z.literal('validators'),
     height: integer('Height of the block that changed the set. The new set applies from the next height.'),
     joined: z.array(staked),
@@ -62,7 +64,7 @@ const validators = z
   .describe('The validator set changed.');
 
 const consensus = z
-  .strictObject({
+  .object({
     event: z.literal('consensus'),
     height: integer('Height being decided.'),
     round: z.int(),
@@ -72,7 +74,7 @@ const consensus = z
   .describe('Consensus entered a step. The current step is also sent on connection.');
 
 const actor = z
-  .strictObject({
+  .object({
     event: z.literal('actor'),
     name: z.string(),
     group: z.string(),
@@ -83,13 +85,13 @@ const actor = z
   .describe('An actor changed phase or restarted. One event per actor is also sent on connection.');
 
 const node = z
-  .strictObject({
+  .object({
     event: z.literal('node'),
     time_ms: integer('Clock of the node, ms since the epoch.'),
     version: z.string(),
-    health: healthResponse,
-    consensus: consensusStateResponse.nullable(),
-    mempool: z.strictObject({ transactions: z.int(), bytes: z.int() }).nullable(),
+    health: getHealth.response,
+    consensus: getConsensusState.response.nullable(),
+    mempool: z.object({ transactions: z.int(), bytes: z.int() }).nullable(),
     transactions_per_s: z
       .number()
       .nullable()
@@ -107,7 +109,7 @@ const node = z
   .describe('Node status, sent every second. Unknown values are null.');
 
 const end = z
-  .strictObject({
+  .object({
     event: z.literal('end'),
     code: z.string(),
     message: z.string(),
@@ -122,3 +124,47 @@ export type TransactionEvent = z.infer<typeof transaction>;
 export type ValidatorsEvent = z.infer<typeof validators>;
 export type NodeEvent = z.infer<typeof node>;
 export type ValidatorStake = z.infer<typeof staked>;
+
+const events = z
+  .string()
+  .transform((text) => text.split(',') as EventName[])
+  .refine((names) => names.every((name) => EVENTS.includes(name)), {
+    error: `must be a comma-separated list of ${EVENTS.join(', ')}`,
+  })
+  .meta({ type: 'string', description: `Comma-separated list of ${EVENTS.join(', ')}.`, default: 'block' });
+
+/** What a client subscribes to. */
+const subscribeQuery = z
+  .strictObject({
+    events: events.optional(),
+    from: queryHeight('First height to send events for. Defaults to the next height.').optional(),
+    sender: addressField('Only transactions from this signer.').optional(),
+    recipient: addressField('Only transactions to this address.').optional(),
+    type: z
+      .string()
+      .regex(/^(?:[a-z]+\.)?[A-Za-z]{1,64}$/, 'must be the name of a message, such as MessageSend')
+      .optional()
+      .describe('Only transactions of this message type.'),
+  })
+  .refine((query) => query.events === undefined || query.events.includes('transaction') || !isFiltered(query), {
+    error: 'must include transaction when sender, recipient or type is given',
+    path: ['events'],
+  })
+  .transform((query) => ({ ...query, events: query.events ?? [isFiltered(query) ? 'transaction' : 'block'] }));
+
+function isFiltered({ sender, recipient, type }: { sender?: string; recipient?: string; type?: string }): boolean {
+  return sender !== undefined || recipient !== undefined || type !== undefined;
+}
+
+export const subscribeEvents = defineRoute({
+  method: 'GET',
+  path: '/v1/subscribe',
+  tag: 'node',
+  summary: 'Subscribe to events over WebSocket or server-sent events. Extension of V1.',
+  request: subscribeQuery,
+  response: liveEvent.describe(
+    'Server-sent events whose data is one of these objects. A WebSocket receives each object as one text message.',
+  ),
+  contentType: 'text/event-stream',
+  errors: [400, 403, 404, 410, 503],
+});

@@ -1,0 +1,87 @@
+import * as z from 'zod';
+import {
+  addressField,
+  addressHeightRequest,
+  amount,
+  coin,
+  heightRequest,
+  hex,
+  historyCursor,
+  historyRequest,
+  integer,
+  paged,
+  prunedBelow,
+} from './fields.ts';
+import { defineRoute } from './route.ts';
+
+export const getAccount = defineRoute({
+  method: 'POST',
+  path: '/v1/query/account',
+  tag: 'query',
+  summary: 'Get an account at a height.',
+  request: addressHeightRequest,
+  response: z
+    .object({ address: hex('20 bytes.'), coins: z.array(coin) })
+    .describe('An account. An address that never received funds has a balance of 0.'),
+});
+
+/** A JavaScript client uses `getAccount` instead, whose amount is a string. */
+export const getBalance = defineRoute({
+  method: 'POST',
+  path: '/v1/query/balance',
+  tag: 'query',
+  summary: 'Get a balance at a height.',
+  request: addressHeightRequest,
+  response: z.object({ balance: integer('uPOKT.') }).describe('Balance as an exact integer.'),
+});
+
+const balanceChange = z.object({ height: integer('Height from which this balance applies.'), amount });
+export type BalanceChange = z.infer<typeof balanceChange>;
+
+export const listBalances = defineRoute({
+  method: 'POST',
+  path: '/v1/query/balances',
+  tag: 'query',
+  summary: 'List the balance history of an account: one entry per block that changed it. Extension of V1.',
+  request: historyRequest,
+  response: z
+    .object({
+      balances: z.array(balanceChange),
+      total_balances: z.int().describe('Capped at 10000.'),
+      next_cursor: historyCursor,
+      pruned_below: prunedBelow,
+      ...paged,
+    })
+    .describe('Balances, newest first. Extension of V1.'),
+});
+
+const pool = z.object({ address: hex('20 bytes.'), name: z.string(), amount, denom: z.literal('upokt') });
+
+export const getSupply = defineRoute({
+  method: 'POST',
+  path: '/v1/query/supply',
+  tag: 'query',
+  summary: 'Get pool balances and total supply at a height.',
+  request: heightRequest,
+  response: z
+    .object({
+      pools: z.array(pool),
+      total: coin.describe('Sum of the pools, as in V1.'),
+      accounts: coin.describe('Sum of all accounts. Extension of V1.'),
+    })
+    .describe('Token supply.'),
+});
+
+export const getAddress = defineRoute({
+  method: 'POST',
+  path: '/v1/query/address',
+  tag: 'query',
+  summary: 'Check an address, and get it in hex and in Bech32.',
+  request: z.strictObject({ address: addressField('Any address.') }),
+  response: z
+    .object({
+      address: z.string().describe('40 hex digits, as in all other responses.'),
+      bech32: z.string().describe('The same address in Bech32, with the prefix of this network.'),
+    })
+    .describe('Both forms of an address.'),
+});

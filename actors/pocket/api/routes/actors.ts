@@ -1,0 +1,93 @@
+import * as z from 'zod';
+import { actorOptionsSchema } from '../../chain/state/record-schema.ts';
+import {
+  addressHeightRequest,
+  amount,
+  heightRequest,
+  hex,
+  integer,
+  lenient,
+  paged,
+  sortedListRequest,
+} from './fields.ts';
+import { actorType, chains } from './messages.ts';
+import { defineRoute } from './route.ts';
+
+export const stakedActor = z.object({
+  address: hex('20 bytes.'),
+  actor_type: actorType,
+  public_key: hex('32 bytes.'),
+  chains,
+  service_url: z.string(),
+  staked_amount: amount,
+  paused_height: integer('Height at which the actor was paused; -1 if it is not paused.'),
+  unstaking_height: integer('Height at which the stake is returned; -1 if the actor is not unstaking.'),
+  output_addr: hex('Address that receives the stake after unstaking.'),
+  missed_blocks: integer('Consecutive blocks that the validator did not sign. Extension of V1.'),
+  punished_height: integer('Height of the last offence for which it was slashed, or 0. Extension of V1.'),
+  gateways: z
+    .array(hex('20 bytes.'))
+    .optional()
+    .describe('Applications only: gateways that may sign its relays. Extension of V1.'),
+  ...lenient(actorOptionsSchema).shape,
+});
+export type StakedActor = z.infer<typeof stakedActor>;
+
+/** The routes of a type of actor. `one` and `many` are its names in V1. */
+function routesOf<Many extends string>(type: string, one: string, many: Many) {
+  const shape = { [many]: z.array(stakedActor), [`total_${many}`]: z.int() } as Record<
+    Many,
+    z.ZodArray<typeof stakedActor>
+  > &
+    Record<`total_${Many}`, z.ZodInt>;
+  return {
+    field: many,
+    get: defineRoute({
+      method: 'POST',
+      path: `/v1/query/${one}`,
+      tag: 'query',
+      summary: `Get an actor of type ${type} at a height.`,
+      request: addressHeightRequest,
+      response: stakedActor.describe('A staked actor.'),
+    }),
+    list: defineRoute({
+      method: 'POST',
+      path: `/v1/query/${many}`,
+      tag: 'query',
+      summary: `List actors of type ${type} at a height, in any status.`,
+      request: sortedListRequest,
+      response: z.object({ ...shape, ...paged }).describe('Actors of any status, sorted by address.'),
+    }),
+  };
+}
+
+export const ACTOR_ROUTES = {
+  application: routesOf('application', 'app', 'apps'),
+  servicer: routesOf('servicer', 'servicer', 'servicers'),
+  fisherman: routesOf('fisherman', 'fisherman', 'fishermen'),
+  validator: routesOf('validator', 'validator', 'validators'),
+  gateway: routesOf('gateway', 'gateway', 'gateways'),
+};
+export type ActorTypeName = keyof typeof ACTOR_ROUTES;
+
+export const { get: getApplication, list: listApplications } = ACTOR_ROUTES.application;
+export const { get: getServicer, list: listServicers } = ACTOR_ROUTES.servicer;
+export const { get: getFisherman, list: listFishermen } = ACTOR_ROUTES.fisherman;
+export const { get: getValidator, list: listValidators } = ACTOR_ROUTES.validator;
+export const { get: getGateway, list: listGateways } = ACTOR_ROUTES.gateway;
+
+/** The actors on a page of `ACTOR_ROUTES[type].list`. */
+export function actorsOn(type: ActorTypeName, page: object): StakedActor[] {
+  return (page as Record<string, StakedActor[]>)[ACTOR_ROUTES[type].field]!;
+}
+
+export const listSupportedChains = defineRoute({
+  method: 'POST',
+  path: '/v1/query/supported_chains',
+  tag: 'query',
+  summary: 'List the relay chains that have a servicer at a height.',
+  request: heightRequest,
+  response: z
+    .object({ supported_chains: z.array(z.string()) })
+    .describe('IDs of the relay chains that have a servicer.'),
+});

@@ -1,0 +1,79 @@
+import * as z from 'zod';
+import { addressField, hex, searchedHeights } from './fields.ts';
+import { defineRoute } from './route.ts';
+
+/** Routes that submit transactions. Repeating a request is safe, because a node recognises the same bytes. */
+
+/** Transactions per batch. With the largest allowed body, that leaves about 4 KB for each. */
+export const MAX_BATCH = 1_000;
+
+const HEX = /^(?:[0-9a-fA-F]{2})+$/;
+
+/**
+ * The list is validated manually, stopping at the first error. An item schema would collect one issue per item, and a
+ * body of 8 MB can hold millions.
+ */
+const hexList = z
+  .custom<string[]>((value) => Array.isArray(value) && value.length >= 1 && value.length <= MAX_BATCH, {
+    error: `must be an array of 1 to ${MAX_BATCH} hex strings`,
+    abort: true,
+  })
+  .superRefine((list, context) => {
+    const bad = list.findIndex((item: unknown) => typeof item !== 'string' || !HEX.test(item));
+    if (bad >= 0) context.addIssue({ code: 'custom', path: [bad], message: 'must be hex, two digits per byte' });
+  })
+  .meta({
+    type: 'array',
+    items: { type: 'string', pattern: HEX.source },
+    minItems: 1,
+    maxItems: MAX_BATCH,
+    description: 'Canonical bytes of the transactions, hex, in admission order.',
+  });
+
+const submitResult = z
+  .object({
+    code: z
+      .int()
+      .describe(
+        '0: accepted and durable. 35: already in the mempool. 95: already committed. Any other code: rejected.',
+      ),
+    hash: hex('SHA3-256 of the transaction.'),
+    message: z.string().describe('Reason for the rejection. Empty if the code is 0.'),
+    searched: searchedHeights
+      .optional()
+      .describe(
+        'Only with code 202 (expired): the blocks that do not contain the transaction. If one does, the code is 95. Absent if the node could not search.',
+      ),
+  })
+  .describe('Result of the submission.');
+export type SubmitResult = z.infer<typeof submitResult>;
+
+export const broadcastTxSync = defineRoute({
+  method: 'POST',
+  path: '/v1/client/broadcast_tx_sync',
+  tag: 'client',
+  summary: 'Submit one transaction. After a 503 or 504, resubmit the same bytes.',
+  request: z.strictObject({
+    address: addressField(
+      'Address of the sender. Accepted for V1 compatibility and ignored: the signature identifies the sender.',
+    ).optional(),
+    raw_hex_bytes: z
+      .string()
+      .regex(HEX, 'must be hex, two digits per byte')
+      .describe('Canonical bytes of the transaction, hex.'),
+  }),
+  response: submitResult,
+  errors: [400, 413, 415, 503, 504],
+});
+
+export const broadcastTxsSync = defineRoute({
+  method: 'POST',
+  path: '/v1/client/broadcast_txs_sync',
+  tag: 'client',
+  summary: 'Submit up to 1000 transactions. After a 503 or 504, resubmit the same bytes. Extension of V1.',
+  request: z.strictObject({ raw_hex_bytes: hexList }),
+  response: z
+    .object({ results: z.array(submitResult).describe('In the order of the request.') })
+    .describe('Result for each transaction. Extension of V1.'),
+  errors: [400, 413, 415, 503, 504],
+});

@@ -1,0 +1,195 @@
+import * as z from 'zod';
+import { policySchema } from '../../chain/state/groups/group-schema.ts';
+import {
+  actorOptionsSchema,
+  measurementsSchema,
+  pricesSchema,
+  reportIdSchema,
+  revenueSharesSchema,
+} from '../../chain/state/record-schema.ts';
+import { coin, hex, integer } from './fields.ts';
+
+/** The JSON forms of the messages in transactions. */
+
+export const actorType = z.string().describe('application, servicer, fisherman, validator or gateway.');
+export const chains = z.array(z.string()).describe('Relay chain IDs.');
+const signer = hex('Signer, who pays the fee.');
+
+const ofSend = z.strictObject({ from_addr: hex('Sender.'), to_addr: hex('Recipient.'), ...coin.shape });
+const stakeFields = {
+  actor_type: actorType,
+  chains,
+  service_url: z.string(),
+  signer: hex('Signer, who pays the fee.'),
+  ...coin.shape,
+  geo_zone: actorOptionsSchema.shape.geo_zone,
+};
+const ofStake = z.strictObject({
+  public_key: hex('Public key of the operator, 32 bytes.'),
+  output_address: hex('Address that receives the stake after unstaking.'),
+  ...stakeFields,
+});
+const ofEditStake = z.strictObject({ address: hex('The actor.'), ...stakeFields });
+const onActor = z.strictObject({
+  actor_type: actorType,
+  address: hex('The actor.'),
+  signer: hex('Signer, who pays the fee.'),
+});
+const onGateway = z.strictObject({
+  application: hex('The application.'),
+  gateway: hex('Gateway that gains or loses the right to sign relays for the application.'),
+  signer: hex('Signer, who pays the fee.'),
+});
+const ofClaim = z.strictObject({
+  servicer: hex('Servicer address.'),
+  application: hex('Application address.'),
+  service: z.string().describe('Relay chain.'),
+  session_height: integer('First block of the session.'),
+  root: hex('Claims only: root of the relay trie, 48 bytes.').optional(),
+  record: hex('Proofs only: the sampled relay.').optional(),
+  signer: hex('Signer, who pays the fee.'),
+});
+const ofService = z.strictObject({ id: z.string(), name: z.string(), ...pricesSchema.shape, signer });
+const ofShares = z.strictObject({ servicer: hex('Servicer address.'), revenue_shares: revenueSharesSchema, signer });
+const ofReport = reportIdSchema.extend({ ...measurementsSchema.shape, signer });
+const ofReportProof = reportIdSchema.extend({ record: hex('The selected sample.'), signer });
+const statement = z.strictObject({
+  block: hex('Hash of the block.'),
+  justify_hash: hex('SHA-256 of the certificate that a proposal carried, or empty.'),
+  signature: hex('64 bytes.'),
+});
+const ofEvidence = z.strictObject({
+  address: hex('The validator.'),
+  type: z.string().describe('PROPOSE or VOTE.'),
+  height: integer('Height of the offence.'),
+  round: z.int(),
+  step: z.string(),
+  first: statement,
+  second: statement,
+});
+const ofFalseCheckpoint = z.strictObject({
+  address: hex('The validator.'),
+  height: integer('The height that it signed.'),
+  round: z.int(),
+  header_hash: hex('Hash of the CometBFT header that it signed.'),
+  signature: hex('64 bytes.'),
+});
+
+const governanceMessages = [
+  z.strictObject({ parameter_name: z.string(), parameter_value: z.string(), signer: z.string() }),
+  z.strictObject({ version: z.int(), height: z.int().describe('0 cancels.'), signer: z.string() }),
+  z.strictObject({
+    feature: z.string(),
+    enabled: z.boolean(),
+    height: z.int().describe('0 cancels.'),
+    signer: z.string(),
+  }),
+  z.strictObject({
+    action: z.string(),
+    to_addr: z.string(),
+    amount: z.string(),
+    denom: z.string(),
+    signer: z.string(),
+  }),
+] as const;
+
+const packet = z.strictObject({
+  sequence: z.string(),
+  source_channel: z.string(),
+  destination_channel: z.string(),
+  transfer: z
+    .strictObject({ amount: z.string(), path: z.string(), sender: z.string(), receiver: z.string(), memo: z.string() })
+    .nullable()
+    .describe('The ICS-20 data, or null if it is invalid.'),
+});
+
+const innerMessage = z.strictObject({
+  type_url: z.string().describe("ibc-go's type URL."),
+  value: z.string().describe('The protobuf bytes, in hex.'),
+  id: z.string().optional().describe('The existing client, connection or channel that it names.'),
+  packet: packet.optional(),
+});
+
+const ibcMessages = [
+  z.strictObject({ messages: z.array(innerMessage), signer: z.string() }),
+  z.strictObject({
+    from_addr: z.string(),
+    channel: z.string(),
+    amount: z.string(),
+    denom: z.string().describe('upokt, or the name of an IBC voucher.'),
+    receiver: z.string().describe('An address on the other chain.'),
+    timeout_ns: z.string().describe('Nanoseconds since 1970.'),
+    memo: z.string(),
+  }),
+  z.strictObject({
+    from_addr: z.string(),
+    to_addr: z.string(),
+    voucher: z
+      .strictObject({ denom: z.string(), amount: z.string() })
+      .describe('The message has no `amount` of its own, so that it cannot be mistaken for a payment in uPOKT.'),
+  }),
+  z.strictObject({
+    channel: z.string(),
+    denom: z.string(),
+    max_inflow: z.string().nullable().describe('Null for no limit.'),
+    max_outflow: z.string().nullable().describe('Null for no limit.'),
+    window_ms: z.int().describe('0 removes the rate limit.'),
+    signer: z.string(),
+  }),
+] as const;
+
+/** A proposed message, in the form that it has in a transaction of its own. */
+export const proposedMessage = z
+  .looseObject({})
+  .describe('The proposed message, in the form of its message_type. The group is its signer.');
+
+const groupMessages = [
+  z.strictObject({
+    group: hex('The new group.'),
+    ...policySchema.shape,
+    salt: z.int(),
+    signer: hex('Creator.'),
+  }),
+  z.strictObject({ ...policySchema.shape, signer: hex('The group.') }),
+  z.strictObject({
+    group: hex('The group.'),
+    proposal: z.int().optional().describe('ID of the proposal. Omitted in MessageGroupPropose.'),
+    message_type: z.string().describe('Full protobuf name of the proposed message.'),
+    message: proposedMessage,
+    signer: hex('The member.'),
+  }),
+] as const;
+
+export const knownMessage = z
+  .union([
+    ofSend,
+    ofStake,
+    ofEditStake,
+    onActor,
+    onGateway,
+    ofClaim,
+    ofService,
+    ofShares,
+    ofReport,
+    ofReportProof,
+    ofEvidence,
+    ofFalseCheckpoint,
+    ...governanceMessages,
+    ...ibcMessages,
+    ...groupMessages,
+  ])
+  .describe(
+    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer; MessageVoucherSend; MessageRateLimit; MessageGroupCreate; MessageGroupUpdate; MessageGroupPropose, MessageGroupApprove, MessageGroupRevoke, MessageGroupExecute.',
+  );
+export type TxMessage = z.infer<typeof knownMessage>;
+
+const tokens = z.object({ amount: z.string().optional(), denom: z.string().optional() });
+const movedTokens = tokens.extend({ voucher: tokens.optional() });
+
+/**
+ * OpenAPI lists every form, but a client checks only the tokens that a message moves, and keeps all its fields. A message
+ * of a later type, or with a number that JavaScript rounds, must not make a whole history unreadable.
+ */
+export const txMessage = z
+  .custom<TxMessage>((value) => movedTokens.safeParse(value).success)
+  .meta({ documentedAs: knownMessage });

@@ -1,0 +1,103 @@
+import * as z from 'zod';
+import { stateProofJsonSchema } from '../../chain/state/proofs/state-proof-schema.ts';
+import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
+import { addressField, addressHeightRequest, heightField, hex, integer, lenient, serviceField } from './fields.ts';
+import { paramHeightRequest } from './governance.ts';
+import { proposalRequest } from './groups.ts';
+import { defineRoute } from './route.ts';
+import { serviceRequest } from './services.ts';
+
+/** A proof is a document with a version of its own, so its schema is strict: a field that nobody verifies must not pass. */
+function defineProof<Request extends z.ZodType>(name: string, summary: string, request: Request) {
+  return defineRoute({
+    method: 'POST',
+    path: `/v1/proof/${name}`,
+    tag: 'proof',
+    summary: `${summary} \`potoroo verify\` verifies the response offline. Extension of V1.`,
+    request,
+    response: stateProofJsonSchema,
+  });
+}
+
+const sessionHeight = z
+  .int()
+  .min(0)
+  .transform(BigInt)
+  .describe('First block of the session.')
+  .meta({ type: 'integer', format: 'int64', minimum: 0 });
+const claimHeightRequest = z.strictObject({
+  servicer: addressField('Servicer address.'),
+  application: addressField('Application address.'),
+  service: serviceField,
+  session_height: sessionHeight,
+  height: heightField,
+});
+
+export const proveAccount = defineProof('account', 'Get an account at a height, with its proof.', addressHeightRequest);
+export const proveActor = defineProof(
+  'actor',
+  'Get a staked actor at a height, with its proof.',
+  z.strictObject({
+    actor_type: z.enum(ACTOR_KINDS.map(({ name }) => name)).describe('Actor type.'),
+    address: addressField('Address of the actor.'),
+    height: heightField,
+  }),
+);
+export const proveClaim = defineProof('claim', 'Get an open claim at a height, with its proof.', claimHeightRequest);
+export const proveService = defineProof('service', 'Get a service at a height, with its proof.', serviceRequest);
+export const proveReport = defineProof(
+  'report',
+  'Get an unsettled report at a height, with its proof.',
+  claimHeightRequest.extend({ fisherman: addressField('Fisherman address.') }),
+);
+export const proveReportCards = defineProof(
+  'report_cards',
+  "Get a servicer's report cards at a height, with their proof.",
+  z.strictObject({ servicer: addressField('Servicer address.'), height: heightField }),
+);
+export const proveGroup = defineProof(
+  'group',
+  'Get a group account at a height, with its proof.',
+  addressHeightRequest,
+);
+export const proveProposal = defineProof(
+  'proposal',
+  "Get a group's proposal at a height, with its proof. It may have expired.",
+  proposalRequest,
+);
+export const proveSession = defineProof(
+  'session',
+  'Get an unsettled session at a height, with its proof.',
+  z.strictObject({ session_height: sessionHeight, height: heightField }),
+);
+export const proveParam = defineProof(
+  'param',
+  'Get a governance parameter at a height, with its proof.',
+  paramHeightRequest,
+);
+
+const validatorChange = z.object({
+  height: integer('Height of the header. The new set decides the blocks above it.'),
+  header: hex('Canonical bytes of the header.'),
+  commit_qc: hex('Canonical bytes of its commit certificate, which the previous set signed.'),
+  next_validators: lenient(stateProofJsonSchema.shape.validators).describe(
+    'The new validator set, ordered by address.',
+  ),
+});
+export type ValidatorChange = z.infer<typeof validatorChange>;
+
+export const listValidatorChanges = defineRoute({
+  method: 'POST',
+  path: '/v1/proof/validator_changes',
+  tag: 'proof',
+  summary: 'List the headers that changed the validator set, with their certificates. Extension of V1.',
+  request: z.strictObject({
+    from: heightField.describe('The first height to search. 0 or omitted: from genesis.'),
+  }),
+  response: z
+    .object({
+      changes: z.array(validatorChange),
+      next: integer('`from` for the next page, or null after the last change.').nullable(),
+    })
+    .describe('Headers that change the validator set, in order. Extension of V1.'),
+});

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import * as z from 'zod';
+import { ALL_ROUTES } from '../../rpc/testing/check-response.ts';
+import { getHealth } from './node.ts';
+import { getTx } from './transactions.ts';
+
+test('every response accepts unknown fields, except a proof', () => {
+  const strict = [...ALL_ROUTES.values()].filter(({ response }) =>
+    // For input, only a strict object forbids additional properties.
+    JSON.stringify(
+      z.toJSONSchema(response as z.ZodType, {
+        io: 'input',
+        unrepresentable: 'any',
+        override: ({ jsonSchema }) => delete jsonSchema.documentedAs,
+      }),
+    ).includes('"additionalProperties":false'),
+  );
+  const proofs = [...ALL_ROUTES.values()].filter(({ summary }) => summary.includes('potoroo verify'));
+  assert.equal(proofs.length, 10);
+  assert.deepEqual(strict, proofs);
+});
+
+test('the health of an earlier or a later node is accepted', () => {
+  const health = { live: true, ready: true, degraded: false, reasons: [], height: 3, peers: 1, syncing: false };
+  const parsed = getHealth.response.parse({ ...health, sync_state: 'dreaming', mood: 'good' });
+  assert.deepEqual(parsed, { ...health, block_time: '', sync_state: 'dreaming' });
+});
+
+test('a transaction keeps a message of an unknown type, and needs no timestamp', () => {
+  const fee = { amount: '1', denom: 'upokt' };
+  const signature = { public_key: '', signature: '' };
+  const txOf = (message: unknown) => ({
+    height: 2,
+    index: 0,
+    result_code: 0,
+    signer_addr: '',
+    recipient_addr: '',
+    message_type: 'utility.MessageLater',
+    error: '',
+    tx: {
+      hash: '',
+      height: 2,
+      index: 0,
+      txMsg: { fee, message, nonce: '', signature, network_id: '', valid_until_height: 2 ** 63 },
+    },
+  });
+  const later = txOf({ salt: 2 ** 63, colours: ['red'] });
+  assert.deepEqual(getTx.response.parse(later), later);
+  for (const message of [null, 'text', { amount: 5 }])
+    assert.equal(getTx.response.safeParse(txOf(message)).success, false);
+});

@@ -1,0 +1,50 @@
+import type { FastifyInstance, FastifyReply, RouteShorthandOptions } from 'fastify';
+import { errorResponse } from '../../api/routes/fields.ts';
+import type { ParsedRequestOf, Route } from '../../api/routes/route.ts';
+import type { Reply } from '../core/json.ts';
+
+const QUERY_ERRORS = [400, 404, 410, 503, 504];
+
+type Handler<R extends Route, Result> = (request: ParsedRequestOf<R>, reply: FastifyReply) => Result | Promise<Result>;
+
+/** Serves a route of the table. The compiler compares the handler's result with the response schema. */
+export function register<R extends Route>(
+  app: FastifyInstance,
+  route: R,
+  handler: Handler<R, Reply<R>>,
+  options?: RouteShorthandOptions,
+): void {
+  registerRaw(app, route, handler, options);
+}
+
+/** Serves a route whose handler encodes the response itself: prepared JSON, a file or a stream. */
+export function registerRaw<R extends Route>(
+  app: FastifyInstance,
+  route: R,
+  handler: Handler<R, unknown>,
+  options?: RouteShorthandOptions,
+): void {
+  const { method, path, tag, summary, request, errors = QUERY_ERRORS } = route;
+  const part = method === 'POST' ? 'body' : path.includes(':') ? 'params' : 'query';
+  const failures = Object.fromEntries(errors.map((status) => [status, errorResponse]));
+  app.route({
+    ...options,
+    method,
+    url: path,
+    schema: {
+      tags: [tag],
+      summary,
+      ...(request && { [part === 'query' ? 'querystring' : part]: request }),
+      response: { 200: successOf(route), ...failures, ...route.errorResponses },
+    },
+    handler: (incoming, reply) => handler(incoming[part] as ParsedRequestOf<R>, reply),
+  });
+}
+
+function successOf({ response, contentType }: Route): object {
+  if (contentType === undefined) return response;
+  return {
+    description: (response as { description?: string }).description,
+    content: { [contentType]: { schema: response } },
+  };
+}
