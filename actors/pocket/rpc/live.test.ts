@@ -136,6 +136,7 @@ test('a client receives the events that it subscribed to for each committed bloc
   const blocks = await new Client(node, '').opened();
   const all = await new Client(node, 'events=transaction,block').opened();
   const failed = await new Client(node, `recipient=${toHex(address(3))}&type=MessageSend`).opened();
+  const ofParties = await new Client(node, `address=${toHex(address(9))},${toHex(address(3))}`).opened();
   const height = await commit();
   heard(node).committed(height);
   const [block] = await blocks.has(1);
@@ -153,6 +154,7 @@ test('a client receives the events that it subscribed to for each committed bloc
     ],
   );
   assert.deepEqual((await failed.has(1))[0], events[1]);
+  assert.deepEqual((await ofParties.has(1))[0], events[1]);
   assert.equal(events[1].timestamp_ms, events[2].timestamp_ms);
   assert.deepEqual([events[1].sender, events[1].amount], [toHex(address(1)), '7']);
   // Told twice, as after a round that failed, a height comes once.

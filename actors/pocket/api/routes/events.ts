@@ -11,6 +11,14 @@ export type EventName = (typeof EVENTS)[number];
 /** Diagnostic events. They describe this node, not the chain, and are not public. */
 export const DIAGNOSTIC_EVENTS: readonly EventName[] = ['actor', 'node'];
 
+/** True for the events of a height. A node can send them again, unlike the others. */
+export function isChainEvent(name: string): boolean {
+  return name === 'block' || name === 'transaction' || name === 'validators';
+}
+
+/** The addresses of one subscription. They fit the request line that proxies accept. */
+export const MAX_ADDRESSES = 64;
+
 const block = z
   .object({
     event: z.literal('block'),
@@ -140,6 +148,18 @@ const subscribeQuery = z
     from: queryHeight('First height to send events for. Defaults to the next height.').optional(),
     sender: addressField('Only transactions from this signer.').optional(),
     recipient: addressField('Only transactions to this address.').optional(),
+    address: z
+      .string()
+      .regex(
+        new RegExp(`^[0-9a-f]{40}(?:,[0-9a-f]{40}){0,${MAX_ADDRESSES - 1}}$`),
+        `must be 1 to ${MAX_ADDRESSES} addresses in lower-case hex, with commas between them`,
+      )
+      .transform((text) => new Set(text.split(',')))
+      .meta({
+        type: 'string',
+        description: `Only transactions from or to one of these addresses: up to ${MAX_ADDRESSES}, in lower-case hex and separated by commas.`,
+      })
+      .optional(),
     type: z
       .string()
       .regex(/^(?:[a-z]+\.)?[A-Za-z]{1,64}$/, 'must be the name of a message, such as MessageSend')
@@ -147,13 +167,33 @@ const subscribeQuery = z
       .describe('Only transactions of this message type.'),
   })
   .refine((query) => query.events === undefined || query.events.includes('transaction') || !isFiltered(query), {
-    error: 'must include transaction when sender, recipient or type is given',
+    error: 'must include transaction when sender, recipient, address or type is given',
     path: ['events'],
   })
   .transform((query) => ({ ...query, events: query.events ?? [isFiltered(query) ? 'transaction' : 'block'] }));
 
-function isFiltered({ sender, recipient, type }: { sender?: string; recipient?: string; type?: string }): boolean {
-  return sender !== undefined || recipient !== undefined || type !== undefined;
+/** An undefined field matches any value. */
+export interface TransactionFilter {
+  readonly sender?: string | undefined;
+  readonly recipient?: string | undefined;
+  /** One of these is the sender or the recipient. */
+  readonly address?: ReadonlySet<string> | undefined;
+  /** Full protobuf name, or its last part. */
+  readonly type?: string | undefined;
+}
+
+function isFiltered({ sender, recipient, address, type }: TransactionFilter): boolean {
+  return (sender ?? recipient ?? address ?? type) !== undefined;
+}
+
+export function matchesFilter(
+  { sender, recipient, address, type }: TransactionFilter,
+  transaction: Pick<TransactionEvent, 'sender' | 'recipient' | 'type'>,
+): boolean {
+  if (sender !== undefined && sender !== transaction.sender) return false;
+  if (recipient !== undefined && recipient !== transaction.recipient) return false;
+  if (address !== undefined && !address.has(transaction.sender) && !address.has(transaction.recipient)) return false;
+  return type === undefined || type === transaction.type || transaction.type.endsWith(`.${type}`);
 }
 
 export const subscribeEvents = defineRoute({

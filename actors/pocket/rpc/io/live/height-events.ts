@@ -5,7 +5,8 @@ import { voucherOf } from '../../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { cached } from '../../core/cached.ts';
 import type { Serializable } from '../../core/json.ts';
-import { matchesFilter, type Subscription } from '../../core/live/subscription.ts';
+import { matchesFilter } from '../../../api/routes/events.ts';
+import { type Subscription } from '../../core/live/subscription.ts';
 import type { IndexedTransaction } from '../../core/render.ts';
 import { encodeEvent, encodeEventId, type Transport } from './frames.ts';
 
