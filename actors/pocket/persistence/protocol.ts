@@ -429,12 +429,13 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['from', 'count'],
       ['headers'],
     ),
-    /** The headers that change the validator set, in order and with the new sets. `next` is the height to continue from, or null. */
-    changes: question<{ from: bigint }, { headers: StoredHeader[]; next: bigint | null }>(
+    /** The headers that change the validator set, in order and with the new sets. `next` is the height to
+     * continue from, or null. `setBefore` is the encoded set that decided the first of them. */
+    changes: question<{ from: bigint }, { headers: StoredHeader[]; next: bigint | null; setBefore: Uint8Array }>(
       'sync',
       10_000,
       ['from'],
-      ['headers', 'next'],
+      ['headers', 'next', 'setBefore'],
     ),
     /** The first gap in those changes, or null. */
     changeGap: question<object, { gap: ChangeGap | null }>('sync', 60_000, [], ['gap']),

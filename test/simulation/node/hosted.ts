@@ -152,7 +152,7 @@ export class HostedValidator {
           historyPolicy: () =>
             ({ retention: 'archive', startFrom: 'genesis', stateFrom: 0n, joiningUntil: 0n }) as const,
           changeGap: () => ({ gap: null }),
-          changes: () => ({ headers: [], next: null }),
+          changes: () => ({ headers: [], next: null, setBefore: new Uint8Array() }),
           headers: () => ({ headers: [] }),
         },
         stop: () => undefined,

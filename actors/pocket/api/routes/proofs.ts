@@ -96,6 +96,7 @@ export const listValidatorChanges = defineRoute({
   }),
   response: z
     .object({
+      validators: validatorChange.shape.next_validators.describe('The set that signed the first of these changes.'),
       changes: z.array(validatorChange),
       next: integer('`from` for the next page, or null after the last change.').nullable(),
     })

@@ -1,14 +1,20 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
+import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
+import { genesisValidators } from '../../chain/genesis/genesis.ts';
 import { readValidatorSetChanges } from '../io/read-chain.ts';
 import { extendChanges, findGap } from '../io/validator-changes/gaps.ts';
+import { readSetBefore } from '../io/validator-changes/read.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
 export function getValidatorSetChanges(
-  { database }: Store,
+  { database, context }: Store,
   { from }: Request<'changes'>,
   { deadlineMs }: Envelope,
 ): Promise<Reply<'changes'>> {
-  return database.run(deadlineMs, (sql) => readValidatorSetChanges(sql, from));
+  return database.run(deadlineMs, async (sql) => ({
+    ...(await readValidatorSetChanges(sql, from)),
+    setBefore: (await readSetBefore(sql, from)) ?? encodeValidatorSet(genesisValidators(context.config.genesis)),
+  }));
 }
 
 export async function getChangeGap({ database }: Store, { deadlineMs }: Envelope): Promise<Reply<'changeGap'>> {

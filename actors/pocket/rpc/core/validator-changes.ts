@@ -10,10 +10,14 @@ export function renderValidatorChange({ header, commitQc, validators }: StoredHe
     height: decodeHeader(header).height,
     header: toHex(header),
     commit_qc: toHex(commitQc),
-    next_validators: decodeValidatorSet(validators).list.map(({ address, publicKey, power }) => ({
-      address: toHex(address),
-      public_key: toHex(publicKey),
-      power: power.toString(),
-    })),
+    next_validators: renderValidatorSet(validators),
   };
+}
+
+export function renderValidatorSet(validators: Uint8Array): ValidatorChange['next_validators'] {
+  return decodeValidatorSet(validators).list.map(({ address, publicKey, power }) => ({
+    address: toHex(address),
+    public_key: toHex(publicKey),
+    power: power.toString(),
+  }));
 }

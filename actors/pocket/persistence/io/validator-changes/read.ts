@@ -17,6 +17,13 @@ export async function readChanges(sql: Sql, from: bigint, count = PAGE.count): P
   return [...rows];
 }
 
+/** The encoded set of the last change below a height, if there is one. */
+export async function readSetBefore(sql: Sql, height: bigint): Promise<Uint8Array | undefined> {
+  const [row] = await sql<{ validators: Uint8Array }[]>`
+    select validators from validator_change where height < ${height} order by height desc limit 1`;
+  return row?.validators;
+}
+
 /** @param page not empty */
 export function heightAfter(page: readonly StoredHeader[]): bigint {
   return decodeHeader(page.at(-1)!.header).height + 1n;

@@ -12,7 +12,7 @@ import { sessionKey } from '../../../chain/state/session-start.ts';
 import { ACTOR_KINDS } from '../../../chain/state/state-values.ts';
 import type { PersistenceProtocol, ProofRequest } from '../../../persistence/protocol.ts';
 import type { Limiter } from '../../core/limiter.ts';
-import { renderValidatorChange } from '../../core/validator-changes.ts';
+import { renderValidatorChange, renderValidatorSet } from '../../core/validator-changes.ts';
 import { register } from '../register.ts';
 
 /** Routes that prove a value of the state, or its absence, at one of the latest heights, and the changes of the validator set. */
@@ -52,8 +52,8 @@ export function registerProofRoutes(app: FastifyInstance, persistence: Peer<Pers
   );
   register(app, routes.listValidatorChanges, ({ from }) =>
     gate.run(async () => {
-      const { headers, next } = await persistence.ask('changes', { from });
-      return { changes: headers.map(renderValidatorChange), next };
+      const { headers, next, setBefore } = await persistence.ask('changes', { from });
+      return { validators: renderValidatorSet(setBefore), changes: headers.map(renderValidatorChange), next };
     }),
   );
 }
