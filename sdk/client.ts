@@ -1,8 +1,5 @@
 /** The exports of `potoroo/client`, for Node.js and browsers. See docs/develop/client.md. */
 
-export type { RequestOptions } from '../actors/pocket/api/client/connection.ts';
-export type { Transport, TransportRequest, TransportResponse } from '../actors/pocket/api/client/transport.ts';
-export type { ResponseSchema } from '../actors/pocket/api/routes/route.ts';
 export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 export { type Trust, trustGenesis } from '../actors/pocket/chain/state/proofs/state-proof.ts';
@@ -12,9 +9,13 @@ export { createMnemonic, type MnemonicOptions } from '../actors/pocket/keys/mnem
 export { CodedError, hasCode } from '../runtime/errors.ts';
 export { addressToBech32, addressToHex } from './client/address.ts';
 export type { Hex } from './client/arguments.ts';
-export { Client, type ClientOptions, type SendOptions, type VerifyOptions } from './client/client.ts';
-export type { ClaimsOptions, GroupsOptions, HistoryOptions, QueryOptions } from './client/queries/options.ts';
-export type { SubscribeOptions } from './client/queries/subscribe.ts';
+export { Client, type ClientOptions, type SendOptions } from './client/client.ts';
+export type { RequestOptions } from '../actors/pocket/api/client/connection.ts';
+export type { ResponseSchema } from '../actors/pocket/api/routes/route.ts';
+export type { Transport, TransportRequest, TransportResponse } from '../actors/pocket/api/client/transport.ts';
+export type { ClaimsOptions, GroupsOptions, HistoryOptions, QueryOptions, SubscribeOptions } from './client/queries/options.ts';
+export { historyCursor } from './client/queries/history-cursor.ts';
+export { Connection } from '../actors/pocket/api/client/connection.ts';
 export type * from './client/queries/types.ts';
 export type { RelayOptions, RelayRequest, RelayResponse } from './client/relay.ts';
 export {
@@ -25,7 +26,7 @@ export {
   signerFromKey,
   signerFromMnemonic,
 } from './client/signer.ts';
-export type { CommitOptions, PendingTransaction } from './client/transactions/await-commit.ts';
+export type { CommitOptions, PendingTransaction, StoredTransaction } from './client/transactions/pending.ts';
 export * as messages from './client/transactions/messages.ts';
 export type { PrepareOptions } from './client/transactions/prepare.ts';
 export type { ReadinessOptions } from './client/transactions/readiness.ts';
@@ -36,4 +37,4 @@ export {
   type TransactionFile,
   toTransactionFile,
 } from './client/transactions/transaction-file.ts';
-export type { VerifiedBalance } from './client/verified-balance.ts';
+export type { VerifiedBalance, VerifyOptions } from './client/verified-balance.ts';

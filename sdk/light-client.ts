@@ -1,5 +1,5 @@
 /**
- * The exports of `potoroo/light-client`: header verification and state proofs, without a node. See
+ * The exports of `potoroo/light-client`: header verification and state proofs. See
  * docs/develop/light-client.md.
  */
 
@@ -33,3 +33,4 @@ export type { StateProofJson } from '../actors/pocket/chain/state/proofs/state-p
 export type { Param, StateValue } from '../actors/pocket/chain/state/state-values.ts';
 export { CodedError, hasCode } from '../runtime/errors.ts';
 export { addressToBech32, addressToHex } from './client/address.ts';
+export { LightClient } from './client/light-client.ts';

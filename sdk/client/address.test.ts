@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { addressToBech32, addressToHex, messages } from '../client.ts';
-import { scriptedNode } from './testing/scripted-node.ts';
+import { healthJson, scriptedNode } from './testing/scripted-node.ts';
 
 const [A, B] = ['11'.repeat(20), 'ab'.repeat(20)];
 const INVALID = { code: 'ADDRESS_INVALID' };
@@ -25,9 +25,9 @@ test("a client uses its node's prefix, and prepares no message that was built wi
   const paths: string[] = [];
   const client = scriptedNode((path, body) => {
     paths.push(path);
-    if (path === '/v1/health') return { ready: true, reasons: [], height: 1, address_prefix: 'test' };
+    if (path === '/v1/health') return healthJson({ address_prefix: 'test' });
     assert.equal(body.address, B);
-    return { coins: [] };
+    return { address: B, coins: [] };
   });
   for (const address of [B, addressToBech32(B, 'test'), addressToBech32(B, 'test')]) await client.balance(address);
   assert.deepEqual(paths, ['/v1/query/account', '/v1/health', '/v1/query/account', '/v1/query/account']);
@@ -41,5 +41,5 @@ test("a client uses its node's prefix, and prepares no message that was built wi
 });
 
 test('a node that reports no prefix has the default', async () => {
-  assert.equal(await scriptedNode(() => ({ ready: true })).addressPrefix(), 'poto');
+  assert.equal(await scriptedNode(() => healthJson()).addressPrefix(), 'poto');
 });

@@ -1,5 +1,5 @@
+import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
-import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 
 /** Checks of arguments, which may come from JavaScript without types. All throw ARGUMENT_INVALID unless noted. */
 
@@ -12,9 +12,6 @@ export function toBytes(name: string, value: Hex): Uint8Array {
   return fromHex(value.replace(/^0x/i, '').toLowerCase());
 }
 
-/** Converts a height to the JSON number that the API takes. */
-export function toJsonHeight(name: string, height: bigint | number): number {
-  const isNumeric = typeof height === 'bigint' || typeof height === 'number';
-  checkArgument(isNumeric && Number.isSafeInteger(Number(height)) && height >= 0, name, 'a whole number, 0 or more');
-  return Number(height);
+export function hashToHex(hash: Hex): string {
+  return toHex(toBytes('hash', hash));
 }

@@ -21,6 +21,8 @@ const signer = key.address;
 const other = `0x${'AB'.repeat(20)}`;
 const VOUCHER = `ibc/${'A1'.repeat(32)}`;
 
+const PAGE = { page: 1, total_pages: 1, total_txs: 3 };
+
 const unsigned = (message: sdk.Message) => ({ message, nonce: 'n', networkId: 'test', validUntilHeight: 9n });
 
 async function collect<T>(items: AsyncIterable<T>, into: T[] = []): Promise<T[]> {
@@ -157,8 +159,8 @@ describe('requests', () => {
   it('follow the cursor of a history, and never end it early without an error', async () => {
     const history = (pages: Record<string, object>, options = {}) =>
       collect(scriptedNode((_, { cursor = '' }) => pages[String(cursor)]).history(other, options));
-    const first = { txs: [transactionJson(9)], next_cursor: 'a' };
-    const last = { txs: [transactionJson(5)] };
+    const first = { ...PAGE, txs: [transactionJson(9)], next_cursor: 'a' };
+    const last = { ...PAGE, txs: [transactionJson(5)] };
     const heights = (await history({ '': first, a: last })).map(({ height }) => height);
     assert.deepEqual(heights, [9n, 5n]);
     const pruned = { '': first, a: { ...last, pruned_below: 4 } };
@@ -173,28 +175,16 @@ describe('requests', () => {
     assert.equal((await collect(large.history(other))).length, 1);
   });
 
-  it('deliver each event of a subscription once, across a broken connection', async () => {
-    const fields = { event: 'transaction', hash: 'ef', type: 'T', sender: '', recipient: '', amount: '1', code: 0 };
-    const event = (height: number, index: number) =>
-      `data: ${JSON.stringify({ ...fields, error: '', height, index })}\n\n`;
-    const end = `data: ${JSON.stringify({ event: 'end', code: 'HEIGHT_PRUNED', message: '', from: 7 })}\n\n`;
-    const connections = [
-      ['retry: 1000\nid: 4\n\n', event(5, 0), 'id: 5\n\n: beat\n\n', event(6, 0), event(6, 1).slice(0, 30)],
-      [...`${event(6, 0)}${event(6, 1)}id: 6\n\n${end}`],
-    ];
-    const froms: (string | null)[] = [];
-    const client = scriptedNode((_path, _body, { url }) => {
-      froms.push(new URL(url).searchParams.get('from'));
-      return connections.shift();
+  it('continue a history from a stored cursor, in either direction', async () => {
+    const client = scriptedNode((_, { cursor = '99-0' }) => {
+      const heights = [9, 7, 5].filter((height) => height < Number.parseInt(String(cursor), 10));
+      return { ...PAGE, txs: heights.map((height) => transactionJson(height)) };
     });
-    const events: sdk.TransactionEvent[] = [];
-    await assert.rejects(collect(client.subscribe({ events: ['transaction'] }), events), { code: 'HEIGHT_PRUNED' });
-    assert.deepEqual(
-      events.map(({ height, index }) => `${height}/${index}`),
-      ['5/0', '6/0', '6/1'],
-    );
-    assert.deepEqual(froms, [null, '6']);
-    await assert.rejects(collect(client.subscribe({ events: ['block'] })), { code: 'NODE_UNREACHABLE' });
+    const cursor = sdk.historyCursor((await collect(client.history(other)))[1]!);
+    const heights = async (options: sdk.HistoryOptions) =>
+      (await collect(client.history(other, options))).map(({ height }) => height);
+    assert.deepEqual([await heights({ before: cursor }), await heights({ after: cursor })], [[5n], [9n]]);
+    await assert.rejects(heights({ after: 'x' }), { code: 'ARGUMENT_INVALID' });
   });
 });
 

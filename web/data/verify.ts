@@ -46,7 +46,7 @@ export async function verify(address: string, proof: ProofDocument, blockHash: s
     if (known !== null) return { kind: 'header', header: known.header };
     return { kind: 'genesis', genesis: await (await fetch('v1/genesis')).text() };
   })();
-  const proven = await answerOf({ proof, address, trust });
+  const proven = await answerOf({ url: new URL('.', document.baseURI).href, proof, address, trust });
   const sinceMs = known !== null && blockHash === '' ? known.since_ms : Date.now();
   const trusted: TrustedHeader = { header: proven.header, height: proof.height, since_ms: sinceMs };
   localStorage.setItem(keyOf(proof.network_id), JSON.stringify(trusted));

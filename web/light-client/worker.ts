@@ -1,4 +1,5 @@
 import { setEnvironmentData } from 'node:worker_threads';
+import { Connection } from '../../actors/pocket/api/client/connection.ts';
 import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { verifyBalance } from '../../sdk/client/verified-balance.ts';
@@ -23,6 +24,8 @@ import { bestBuild, sharedAs, vectorBuild } from '../../wasm/kernel.ts';
 declare const KERNELS: Readonly<Record<string, string>>;
 
 export interface VerifyRequest {
+  /** The node that serves the changes of the validator set. */
+  readonly url: string;
   /** The response of /v1/proof/account. */
   readonly proof: unknown;
   /** Hex address that the proof must be about. */
@@ -53,11 +56,11 @@ addEventListener('message', ({ data }: MessageEvent<VerifyRequest>) => {
   });
 });
 
-async function answer({ proof: document, address, trust }: VerifyRequest): Promise<VerifiedBalance> {
+async function answer({ url, proof: document, address, trust }: VerifyRequest): Promise<VerifiedBalance> {
   const builds = new Set([bestBuild(), vectorBuild()]);
   await Promise.all([...builds].flatMap((build) => [`ed25519.${build}.wasm`, `trie.${build}.wasm`]).map(loadKernel));
   const proof = parseStateProof(document);
-  const { amount } = verifyBalance(proof, address, trustOf(trust));
+  const { amount } = await verifyBalance(new Connection(url), proof, address, trustOf(trust));
   const { stateHash, stateTreeHashes } = decodeHeader(proof.header);
   return {
     amount: String(amount),

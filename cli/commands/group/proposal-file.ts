@@ -4,7 +4,8 @@ import { encodeMessage, messageJson } from '../../../actors/pocket/chain/transac
 import { CodedError } from '../../../runtime/errors.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
-import * as schemas from '../../../sdk/client/queries/schemas.ts';
+import { getProposal } from '../../../actors/pocket/api/routes/groups.ts';
+import { toProposal } from '../../../sdk/client/queries/results.ts';
 import type { Proposal } from '../../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 
@@ -70,9 +71,17 @@ export function proposalFileJson({ proposal, networkId, height, maxFee }: Propos
 export function readProposalFile(name: string): ProposalFile {
   const file = { name, code: 'TX_FILE_INVALID', maxBytes: MAX_FILE_BYTES };
   const json = parseJson(readText(file), file);
-  const [proposal, chain] = [schemas.proposal.safeParse(json).data, chainSchema.safeParse(json).data];
+  const [proposal, chain] = [
+    getProposal.response.omit({ message: true }).safeParse(json).data,
+    chainSchema.safeParse(json).data,
+  ];
   if (proposal !== undefined && chain !== undefined) {
-    return { proposal, networkId: chain.network_id, height: BigInt(chain.height), maxFee: chain.max_fee };
+    return {
+      proposal: toProposal(proposal),
+      networkId: chain.network_id,
+      height: BigInt(chain.height),
+      maxFee: chain.max_fee,
+    };
   }
   throw new CodedError(
     'TX_FILE_INVALID',

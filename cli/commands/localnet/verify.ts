@@ -1,4 +1,5 @@
-import { hasBlock } from '../../../sdk/client/transactions/await-commit.ts';
+import { listTxHashes } from '../../../actors/pocket/api/routes/blocks.ts';
+import { orNull } from '../../../runtime/errors.ts';
 import { allBlockHashes, type BlockHashes } from '../../client/block-hashes.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 
@@ -30,7 +31,9 @@ export async function verifyNodes(
   range: { from: number; to: number },
   { accepted, seen }: { accepted: readonly string[]; seen: number },
 ): Promise<ChainVerification> {
-  const hasAll = await Promise.all(clients.map((client) => range.to < 1 || hasBlock(client, 1n)));
+  const hasAll = await Promise.all(
+    clients.map((client) => range.to < 1 || orNull(client.call(listTxHashes, { from: 1, to: 1 }), 'HEIGHT_PRUNED')),
+  );
   const archives = clients.filter((_, index) => hasAll[index]);
   if (archives.length === clients.length) return verifyChain(clients, range, accepted);
   const last = await verifyChain(clients, { ...range, first: Math.max(0, range.to - PRUNED_BLOCKS) }, []);

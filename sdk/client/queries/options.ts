@@ -1,5 +1,8 @@
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import type { Abortable } from '../../../actors/pocket/api/client/abort.ts';
+import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
+import type { ChainEvent } from './types.ts';
 import type { Hex } from '../arguments.ts';
+import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 
 export interface QueryOptions extends RequestOptions {
   /** Queries the state after this block. Default, and 0: the latest. */
@@ -17,6 +20,31 @@ export interface GroupsOptions extends QueryOptions {
 }
 
 export interface HistoryOptions extends RequestOptions {
+  /** Only items that are older than this `historyCursor`. It continues a history that was read in part. */
+  readonly before?: string | undefined;
+  /** Only items that are newer than this `historyCursor`. It reads what was added since. */
+  readonly after?: string | undefined;
   /** Ends without an error where the node's history ends, if it was pruned or started from a snapshot. */
   readonly allowPruned?: boolean | undefined;
+}
+
+export interface SubscribeOptions<Name extends ChainEvent['event']> extends Abortable {
+  readonly events: readonly Name[];
+  /** The first height, in the past or the future. Default: the next one. */
+  readonly from?: bigint | number | undefined;
+  /** Only transactions from this signer. */
+  readonly sender?: Hex | undefined;
+  /** Only transactions to this address. */
+  readonly recipient?: Hex | undefined;
+  /** Only transactions of this message type, such as `MessageSend`. */
+  readonly type?: string | undefined;
+  /** How long to keep reconnecting to a node that has gone away. Default: two minutes. */
+  readonly maxOutageMs?: number | undefined;
+}
+
+/** Converts a height to the JSON number that the API takes. */
+export function toJsonHeight(name: string, height: bigint | number): number {
+  const isNumeric = typeof height === 'bigint' || typeof height === 'number';
+  checkArgument(isNumeric && Number.isSafeInteger(Number(height)) && height >= 0, name, 'a whole number, 0 or more');
+  return Number(height);
 }

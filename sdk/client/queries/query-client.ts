@@ -1,14 +1,9 @@
 import { Connection, type RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import { looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { orNull } from '../../../runtime/errors.ts';
-import { addressToHex } from '../address.ts';
-import { type Hex, toBytes, toJsonHeight } from '../arguments.ts';
-import type { ClaimsOptions, GroupsOptions, HistoryOptions, QueryOptions } from './options.ts';
-import { followCursor, type PagedRoute, readAllPages } from './paging.ts';
-import * as schemas from './schemas.ts';
-import { type SubscribeOptions, subscribe } from './subscribe.ts';
+import type { Hex } from '../arguments.ts';
+import { newerThan, parseCursor } from './history-cursor.ts';
+import { type ClaimsOptions, type GroupsOptions, type HistoryOptions, type QueryOptions, type SubscribeOptions, toJsonHeight } from './options.ts';
 import type {
   Actor,
   ActorType,
@@ -31,116 +26,122 @@ import type {
 /** A caller often wants only the latest items of a history. */
 const HISTORY_PAGE_ITEMS = 100;
 
-/** The routes for one actor and for all actors of a type. */
-const ACTOR_ROUTES: Readonly<Record<ActorType, readonly [one: string, all: string]>> = {
-  application: ['app', 'apps'],
-  servicer: ['servicer', 'servicers'],
-  fisherman: ['fisherman', 'fishermen'],
-  validator: ['validator', 'validators'],
-  gateway: ['gateway', 'gateways'],
-};
+/** A bundler makes this a separate file, which a page that only reads the height never loads. */
+const loadApi = () => import('./api.ts');
 
 /** Typed queries and subscriptions. They trust the node. */
 export class QueryClient extends Connection {
   #addressPrefix: string | undefined;
 
-  health(options?: RequestOptions): Promise<Health> {
-    return this.requestJson('/v1/health', null, schemas.health, options);
+  async health(options?: RequestOptions): Promise<Health> {
+    const { getHealth, toHealth } = await loadApi();
+    return toHealth(await this.call(getHealth, undefined, options));
   }
 
-  /** The prefix of the network's Bech32 addresses. */
-  async addressPrefix({ signal, timeoutMs }: RequestOptions = {}): Promise<string> {
-    this.#addressPrefix ??= await this.requestJson('/v1/health', null, schemas.addressPrefix, { signal, timeoutMs });
+  /** The prefix of the network's Bech32 addresses. A node that reports none predates the setting. */
+  async addressPrefix(options?: RequestOptions): Promise<string> {
+    const { getHealth, DEFAULT_ADDRESS_PREFIX } = await loadApi();
+    this.#addressPrefix ??= (await this.call(getHealth, undefined, options)).address_prefix ?? DEFAULT_ADDRESS_PREFIX;
     return this.#addressPrefix;
   }
 
   /** An address of this network as 40 lower-case hex digits. Only Bech32 may need a request. @throws ADDRESS_INVALID */
   async resolveAddress(address: Hex, options?: RequestOptions): Promise<string> {
+    const { addressToHex, looksLikeBech32 } = await loadApi();
     const isBech32 = typeof address === 'string' && looksLikeBech32(address);
     return addressToHex(address, isBech32 ? await this.addressPrefix(options) : undefined);
   }
 
-  retention(options?: RequestOptions): Promise<Retention> {
-    return this.requestJson('/v1/query/retention', null, schemas.retention, options);
+  async retention(options?: RequestOptions): Promise<Retention> {
+    const { getRetention, toRetention } = await loadApi();
+    return toRetention(await this.call(getRetention, undefined, options));
   }
 
   /** @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
   async block(options?: QueryOptions): Promise<Block> {
-    return this.requestJson('/v1/query/block', atHeight(options), schemas.block, options);
+    const { getBlock, toBlock } = await loadApi();
+    return toBlock(await this.call(getBlock, atHeight(options), options));
   }
 
   /** The transactions of a block, in order. */
-  blockTransactions(options?: QueryOptions): Promise<CommittedTransaction[]> {
-    const route = { path: '/v1/query/block_txs', field: 'transactions', item: schemas.transaction };
-    return this.#list({ ...route, body: { sort: 'asc' } }, options);
+  async blockTransactions(options?: QueryOptions): Promise<CommittedTransaction[]> {
+    const { readAllPages, listBlockTxs, toTransaction } = await loadApi();
+    const request = { ...atHeight(options), sort: 'asc' } as const;
+    return readAllPages(this, listBlockTxs, request, (page) => page.transactions.map(toTransaction), options);
   }
 
-  /** Null if the node has no committed transaction with this hash. */
+  /** Null if this node has no committed transaction with this hash. That does not prove that no node has. */
   async transaction(hash: Hex, options?: RequestOptions): Promise<CommittedTransaction | null> {
-    const body = { hash: toHex(toBytes('hash', hash)) };
-    return orNull(this.requestJson('/v1/query/tx', body, schemas.transaction, options), 'TX_NOT_FOUND');
+    const { getTx, hashToHex, toTransaction } = await loadApi();
+    return orNull(this.call(getTx, { hash: hashToHex(hash) }, options).then(toTransaction), 'TX_NOT_FOUND');
   }
 
   /** The balance in uPOKT. It is 0 for an address that never received funds. */
   async balance(address: Hex, options?: QueryOptions): Promise<bigint> {
-    const body = { address: await this.resolveAddress(address, options), ...atHeight(options) };
-    return this.requestJson('/v1/query/account', body, schemas.balance, options);
+    const { getAccount, toBigInt } = await loadApi();
+    const { coins } = await this.call(getAccount, await this.#addressAt(address, options), options);
+    return toBigInt(coins[0]?.amount ?? 0);
   }
 
   /** The balance in uPOKT, followed by those of the account's IBC vouchers. Anyone can send it any number of kinds. */
   async *tokenBalances(address: Hex, options?: QueryOptions): AsyncGenerator<TokenBalance, void> {
-    const body = { address: await this.resolveAddress(address, options), height: await this.#fixedHeight(options) };
-    const route = { path: '/v1/query/token_balances', body, field: 'balances', item: schemas.tokenBalance };
-    yield* followCursor(this, route, options);
+    const { followCursor, listTokenBalances, toTokenBalance } = await loadApi();
+    const request = await this.#addressAt(address, options);
+    // All pages are read at one height, so that a new block cannot shift them.
+    request.height ||= Number(await this.height(options));
+    yield* followCursor(this, listTokenBalances, request, (page) => page.balances.map(toTokenBalance), options);
   }
 
   /** Every transaction that an address signed or received, newest first. */
-  async *history(address: Hex, options?: HistoryOptions): AsyncGenerator<CommittedTransaction, void> {
-    const route = { path: '/v1/query/account_txs', field: 'txs', item: schemas.transaction };
-    yield* followCursor(
-      this,
-      { ...route, body: { address: await this.resolveAddress(address, options), per_page: HISTORY_PAGE_ITEMS } },
-      options,
-    );
+  async *history(address: Hex, options: HistoryOptions = {}): AsyncGenerator<CommittedTransaction, void> {
+    const { followCursor, listAccountTxs, toTransaction } = await loadApi();
+    const request = await this.#historyRequest(address, options);
+    const all = followCursor(this, listAccountTxs, request, (page) => page.txs.map(toTransaction), options);
+    yield* newerThan(all, options.after);
   }
 
   /** Every balance that an address has had, newest first. */
-  async *balanceHistory(address: Hex, options?: HistoryOptions): AsyncGenerator<BalanceChange, void> {
-    const route = { path: '/v1/query/balances', field: 'balances', item: schemas.balanceChange };
-    yield* followCursor(
-      this,
-      { ...route, body: { address: await this.resolveAddress(address, options), per_page: HISTORY_PAGE_ITEMS } },
-      options,
-    );
+  async *balanceHistory(address: Hex, options: HistoryOptions = {}): AsyncGenerator<BalanceChange, void> {
+    const { followCursor, listBalances, toBalanceChange } = await loadApi();
+    const request = await this.#historyRequest(address, options);
+    const all = followCursor(this, listBalances, request, (page) => page.balances.map(toBalanceChange), options);
+    yield* newerThan(all, options.after);
   }
 
   async supply(options?: QueryOptions): Promise<Supply> {
-    return this.requestJson('/v1/query/supply', atHeight(options), schemas.supply, options);
+    const { getSupply, toSupply } = await loadApi();
+    return toSupply(await this.call(getSupply, atHeight(options), options));
   }
 
   /** The latest chain parameters, by name. */
-  params(options?: RequestOptions): Promise<Map<string, string>> {
-    return this.requestJson('/v1/query/all_chain_params', null, schemas.params, options);
+  async params(options?: RequestOptions): Promise<Map<string, string>> {
+    const list = await this.call((await loadApi()).listParams, undefined, options);
+    return new Map(list.map((one) => [one.parameter_name, one.parameter_value]));
   }
 
   async governance(options?: QueryOptions): Promise<Governance> {
-    return this.requestJson('/v1/query/governance', atHeight(options), schemas.governance, options);
+    const { getGovernance, toGovernance } = await loadApi();
+    return toGovernance(await this.call(getGovernance, atHeight(options), options));
   }
 
   /** Null if the address is not staked as this type of actor. */
   async actor(type: ActorType, address: Hex, options?: QueryOptions): Promise<Actor | null> {
-    const body = { address: await this.resolveAddress(address, options), ...atHeight(options) };
-    return orNull(this.requestJson(`/v1/query/${routesOf(type)[0]}`, body, schemas.actor, options), 'ACTOR_NOT_FOUND');
+    const { ACTOR_ROUTES, toActor } = await loadApi();
+    const request = await this.#addressAt(address, options);
+    return orNull(this.call(routesOf(ACTOR_ROUTES, type).get, request, options).then(toActor), 'ACTOR_NOT_FOUND');
   }
 
   /** All actors of a type, including paused and unstaking ones, by address. */
   async actors(type: ActorType, options?: QueryOptions): Promise<Actor[]> {
-    const [, field] = routesOf(type);
-    return this.#list({ path: `/v1/query/${field}`, body: { sort: 'asc' }, field, item: schemas.actor }, options);
+    const { readAllPages, ACTOR_ROUTES, actorsOn, toActor } = await loadApi();
+    const request = { ...atHeight(options), sort: 'asc' } as const;
+    const { list } = routesOf(ACTOR_ROUTES, type);
+    return readAllPages(this, list, request, (page) => actorsOn(type, page).map(toActor), options);
   }
 
-  services(options?: QueryOptions): Promise<Service[]> {
-    return this.#list({ path: '/v1/query/services', body: {}, field: 'services', item: schemas.service }, options);
+  async services(options?: QueryOptions): Promise<Service[]> {
+    const { readAllPages, listServices, toService } = await loadApi();
+    return readAllPages(this, listServices, atHeight(options), (page) => page.services.map(toService), options);
   }
 
   /**
@@ -148,67 +149,69 @@ export class QueryClient extends Connection {
    * @throws SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY, SESSION_UNKNOWN
    */
   async session(application: Hex, service: string, options?: QueryOptions): Promise<Session> {
-    const body = {
-      app_address: await this.resolveAddress(application, options),
-      chain: service,
-      session_height: atHeight(options).height,
-    };
-    return this.requestJson('/v1/client/get_session', body, schemas.session, options);
+    const { getSession, toSession } = await loadApi();
+    const { address, height } = await this.#addressAt(application, options);
+    const request = { app_address: address, chain: service, session_height: height };
+    return toSession(await this.call(getSession, request, options));
   }
 
   /** Null if no group has this address. */
   async group(address: Hex, options?: QueryOptions): Promise<Group | null> {
-    const body = { address: await this.resolveAddress(address, options), ...atHeight(options) };
-    return orNull(this.requestJson('/v1/query/group', body, schemas.group, options), 'GROUP_UNKNOWN');
+    const { getGroup, toGroup } = await loadApi();
+    return orNull(this.call(getGroup, await this.#addressAt(address, options), options).then(toGroup), 'GROUP_UNKNOWN');
   }
 
   async groups(options: GroupsOptions = {}): Promise<Group[]> {
+    const { readAllPages, listGroups, toGroup } = await loadApi();
     const [member] = await this.#filters([options.member], options);
-    return this.#list({ path: '/v1/query/groups', body: { member }, field: 'groups', item: schemas.group }, options);
+    return readAllPages(this, listGroups, { member, ...atHeight(options) }, (page) => page.groups.map(toGroup), options);
   }
 
   /** Null if the proposal is not open. */
   async proposal(group: Hex, id: bigint | number, options?: QueryOptions): Promise<Proposal | null> {
-    const body = { group: await this.resolveAddress(group, options), id: toJsonHeight('id', id), ...atHeight(options) };
-    return orNull(this.requestJson('/v1/query/proposal', body, schemas.proposal, options), 'PROPOSAL_UNKNOWN');
+    const { getProposal, toProposal } = await loadApi();
+    const { address, height } = await this.#addressAt(group, options);
+    const request = { group: address, id: toJsonHeight('id', id), height };
+    return orNull(this.call(getProposal, request, options).then(toProposal), 'PROPOSAL_UNKNOWN');
   }
 
   /** A group's open proposals, by ID. */
   async proposals(group: Hex, options?: QueryOptions): Promise<Proposal[]> {
-    const route = { path: '/v1/query/proposals', field: 'proposals', item: schemas.proposal };
-    return this.#list({ ...route, body: { group: await this.resolveAddress(group, options) } }, options);
+    const { readAllPages, listProposals, toProposal } = await loadApi();
+    const request = { group: await this.resolveAddress(group, options), ...atHeight(options) };
+    return readAllPages(this, listProposals, request, (page) => page.proposals.map(toProposal), options);
   }
 
   /** The unsettled claims. */
   async claims(options: ClaimsOptions = {}): Promise<Claim[]> {
+    const { readAllPages, listClaims, toClaim } = await loadApi();
     const [servicer, application] = await this.#filters([options.servicer, options.application], options);
-    const route = { path: '/v1/query/claims', field: 'claims', item: schemas.claim };
-    return this.#list({ ...route, body: { servicer, application } }, options);
+    const request = { servicer, application, ...atHeight(options) };
+    return readAllPages(this, listClaims, request, (page) => page.claims.map(toClaim), options);
   }
 
-  /** Yields each event once and in order, and resumes after an outage. Leaving the loop closes the connection. */
+  /** Yields each event once and in order, and resumes after an outage. A client's subscriptions share a connection. */
   async *subscribe<Name extends ChainEvent['event']>(
     options: SubscribeOptions<Name>,
   ): AsyncGenerator<Extract<ChainEvent, { event: Name }>, void> {
+    const { subscribe, toEvent } = await loadApi();
     const [sender, recipient] = await this.#filters([options.sender, options.recipient], options);
-    yield* subscribe(this, { ...options, sender, recipient }) as AsyncGenerator<
-      Extract<ChainEvent, { event: Name }>,
-      void
-    >;
+    const from = options.from === undefined ? undefined : toJsonHeight('from', options.from);
+    for await (const event of subscribe<ChainEvent['event']>(this, { ...options, from, sender, recipient }))
+      yield toEvent(event) as Extract<ChainEvent, { event: Name }>;
   }
 
   #filters(addresses: readonly (Hex | undefined)[], options: RequestOptions): Promise<(string | undefined)[]> {
     return Promise.all(addresses.map((one) => (one === undefined ? one : this.resolveAddress(one, options))));
   }
 
-  async #list<T>(route: PagedRoute<T>, options: QueryOptions | undefined): Promise<T[]> {
-    const height = await this.#fixedHeight(options);
-    return readAllPages(this, { ...route, body: { ...route.body, height } }, options);
+  async #addressAt(address: Hex, options: QueryOptions | undefined): Promise<{ address: string; height: number }> {
+    return { address: await this.resolveAddress(address, options), ...atHeight(options) };
   }
 
-  /** All pages of a list are read at one height, so that a new block cannot shift them. */
-  async #fixedHeight(options: QueryOptions | undefined): Promise<number> {
-    return atHeight(options).height || Number(await this.height(options));
+  async #historyRequest(address: Hex, options: HistoryOptions) {
+    if (options.before !== undefined) parseCursor('before', options.before);
+    return { address: await this.resolveAddress(address, options), per_page: HISTORY_PAGE_ITEMS, cursor: options.before };
   }
 }
 
@@ -216,7 +219,7 @@ function atHeight(options: QueryOptions = {}): { height: number } {
   return { height: toJsonHeight('height', options.height ?? 0) };
 }
 
-function routesOf(type: ActorType): readonly [string, string] {
-  checkArgument(Object.hasOwn(ACTOR_ROUTES, type), 'type', `one of ${Object.keys(ACTOR_ROUTES).join(', ')}`);
-  return ACTOR_ROUTES[type];
+function routesOf<Table extends Record<ActorType, unknown>>(table: Table, type: ActorType): Table[ActorType] {
+  checkArgument(Object.hasOwn(table, type), 'type', `one of ${Object.keys(table).join(', ')}`);
+  return table[type];
 }

@@ -1,29 +1,51 @@
-import type { TransportRequest } from '../../../actors/pocket/api/client/transport.ts';
+import {
+  atHeight,
+  type Scripted,
+  scriptedTransport,
+} from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
 import { Client } from '../client.ts';
 
-/** A JSON response, an error if it has a string `code`, or the parts of a raw response. Undefined drops the connection. */
-export type Scripted = object | string[] | undefined;
+/** A JSON response, or an error if it has a string `code`. `tip` is the node's height in the headers. Undefined drops the connection. */
+export type ScriptedJson = object | undefined;
 
 /** A client whose transport gives scripted responses. */
-export function scriptedNode(
-  respond: (path: string, body: Record<string, unknown>, request: TransportRequest) => Scripted,
-): Client {
-  return new Client('http://127.0.0.1', {
-    retries: 1,
-    async transport(request) {
-      const answer = respond(new URL(request.url).pathname, JSON.parse(String(request.body)), request);
-      if (answer === undefined) throw new Error('socket hang up');
-      const isRaw = Array.isArray(answer) && typeof answer[0] === 'string';
-      const { code, status = 404 } = answer as { code?: unknown; status?: number };
-      const parts: string[] = isRaw ? answer : [JSON.stringify(answer)];
-      return { status: typeof code === 'string' ? status : 200, body: parts.map((part) => Buffer.from(part)) };
-    },
+export function scriptedNode(respond: (path: string, body: Record<string, unknown>) => ScriptedJson): Client {
+  const transport = scriptedTransport(({ url, body }): Scripted => {
+    const json = respond(url.pathname, body ?? Object.fromEntries(url.searchParams));
+    const { code, status = 404, tip } = Object(json);
+    return json && { ...(tip !== undefined && atHeight(tip)), json, status: typeof code === 'string' ? status : 200 };
   });
+  return new Client('http://127.0.0.1', { retries: 1, transport });
+}
+
+/** A response of /v1/health. */
+export function healthJson(fields: object = {}): object {
+  const state = { live: true, ready: true, degraded: false, syncing: false, sync_state: 'synced' };
+  return { ...state, reasons: [], height: 7, peers: 1, ...fields };
 }
 
 /** A response of /v1/query/tx. */
 export function transactionJson(height: number, resultCode = 0): object {
-  const txMsg = { fee: { amount: '10000' }, message: { to_addr: 'cd', amount: String(2n ** 100n) }, nonce: 'n' };
+  const txMsg = {
+    fee: { amount: '10000', denom: 'upokt' },
+    message: { to_addr: 'cd', amount: String(2n ** 100n) },
+    nonce: 'n',
+    signature: { public_key: '', signature: '' },
+    network_id: 'test',
+    valid_until_height: 100,
+  };
   const parties = { signer_addr: 'ab', recipient_addr: 'cd', message_type: 'utility.MessageSend' };
-  return { height, index: 0, result_code: resultCode, error: '', ...parties, tx: { hash: 'ef', txMsg } };
+  return {
+    height,
+    index: 0,
+    result_code: resultCode,
+    error: '',
+    ...parties,
+    tx: { hash: 'ef', height, index: 0, txMsg },
+  };
+}
+
+/** The error of /v1/query/tx from a node that has searched these heights. */
+export function notFoundJson(from: number, to: number): object {
+  return { code: 'TX_NOT_FOUND', message: '', searched: { from, to } };
 }

@@ -1,71 +1,113 @@
-import * as z from 'zod';
 import { sleep } from '../../../actors/pocket/api/client/abort.ts';
-import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { checkTimeout, isOutage } from '../../../actors/pocket/api/client/errors.ts';
-import { RESULT_MAX_FEE_EXCEEDED } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
-import { CodedError, orNull } from '../../../runtime/errors.ts';
+import { listTxHashes, MAX_HASH_BLOCKS } from '../../../actors/pocket/api/routes/blocks.ts';
+import { broadcastTxSync } from '../../../actors/pocket/api/routes/broadcast.ts';
+import { type SearchedHeights, searchedHeights } from '../../../actors/pocket/api/routes/fields.ts';
+import { getTx } from '../../../actors/pocket/api/routes/transactions.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import {
+  RESULT_COMMITTED,
+  RESULT_DUPLICATE,
+  RESULT_EXPIRED,
+  RESULT_MAX_FEE_EXCEEDED,
+  RESULT_OK,
+} from '../../../actors/pocket/chain/transactions/submission-codes.ts';
+import { CodedError, hasCode, orNull } from '../../../runtime/errors.ts';
+import { type Hex, hashToHex } from '../arguments.ts';
 import { errorWithFix } from '../errors.ts';
-import type { QueryClient } from '../queries/query-client.ts';
+import { toTransaction } from '../queries/results.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
-import { submitOnce } from './submit-once.ts';
+import type { CommitOptions, PendingTransaction } from './pending.ts';
 
 const STALL_MS = 60_000;
 const POLL_MS = 200;
 /** Most transactions are committed sooner, and are never submitted again. */
 const RESUBMIT_BLOCKS = 5n;
 
-/** A submitted transaction, and the heights at which it can be committed. */
-export interface PendingTransaction {
-  readonly hash: string;
-  readonly firstHeight: bigint;
-  readonly lastHeight: bigint;
-  /** True if the node has reported that an earlier block contains it. */
-  readonly isCommitted?: boolean;
-  /** Set if it has a maximum fee. Nodes drop it while it costs more, so it is submitted again during the wait. */
-  readonly bytes?: Uint8Array;
-}
-
-export interface CommitOptions extends RequestOptions {
-  /** The wait ends when the node commits no block, or does not respond, for this long. Default: 60 s. */
-  readonly stallMs?: number | undefined;
-  /** Called with the node's reason when the cost has risen above the maximum fee. The wait goes on, because it may fall again. */
-  readonly onMaxFeeExceeded?: ((reason: string) => void) | undefined;
+/** One node's statement that it lacks a transaction. Nodes of earlier releases do not say what they searched. */
+interface Absence {
+  readonly searched: SearchedHeights | undefined;
 }
 
 /**
  * Waits until the transaction is committed or has expired. A committed transaction may have failed.
+ * Invariant: TX_EXPIRED never rests on one node's height and another node's search.
+ * @param isSubmitted false if it may not have reached any node yet
  * @throws TX_EXPIRED, TX_NOT_COMMITTED, ABORTED, and the node's own errors
  */
 export async function awaitCommit(
-  node: QueryClient,
+  node: Connection,
   pending: PendingTransaction,
   options: CommitOptions = {},
+  isSubmitted = true,
 ): Promise<CommittedTransaction> {
+  const { hash, firstHeight, lastHeight, bytes } = pending;
   const stallMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
+  const ofNetwork = { ...options, requiredNetwork: pending.networkId };
+  const isPruned = ({ from, to }: SearchedHeights): boolean => from > firstHeight && (isCommitted || to >= lastHeight);
+  let isCommitted = pending.isCommitted ?? false;
   let deadline = performance.now() + stallMs;
   let highest = -1n;
-  let resubmitHeight = pending.firstHeight + RESUBMIT_BLOCKS;
-  let refusal: string | null = null;
-  while (performance.now() < deadline) {
+  let resubmitHeight = isSubmitted ? null : 0n;
+  let refusal: { code: number; message: string } | null = null;
+  do {
     try {
-      // The height is read first: a transaction that is missing afterwards is in no block up to that height.
-      const height = await node.height(options);
+      const found = await lookUp(node, hash, ofNetwork, isPruned);
+      if (!('searched' in found)) return found;
+      const { searched } = found;
+      const height = searched ? BigInt(searched.to) : await node.height(ofNetwork);
       if (height > highest) [highest, deadline] = [height, performance.now() + stallMs];
-      const committed = await node.transaction(pending.hash, options);
-      if (committed !== null) return committed;
-      if (height >= pending.lastHeight) throw await expiryError(node, pending, refusal, options);
-      if (pending.bytes !== undefined && height >= resubmitHeight) {
+      resubmitHeight ??= height + RESUBMIT_BLOCKS;
+      if (height >= lastHeight) {
+        const scan = searched
+          ? searched.from > firstHeight
+            ? 'pruned'
+            : 'absent'
+          : await scanBlocks(node, pending, ofNetwork);
+        if (scan === 'pruned')
+          throw unknownOutcome(pending, `${node.url} does not have block ${firstHeight}`, isCommitted);
+        if (scan === 'absent' && isCommitted) throw unknownOutcome(pending, 'it has another signature there', true);
+        if (scan === 'absent') throw expiredError(pending, refusal);
+      } else if (bytes instanceof Uint8Array && !isCommitted && height >= resubmitHeight) {
+        // The node that accepted it may be gone, or may have dropped it.
+        const result = await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, ofNetwork);
         resubmitHeight = height + RESUBMIT_BLOCKS;
-        const { code, message } = await submitOnce(node, pending.bytes, options);
-        if (code === RESULT_MAX_FEE_EXCEEDED && refusal === null) options.onMaxFeeExceeded?.(message);
-        if (code === RESULT_MAX_FEE_EXCEEDED) refusal = message;
+        isCommitted = result.code === RESULT_COMMITTED;
+        if (result.code === RESULT_MAX_FEE_EXCEEDED && refusal?.code !== result.code)
+          options.onMaxFeeExceeded?.(result.message);
+        if (![RESULT_OK, RESULT_DUPLICATE, RESULT_COMMITTED, RESULT_EXPIRED].includes(result.code)) refusal = result;
       }
     } catch (error) {
       if (!isOutage(error)) throw error;
     }
     await sleep(POLL_MS, options.signal);
+  } while (performance.now() < deadline);
+  throw unknownOutcome(pending, `${node.url} reported no new block for ${stallMs / 1_000} s`, isCommitted);
+}
+
+/**
+ * Waits for a transaction whose last valid height is unknown, so it cannot be found to have expired.
+ * @throws TX_NOT_COMMITTED after `stallMs`
+ */
+export async function awaitHash(
+  node: Connection,
+  given: Hex,
+  options: CommitOptions = {},
+): Promise<CommittedTransaction> {
+  const hash = hashToHex(given);
+  const waitMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
+  for (let polls = 0, deadline = performance.now() + waitMs; polls === 0 || performance.now() < deadline; polls++) {
+    try {
+      const found = await lookUp(node, hash, options, ({ from }) => polls === 0 && from > 1);
+      if (!('searched' in found)) return found;
+    } catch (error) {
+      if (!isOutage(error)) throw error;
+    }
+    await sleep(POLL_MS, options.signal);
   }
-  throw unknownOutcome(pending, `${node.url} reported no new block for ${stallMs / 1_000} s`);
+  const problem = `The outcome of transaction ${hash} is unknown: ${node.url} did not report it within ${waitMs / 1_000} s.`;
+  throw errorWithFix('TX_NOT_COMMITTED', problem, 'It may still be committed, or be in a pruned block.', { hash });
 }
 
 /** @throws TX_REFUSED, with the transaction in `data.transaction`, if it failed in its block */
@@ -76,38 +118,72 @@ export function checkSucceeded(transaction: CommittedTransaction): void {
   throw new CodedError('TX_REFUSED', message, { code, hash, transaction });
 }
 
-/** False if the node has pruned the block, started from a later snapshot, or has not reached it. */
-export async function hasBlock(node: Connection, height: bigint, options?: RequestOptions): Promise<boolean> {
-  const path = `/v1/query/tx_hashes?from=${height}&to=${height}`;
-  const blocks = await orNull(node.requestJson(path, null, z.array(z.unknown()), options), 'HEIGHT_PRUNED');
-  return blocks !== null && blocks.length > 0;
+/** @param isPruned true if another node should be tried, because this one lacks blocks that matter */
+async function lookUp(
+  node: Connection,
+  hash: string,
+  options: CallOptions,
+  isPruned: (searched: SearchedHeights) => boolean,
+): Promise<CommittedTransaction | Absence> {
+  const isInsufficient = (result: unknown): boolean => {
+    const searched = searchedIn(result);
+    return searched !== undefined && isPruned(searched);
+  };
+  try {
+    return toTransaction(await node.call(getTx, { hash }, { ...options, isInsufficient }));
+  } catch (error) {
+    if (!hasCode(error, 'TX_NOT_FOUND')) throw error;
+    return { searched: searchedIn(error) };
+  }
 }
 
-async function expiryError(
-  node: QueryClient,
+function searchedIn(result: unknown): SearchedHeights | undefined {
+  return result instanceof CodedError ? searchedHeights.safeParse(result.data.searched).data : undefined;
+}
+
+/**
+ * Searches the blocks themselves, for nodes that do not say what they searched. A block is the same on every node, so
+ * these responses can be combined.
+ */
+async function scanBlocks(
+  node: Connection,
   pending: PendingTransaction,
-  refusal: string | null,
-  options: RequestOptions,
-): Promise<CodedError> {
-  const { hash, firstHeight, lastHeight } = pending;
-  if (pending.isCommitted)
-    return unknownOutcome(
-      pending,
-      `${node.url} says that it is committed, in a pruned block or under another signature`,
-    );
-  // A node that pruned the blocks, or skipped them with a snapshot, cannot tell what they contained.
-  if (!(await hasBlock(node, firstHeight, options)))
-    return unknownOutcome(pending, `${node.url} does not have block ${firstHeight}`);
+  options: CallOptions,
+): Promise<'found' | 'absent' | 'pruned' | 'behind'> {
+  const last = Number(pending.lastHeight);
+  for (let from = Number(pending.firstHeight); from <= last; ) {
+    const range = { from, to: Math.min(last, from + MAX_HASH_BLOCKS - 1) };
+    const blocks = await orNull(node.call(listTxHashes, range, options), 'HEIGHT_PRUNED');
+    if (blocks === null) return 'pruned';
+    if (blocks.length === 0) return 'behind';
+    for (const { height, hashes } of blocks) {
+      if (height !== from++) return 'pruned';
+      if (hashes.includes(pending.hash)) return 'found';
+    }
+  }
+  return 'absent';
+}
+
+function expiredError(
+  { hash, lastHeight }: PendingTransaction,
+  refusal: { code: number; message: string } | null,
+): CodedError {
   const message = `Transaction ${hash} expired at height ${lastHeight} and was not committed. No fee was charged. It is safe to send again.`;
   if (refusal === null) return new CodedError('TX_EXPIRED', message, { hash });
-  return new CodedError('TX_EXPIRED', `${message} The node had dropped it: ${refusal}`, {
+  return new CodedError('TX_EXPIRED', `${message} The node had refused it: ${refusal.message}`, {
     hash,
-    code: RESULT_MAX_FEE_EXCEEDED,
+    code: refusal.code,
   });
 }
 
-export function unknownOutcome({ hash, lastHeight }: PendingTransaction, cause: string): CodedError {
-  const problem = `The outcome of transaction ${hash} is unknown: ${cause}. It is valid up to height ${lastHeight}.`;
-  const fix = 'Look it up by its hash after that height before you send it again.';
+/** @param isCommitted true if a node has reported that a block contains it */
+export function unknownOutcome(
+  { hash, lastHeight }: PendingTransaction,
+  cause: string,
+  isCommitted = false,
+): CodedError {
+  const reason = isCommitted ? `a node says that it is committed, but ${cause}` : cause;
+  const problem = `The outcome of transaction ${hash} is unknown: ${reason}. It is valid up to height ${lastHeight}.`;
+  const fix = 'Look it up by its hash after that height, on a node that has every block, before you send it again.';
   return errorWithFix('TX_NOT_COMMITTED', problem, fix, { hash, lastHeight });
 }

@@ -1,16 +1,17 @@
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
-import {
-  RESULT_COMMITTED,
-  RESULT_DUPLICATE,
-  RESULT_OK,
-} from '../../../actors/pocket/chain/transactions/submission-codes.ts';
-import { CodedError } from '../../../runtime/errors.ts';
-import type { QueryClient } from '../queries/query-client.ts';
-import { hasBlock, type PendingTransaction, unknownOutcome } from './await-commit.ts';
+import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import type { NodePosition } from '../../../actors/pocket/api/client/transport.ts';
+import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/broadcast.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { RESULT_COMMITTED, RESULT_DUPLICATE, RESULT_EXPIRED, RESULT_OK } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
+import { CodedError, orNull } from '../../../runtime/errors.ts';
+import { awaitCommit, unknownOutcome } from './await-commit.ts';
+import type { PendingTransaction } from './pending.ts';
 import type { SignedTransaction } from './sign.ts';
-import { type SubmitResult, submitOnce } from './submit-once.ts';
 
-const RESULT_EXPIRED = 202;
+/** The largest `tx_window_blocks` of a genesis file. No block contains a transaction that expires later than this after it. */
+const MAX_WINDOW_BLOCKS = 100_000;
+/** A node's mempool learns of a commit a moment after its API, and may still hold a transaction of the latest blocks. */
+const MEMPOOL_LAG_BLOCKS = 8;
 
 /**
  * Resolves once the node has stored the transaction. Sending one again is harmless, also after it was committed.
@@ -18,43 +19,35 @@ const RESULT_EXPIRED = 202;
  * @throws TX_REFUSED, TX_NOT_COMMITTED, and the errors of Connection. After all but the first, a node may have the transaction.
  */
 export async function broadcastTransaction(
-  node: QueryClient,
-  { bytes, hash, validUntilHeight, maxFee }: SignedTransaction,
+  node: Connection,
+  { bytes, hash, networkId, validUntilHeight: lastHeight }: SignedTransaction,
   options: RequestOptions = {},
   isNew = false,
 ): Promise<PendingTransaction> {
-  const firstHeight = (await node.height(options)) + 1n;
-  const pending = { hash, firstHeight, lastHeight: validUntilHeight, ...(maxFee !== undefined && { bytes }) };
-  const { answer, lostResponse } = await submit(node, bytes, options);
+  // The height of any node is a lower limit only for a transaction that no node has seen.
+  const earliest = isNew ? Number(await node.height(options)) + 1 : Math.max(1, Number(lastHeight) - MAX_WINDOW_BLOCKS);
+  const pending = { hash, firstHeight: BigInt(earliest), lastHeight, bytes, ...(networkId !== '' && { networkId }) };
+  const tries = new Map<unknown, NodePosition>();
+  const onTry = (result: unknown, position: NodePosition): void => void tries.set(result, position);
+  const answer = await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, { ...options, onTry });
   const { code, message } = answer;
-  if (code === RESULT_OK) return pending;
-  // The node may keep the same transaction under another signature, and so under another hash.
-  if (code === RESULT_DUPLICATE) return { ...pending, hash: answer.hash || hash };
+  if (code === RESULT_OK || code === RESULT_DUPLICATE) {
+    // The same response gives the node's height, and says that none of its blocks has the transaction.
+    const firstHeight = BigInt(Math.max(earliest, (tries.get(answer)!.height ?? 0) - MEMPOOL_LAG_BLOCKS));
+    // The node may keep the same transaction under another signature, and so under another hash.
+    return { ...pending, firstHeight, hash: (code === RESULT_DUPLICATE && answer.hash) || hash };
+  }
   if (code === RESULT_COMMITTED) return { ...pending, isCommitted: true };
   const refusal = `code ${code}, ${message}`;
-  const isFirstAttempt = isNew && !lostResponse;
+  const mayBeElsewhere = [...tries.keys()].some(mayBeAccepted);
+  const isFirstAttempt = isNew && !mayBeElsewhere;
   if (code === RESULT_EXPIRED && !isFirstAttempt) {
-    const earlier = isNew ? pending : { ...pending, firstHeight: 1n };
-    if ((await node.transaction(hash, options)) !== null) return earlier;
-    if (!(await hasBlock(node, earlier.firstHeight, options)))
-      throw unknownOutcome(pending, `it has expired, and ${node.url} does not have every block that could contain it`);
-  } else if (lostResponse) {
-    // Behind a load balancer, another node may have accepted the earlier attempt.
-    throw unknownOutcome(pending, `one attempt got no response, and the next was rejected (${refusal})`);
+    if ((await orNull(awaitCommit(node, pending, options), 'TX_EXPIRED')) !== null) return pending;
+  } else if (mayBeElsewhere) {
+    throw unknownOutcome(pending, `one attempt may have reached a node, and another was rejected (${refusal})`);
   }
   const hint = code === RESULT_EXPIRED && isFirstAttempt ? ' It expired, and is safe to send again.' : '';
   throw new CodedError('TX_REFUSED', refusal + hint, { code, message, hash });
-}
-
-/** `lostResponse` is true if a node may have accepted an earlier attempt. */
-async function submit(
-  node: QueryClient,
-  bytes: Uint8Array,
-  options: RequestOptions,
-): Promise<{ answer: SubmitResult; lostResponse: boolean }> {
-  const tries: unknown[] = [];
-  const answer = await submitOnce(node, bytes, { ...options, onTry: (result) => tries.push(result) });
-  return { answer, lostResponse: tries.some((result) => result !== answer && mayBeAccepted(result)) };
 }
 
 function mayBeAccepted(result: unknown): boolean {

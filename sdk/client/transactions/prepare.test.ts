@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '../client.ts';
 import { signerFromKey } from '../signer.ts';
-import { scriptedNode } from '../testing/scripted-node.ts';
+import { healthJson, notFoundJson, scriptedNode } from '../testing/scripted-node.ts';
 import * as messages from './messages.ts';
 import type { PrepareOptions } from './prepare.ts';
 import { parseTransactionFile, toTransactionFile } from './transaction-file.ts';
@@ -15,13 +15,13 @@ function nodeWith(fee: number, bytePrice: number | null, submissions: object[] =
   const size = bytePrice === null ? {} : { state_size: { bytes: 1, max_bytes: 2, byte_price: String(bytePrice) } };
   let height = 0;
   return scriptedNode((path) => {
-    if (path === '/v1/health') return { ready: true, reasons: [], height, ...size };
-    if (path === '/v1/query/height') height += 3;
+    if (path === '/v1/health') return healthJson(size);
+    if (path === '/v1/query/height' || path === '/v1/query/tx') height += 3;
     if (path === '/v1/query/height') return { height };
     if (path === '/v1/query/all_chain_params')
       return [{ parameter_name: 'message_send_fee', parameter_value: `${fee}` }];
-    if (path === '/v1/query/tx') return { code: 'TX_NOT_FOUND', message: '' };
-    return path === '/v1/query/tx_hashes' ? [{}] : submissions.shift();
+    if (path === '/v1/query/tx') return notFoundJson(1, height);
+    return { hash: '', ...submissions.shift() };
   });
 }
 
@@ -60,7 +60,7 @@ test('a transaction file shows both fields, and cannot hide or change them', asy
 test('the sender learns that its transaction was dropped for its maximum fee', async () => {
   const refusal = { code: 331, message: 'MAX_FEE_EXCEEDED: too much' };
   const reasons: string[] = [];
-  const options = { networkId: 'test', validForBlocks: 12, onMaxFeeExceeded: (one: string) => void reasons.push(one) };
+  const options = { networkId: 'test', validForBlocks: 15, onMaxFeeExceeded: (one: string) => void reasons.push(one) };
   await assert.rejects(nodeWith(10, 0, [{ code: 0, message: '' }, refusal]).send(signer, message, options), {
     code: 'TX_EXPIRED',
     message: /safe to send again.*MAX_FEE_EXCEEDED/,

@@ -1,16 +1,14 @@
-import * as z from 'zod';
-import { sleep } from '../../../actors/pocket/api/client/abort.ts';
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import { getConsensusState } from '../../../actors/pocket/api/routes/node.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { errorWithFix } from '../errors.ts';
+import { sleep } from '../../../actors/pocket/api/client/abort.ts';
+import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Health } from '../queries/types.ts';
 
 const POLL_MS = 500;
 /** Enough for a node that is a few blocks behind. */
 const CATCH_UP_MS = 10_000;
-
-const stateSchema = z.object({ sync: z.object({ state: z.string(), target: z.int() }) });
 
 export interface ReadinessOptions extends RequestOptions {
   /** How long to wait for the node's first response. Default: no longer than one request. */
@@ -32,8 +30,10 @@ export async function waitUntilReady(node: QueryClient, options: ReadinessOption
   const { startMs = 0, syncingMs = CATCH_UP_MS, followsSync = false, onWait } = options;
   let deadline = performance.now() + startMs;
   let height: bigint | null = null;
+  // The first request also looks for another node that is ready.
+  const anyReady = { ...options, isInsufficient: (result: unknown) => height === null && Object(result).ready === false };
   for (;;) {
-    const health = await node.health(options).catch((error: unknown) => {
+    const health = await node.health(anyReady).catch((error: unknown) => {
       const isAway = hasCode(error, 'NODE_UNREACHABLE') || hasCode(error, 'NODE_TIMEOUT');
       if (!isAway || performance.now() >= deadline) throw error;
       return null;
@@ -55,7 +55,7 @@ async function describeProgress(node: QueryClient, health: Health | null, option
   if (health === null) return `No response from ${node.url} yet.`;
   const { reasons, height } = health;
   if (!reasons.includes('consensus: SYNCING')) return `${node.url} is not ready (${reasons.join('; ')}).`;
-  const sync = (await node.requestJson('/v1/consensus/state', null, stateSchema, options).catch(() => null))?.sync;
+  const sync = (await node.call(getConsensusState, undefined, { ...options, retries: 0 }).catch(() => null))?.sync;
   const target = sync?.state === 'sync_mode' ? ` of ${sync.target}` : ', and has not found a peer with more blocks';
   return `${node.url} is still syncing, at height ${height}${sync === undefined ? '' : target}.`;
 }

@@ -4,14 +4,20 @@ import { healthyPeers, startNode } from '../../../actors/pocket/rpc/testing/node
 import { CodedError } from '../../../runtime/errors.ts';
 import { Client } from '../client.ts';
 import { signerFromKey } from '../signer.ts';
-import { type Scripted, scriptedNode, transactionJson } from '../testing/scripted-node.ts';
+import {
+  healthJson,
+  notFoundJson,
+  type ScriptedJson,
+  scriptedNode,
+  transactionJson,
+} from '../testing/scripted-node.ts';
 import * as messages from './messages.ts';
 import { signTransaction } from './sign.ts';
 
-const NO_WAIT = { syncingMs: 0 };
+const NO_WAIT = { syncingMs: 0, retries: 0 };
 const signer = signerFromKey('01'.repeat(32));
 const message = messages.send({ from: signer.address, to: '02'.repeat(20), amount: 1n });
-const NOT_FOUND = { code: 'TX_NOT_FOUND', message: '' };
+const NOT_FOUND = notFoundJson(1, 7);
 
 /** A client of the real HTTP API, whose consensus responds as given. */
 async function nodeWith(context: TestContext, state: (well: { sync: object }) => object): Promise<Client> {
@@ -24,14 +30,14 @@ async function nodeWith(context: TestContext, state: (well: { sync: object }) =>
 }
 
 /** A ready node at height 7 that gives these responses to submissions, and records what it is sent. */
-function acceptingNode(submissions: Scripted[], transaction: Scripted, sent: unknown[] = [], blocks = [{}]): Client {
+function acceptingNode(submissions: ScriptedJson[], transaction: ScriptedJson, sent: unknown[] = []): Client {
   return scriptedNode((path, body) => {
-    if (path === '/v1/health') return { ready: true, reasons: [], height: 7 };
+    if (path === '/v1/health') return healthJson();
     if (path === '/v1/query/height') return { height: 7 };
     if (path === '/v1/query/tx') return transaction;
-    if (path === '/v1/query/tx_hashes') return blocks;
     sent.push(body.raw_hex_bytes);
-    return submissions.shift();
+    const result = submissions.shift();
+    return result && { hash: '', ...result };
   });
 }
 
@@ -56,8 +62,8 @@ test('a node whose consensus does not respond is not taken to be in sync', async
 });
 
 test('a node is waited for until it is ready, also across a restart of its API', async () => {
-  const behind = { ready: false, reasons: ['consensus: DEADLINE_EXCEEDED'], height: 0 };
-  const responses = [behind, undefined, { ...behind, ready: true }];
+  const behind = healthJson({ ready: false, reasons: ['consensus: DEADLINE_EXCEEDED'] });
+  const responses = [behind, behind, behind, behind, undefined, undefined, healthJson()];
   await scriptedNode(() => responses.shift()).waitUntilReady({ syncingMs: 60_000, followsSync: true });
   assert.equal(responses.length, 0);
 });
@@ -68,23 +74,6 @@ test('a node that does not respond is given time to start', async () => {
   for (const startMs of [0, 600])
     await assert.rejects(nobody.waitUntilReady({ startMs }), { code: 'NODE_UNREACHABLE' });
   assert.ok(performance.now() - begun >= 600);
-});
-
-test('a missing transaction is reported as expired only by a node that has all its blocks', async () => {
-  for (const [height, blocks, code, text] of [
-    [100, [{ height: 1 }], 'TX_EXPIRED', /expired at height 100 .* safe to send again/],
-    [100, [], 'TX_NOT_COMMITTED', /unknown: .* does not have block 1/],
-    [99, [{ height: 1 }], 'TX_NOT_COMMITTED', /unknown: .* no new block .* valid up to height 100/],
-  ] as const) {
-    const responses: Record<string, object> = {
-      '/v1/query/height': { height },
-      '/v1/query/tx': NOT_FOUND,
-      '/v1/query/tx_hashes': blocks,
-    };
-    const client = scriptedNode((path) => responses[path]);
-    const pending = { hash: 'ab', firstHeight: 1n, lastHeight: 100n };
-    await assert.rejects(client.waitForCommit(pending, { stallMs: 100 }), { code, message: text });
-  }
 });
 
 test('a busy node is sent the same bytes again', async () => {
@@ -118,7 +107,7 @@ test('an expired transaction is called safe to repeat only if it cannot have bee
   await assert.rejects(fresh, { message: /safe to send again/ });
   await assert.rejects(acceptingNode([expired], NOT_FOUND).broadcast(signed), { message: 'code 202, Expired.' });
   assert.equal((await acceptingNode([expired], transactionJson(2)).broadcast(signed)).hash, signed.hash);
-  await assert.rejects(acceptingNode([expired], NOT_FOUND, [], []).broadcast(signed), { code: 'TX_NOT_COMMITTED' });
+  await assert.rejects(acceptingNode([expired], notFoundJson(2, 7)).broadcast(signed), { code: 'TX_NOT_COMMITTED' });
 });
 
 test('a rejection does not settle the outcome of an attempt whose response was lost', async () => {

@@ -1,12 +1,11 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { Abortable } from './abort.ts';
-import type { Connection } from './connection.ts';
+import type { CallOptions, Connection } from './connection.ts';
 import { parseAnswer } from './node-error.ts';
 
 /** The longest event lists a thousand validators, in 100 KB. */
 const MAX_LINE_CHARACTERS = 4_000_000;
 
-/** One server-sent event. Either part may be missing. */
+/** One server-sent event. A heartbeat has neither part. */
 export interface StreamMessage {
   /** The height that is complete with this message. */
   readonly id?: bigint;
@@ -21,11 +20,11 @@ export interface StreamMessage {
 export async function* readEventStream(
   node: Connection,
   query: string,
-  { silenceMs, signal }: Abortable & { readonly silenceMs: number },
+  { silenceMs, ...options }: CallOptions & { readonly silenceMs: number },
 ): AsyncGenerator<StreamMessage, void> {
   let rest = '';
   let message: StreamMessage = {};
-  for await (const text of node.stream(`/v1/subscribe?${query}`, silenceMs, { signal })) {
+  for await (const text of node.stream(`/v1/subscribe?${query}`, silenceMs, options)) {
     const lines = (rest + text).split(/\r?\n/);
     rest = lines.pop()!;
     if (rest.length > MAX_LINE_CHARACTERS) throw new CodedError('NODE_ANSWER', `${node.url} sent an event without end`);
@@ -33,7 +32,7 @@ export async function* readEventStream(
       if (/^id: \d{1,15}$/.test(line)) message = { ...message, id: BigInt(line.slice('id: '.length)) };
       if (line.startsWith('data: ')) message = { ...message, data: parseAnswer(node.url, line.slice('data: '.length)) };
       if (line !== '') continue;
-      if (message.id !== undefined || message.data !== undefined) yield message;
+      yield message;
       message = {};
     }
   }

@@ -1,5 +1,5 @@
 import { HEIGHT_HEADER, NETWORK_HEADER } from '../../routes/route.ts';
-import type { Transport, TransportRequest } from '../transport.ts';
+import { fetchTransport, readBody, type Transport, type TransportRequest } from '../transport.ts';
 
 /** A response. Undefined drops the connection. */
 export type Scripted =
@@ -37,4 +37,14 @@ export function scriptedTransport(respond: (request: ScriptedRequest) => Scripte
 /** The response of /v1/query/height from a node of this version. */
 export function atHeight(height: number, network = 'test'): Scripted & object {
   return { headers: { [HEIGHT_HEADER]: String(height), [NETWORK_HEADER]: network }, json: { height } };
+}
+
+/** Real requests, as through a proxy that edits the JSON responses of one path. */
+export function fetchTransportWith<Json>(path: string, edit: (json: Json) => Json): Transport {
+  return async (request) => {
+    const response = await fetchTransport(request);
+    if (!request.url.endsWith(path)) return response;
+    const json = JSON.parse(Buffer.from((await readBody(response, Number.POSITIVE_INFINITY))!).toString());
+    return { ...response, body: [Buffer.from(JSON.stringify(edit(json)))] };
+  };
 }

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { fromHex } from '../../encoding/hex.ts';
 import type { ProvableTree } from '../state-values.ts';
-import type { StateProof } from './state-proof.ts';
+import type { StateProof, Voter } from './state-proof.ts';
 import { type StateProofJson, stateProofJson } from './state-proof-json.ts';
 import { stateProofJsonSchema } from './state-proof-schema.ts';
 
@@ -20,15 +20,19 @@ export function parseStateProof(json: unknown): StateProof {
     proof: fromHex(proof),
     header: fromHex(header),
     commitQc: fromHex(commit_qc),
-    validators: validators.map((voter) => ({
-      address: fromHex(voter.address),
-      publicKey: fromHex(voter.public_key),
-      power: BigInt(voter.power),
-    })),
+    validators: parseVoters(validators),
   };
   // The bytes may hold values that a document cannot represent, such as a height too large for a JSON number.
   requireSame(said, checkForm(stateProofJson(read)));
   return read;
+}
+
+export function parseVoters(validators: StateProofJson['validators']): Voter[] {
+  return validators.map((voter) => ({
+      address: fromHex(voter.address),
+      publicKey: fromHex(voter.public_key),
+      power: BigInt(voter.power),
+    }));
 }
 
 /** @throws PROOF_MALFORMED */

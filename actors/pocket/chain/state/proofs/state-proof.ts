@@ -69,7 +69,7 @@ const TRIE_PROOF: Format<typeof TrieProofSchema> = {
   maxBytes: 16_384,
 };
 
-/** Trusts the validators of a genesis file. This works until the validator set changes. */
+/** Trusts the validators of a genesis file. A client follows later changes of the set from there. */
 export function trustGenesis(genesis: Genesis): Trust {
   const hash = validatorSetHash(genesisValidators(genesis));
   return { kind: 'validators', hash, networkId: genesis.networkId };

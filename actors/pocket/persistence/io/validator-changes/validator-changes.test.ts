@@ -4,14 +4,16 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { systemClock } from '../../../../../runtime/clock.ts';
+import { Client, trustGenesis } from '../../../../../sdk/client.ts';
+import { LightClient } from '../../../../../sdk/light-client.ts';
+import { fetchTransportWith } from '../../../api/client/testing/scripted-transport.ts';
+import { listValidatorChanges } from '../../../api/routes/proofs.ts';
+import type { ResponseOf } from '../../../api/routes/route.ts';
 import { until } from '../../../../../test/support/command.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { verifyDecided } from '../../../chain/blocks/light-client.ts';
 import { decodeSyncRequest, encodeSyncResponse } from '../../../chain/blocks/sync.ts';
 import { CHANGES_OFFSET } from '../../../chain/blocks/validator-changes.ts';
-import { validatorSet, validatorSetHash } from '../../../chain/consensus/validators.ts';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { genesisValidators } from '../../../chain/genesis/genesis.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { ChangeBackfill } from '../../../consensus/shell/change-backfill.ts';
 import type { Peers } from '../../../consensus/shell/requests.ts';
@@ -153,21 +155,38 @@ describe('the record of validator set changes', () => {
     ]);
   });
 
-  it('lets a light client follow the validators from genesis', async () => {
+  it('lets a light client follow the validators, and no node can mislead it', async (t) => {
     const peers = healthyPeers();
     const node = await startNode({ ...peers, persistence: origin.packed as typeof peers.persistence }, {}, server.url);
-    const { body } = await node.post('/v1/proof/validator_changes', { from: 1 }).finally(() => node.behaviour.stop());
-    let set = genesisValidators(genesis);
-    for (const { header, commit_qc, next_validators } of body.changes) {
-      const trusted = { networkId: genesis.networkId, validatorsHash: validatorSetHash(set) };
-      const verified = verifyDecided(trusted, decodeHeader(fromHex(header)), fromHex(commit_qc), set);
-      const [{ address, public_key, power }] = next_validators;
-      set = validatorSet([
-        { address: fromHex(address), publicKey: fromHex(public_key), power: BigInt(power), serviceUrl: '' },
-      ]);
-      assert.equal(toHex(validatorSetHash(set)), toHex(verified.header.nextValSetHash));
+    t.after(() => node.behaviour.stop());
+    const address = toHex(validator.address);
+    const client = new Client(node.url);
+    let trust = trustGenesis(genesis);
+    for (const height of [3n, 4n, 8n, 12n, 25n, TIP]) {
+      assert.equal((await client.verifiedBalance(address, trustGenesis(genesis), { height })).height, height);
+      ({ trust } = await client.verifiedBalance(address, trust, { height }));
     }
-    assert.deepEqual([body.changes.length, body.next, set.list[0]!.power], [CHANGES.length, null, 9n]);
+    type Page = ResponseOf<typeof listValidatorChanges>;
+    /** The node's pages of changes pass through `edit`. */
+    const prove = (edit: (page: Page) => Page) => {
+      const transport = fetchTransportWith(listValidatorChanges.path, edit);
+      return new LightClient(node.url, trustGenesis(genesis), { transport, retries: 0 }).prove('account', { address });
+    };
+    const oneAtATime = (page: Page) => ({
+      ...page,
+      changes: page.changes.slice(0, 1),
+      next: page.changes[0]!.height + 1,
+    });
+    assert.equal((await prove(oneAtATime)).header.header.height, TIP);
+    const withGap = (page: Page) => ({ ...page, changes: page.changes.filter(({ height }) => height !== 12) });
+    await assert.rejects(prove(withGap), { code: 'LIGHT_SET_CHANGED', message: /after height 9\. Use another node/ });
+    const forged = (page: Page) => ({
+      ...page,
+      changes: page.changes.map((one) => ({ ...one, commit_qc: page.changes[0]!.commit_qc })),
+    });
+    await assert.rejects(prove(forged), { code: 'LIGHT_QC_FOREIGN' });
+    const endless = (page: Page) => ({ ...page, changes: page.changes.slice(0, 1), next: 1 });
+    await assert.rejects(prove(endless), { code: 'LIGHT_VALIDATORS_UNKNOWN' });
   });
 
   it('passes through generations of nodes that join from a snapshot', async () => {

@@ -1,0 +1,69 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import { type EventName, subscribeEvents, type TransactionFilter } from '../routes/events.ts';
+import { type Abortable, abortedError } from './abort.ts';
+import { Channel } from './channel.ts';
+import type { Connection } from './connection.ts';
+import { checkTimeout } from './errors.ts';
+import { type Event, Subscriber } from './subscriber.ts';
+import { isChainEvent } from '../routes/events.ts';
+
+/** Long enough for a node to restart. */
+const MAX_OUTAGE_MS = 120_000;
+/** A subscription that is further behind catches up on a second connection, so that it does not delay the others. */
+const MAX_SHARED_LAG_BLOCKS = 1_000;
+
+export interface SubscriptionOptions<Name extends EventName> extends Abortable, Omit<TransactionFilter, 'address'> {
+  readonly events: readonly Name[];
+  /** The first height, in the past or the future. Default: the next one. */
+  readonly from?: bigint | number | undefined;
+  /** How long to keep reconnecting after a connection was lost. Default: two minutes. */
+  readonly maxOutageMs?: number | undefined;
+}
+
+/** A browser opens at most six connections to a host, so all subscriptions of a client share these. */
+const channels = new WeakMap<Connection, { readonly live: Channel; readonly past: Channel }>();
+
+/**
+ * Yields each event of the chain once and in order, also across reconnections and changes of node.
+ * @throws INVALID_REQUEST, HEIGHT_PRUNED, and the errors of Connection
+ */
+export async function* subscribe<Name extends EventName>(
+  node: Connection,
+  { events, from, sender, recipient, type, maxOutageMs = MAX_OUTAGE_MS, signal }: SubscriptionOptions<Name>,
+): AsyncGenerator<Extract<Event, { event: Name }>, void> {
+  checkTimeout('maxOutageMs', maxOutageMs);
+  // The node's refusal of one bad query would end every subscription on the connection.
+  const { data: query, error } = subscribeEvents.request!.safeParse({
+    events: String(events),
+    from,
+    sender,
+    recipient,
+    type,
+  });
+  if (error) throw new CodedError('INVALID_REQUEST', `${error.issues[0]!.path.join('.')}: ${error.issues[0]!.message}`);
+  const isOfChain = query.events.some(isChainEvent);
+  let tip = isOfChain ? Number(await node.height({ signal })) : 0;
+  const first = isOfChain ? Number(from ?? tip + 1) : Number.POSITIVE_INFINITY;
+  const subscriber = new Subscriber(query.events, query, first, maxOutageMs);
+  if (!channels.has(node)) channels.set(node, { live: new Channel(node), past: new Channel(node) });
+  for (;;) {
+    const isFarBehind = tip - subscriber.height > MAX_SHARED_LAG_BLOCKS;
+    const channel = channels.get(node)![isFarBehind ? 'past' : 'live'];
+    const leave = (): void => channel.remove(subscriber);
+    subscriber.lastHeight = isFarBehind ? tip : Number.POSITIVE_INFINITY;
+    if (signal?.aborted) throw abortedError(signal);
+    signal?.addEventListener('abort', leave);
+    channel.add(subscriber);
+    try {
+      for await (const event of subscriber.read()) {
+        // Events that have already arrived are not delivered after an abort.
+        if (signal?.aborted) throw abortedError(signal);
+        yield event as Extract<Event, { event: Name }>;
+      }
+    } finally {
+      signal?.removeEventListener('abort', leave);
+      leave();
+    }
+    tip = Number(await node.height({ signal }).catch(() => tip));
+  }
+}

@@ -1,0 +1,87 @@
+import {
+  type EventName,
+  isChainEvent,
+  type LiveEvent,
+  matchesFilter,
+  type TransactionFilter,
+} from '../routes/events.ts';
+
+/** A subscriber that has this many unread events leaves its connection, and resumes when it has read them. */
+const MAX_QUEUED_EVENTS = 10_000;
+
+export type Event = Exclude<LiveEvent, { event: 'end' }>;
+
+/**
+ * One subscription's share of a connection: its position in the chain, and the events that it has not read. A node sends
+ * an interrupted height again from its first event.
+ */
+export class Subscriber {
+  readonly events: readonly EventName[];
+  readonly filter: TransactionFilter;
+  /** The first height that is not complete. It is infinite if the subscription has no events of the chain. */
+  height: number;
+  /** It leaves its connection when this height is complete. */
+  lastHeight = Number.POSITIVE_INFINITY;
+  /** When it gives up reconnecting. The first connection has only the retries of a request. */
+  giveUpAtMs = Number.NEGATIVE_INFINITY;
+  readonly #maxOutageMs: number;
+  /** The events of `height` that were queued, and those that the current connection has sent. */
+  #delivered = 0;
+  #seen = 0;
+  #queue: Event[] = [];
+  #end: { readonly error?: unknown } | null = null;
+  #wake = (): void => undefined;
+
+  constructor(events: readonly EventName[], filter: TransactionFilter, height: number, maxOutageMs: number) {
+    this.events = events;
+    this.filter = filter;
+    this.height = height;
+    this.#maxOutageMs = maxOutageMs;
+  }
+
+  get wantsToLeave(): boolean {
+    return this.#queue.length >= MAX_QUEUED_EVENTS || this.height > this.lastHeight;
+  }
+
+  onConnect(): void {
+    this.#seen = 0;
+  }
+
+  /** @param completed the height that is complete with this message */
+  onMessage(event: Event | undefined, completed: number | undefined): void {
+    this.giveUpAtMs = performance.now() + this.#maxOutageMs;
+    if (event !== undefined && this.#admit(event)) {
+      this.#queue.push(event);
+      this.#wake();
+    }
+    if (completed !== undefined && completed >= this.height)
+      [this.height, this.#delivered, this.#seen] = [completed + 1, 0, 0];
+  }
+
+  /** Ends `read` after the queued events. */
+  onLeft(error?: unknown): void {
+    this.#end ??= { error };
+    this.#wake();
+  }
+
+  /** Yields events until the subscriber has left its connection. */
+  async *read(): AsyncGenerator<Event, void> {
+    while (this.#queue.length > 0 || this.#end === null) {
+      if (this.#queue.length === 0) await new Promise<void>((resolve) => (this.#wake = resolve));
+      yield* this.#queue.splice(0);
+    }
+    const { error } = this.#end;
+    this.#end = null;
+    if (error !== undefined) throw error;
+  }
+
+  #admit(event: Event): boolean {
+    if (!this.events.includes(event.event)) return false;
+    if (!isChainEvent(event.event)) return true;
+    if ((event as { height: number }).height !== this.height) return false;
+    if (event.event === 'transaction' && !matchesFilter(this.filter, event)) return false;
+    if (++this.#seen <= this.#delivered) return false;
+    this.#delivered = this.#seen;
+    return true;
+  }
+}

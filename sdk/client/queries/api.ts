@@ -1,0 +1,18 @@
+/** What QueryClient loads on first use: everything that needs zod or the chain's codecs. */
+
+export { followCursor, readAllPages } from '../../../actors/pocket/api/client/paging.ts';
+export { subscribe } from '../../../actors/pocket/api/client/subscribe.ts';
+export { getAccount, getSupply, listBalances } from '../../../actors/pocket/api/routes/accounts.ts';
+export { ACTOR_ROUTES, actorsOn } from '../../../actors/pocket/api/routes/actors.ts';
+export { getBlock } from '../../../actors/pocket/api/routes/blocks.ts';
+export { getGovernance, listParams } from '../../../actors/pocket/api/routes/governance.ts';
+export { getGroup, getProposal, listGroups, listProposals } from '../../../actors/pocket/api/routes/groups.ts';
+export { listTokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
+export { getHealth, getRetention } from '../../../actors/pocket/api/routes/node.ts';
+export { getSession, listClaims } from '../../../actors/pocket/api/routes/relays.ts';
+export { listServices } from '../../../actors/pocket/api/routes/services.ts';
+export { getTx, listAccountTxs, listBlockTxs } from '../../../actors/pocket/api/routes/transactions.ts';
+export { DEFAULT_ADDRESS_PREFIX, looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+export { addressToHex } from '../address.ts';
+export { hashToHex } from '../arguments.ts';
+export * from './results.ts';

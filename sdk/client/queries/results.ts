@@ -1,0 +1,189 @@
+import type { Event } from '../../../actors/pocket/api/client/subscriber.ts';
+import type { getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
+import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import type { Block } from '../../../actors/pocket/api/routes/blocks.ts';
+import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
+import type { Governance } from '../../../actors/pocket/api/routes/governance.ts';
+import type { getGroup, Proposal } from '../../../actors/pocket/api/routes/groups.ts';
+import type { getRetention, Health } from '../../../actors/pocket/api/routes/node.ts';
+import type { Claim, Session } from '../../../actors/pocket/api/routes/relays.ts';
+import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+import type { getService } from '../../../actors/pocket/api/routes/services.ts';
+import type { CommittedTx } from '../../../actors/pocket/api/routes/transactions.ts';
+import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import type * as types from './types.ts';
+
+/** Converts the responses of the route table to the types in types.ts. */
+
+type CamelCase<Key> = Key extends `${infer Head}_${infer Tail}` ? `${Head}${Capitalize<CamelCase<Tail>>}` : Key;
+type CamelKeys<T> = { [Key in keyof T as CamelCase<Key>]: Exclude<T[Key], undefined> };
+
+/** These fields, with names in camel case. One that is undefined is left out. */
+function pick<T extends object, Key extends keyof T & string>(json: T, ...keys: Key[]): CamelKeys<Pick<T, Key>> {
+  const rename = (key: string): string => key.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+  const present = keys.filter((key) => json[key] !== undefined);
+  return Object.fromEntries(present.map((key) => [rename(key), json[key]])) as CamelKeys<Pick<T, Key>>;
+}
+
+/** Like `pick`, for amounts and heights. */
+function bigints<Key extends string>(json: Record<NoInfer<Key>, string | number>, ...keys: Key[]) {
+  const converted = Object.fromEntries(keys.map((key) => [key, toBigInt(json[key])]));
+  return pick(converted as Record<Key, bigint>, ...keys);
+}
+
+/** The amount of an IBC transfer can have 256 bits. @throws NODE_ANSWER */
+export function toBigInt(value: string | number): bigint {
+  if (typeof value === 'number' ? Number.isInteger(value) : /^\d{1,78}$/.test(value)) return BigInt(value);
+  throw new CodedError('NODE_ANSWER', 'The node returned an amount that is not a whole number.');
+}
+
+/** The API has null or -1 for no height. */
+function toHeight(height: number | null): bigint | null {
+  return height === null || height < 0 ? null : BigInt(height);
+}
+
+function withStateSize({ state_size: size }: { state_size?: StateSize | undefined }) {
+  return size && { stateSize: { ...pick(size, 'bytes', 'max_bytes'), ...bigints(size, 'byte_price') } };
+}
+
+export function toHealth(json: Health): types.Health {
+  return { ...pick(json, 'ready', 'reasons'), ...bigints(json, 'height'), ...withStateSize(json) };
+}
+
+export function toRetention(json: ResponseOf<typeof getRetention>): types.Retention {
+  return { pruned: json.pruned, ...bigints(json, 'state_from', 'blocks_from', 'latest') };
+}
+
+export function toBalanceChange(json: { height: number; amount: string }): types.BalanceChange {
+  return bigints(json, 'height', 'amount');
+}
+
+export function toTokenBalance(json: { denom: string; path: string; amount: string }): types.TokenBalance {
+  return { ...pick(json, 'denom', 'path'), ...bigints(json, 'amount') };
+}
+
+export function toSupply({ pools, accounts }: ResponseOf<typeof getSupply>): types.Supply {
+  return {
+    pools: pools.map((pool) => ({ ...pick(pool, 'name', 'address'), ...bigints(pool, 'amount') })),
+    accounts: toBigInt(accounts.amount),
+  };
+}
+
+export function toBlock({ block: { block_header: header, transactions } }: Block): types.Block {
+  const fields = pick(header, 'network_id', 'block_hash', 'parent_hash', 'state_hash', 'proposer_addr', 'timestamp');
+  return { ...bigints(header, 'height'), ...fields, transactions };
+}
+
+type Voucher = { denom: string; amount: string };
+
+function toVoucher({ denom, amount }: Voucher) {
+  return { denom, amount: toBigInt(amount) };
+}
+
+export function toTransaction(json: CommittedTx): types.CommittedTransaction {
+  const { fee, max_fee, message } = json.tx.txMsg;
+  const { amount, voucher } = message as { amount?: string; voucher?: Voucher };
+  return {
+    hash: json.tx.hash,
+    ...bigints(json, 'height'),
+    ...pick(json, 'index', 'timestamp_ms', 'result_code', 'error', 'signer_addr', 'recipient_addr', 'message_type'),
+    created: json.created ?? [],
+    fee: toBigInt(fee.amount),
+    message: {
+      ...pick(message as Record<string, unknown>, ...Object.keys(message)),
+      ...(amount !== undefined && { amount: toBigInt(amount) }),
+      ...(voucher && { voucher: toVoucher(voucher) }),
+    },
+    ...pick(json.tx.txMsg, 'nonce', 'memo'),
+    ...(max_fee && { maxFee: toBigInt(max_fee.amount) }),
+  };
+}
+
+export function toActor(json: StakedActor): types.Actor {
+  return {
+    ...pick(json, 'address', 'public_key', 'chains', 'service_url', 'output_addr', 'missed_blocks'),
+    ...bigints(json, 'staked_amount', 'punished_height'),
+    actorType: json.actor_type as types.ActorType,
+    pausedHeight: toHeight(json.paused_height),
+    unstakingHeight: toHeight(json.unstaking_height),
+    gateways: json.gateways ?? [],
+    geoZone: json.geo_zone ?? '',
+    revenueShares: json.revenue_shares?.map((share) => pick(share, 'address', 'basis_points')) ?? [],
+  };
+}
+
+function toPrices(json: Pick<Session['service'], 'compute_units' | 'methods'>): types.ServicePrices {
+  const methods = json.methods.map(({ name, units }) => ({ name, units: toBigInt(units) }));
+  return { ...bigints(json, 'compute_units'), methods };
+}
+
+export function toService(json: ResponseOf<typeof getService>): types.Service {
+  return { ...pick(json, 'id', 'name', 'owner'), ...toPrices(json) };
+}
+
+export function toGroup(json: ResponseOf<typeof getGroup>): types.Group {
+  const blocks = bigints(json, 'delay_blocks', 'voting_blocks', 'last_proposal');
+  return { ...pick(json, 'address', 'members', 'threshold'), ...blocks };
+}
+
+/** @throws TX_* if the message cannot be decoded */
+export function toProposal(json: Omit<Proposal, 'message'>): types.Proposal {
+  return {
+    ...pick(json, 'group', 'proposer', 'approvals'),
+    ...bigints(json, 'id', 'last_height'),
+    executableHeight: toHeight(json.executable_height),
+    message: decodeMessage(json.message_type, fromHex(json.message_bytes)),
+  };
+}
+
+export function toSession(json: Session): types.Session {
+  return {
+    sessionId: json.session_id,
+    ...bigints(json, 'session_height', 'num_session_blocks'),
+    application: toActor(json.application),
+    servicers: json.servicers.map(toActor),
+    fishermen: json.fishermen.map(toActor),
+    service: toPrices(json.service),
+  };
+}
+
+export function toClaim(json: Claim): types.Claim {
+  const fields = pick(json, 'servicer', 'application', 'service', 'root', 'proved');
+  return { ...fields, ...bigints(json, 'session_height', 'amount', 'settle_height') };
+}
+
+export function toGovernance(json: Governance): types.Governance {
+  const { upgrade, features, parameters } = json;
+  return {
+    ...bigints(json, 'height'),
+    protocolVersion: json.protocol_version,
+    upgrade: upgrade && { version: upgrade.version, ...bigints(upgrade, 'height') },
+    features: features.map((one) => ({ ...pick(one, 'name', 'enabled'), switchHeight: toHeight(one.switch_height) })),
+    ...withStateSize(json),
+    parameters: parameters.map((one) => ({ ...pick(one, 'name', 'value', 'owner'), ...bigints(one, 'height') })),
+  };
+}
+
+export function toEvent(json: Extract<Event, { event: types.ChainEvent['event'] }>): types.ChainEvent {
+  const height = BigInt(json.height);
+  switch (json.event) {
+    case 'block':
+      return { height, ...pick(json, 'event', 'block_hash', 'state_hash', 'timestamp_ms', 'proposer', 'transactions') };
+    case 'transaction':
+      return {
+        height,
+        ...pick(json, 'event', 'index', 'timestamp_ms', 'hash', 'type', 'sender', 'recipient', 'memo', 'code', 'error'),
+        amount: json.amount === null ? null : toBigInt(json.amount),
+        voucher: json.voucher ? toVoucher(json.voucher) : null,
+      };
+    case 'validators': {
+      const stakes = (list: typeof json.joined) =>
+        list.map((one) => ({ address: one.address, ...bigints(one, 'staked_amount') }));
+      return { height, ...pick(json, 'event', 'left'), joined: stakes(json.joined), changed: stakes(json.changed) };
+    }
+    case 'consensus':
+      return { height, ...pick(json, 'event', 'round', 'step', 'leader') };
+  }
+}

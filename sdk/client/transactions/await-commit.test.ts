@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { signerFromKey } from '../signer.ts';
+import { healthJson, notFoundJson, scriptedNode, transactionJson } from '../testing/scripted-node.ts';
+import * as messages from './messages.ts';
+import { signTransaction } from './sign.ts';
+
+const signer = signerFromKey('01'.repeat(32));
+const message = messages.send({ from: signer.address, to: '02'.repeat(20), amount: 1n });
+const PENDING = { hash: 'ab', firstHeight: 10n, lastHeight: 300n };
+/** One poll. */
+const BRIEFLY = { stallMs: 1 };
+
+describe('a missing transaction', { concurrency: true }, () => {
+  it('has expired only if one response covers all its heights', async () => {
+    for (const [from, to, code, text] of [
+      [10, 300, 'TX_EXPIRED', /expired at height 300 .* safe to send again/],
+      [11, 300, 'TX_NOT_COMMITTED', /unknown: .* does not have block 10/],
+      [1, 299, 'TX_NOT_COMMITTED', /unknown: .* no new block .* valid up to height 300/],
+    ] as const) {
+      const client = scriptedNode((path) => (path === '/v1/query/tx' ? notFoundJson(from, to) : { height: 999 }));
+      await assert.rejects(client.waitForCommit(PENDING, BRIEFLY), { code, message: text });
+    }
+  });
+
+  it('is found behind a balancer whose other nodes lag or prune', async () => {
+    const responses = [notFoundJson(1, 5), notFoundJson(200, 400), transactionJson(20)];
+    assert.equal((await scriptedNode(() => responses.shift()).waitForCommit(PENDING)).height, 20n);
+  });
+
+  it('has not expired because a node of another network lacks it', async () => {
+    const client = scriptedNode(() => ({ ...notFoundJson(1, 999), tip: 999 }));
+    await assert.rejects(client.waitForCommit({ ...PENDING, networkId: 'main' }), { code: 'NODE_WRONG_NETWORK' });
+  });
+
+  it('is searched for in the blocks themselves if the nodes do not say what they searched', async () => {
+    for (const [first, last, containing, code] of [
+      [1, 999, 0, 'TX_EXPIRED'],
+      [1, 999, 290, 'TX_NOT_COMMITTED'],
+      [1, 299, 0, 'TX_NOT_COMMITTED'],
+      [11, 999, 0, 'TX_NOT_COMMITTED'],
+    ] as const) {
+      const client = scriptedNode((path, { from, to }) => {
+        if (path === '/v1/query/height') return { height: 999 };
+        if (path === '/v1/query/tx') return { code: 'TX_NOT_FOUND', message: '' };
+        if (Number(from) < first) return { code: 'HEIGHT_PRUNED', message: '' };
+        const heights = Array.from(
+          { length: Math.min(last, Number(to)) - Number(from) + 1 },
+          (_, i) => Number(from) + i,
+        );
+        const block = { block_hash: '', state_hash: '', timestamp_ms: 0 };
+        return heights.map((height) => ({ ...block, height, hashes: height === containing ? ['ab'] : [] }));
+      });
+      await assert.rejects(client.waitForCommit(PENDING, BRIEFLY), { code });
+    }
+  });
+
+  it('has not expired if a lagging node accepted it again, and a pruned node lacks its block', async () => {
+    const signed = await signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight: 100n }, signer);
+    const client = scriptedNode((path) => {
+      if (path === '/v1/query/height') return { height: 90 };
+      return path === '/v1/query/tx' ? notFoundJson(50, 200) : { code: 0, hash: '', message: '', tip: 20 };
+    });
+    await assert.rejects(client.waitForCommit(await client.broadcast(signed)), { code: 'TX_NOT_COMMITTED' });
+  });
+
+  it('is awaited by its hash alone, and then never reported as expired', async () => {
+    const responses = [notFoundJson(1, 5), transactionJson(6)];
+    const client = scriptedNode(() => responses.shift() ?? notFoundJson(1, 9_999));
+    assert.equal((await client.waitForCommit('AB')).height, 6n);
+    await assert.rejects(client.waitForCommit('ab', BRIEFLY), { code: 'TX_NOT_COMMITTED' });
+  });
+});
+
+it('a stored transaction is submitted until it expires, whatever a node refuses', async () => {
+  const sent: unknown[] = [];
+  const heights = [7, 12, 20];
+  const client = scriptedNode((path, body) => {
+    if (path === '/v1/health') return healthJson();
+    if (path === '/v1/query/height') return { height: 7 };
+    if (path === '/v1/query/tx') return notFoundJson(8, heights.shift()!);
+    sent.push(body.raw_hex_bytes);
+    return { code: 212, hash: '', message: 'MEMPOOL_FULL' };
+  });
+  const stored = JSON.parse(
+    JSON.stringify(await client.sign(signer, message, { networkId: 'test', validForBlocks: 13 })),
+  );
+  assert.deepEqual(sent, []);
+  await assert.rejects(client.submit(stored), { code: 'TX_EXPIRED', message: /MEMPOOL_FULL/ });
+  assert.deepEqual(sent, [stored.bytes, stored.bytes]);
+  for (const damaged of [undefined, { ...stored, hash: 'ab' }, { ...stored, firstHeight: undefined }])
+    await assert.rejects(client.submit(damaged), { code: 'ARGUMENT_INVALID' });
+});
