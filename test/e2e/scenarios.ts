@@ -132,6 +132,15 @@ export const SCENARIOS: readonly Scenario[] = [
     needs: [chromium],
   },
   {
+    name: 'payments',
+    summary: 'A program that is killed pays exactly once, through a balancer whose nodes lag, restart and prune',
+    when: [...pocket('api/client/'), 'sdk/', 'test/payments/', 'docs/develop/client.md'],
+    command: ['dist/test/payments/main.js'],
+    short: { seconds: 90, args: FIXED_SEED },
+    full: { seconds: 400, args: ['--payments', '600'] },
+    cores: 1,
+  },
+  {
     name: 'storm-shared',
     summary: 'The crash test, with all nodes on one badly configured PostgreSQL server',
     when: [...STORAGE, 'test/storm/'],
