@@ -73,6 +73,8 @@ export class Subscriber {
     const { error } = this.#end;
     this.#end = null;
     if (error !== undefined) throw error;
+    // The time that its reader took was no outage.
+    this.giveUpAtMs = performance.now() + this.#maxOutageMs;
   }
 
   #admit(event: Event): boolean {
