@@ -68,16 +68,16 @@ test('the tracing system in use sets the log level, whatever the stubs of the ot
 test("flags override Potoroo's keys, which override cardano-node's", () => {
   const cardano = { DatabasePath: 'a', PeerSharing: false, TargetNumberOfActivePeers: 3 };
   const own = { ...cardano, database: 'b', network: { active_peers: 4, port: 5 } };
-  const facts = ({ database, network }: ByronConfig) => [
+  const settings = ({ database, network }: ByronConfig) => [
     database,
     network.active_peers,
     network.port,
     network.peer_sharing,
   ];
-  assert.deepEqual(facts(load({})), [join(home, 'db'), 20, 3_001, true]);
-  assert.deepEqual(facts(load(cardano)), [join(directory, 'a'), 3, 3_001, false]);
-  assert.deepEqual(facts(load(own)), [join(directory, 'b'), 4, 5, false]);
-  assert.deepEqual(facts(load(own, { databasePath: 'c', port: 0 })), [resolve('c'), 4, 0, false]);
+  assert.deepEqual(settings(load({})), [join(home, 'db'), 20, 3_001, true]);
+  assert.deepEqual(settings(load(cardano)), [join(directory, 'a'), 3, 3_001, false]);
+  assert.deepEqual(settings(load(own)), [join(directory, 'b'), 4, 5, false]);
+  assert.deepEqual(settings(load(own, { databasePath: 'c', port: 0 })), [resolve('c'), 4, 0, false]);
   assert.equal(load({}).forge, undefined);
   assert.equal(load({}, { signingKey: 'key' }).forge?.key_file, resolve('key'));
 });
@@ -86,13 +86,13 @@ test('a home that has a chain in db keeps it, and names DatabasePath as ignored'
   const used = join(directory, 'used');
   mkdirSync(join(used, 'db'), { recursive: true });
   writeFileSync(join(used, 'config.json'), '{"DatabasePath": "elsewhere"}');
-  const facts = () => {
+  const settings = () => {
     const { database, ignoredKeys } = loadByronConfig(homeLayout(used));
     return [database, ignoredKeys];
   };
-  assert.deepEqual(facts(), [join(used, 'elsewhere'), []]);
+  assert.deepEqual(settings(), [join(used, 'elsewhere'), []]);
   writeFileSync(join(used, 'db', 'protocolMagicId'), '1');
-  assert.deepEqual(facts(), [join(used, 'db'), ['DatabasePath']]);
+  assert.deepEqual(settings(), [join(used, 'db'), ['DatabasePath']]);
 });
 
 test("cardano-node's keys are read in any letter case, and the exact spelling wins", () => {

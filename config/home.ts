@@ -24,17 +24,17 @@ export function requireNoHome(layout: HomeLayout, genesis: string): void {
  */
 export function createHome(
   directory: string,
-  parts: { config: NodeConfigInput; genesis: string; validatorKey?: string },
+  contents: { config: NodeConfigInput; genesis: string; validatorKey?: string },
 ): HomeLayout {
   const layout = homeLayout(directory);
-  requireNoHome(layout, parts.genesis);
+  requireNoHome(layout, contents.genesis);
   // Not 0700: the embedded database may run as another user, which must be able to traverse the directory.
   mkdirSync(layout.home, { recursive: true });
   for (const secret of [layout.keys, layout.signer]) mkdirSync(secret, { recursive: true, mode: 0o700 });
   for (const open of [layout.logs, layout.run]) mkdirSync(open, { recursive: true });
-  writeFileSync(layout.genesis, parts.genesis);
-  if (parts.validatorKey !== undefined) writeSecret(layout.validatorKey, parts.validatorKey);
-  writeConfig(layout, parts.config);
+  writeFileSync(layout.genesis, contents.genesis);
+  if (contents.validatorKey !== undefined) writeSecret(layout.validatorKey, contents.validatorKey);
+  writeConfig(layout, contents.config);
   return layout;
 }
 

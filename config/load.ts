@@ -146,8 +146,8 @@ function invalid(
       : `unknown key. Remove it, or use one of ${Object.keys(described?.properties ?? {}).join(', ')}`;
   const variable = overrideAt(path, overrides)?.variable;
   const line = parsed.lineOf(path);
-  const [place, origin] = variable ? [variable, { variable }] : [`${name}: line ${line}`, { file: name, line }];
-  return new CodedError('CONFIG_INVALID', `${place}: ${key} is ${shown}: ${fix}`, {
+  const [location, origin] = variable ? [variable, { variable }] : [`${name}: line ${line}`, { file: name, line }];
+  return new CodedError('CONFIG_INVALID', `${location}: ${key} is ${shown}: ${fix}`, {
     ...origin,
     key,
     value: shown,

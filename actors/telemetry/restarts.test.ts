@@ -11,7 +11,7 @@ import { type HostedActor, SingleThreadHost } from '../../runtime/testing/single
 import { telemetryConfigSchema } from './config.ts';
 import definition from './index.ts';
 
-let folder = '';
+let directory = '';
 let host: SingleThreadHost;
 /** What the main thread keeps for telemetry. */
 let kept: Uint8Array | null = null;
@@ -46,21 +46,21 @@ const worker = defineActor({
 });
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'telemetry-lives-'));
+  directory = mkdtempSync(join(tmpdir(), 'telemetry-lives-'));
   kept = null;
-  const config = telemetryConfigSchema.parse({ port: 0, cache_ms: 0, address_file: join(folder, 'url') });
+  const config = telemetryConfigSchema.parse({ port: 0, cache_ms: 0, address_file: join(directory, 'url') });
   const actors = [main, worker, definition].map((one) => ({ definition: one, config })) as unknown as HostedActor[];
   host = new SingleThreadHost(actors, { seed: 1n });
   await host.start();
 });
 afterEach(async () => {
   await host.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 /** Value of a series in what a scraper gets, while virtual time goes on. */
 async function scrape(series: string): Promise<number> {
-  const url = readFileSync(join(folder, 'url'), 'utf8').trim();
+  const url = readFileSync(join(directory, 'url'), 'utf8').trim();
   let text: string | undefined;
   const answer = fetch(`${url}/metrics`, { headers: { connection: 'close' } }).then((response) => response.text());
   const got = answer.then((body) => {

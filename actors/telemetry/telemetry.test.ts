@@ -18,14 +18,14 @@ import definition from './index.ts';
 import type { TelemetryProtocol } from './protocol.ts';
 
 let running: Behaviour<TelemetryProtocol> | undefined;
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'telemetry-'));
+  directory = mkdtempSync(join(tmpdir(), 'telemetry-'));
 });
 afterEach(async () => {
   await running?.stop();
   running = undefined;
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 interface Started {
@@ -33,7 +33,7 @@ interface Started {
   readonly own: Registry;
 }
 
-/** A main thread that keeps nothing: these tests are about one life. */
+/** A main thread that keeps nothing: these tests cover one incarnation. */
 const FORGETFUL_MAIN: Peer<MainProtocol> = {
   tell: () => false,
   ask: async () => ({ note: null }) as never,
@@ -46,7 +46,7 @@ async function start(
   config: Partial<TelemetryConfig> = {},
 ): Promise<Started> {
   const own = new Registry();
-  const addressFile = join(folder, 'telemetry.url');
+  const addressFile = join(directory, 'telemetry.url');
   const context: Context<TelemetryProtocol, TelemetryConfig> = {
     name: 'telemetry',
     incarnation: 1,

@@ -59,7 +59,7 @@ function renderTemplate({ metadata: { name }, spec }: Network, id: number, revis
   const inputs = ['config', 'genesis', 'key'].map((name) => ({ name, mountPath: `${INPUTS}/${name}`, readOnly: true }));
   const probe = (path: string, periodSeconds: number, failureThreshold: number) => ({
     httpGet: { path, port: 'rpc' },
-    ...{ periodSeconds, failureThreshold, timeoutSeconds: 5 },
+    periodSeconds, failureThreshold, timeoutSeconds: 5,
   });
   const otherValidators = {
     topologyKey: 'kubernetes.io/hostname',
@@ -78,7 +78,7 @@ function renderTemplate({ metadata: { name }, spec }: Network, id: number, revis
       shareProcessNamespace: true,
       terminationGracePeriodSeconds: 60,
       securityContext: {
-        ...{ runAsNonRoot: true, runAsUser: USER, runAsGroup: USER, fsGroup: USER },
+        runAsNonRoot: true, runAsUser: USER, runAsGroup: USER, fsGroup: USER,
         // Otherwise each start would make the keys and the database readable by the group, and both would be refused.
         fsGroupChangePolicy: 'OnRootMismatch',
         seccompProfile: { type: 'RuntimeDefault' },

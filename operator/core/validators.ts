@@ -42,7 +42,7 @@ export function describeValidators(observation: Observation): Validator[] {
     const revision = pod === undefined || pod.isTerminating ? workload?.revision : pod.revision;
     return {
       ...own,
-      ...{ id, member, stake, unready, isActive, isLost },
+      id, member, stake, unready, isActive, isLost,
       name: validatorName(name, id),
       isLive: nodes.has(id) && pod?.isTerminating === false,
       isInSet: isActive || chain?.recentMembers.has(address) === true,

@@ -15,7 +15,7 @@ const packr = new Packr({ useRecords: false });
 export class CheckpointStore {
   readonly #main: Peer<MainProtocol>;
   readonly #log: Logger;
-  #saidTooLarge = false;
+  #hasLoggedTooLarge = false;
   #isKept = true;
 
   constructor(main: Peer<MainProtocol>, log: Logger) {
@@ -54,9 +54,9 @@ export class CheckpointStore {
 
   #encode(totals: Totals): Uint8Array {
     const { bytes, missing } = encodeWithinLimit(totals.note(), MAX_NOTE_BYTES, (note) => packr.pack(note));
-    if (missing > 0 && !this.#saidTooLarge) {
+    if (missing > 0 && !this.#hasLoggedTooLarge) {
       this.#log.warn({ missing }, 'too many counter totals to save; some may reset if telemetry restarts');
-      this.#saidTooLarge = true;
+      this.#hasLoggedTooLarge = true;
     }
     return bytes;
   }

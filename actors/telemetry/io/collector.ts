@@ -6,7 +6,7 @@ import { formatExposition } from '../core/exposition.ts';
 import type { Totals } from '../core/totals.ts';
 import { processMetrics, type TelemetryMetrics } from '../metrics.ts';
 
-interface CollectorParts {
+interface CollectorOptions {
   readonly clock: Clock;
   readonly config: TelemetryConfig;
   readonly metrics: TelemetryMetrics;
@@ -24,23 +24,23 @@ const MAX_TARGETS = 64;
  * Collects the metrics of all threads, and caches the result for `cache_ms`. An actor that does not respond in
  * time is omitted, so that a stuck actor cannot hide the others.
  */
-export function createCollector(parts: CollectorParts): () => Promise<string> {
-  const { clock, config, metrics, totals } = parts;
+export function createCollector(options: CollectorOptions): () => Promise<string> {
+  const { clock, config, metrics, totals } = options;
   const own = new Registry();
   processMetrics(own);
   const known = new Set(totals.actors);
-  let kept: Promise<string> | null = null;
+  let cached: Promise<string> | null = null;
   let untilMs = 0;
 
   const collect = async (): Promise<string> => {
     const done = metrics.duration.startTimer();
-    const observations = await withDeadline(clock, config.collect_timeout_ms, parts.observe());
+    const observations = await withDeadline(clock, config.collect_timeout_ms, options.observe());
     done();
-    noteTargets(known, observations, metrics);
+    recordTargets(known, observations, metrics);
     const sums = totals.add(observations);
     metrics.untracked.set(totals.refused);
     // Save before responding: the next incarnation must know every value that a scraper has seen.
-    await parts.keep();
+    await options.keep();
     // Process metrics survive actor restarts and need no totals.
     const node: Observation = { actor: 'node', incarnation: 1, metrics: await own.getMetricsAsJSON() };
     const { text, conflicts } = formatExposition([node, ...sums]);
@@ -50,9 +50,9 @@ export function createCollector(parts: CollectorParts): () => Promise<string> {
 
   return () => {
     metrics.scrapes.inc();
-    if (kept !== null && clock.monotonicMs() < untilMs) return kept;
+    if (cached !== null && clock.monotonicMs() < untilMs) return cached;
     const collecting = collect();
-    kept = collecting;
+    cached = collecting;
     untilMs = Number.POSITIVE_INFINITY;
     const settle = (keep: boolean) => () => {
       untilMs = keep ? clock.monotonicMs() + config.cache_ms : 0;
@@ -70,11 +70,11 @@ function withDeadline(clock: Clock, limitMs: number, observations: Promise<Obser
   });
 }
 
-function noteTargets(known: Set<string>, observations: readonly Observation[], metrics: TelemetryMetrics): void {
-  const here = new Set(observations.map((one) => one.actor));
-  for (const actor of here) if (known.size < MAX_TARGETS) known.add(actor);
+function recordTargets(known: Set<string>, observations: readonly Observation[], metrics: TelemetryMetrics): void {
+  const present = new Set(observations.map((one) => one.actor));
+  for (const actor of present) if (known.size < MAX_TARGETS) known.add(actor);
   for (const actor of known) {
-    metrics.up.set({ actor }, here.has(actor) ? 1 : 0);
-    if (!here.has(actor)) metrics.missing.inc({ actor });
+    metrics.up.set({ actor }, present.has(actor) ? 1 : 0);
+    if (!present.has(actor)) metrics.missing.inc({ actor });
   }
 }

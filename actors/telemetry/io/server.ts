@@ -20,7 +20,7 @@ const JSON_TYPE = 'application/json; charset=utf-8';
 /** Followed by a trace id. */
 const TRACES = '/traces/';
 
-interface Served {
+interface MetricsServerOptions {
   /** Text of /metrics. */
   collect(): Promise<string>;
   /** Undefined if tracing is off. */
@@ -32,14 +32,14 @@ interface Served {
 type Route = (path: string, response: ServerResponse) => Promise<void>;
 
 /** Serves /metrics, /health and /traces. */
-export function createMetricsServer(served: Served): Server {
-  return createReadOnlyServer((path, response) => answer(path, response, served), served.log);
+export function createMetricsServer(options: MetricsServerOptions): Server {
+  return createReadOnlyServer((path, response) => answer(path, response, options), options.log);
 }
 
 /** Serves the `cardano_` metrics as EKG's JSON. If the address is unusable, this logs why and the node runs without it. */
 export async function serveEkg(
   address: NonNullable<TelemetryStart['ekg']>,
-  { collect, clock, log }: Omit<Served, 'traces'> & { readonly clock: Clock },
+  { collect, clock, log }: Omit<MetricsServerOptions, 'traces'> & { readonly clock: Clock },
 ): Promise<Server> {
   const server = createReadOnlyServer(async (path, response) => {
     const found = findEkgSubtree(toEkgTree(await collect(), clock.now()), path);
@@ -87,7 +87,7 @@ async function dispatch(request: IncomingMessage, response: ServerResponse, rout
   return route(path, response);
 }
 
-async function answer(path: string, response: ServerResponse, { collect, traces }: Served): Promise<void> {
+async function answer(path: string, response: ServerResponse, { collect, traces }: MetricsServerOptions): Promise<void> {
   if (path === '/metrics') return send(response, 200, EXPOSITION_TYPE, await collect());
   if (path === '/health') return send(response, 200, JSON_TYPE, '{"live":true}');
   if (path.startsWith(TRACES)) {

@@ -16,8 +16,8 @@ import { prepareHome } from './prepare-home.ts';
 /** The scenario `kubernetes` runs both commands against a real API server. These are the cases that it does not reach. */
 
 const OPTIONS: DevnetOptions = {
-  ...{ namespace: 'ns', name: 'net', chainId: 'devnet-1', validators: 2, servicers: 1 },
-  ...{ services: ['0001'], funded: [], entries: {}, labels: {} },
+  namespace: 'ns', name: 'net', chainId: 'devnet-1', validators: 2, servicers: 1,
+  services: ['0001'], funded: [], entries: {}, labels: {},
 };
 const BASE = '/api/v1/namespaces/ns';
 

@@ -39,13 +39,13 @@ export async function startControlPlane(directory: string): Promise<ControlPlane
     const env = { PATH: process.env.PATH };
     children.set(program, new Child({ program, args, env, cwd: directory }, at(`${program}.log`)));
   };
-  const waitFor = <T>(what: string, look: () => T | false | Promise<T | false>): Promise<T> =>
+  const waitFor = <T>(what: string, poll: () => T | false | Promise<T | false>): Promise<T> =>
     until(
       what,
       () => {
         const [ended] = [...children].find(([, child]) => !child.isRunning) ?? [];
         if (ended !== undefined) throw new Error(`${ended} exited: see ${at(`${ended}.log`)}`);
-        return look();
+        return poll();
       },
       START_MS,
     );

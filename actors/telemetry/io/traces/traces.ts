@@ -11,7 +11,7 @@ const MAX_KEPT = 50_000;
 /** Exports spans. Rejects if the collector does not accept them. */
 export type Exporter = (spans: readonly Span[]) => Promise<void>;
 
-interface TraceParts {
+interface TracesOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: TraceMetrics;
@@ -22,14 +22,14 @@ interface TraceParts {
 
 /** Collects the spans of all threads once a second, keeps the latest, and exports them. */
 export class Traces {
-  readonly #parts: TraceParts;
+  readonly #options: TracesOptions;
   readonly #kept = new Map<string, Span[]>();
   #count = 0;
   #isFailing = false;
   #cancel = (): void => undefined;
 
-  constructor(parts: TraceParts) {
-    this.#parts = parts;
+  constructor(options: TracesOptions) {
+    this.#options = options;
     this.#collectSoon();
   }
 
@@ -43,14 +43,14 @@ export class Traces {
   }
 
   #collectSoon(): void {
-    this.#cancel = this.#parts.clock.after(COLLECT_MS, () => {
+    this.#cancel = this.#options.clock.after(COLLECT_MS, () => {
       this.#collectSoon();
       void this.#collect();
     });
   }
 
   async #collect(): Promise<void> {
-    const { metrics, tracer } = this.#parts;
+    const { metrics, tracer } = this.#options;
     const { spans, dropped } = await tracer.collect();
     metrics.spans.inc(spans.length);
     if (dropped > 0) metrics.lost.inc({ reason: 'thread_full' }, dropped);
@@ -72,7 +72,7 @@ export class Traces {
 
   /** If the collector is unreachable, the spans are dropped and the failure is logged. */
   async #export(spans: readonly Span[]): Promise<void> {
-    const { exporter, log, metrics } = this.#parts;
+    const { exporter, log, metrics } = this.#options;
     try {
       await exporter?.(spans);
       if (this.#isFailing) log.info('trace export has recovered');
