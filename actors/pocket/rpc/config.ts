@@ -39,7 +39,7 @@ export const rpcConfigSchema = z.strictObject({
     .min(1)
     .max(100_000)
     .default(512)
-    .describe('Maximum open connections. Further connections are closed immediately.'),
+    .describe('Maximum open connections. A further one can make one health check. Any other request on it gets 503.'),
   max_concurrent_requests: z
     .int()
     .min(1)

@@ -298,6 +298,8 @@ test('the request limit is enforced, and aborted requests release their slot', a
   const aborted = fetch(`${node.url}/v1/consensus/state`, { signal: controller.signal }).catch(() => 'aborted');
   await inWork;
   refused(await node.get('/v1/version'), 503, 'RPC_BUSY');
+  peers.consensus.state = healthyPeers().consensus.state;
+  assert.equal((await node.get('/v1/health')).status, 200);
   controller.abort();
   assert.equal(await aborted, 'aborted');
   await untilServed(node);
@@ -476,12 +478,14 @@ test('a published port that another process has taken is replaced by a free one'
   await new Promise((resolve) => other.close(resolve));
 });
 
-test('connections over the limit are closed and counted, and the others keep working', async () => {
+test('connections over the limit are refused and counted, but can check the health', async () => {
   const node = await start(healthyPeers(), { max_connections: 2 });
   const { hostname, port } = new URL(node.url);
   const held = [1, 2].map(() => connect(Number(port), hostname).on('error', () => {}));
   await Promise.all(held.map((socket) => once(socket, 'connect')));
-  assert.equal(await raw(node.url, 'GET /v1/version HTTP/1.1\r\nhost: x\r\n\r\n'), '');
+  const get = (path: string) => raw(node.url, `GET ${path} HTTP/1.1\r\nhost: x\r\n\r\n`);
+  assert.match(await get('/v1/version'), /^HTTP\/1.1 503.*RPC_BUSY.*rpc\.max_connections = 2/s);
+  for (const path of ['/v1/health', '/v1/health/ready']) assert.match(await get(path), /"live":true/);
   assert.match(await node.metrics.metrics(), /potoroo_rpc_connections_dropped_total 1/);
   for (const socket of held) socket.destroy();
   await untilServed(node);

@@ -94,6 +94,11 @@ export class Database {
     );
   }
 
+  /** Like `queryTip`, but outside the concurrency limit, so that clients cannot make the node unready. One runs at a time. */
+  queryHealth<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
+    return this.#measure(name, () => this.#atMost(TIP_PATIENCE_MS, this.#onPrimary(run)));
+  }
+
   /** Called after the last request, so running queries can be aborted. */
   async stop(): Promise<void> {
     await Promise.all([this.#standbys?.stop(CLOSE_TIMEOUT_S), this.#pool.close(CLOSE_TIMEOUT_S)]);

@@ -62,7 +62,7 @@ export function heightQueries(database: Database) {
 
     /** The latest block: its height, and its time in ms since the epoch. */
     async latest(): Promise<LatestBlock> {
-      const [row] = await database.queryTip(
+      const [row] = await database.queryHealth(
         'latest',
         (sql) => sql<LatestBlock[]>`
         select height, timestamp_ms from v_blocks order by height desc limit 1`,

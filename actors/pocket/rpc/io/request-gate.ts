@@ -1,19 +1,28 @@
 import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { RpcConfig } from '../config.ts';
 import { Limiter } from '../core/limiter.ts';
 import { RPC_ERRORS } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
 
+/** Connections beyond rpc.max_connections. Each gets one response: that of a health check, or RPC_BUSY. */
+export const SPARE_CONNECTIONS = 64;
+const HEALTH_URL = /^\/v1\/health(?:\/ready)?(?:\?|$)/;
+
 /** The metrics and limits that every request passes. */
 export class RequestGate {
   readonly #metrics: RpcMetrics;
   readonly #requests: Limiter;
   readonly #bodies: Limiter;
+  readonly #maxConnections: number;
+  /** The open connections within the limit. */
+  readonly #connections = new Set<Socket>();
   #isStopping = false;
 
   constructor(config: RpcConfig, metrics: RpcMetrics) {
     this.#metrics = metrics;
+    this.#maxConnections = config.max_connections;
     this.#requests = new Limiter(config.max_concurrent_requests, 'rpc.max_concurrent_requests');
     this.#bodies = new Limiter(config.max_buffered_bytes, 'rpc.max_buffered_bytes');
   }
@@ -24,6 +33,13 @@ export class RequestGate {
 
   stop(): void {
     this.#isStopping = true;
+  }
+
+  /** Counts a connection towards the limit, if there is room. */
+  track(socket: Socket): void {
+    if (this.#connections.size >= this.#maxConnections || this.#connections.has(socket)) return;
+    this.#connections.add(socket);
+    socket.once('close', () => this.#connections.delete(socket));
   }
 
   /** Counts a request when it ends. A lasting one is not timed. */
@@ -40,9 +56,26 @@ export class RequestGate {
     });
   }
 
-  /** Reserves a request's share of the limits until it ends. A lasting one has its own. @throws RPC_STOPPING, RPC_BUSY */
+  /**
+   * Reserves a request's share of the limits until it ends. A lasting one has its own. Health checks share one cached
+   * result and need none, so a load balancer does not take a busy node for a dead one.
+   * @throws RPC_STOPPING, RPC_BUSY
+   */
   admit(response: ServerResponse, bodyBytes: number | null, isLasting = false): void {
     if (this.#isStopping) throw new CodedError('RPC_STOPPING', RPC_ERRORS.RPC_STOPPING);
+    const { socket, url = '' } = response.req;
+    // Another connection may have closed since this one was opened.
+    if (!socket.destroyed) this.track(socket);
+    const isSpare = !this.#connections.has(socket);
+    if (isSpare) response.setHeader('connection', 'close');
+    if (bodyBytes === null && HEALTH_URL.test(url)) return;
+    if (isSpare) {
+      const limit = this.#maxConnections;
+      this.#metrics.connections.inc();
+      throw new CodedError('RPC_BUSY', `Too many connections (rpc.max_connections = ${limit}). Retry shortly.`, {
+        limit,
+      });
+    }
     if (isLasting) return;
     response.on('close', this.#requests.acquire());
     if (bodyBytes !== null) response.on('close', this.#bodies.acquire(bodyBytes));

@@ -14,7 +14,7 @@ import type { RpcMetrics } from '../metrics.ts';
 import { sendError, sendMalformedHttpError } from './error-responses.ts';
 import { isWebSocketRequest } from './live/upgrades.ts';
 import { registerOpenApi } from './openapi.ts';
-import type { RequestGate } from './request-gate.ts';
+import { type RequestGate, SPARE_CONNECTIONS } from './request-gate.ts';
 
 /** Largest body of any route but the batch. A transaction of the largest size fits as hex. */
 const SMALL_BODY_BYTES = 64 * 1024;
@@ -59,7 +59,8 @@ export async function createServer(parts: ServerParts, gate: RequestGate): Promi
     clientErrorHandler: sendMalformedHttpError,
     frameworkErrors: (error, _request, reply) => sendError(parts, reply, error),
   });
-  app.server.maxConnections = config.max_connections;
+  app.server.maxConnections = config.max_connections + SPARE_CONNECTIONS;
+  app.server.on('connection', (socket) => gate.track(socket));
   app.server.on('drop', () => parts.metrics.connections.inc());
   app.removeContentTypeParser('text/plain');
   app.setValidatorCompiler(({ schema }) => validator(schema as z.ZodType, parts.addressPrefix));
