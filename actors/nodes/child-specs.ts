@@ -29,7 +29,12 @@ const YOUNG_HEAP_MB: Readonly<Record<string, number>> = {
 };
 
 /** A thread's heap limit is fixed when it starts, and governance can raise max_state_bytes at any time. A limit costs no memory. */
-const STATE_HEAP_MB = LARGEST_STATE_BYTES / 2 ** 20;
+const STATE_HEAP_MB = Math.floor(Math.min(LARGEST_STATE_BYTES, containerMemoryBytes() / 2) / 2 ** 20);
+
+/** The memory limit of this process's container or service. A heap that may outgrow it gets the whole process killed. */
+function containerMemoryBytes(): number {
+  return process.constrainedMemory() || Number.POSITIVE_INFINITY;
+}
 
 /** @param folder the actor's directory under `actors/` @param dependents the actors whose state derives from this one */
 export function childSpec(
