@@ -22,12 +22,14 @@ import { type EmbeddedDatabase, startEmbedded } from '../pocket/persistence/io/s
 import { findDataDirectory } from '../pocket/persistence/io/server/location.ts';
 import { SQL_ROWS_SETTINGS } from '../pocket/persistence/io/server/settings.ts';
 import type { RpcStart } from '../pocket/rpc/config.ts';
+import { rpcProtocol } from '../pocket/rpc/protocol.ts';
 import type { SignerStart } from '../pocket/signer/config.ts';
 import type { UtilityStart } from '../pocket/utility/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
 import { HaltWatcher } from './halt-watcher.ts';
 import { PeerRequests } from './peer-requests.ts';
+import { withReadinessOf } from './readiness.ts';
 import { relayDrainMs, relayGroups, relayReloader } from './relays.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
@@ -88,7 +90,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     supervisionGroups(options, { genesisFile, databaseUrl }),
     config,
     options,
-    peers.attachTo(watcher),
+    withReadinessOf(rpcProtocol, peers.attachTo(watcher)),
   );
   let isStarting = true;
   void options.stopping?.then(() => (isStarting ? supervisor.stop() : undefined));

@@ -7,10 +7,13 @@ import { shareKernels } from '../../wasm/kernel.ts';
 import type { FishermanStart } from '../pocket/fisherman/config.ts';
 import { FISHERMAN_ERRORS } from '../pocket/fisherman/errors.ts';
 import type { GatewayStart } from '../pocket/gateway/config.ts';
+import { gatewayProtocol } from '../pocket/gateway/protocol.ts';
 import type { MinerStart } from '../pocket/miner/config.ts';
 import type { ServicerStart } from '../pocket/servicer/config.ts';
+import { servicerProtocol } from '../pocket/servicer/protocol.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
 import { backoffGroup, childSpec } from './child-specs.ts';
+import { withReadinessOf } from './readiness.ts';
 import { createRoleReloader } from './relay-reload.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
@@ -121,7 +124,9 @@ export async function startRelayRole(part: RelayRole, options: RelayRoleOptions)
     address_file: layout.partMetricsAddress(part),
   };
   const observation = backoffGroup(config, 'observation', [childSpec(config.supervision, 'telemetry', metrics)]);
-  const supervisor = createSupervisor([groupOf(part, false, config, layout), observation], config, options);
+  const served = { servicer: servicerProtocol, gateway: gatewayProtocol, fisherman: undefined }[part];
+  const groups = [groupOf(part, false, config, layout), observation];
+  const supervisor = createSupervisor(groups, config, options, served && withReadinessOf(served));
   await supervisor.start();
   const reloadRole = reloaderOf(part, false, supervisor, options);
   return {

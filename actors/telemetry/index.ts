@@ -15,7 +15,9 @@ import { type TelemetryProtocol, telemetryProtocol } from './protocol.ts';
 function start(context: Context<TelemetryProtocol, TelemetryStart>): Behaviour<TelemetryProtocol> {
   const { clock, config, log } = context;
   const metrics = telemetryMetrics(context.metrics);
-  const memory = new CheckpointStore(context.peer(mainProtocol), log);
+  const main = context.peer(mainProtocol);
+  const memory = new CheckpointStore(main, log);
+  const isReady = async (service: string) => (await main.ask('ready', { service })).isReady;
   let server: Server | undefined;
   let ekg: Server | undefined;
   let traces: Traces | undefined;
@@ -27,7 +29,7 @@ function start(context: Context<TelemetryProtocol, TelemetryStart>): Behaviour<T
       const keep = () => memory.save(totals);
       const collect = createCollector({ clock, config, metrics, totals, keep, observe: () => context.observe() });
       traces = await openTraces(context);
-      server = createMetricsServer({ collect, traces, log });
+      server = createMetricsServer({ collect, isReady, traces, log });
       await listen(server, config, log);
       if (config.ekg) ekg = await serveEkg(config.ekg, { collect, clock, log });
     },

@@ -30,6 +30,7 @@ const main = defineActor({
       },
       status: () => ({ actors: [] }),
       actors: () => ({ actors: [] }),
+      ready: () => ({ isReady: true }),
       kept: () => ({ note: kept }),
     },
     stop: () => undefined,

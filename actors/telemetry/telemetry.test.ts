@@ -36,7 +36,10 @@ interface Started {
 /** A main thread that keeps nothing: these tests cover one incarnation. */
 const FORGETFUL_MAIN: Peer<MainProtocol> = {
   tell: () => false,
-  ask: async () => ({ note: null }) as never,
+  async ask(type, body) {
+    if (type === 'ready' && 'service' in body && body.service === 'down') throw new Error('the actor is restarting');
+    return { note: null, isReady: 'service' in body && body.service !== '0021' } as never;
+  },
   ready: true,
 };
 
@@ -119,6 +122,13 @@ test('a metric name with two types is omitted and counted', async () => {
   const { text, conflicts } = formatExposition([await observation('a', height(1)), counter]);
   assert.equal(conflicts, 1);
   assert.doesNotMatch(text, /actor="b"/);
+});
+
+test('the readiness probe asks the main thread, and the liveness probe asks nobody', async () => {
+  const { url } = await start(() => new Promise(() => undefined));
+  const queries = ['', '?ready', '?ready=0001', '?ready=0021', '?ready=down'];
+  const statuses = await Promise.all(queries.map(async (query) => (await fetch(`${url}/health${query}`)).status));
+  assert.deepEqual(statuses, [200, 200, 200, 503, 503]);
 });
 
 test('a scrape includes actor, process and collection metrics', async () => {

@@ -28,6 +28,8 @@ export const mainProtocol = defineProtocol('main', {
     keep: question<{ note: Uint8Array }, object>('bulk', 1_000, ['note'], []),
     status: question<object, { actors: ActorHealth[] }>('control', 1_000, [], ['actors']),
     kept: question<object, { note: Uint8Array | null }>('control', 1_000, [], ['note']),
+    /** Whether the process can serve its clients: for one relay service, or for all if `service` is empty. */
+    ready: question<{ service: string }, { isReady: boolean }>('sync', 4_000, ['service'], ['isReady']),
     /** The status of all actors, in start order. */
     actors: question<object, { actors: ActorStatus[] }>('control', 1_000, [], ['actors']),
   },

@@ -20,6 +20,8 @@ export interface MainPart extends Pick<Behaviour<Protocol>, 'on' | 'rebound'> {
   readonly listens?: readonly Protocol[];
   readonly observes: boolean;
   started(context: Context<MainProtocol, unknown>): void;
+  /** Answers readiness probes. Without it, the process is ready while all its actors run. */
+  isReady?(service: string): Promise<boolean>;
 }
 
 interface MainActorOptions {
@@ -39,7 +41,7 @@ export class MainActor {
   #emit: Context<MainProtocol, unknown>['emit'] = () => undefined;
 
   constructor(
-    { uses, listens = [], observes, started, ...handlers }: MainPart,
+    { uses, listens = [], observes, started, isReady, ...handlers }: MainPart,
     { status, ...environment }: MainActorOptions,
   ) {
     const definition: ActorDefinition<Protocol, unknown> = {
@@ -51,7 +53,7 @@ export class MainActor {
         const main = context as unknown as Context<MainProtocol, unknown>;
         this.#emit = main.emit;
         started(main);
-        return { ...handlers, ...mainBehaviour(status) };
+        return { ...handlers, ...mainBehaviour(status, isReady) };
       },
     };
     this.host = new ActorHost(definition, {
@@ -77,7 +79,7 @@ export class MainActor {
 }
 
 /** The main thread's handlers for `mainProtocol`. It keeps one note per actor. */
-function mainBehaviour(status: () => ActorStatus[]): Behaviour<Protocol> {
+function mainBehaviour(status: () => ActorStatus[], isReady: MainPart['isReady']): Behaviour<Protocol> {
   const notes = new Map<string, Uint8Array>();
   const behaviour: Behaviour<MainProtocol> = {
     tell: {},
@@ -94,6 +96,9 @@ function mainBehaviour(status: () => ActorStatus[]): Behaviour<Protocol> {
           restarts,
           reason: lastDeath?.code ?? '',
         })),
+      }),
+      ready: async ({ service }) => ({
+        isReady: isReady ? await isReady(service) : status().every(({ phase }) => phase === 'running'),
       }),
       actors: () => ({ actors: status() }),
       kept: (_body, { from }) => ({ note: notes.get(from) ?? null }),

@@ -179,6 +179,8 @@ describe('relays on a real chain', () => {
     const hasSamples = (): boolean => readHistory(reports).open.some(({ correct }) => correct > 0);
     await network.until('samples of the new fisherman', () => child.exitCode !== null || hasSamples());
     if (child.exitCode !== null) assert.fail(await stderr);
+    const metrics = readFileSync(join(reports, '../run/fisherman-metrics.url'), 'utf8').trim();
+    assert.equal((await fetch(`${metrics}/health?ready`)).status, 200);
   });
 
   it('follow a reload of their node, and are finished before it stops', async (t) => {

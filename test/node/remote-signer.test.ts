@@ -72,6 +72,12 @@ describe('a validator with a remote signer', () => {
     assert.equal(existsSync(join(node.signer, 'record')), false);
   });
 
+  it('has a signer that answers probes and counts its signatures', async () => {
+    const [, url] = await signer.process.says(/metrics at (\S+)\/metrics/);
+    assert.equal((await fetch(`${url}/health?ready`)).status, 200);
+    assert.match(await (await fetch(`${url}/metrics`)).text(), /^potoroo_signer_signatures_total\S* [1-9]/m);
+  });
+
   it('halts when its signer is killed, and resumes when the signer restarts', async () => {
     await signer.process.end('SIGKILL');
     await validator.says(/remote signer is unreachable/);

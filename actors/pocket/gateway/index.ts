@@ -36,6 +36,7 @@ import { ClientSocketServer } from './subscriptions/socket-server.ts';
 const RUN_ID_BYTES = 8;
 
 interface OpenGateway {
+  readonly readiness: Readiness;
   reconfigure(config: GatewayConfig): void;
   stop(): Promise<void>;
 }
@@ -117,6 +118,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   watchApplications();
   log.info({ url, gateways }, 'gateway listening');
   return {
+    readiness,
     reconfigure(next) {
       settings.replace(next);
       accounts.reload();
@@ -137,7 +139,17 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
 
 function start(context: Context<GatewayProtocol, GatewayStart>): Behaviour<GatewayProtocol, GatewayStart> {
   const { opened, ready, stop } = openResources(context, context.config.isBesideNode, () => open(context));
-  return { tell: {}, ask: {}, ready, stop, reconfigure: async ({ gateway }) => (await opened()).reconfigure(gateway) };
+  return {
+    tell: {},
+    ask: {
+      ready: async ({ service }) => ({
+        isReady: (await (await opened()).readiness.report(service || undefined)).ready,
+      }),
+    },
+    ready,
+    stop,
+    reconfigure: async ({ gateway }) => (await opened()).reconfigure(gateway),
+  };
 }
 
 export default defineActor<GatewayProtocol, GatewayStart>({

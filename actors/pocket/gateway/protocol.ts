@@ -1,5 +1,6 @@
 import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
+import { readyRequest } from '../../telemetry/protocol.ts';
 
-/** The gateway relays plain HTTP requests to servicers. It receives no messages from other actors. */
-export const gatewayProtocol = defineProtocol('gateway', {});
+/** The gateway relays plain HTTP requests to servicers. */
+export const gatewayProtocol = defineProtocol('gateway', { ask: { ready: readyRequest } });
 export type GatewayProtocol = typeof gatewayProtocol;

@@ -59,7 +59,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     checkpointer: context.peer(checkpointerProtocol),
     supervisor: context.peer(mainProtocol),
   };
-  const { app, hub, recent } = await createApi(parts);
+  const { app, hub, recent, state } = await createApi(parts);
   const readValidator = createValidatorReader(clock, createQueries(database));
   exportValidatorMetrics(clock, context.metrics, async () => {
     const { address } = (await parts.p2p.ask('peers', {})).self;
@@ -67,7 +67,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
   });
   return {
     tell: {},
-    ask: {},
+    ask: { ready: async () => ({ isReady: (await state.health()).ready }) },
     on: {
       ...listen(persistenceProtocol, {
         committed: (block) => {

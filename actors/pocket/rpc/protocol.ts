@@ -1,5 +1,6 @@
 import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
+import { readyRequest } from '../../telemetry/protocol.ts';
 
-/** The HTTP API. It serves HTTP clients only and accepts no messages from other actors. */
-export const rpcProtocol = defineProtocol('rpc', {});
+/** The HTTP API. Apart from readiness probes, it serves only HTTP clients. */
+export const rpcProtocol = defineProtocol('rpc', { ask: { ready: readyRequest } });
 export type RpcProtocol = typeof rpcProtocol;

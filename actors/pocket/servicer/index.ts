@@ -19,14 +19,14 @@ import { SharedRelayStore } from './io/shared-relay-store.ts';
 import { servicerMetrics } from './metrics.ts';
 import { type ServicerProtocol, servicerProtocol } from './protocol.ts';
 import { LocalRelayStore } from './relay-store.ts';
-import { answerStatus } from './status-routes.ts';
+import { answerStatus, readinessOf, type StatusSources } from './status-routes.ts';
 import { PostHandler } from './transport/post-handler.ts';
 import { SocketServer } from './transport/socket-server.ts';
 
 /** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, BACKEND_CA_UNREADABLE, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 async function open(
   context: Context<ServicerProtocol, ServicerStart>,
-): Promise<{ sessions: SessionCache; backends: Backends; stop(): Promise<void> }> {
+): Promise<{ sessions: SessionCache; backends: Backends; status: StatusSources; stop(): Promise<void> }> {
   const { clock, log, config } = context;
   const { servicer, keys: directory, nodeAddressFile, addressFile } = config;
   const metrics = servicerMetrics(context.metrics);
@@ -86,6 +86,7 @@ async function open(
   return {
     sessions,
     backends,
+    status,
     async stop() {
       await Promise.all([sockets.drain(servicer.drain_timeout_ms), drainHttp(server, servicer.drain_timeout_ms)]);
       chain.stop();
@@ -101,7 +102,10 @@ function start(context: Context<ServicerProtocol, ServicerStart>): Behaviour<Ser
   const { opened, ready, stop } = openResources(context, context.config.isBesideNode, () => open(context));
   return {
     tell: {},
-    ask: { underWay: async (id) => ({ batches: (await opened()).sessions.underWay(id) }) },
+    ask: {
+      ready: async ({ service }) => ({ isReady: readinessOf((await opened()).status, service || undefined).ready }),
+      underWay: async (id) => ({ batches: (await opened()).sessions.underWay(id) }),
+    },
     reconfigure: async ({ servicer }) => (await opened()).backends.replace(servicer.services),
     ready,
     stop,

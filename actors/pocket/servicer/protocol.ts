@@ -1,4 +1,5 @@
 import { defineProtocol, question } from '../../../runtime/messaging/protocol.ts';
+import { readyRequest } from '../../telemetry/protocol.ts';
 import type { RelayLogId } from '../miner/protocol.ts';
 
 /** The codes with which a servicer rejects a whole batch. Gateways need them too. */
@@ -7,6 +8,7 @@ export { SERVICER_ERRORS } from './errors.ts';
 /** The servicer receives relays over HTTP and answers them from its backends. */
 export const servicerProtocol = defineProtocol('servicer', {
   ask: {
+    ready: readyRequest,
     /** Counts a session's batches in progress. The miner delays its claim until they finish. */
     underWay: question<RelayLogId, { batches: number }>(
       'consensus',

@@ -33,7 +33,10 @@ function healthOf({ backends, stakes }: StatusSources): object {
 }
 
 /** Stakes and balances do not count: a relayer must be reachable before the first session of a new stake begins. */
-function readinessOf({ backends, chain, maxAgeMs, stakes, balances, store }: StatusSources, only: string | undefined) {
+export function readinessOf(
+  { backends, chain, maxAgeMs, stakes, balances, store }: StatusSources,
+  only: string | undefined,
+) {
   const isKnown = chain.height >= 0n;
   const node = {
     ready: isKnown && chain.ageMs <= maxAgeMs,

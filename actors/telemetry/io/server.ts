@@ -23,23 +23,25 @@ const TRACES = '/traces/';
 interface MetricsServerOptions {
   /** Text of /metrics. */
   collect(): Promise<string>;
+  /** Whether the process can serve one relay service, or all its clients if `service` is empty. A rejection means no. */
+  isReady(service: string): Promise<boolean>;
   /** Undefined if tracing is off. */
   readonly traces: Traces | undefined;
   readonly log: Logger;
 }
 
 /** Responds to a GET or HEAD request. */
-type Route = (path: string, response: ServerResponse) => Promise<void>;
+type Route = (path: string, response: ServerResponse, query: URLSearchParams) => Promise<void>;
 
 /** Serves /metrics, /health and /traces. */
 export function createMetricsServer(options: MetricsServerOptions): Server {
-  return createReadOnlyServer((path, response) => answer(path, response, options), options.log);
+  return createReadOnlyServer((path, response, query) => answer(path, response, query, options), options.log);
 }
 
 /** Serves the `cardano_` metrics as EKG's JSON. If the address is unusable, this logs why and the node runs without it. */
 export async function serveEkg(
   address: NonNullable<TelemetryStart['ekg']>,
-  { collect, clock, log }: Omit<MetricsServerOptions, 'traces'> & { readonly clock: Clock },
+  { collect, clock, log }: Pick<MetricsServerOptions, 'collect' | 'log'> & { readonly clock: Clock },
 ): Promise<Server> {
   const server = createReadOnlyServer(async (path, response) => {
     const found = findEkgSubtree(toEkgTree(await collect(), clock.now()), path);
@@ -83,18 +85,38 @@ async function dispatch(request: IncomingMessage, response: ServerResponse, rout
   // Request bodies are ignored.
   request.resume();
   if (request.method !== 'GET' && request.method !== 'HEAD') return sendError(response, 405, 'METHOD_NOT_ALLOWED');
-  const [path = ''] = (request.url ?? '').split('?');
-  return route(path, response);
+  const [path = '', query] = (request.url ?? '').split('?');
+  return route(path, response, new URLSearchParams(query));
 }
 
-async function answer(path: string, response: ServerResponse, { collect, traces }: MetricsServerOptions): Promise<void> {
+async function answer(
+  path: string,
+  response: ServerResponse,
+  query: URLSearchParams,
+  options: MetricsServerOptions,
+): Promise<void> {
+  const { collect, traces } = options;
   if (path === '/metrics') return send(response, 200, EXPOSITION_TYPE, await collect());
-  if (path === '/health') return send(response, 200, JSON_TYPE, '{"live":true}');
+  if (path === '/health') return answerProbe(response, query.get('ready'), options);
   if (path.startsWith(TRACES)) {
     if (traces === undefined) return sendError(response, 404, 'TRACES_OFF');
     return send(response, 200, JSON_TYPE, JSON.stringify(traces.spansOf(path.slice(TRACES.length))));
   }
   return sendError(response, 404, 'ROUTE_NOT_FOUND');
+}
+
+/**
+ * Readiness is a parameter and not a path, because release 0.5.0 ignores the query. A manifest that cannot tell the
+ * version of its image then gets a pod that is ready early, instead of one that is never ready.
+ */
+async function answerProbe(
+  response: ServerResponse,
+  service: string | null,
+  { isReady }: MetricsServerOptions,
+): Promise<void> {
+  if (service === null) return send(response, 200, JSON_TYPE, '{"live":true}');
+  const ready = await isReady(service).catch(() => false);
+  send(response, ready ? 200 : 503, JSON_TYPE, JSON.stringify({ live: true, ready }));
 }
 
 function sendError(response: ServerResponse, status: number, code: keyof typeof TELEMETRY_ERRORS): void {

@@ -28,6 +28,7 @@ interface ServeFlags extends Flags {
   listen: string;
   allow: string[];
   passwordFile?: string;
+  metrics?: { host: string; port: number };
 }
 
 /** Enough for a node and its standbys. A longer list would defeat the purpose of an allowlist. */
@@ -165,6 +166,7 @@ function serveCommand(): Command {
       allowed,
     )
     .option('--password-file <file>', 'file whose first line is the password of the key (default: prompt)')
+    .option('--metrics <host:port>', 'serve /metrics and the probe /health on this address', parseHostPort)
     .option('--json', 'print the addresses as JSON', false)
     .addHelpText(
       'after',
@@ -181,24 +183,29 @@ Examples:
       const home = signerHome(flags);
       // Imported lazily, because libp2p is slow to load and other commands do not need it.
       const { serveSigner } = await import('./serve.ts');
-      const { listen, allow, json, passwordFile } = flags;
+      const { listen, allow, json, passwordFile, metrics } = flags;
       const password = passwordFile === undefined ? {} : { passwordFile };
       const release = await lockHome(home.layout);
       try {
-        await serveSigner(home, { listen, allowed: new Set(allow), json, ...password });
+        await serveSigner(home, { listen, allowed: new Set(allow), json, metrics, ...password });
       } finally {
         release();
       }
     });
 }
 
-function listenAddress(text: string): string {
+function parseHostPort(text: string): { host: string; port: number } {
   const [, six, four, port] = /^(?:\[([0-9a-f:]+)\]|([\d.]+)):(\d{1,5})$/i.exec(text) ?? [];
-  const version = isIP(six ?? four ?? '');
-  if (version === 0 || Number(port) > 65_535) {
+  const host = six ?? four ?? '';
+  if (isIP(host) === 0 || Number(port) > 65_535) {
     throw new InvalidArgumentError('Expected an address and a port, for example 127.0.0.1:26659 or [::1]:26659.');
   }
-  return `/ip${version}/${six ?? four}/tcp/${port}`;
+  return { host, port: Number(port) };
+}
+
+function listenAddress(text: string): string {
+  const { host, port } = parseHostPort(text);
+  return `/ip${isIP(host)}/${host}/tcp/${port}`;
 }
 
 function allowed(id: string, before: string[] = []): string[] {

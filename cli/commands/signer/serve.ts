@@ -5,7 +5,9 @@ import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { RemoteServer } from '../../../actors/pocket/signer/io/remote-server.ts';
 import { signerMetrics } from '../../../actors/pocket/signer/metrics.ts';
 import { Signer } from '../../../actors/pocket/signer/signer.ts';
+import { createMetricsServer } from '../../../actors/telemetry/io/server.ts';
 import { systemClock } from '../../../runtime/clock.ts';
+import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
 import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
 import { createLog, reopenLog } from '../../../runtime/logging/logging.ts';
 import { systemRandom } from '../../../runtime/random.ts';
@@ -20,6 +22,8 @@ export interface ServeOptions {
   readonly listen: string;
   readonly allowed: ReadonlySet<string>;
   readonly passwordFile?: string;
+  /** The address of /metrics and /health. */
+  readonly metrics?: { readonly host: string; readonly port: number } | undefined;
   readonly json: boolean;
 }
 
@@ -34,11 +38,24 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
   const { address } = await recordOwner(home);
   const passwords = await passwordsOf(config, options.passwordFile);
   const log = createLog('signer', logConfig.file === '' ? { level: logConfig.level } : logConfig);
+  const registry = new Registry();
   const signer = await Signer.open(
     { signer: config, networkId, validators, ...(passwords === undefined ? {} : { passwords }) },
-    { clock: systemClock, log, metrics: signerMetrics(new Registry()) },
+    { clock: systemClock, log, metrics: signerMetrics(registry) },
   );
+  let isListening = false;
+  const probes = createMetricsServer({
+    collect: () => registry.metrics(),
+    isReady: async () => isListening,
+    traces: undefined,
+    log,
+  });
   try {
+    if (options.metrics) {
+      const settings = { host: '--metrics', port: '--metrics' };
+      const url = await listenHttp(probes, { ...options.metrics, section: 'signer', settings, address_file: '' });
+      note(`metrics at ${url}/metrics`);
+    }
     const ending = new Ending();
     onHangup(() => reopenLog(log, logConfig.level));
     const server = await RemoteServer.listen({
@@ -50,6 +67,7 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
       clock: systemClock,
       log,
     });
+    isListening = true;
     const { addresses } = server;
     if (options.json) printJson({ validator: toHex(address), network: networkId, addresses });
     else for (const one of addresses) print(one);
@@ -64,6 +82,7 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
     }
     log.info('stopped');
   } finally {
+    await closeHttp(probes);
     signer.close();
   }
 }

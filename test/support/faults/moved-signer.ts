@@ -65,6 +65,8 @@ export class MovedSigner {
       listen,
       '--allow',
       allowed,
+      '--metrics',
+      '127.0.0.1:0',
     );
     return this.process;
   }

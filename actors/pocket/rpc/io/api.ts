@@ -17,7 +17,7 @@ import { Hub } from './live/hub.ts';
 import { NodeStats } from './live/node-stats.ts';
 import { Recorder } from './live/recorder.ts';
 import { registerSubscribeRoute } from './live/routes.ts';
-import { createNodeState } from './node-state.ts';
+import { createNodeState, type NodeState } from './node-state.ts';
 import { createQueries } from './queries.ts';
 import { RequestGate } from './request-gate.ts';
 import { registerActorRoutes } from './routes/actor-routes.ts';
@@ -61,7 +61,9 @@ export interface ApiParts extends ServerParts {
 }
 
 /** Creates the server with all routes, not yet listening, and the parts that receive events. */
-export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance; hub: Hub; recent: RecentBlocks }> {
+export async function createApi(
+  parts: ApiParts,
+): Promise<{ app: FastifyInstance; hub: Hub; recent: RecentBlocks; state: NodeState }> {
   const { config, clock, log, version, genesis, consensus, p2p, persistence, supervisor, utility, metrics } = parts;
   const gate = new RequestGate(config, metrics);
   const app = await createServer(parts, gate);
@@ -110,5 +112,5 @@ export async function createApi(parts: ApiParts): Promise<{ app: FastifyInstance
   registerCheckpointRoutes(app, parts, proofGate);
   registerIbcStateRoutes(app, read, persistence, proofGate);
   FastPath.install(app.server, { ...parts, gate, recent, submitter });
-  return { app, hub, recent };
+  return { app, hub, recent, state };
 }
