@@ -1,15 +1,14 @@
-import { accessSync, constants } from 'node:fs';
 import { Command } from 'commander';
 import { environmentWarnings } from '../../../config/environment.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { type TracedConfig, traceConfig } from '../../../config/load.ts';
-import type { NodeConfig } from '../../../config/schema.ts';
-import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
 import { checkProxySettings } from '../../../runtime/http/proxy/settings.ts';
 import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/postgres/url.ts';
 import { resolveHome, withHome } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
+import { checkFiles, requireFile } from './files.ts';
 import { listSettings, redactedConfig } from './settings.ts';
 
 interface Flags {
@@ -28,7 +27,10 @@ export function configCommand(): Command {
 function checkCommand(): Command {
   return withHome(new Command('check'))
     .description('Validate the configuration and the files that it names, without starting the node')
-    .option('--no-genesis', 'skip the genesis file, for a home that runs only a servicer, gateway or fisherman')
+    .option(
+      '--no-genesis',
+      'skip the genesis file and the validator key, for a home that runs only a servicer, gateway or fisherman',
+    )
     .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
@@ -42,10 +44,12 @@ Examples:
     .action(({ home, genesis, json }: Flags & { genesis: boolean }) => {
       const { config, overrides } = load(home);
       checkProxySettings();
-      checkFiles(config);
+      checkFiles(config, genesis);
       if (config.database.url !== '') parseDatabaseUrl(config.database.url);
       if (config.database.read_url !== '') parseReadUrl(config.database.read_url);
-      if (genesis) readGenesis(config.genesis_file);
+      if (genesis && readGenesis(config.genesis_file).genesis.stateFile !== null) {
+        requireFile(['genesis_file', genesisStatePath(config.genesis_file)]);
+      }
       const variables = overrides.map(({ variable }) => variable);
       if (json) printJson({ valid: true, variables, warnings: environmentWarnings(process.env) });
       else print(['The configuration is valid.', ...variables.map((variable) => `applied: ${variable}`)]);
@@ -78,24 +82,4 @@ Examples:
 function load(home: string | undefined): TracedConfig {
   note(environmentWarnings(process.env).map((warning) => `warning: ${warning}`));
   return traceConfig(resolveHome({ home }).home, process.env);
-}
-
-/** Checks the files that the operator supplies. The node creates the others. */
-function checkFiles({ signer, servicer, gateway, fisherman }: NodeConfig): void {
-  const files = [
-    ...Object.entries({ signer, servicer, gateway, fisherman }).map(
-      ([name, section]) => [`${name}.password_file`, section.password_file] as const,
-    ),
-    ...Object.entries(servicer.services).map(
-      ([id, { ca_file }]) => [`servicer.services.${id}.ca_file`, ca_file] as const,
-    ),
-  ];
-  for (const [key, file] of files) {
-    try {
-      if (file !== '') accessSync(file, constants.R_OK);
-    } catch (error) {
-      const fix = `it must name a readable file (${toErrorRecord(error).code})`;
-      throw new CodedError('CONFIG_INVALID', `${key} is ${JSON.stringify(file)}: ${fix}`, { key, fix });
-    }
-  }
 }
