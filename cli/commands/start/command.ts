@@ -4,6 +4,7 @@ import { runNodeProcess } from '../../process/node-process.ts';
 import { pocketNode } from '../../process/pocket-node.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { version } from '../../version.ts';
+import { isInMaintenance, MAINTENANCE_VARIABLE, stopForMaintenance, waitInMaintenance } from './maintenance.ts';
 
 interface Flags extends TargetFlags {
   logFormat?: 'text' | 'json';
@@ -19,11 +20,22 @@ export function startCommand(): Command {
     .option('--halt-height <height>', 'commit the block of this height, then shut down with exit code 0')
     .addHelpText(
       'after',
-      '\nExamples:\n  $ potoroo start\n  $ potoroo start --home ./localnet/node-1\n  $ potoroo start --halt-height 120000\n',
+      `
+While the file that ${MAINTENANCE_VARIABLE} names contains "true", this command runs no node and only answers probes.
+It exits with 0 when that changes. See docs/operate/kubernetes.md#maintenance.
+
+Examples:
+  $ potoroo start
+  $ potoroo start --home ./localnet/node-1
+  $ potoroo start --halt-height 120000
+`,
     )
     .action(async ({ logFormat, haltHeight, ...place }: Flags) => {
       const overrides = haltHeight === undefined ? {} : { halt_height: parseHaltHeight(haltHeight) };
       const { home } = resolveHome(place);
+      const maintenanceFile = process.env[MAINTENANCE_VARIABLE];
+      if (maintenanceFile && (await isInMaintenance(maintenanceFile))) return waitInMaintenance(maintenanceFile, home);
+      if (maintenanceFile) void stopForMaintenance(maintenanceFile);
       // Imported here so that other commands do not pay for loading the node.
       const { startNode } = await import('../../../actors/nodes/pocket.ts');
       await runNodeProcess({ home, version: version(), logFormat }, pocketNode(startNode, overrides));
