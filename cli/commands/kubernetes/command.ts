@@ -65,6 +65,7 @@ function prepareHomeCommand(): Command {
       'after',
       `
 Keys are copied with mode 0600. A home that has another genesis file, validator key or servicer key is refused.
+A new node with an embedded database gets a database.retention that fits its volume, unless one is configured.
 
 Example:
   $ potoroo kubernetes prepare-home --home ./node --config config.json --genesis genesis.json --validator-key key.json
@@ -102,7 +103,8 @@ function createDevnetCommand(): Command {
       `
 Creates the Secrets NAME-validator-N, NAME-servicer-N, NAME-gateway and NAME-owner, and the ConfigMap NAME-genesis.
 A hidden validator also gets the ConfigMap NAME-validator-N-address, for its sentries.
-Objects that exist are never changed. The service account must be allowed to get and create them.
+The data of an object that exists is never changed. The service account must be allowed to get and create them.
+If it may also patch them, those of an earlier release get the annotation that keeps Argo CD from deleting them.
 
 Example:
   $ potoroo kubernetes create-devnet --name potoroo --validators 7 --entries '{"params": {"blocks_per_session": 20}}'

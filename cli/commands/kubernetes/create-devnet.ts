@@ -10,6 +10,9 @@ import type { KubernetesApi } from './api.ts';
 const KEY_ENTRY = 'key.json';
 const GENESIS_ENTRY = 'genesis.json';
 const PORTS = { validator: 42_069, servicer: 8_900 } as const;
+/** Argo CD deletes what has its application's label and is not in the rendered chart, unless it has this annotation. */
+const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
+const KEPT = { [SYNC_OPTIONS]: 'Prune=false,Delete=false', 'argocd.argoproj.io/compare-options': 'IgnoreExtraneous' };
 
 export interface DevnetOptions {
   readonly namespace: string;
@@ -36,6 +39,7 @@ export interface DevnetSummary {
 }
 
 interface StoredObject {
+  readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> };
   readonly data?: Readonly<Record<string, string>>;
 }
 
@@ -52,7 +56,7 @@ interface Member {
 type Api = Pick<KubernetesApi, 'get' | 'request'>;
 
 /**
- * Creates the Secrets and ConfigMaps that do not exist yet. It only reads and creates, so it cannot overwrite a key.
+ * Creates the Secrets and ConfigMaps that do not exist yet. It never sends the data of one that does, so it cannot overwrite a key.
  * The genesis is stored last: a run that was interrupted is completed by the next one, with the same keys.
  * @throws DEVNET_INCOMPLETE, KUBERNETES_*, KEY_FILE_INVALID, GENESIS_*
  */
@@ -78,7 +82,7 @@ export async function createDevnet(api: Api, options: DevnetOptions): Promise<De
   const members = [owner, gateway, ...validators, ...servicers];
 
   const genesisName = `${name}-genesis`;
-  const stored = await api.get<StoredObject>(`${base}/configmaps/${genesisName}`);
+  const stored = await readAndProtect(api, `${base}/configmaps/${genesisName}`);
   const genesis =
     stored === null
       ? devnetGenesis({
@@ -93,14 +97,19 @@ export async function createDevnet(api: Api, options: DevnetOptions): Promise<De
   for (const member of members) requireOriginalKey(member, genesis, genesisName);
 
   const create = (kind: string, objectName: string, data: Record<string, string>) =>
-    api.request('POST', `${base}/${kind}`, { metadata: { name: objectName, labels }, immutable: true, data });
+    api.request('POST', `${base}/${kind}`, {
+      metadata: { name: objectName, labels, annotations: KEPT },
+      immutable: true,
+      data,
+    });
   for (const { secret, unsaved } of members) {
     if (unsaved !== null) await create('secrets', secret, { [KEY_ENTRY]: Buffer.from(unsaved).toString('base64') });
   }
   // Sentries admit their validator by its address, and must not mount its Secret.
   for (const { secret, address } of validators.filter((one) => hidden.has(one.secret))) {
     const published = `${secret}-address`;
-    if ((await api.get(`${base}/configmaps/${published}`)) === null) await create('configmaps', published, { address });
+    if ((await readAndProtect(api, `${base}/configmaps/${published}`)) === null)
+      await create('configmaps', published, { address });
   }
   if (stored === null) await create('configmaps', genesisName, { [GENESIS_ENTRY]: genesis });
   return {
@@ -115,9 +124,21 @@ export async function createDevnet(api: Api, options: DevnetOptions): Promise<De
   };
 }
 
+/** Reads an object, and annotates one that release 0.5.0 created. The chart of that release grants no right to do so. */
+async function readAndProtect(api: Api, path: string): Promise<StoredObject | null> {
+  const stored = await api.get<StoredObject>(path);
+  if (stored === null || stored.metadata?.annotations?.[SYNC_OPTIONS] !== undefined) return stored;
+  await api
+    .request('PATCH', path, { metadata: { annotations: KEPT } }, 'application/merge-patch+json')
+    .catch((error) => {
+      if (!(error instanceof CodedError && error.data.status === 403)) throw error;
+    });
+  return stored;
+}
+
 /** The key in a Secret, or a new key if there is no such Secret. */
 async function loadMember(api: Api, base: string, secret: string, serviceUrl: string): Promise<Member> {
-  const stored = await api.get<StoredObject>(`${base}/secrets/${secret}`);
+  const stored = await readAndProtect(api, `${base}/secrets/${secret}`);
   const text =
     stored === null
       ? await encodeKeyFile(newDevnetKey().seed, { unencrypted: true })

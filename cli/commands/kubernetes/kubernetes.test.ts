@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -7,17 +7,26 @@ import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { loadKey, loadKeys } from '../../../actors/pocket/keys/keystore.ts';
 import { devnetGenesis, newDevnetKey } from '../../../config/devnet.ts';
-import { loadConfig } from '../../../config/load.ts';
+import { loadConfig, traceConfig } from '../../../config/load.ts';
+import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { type KubernetesApi, readPodAccess } from './api.ts';
 import { createDevnet, type DevnetOptions } from './create-devnet.ts';
+import { retentionForVolume } from './default-retention.ts';
 import { prepareHome } from './prepare-home.ts';
 
 /** The scenario `kubernetes` runs both commands against a real API server. These are the cases that it does not reach. */
 
 const OPTIONS: DevnetOptions = {
-  namespace: 'ns', name: 'net', chainId: 'devnet-1', validators: 2, servicers: 1,
-  services: ['0001'], funded: [], entries: {}, labels: {},
+  namespace: 'ns',
+  name: 'net',
+  chainId: 'devnet-1',
+  validators: 2,
+  servicers: 1,
+  services: ['0001'],
+  funded: [],
+  entries: {},
+  labels: {},
 };
 const BASE = '/api/v1/namespaces/ns';
 
@@ -82,6 +91,30 @@ test('a hidden validator is staked with its sentries, which get its address but 
   assert.deepEqual(published(1), { address: addressOf(1) });
   store.objects.delete(`${BASE}/secrets/net-validator-2`);
   await assert.rejects(createDevnet(store, OPTIONS), { code: 'DEVNET_INCOMPLETE' });
+});
+
+test('Argo CD may not prune the objects, including those of an earlier release', async () => {
+  const store = new ObjectStore();
+  const options = { ...OPTIONS, hidden: [1] };
+  await createDevnet(store, options);
+  for (const [path, { data, ...rest }] of store.objects) {
+    assert.match(JSON.stringify(rest), /"argocd.argoproj.io\/sync-options":"Prune=false/);
+    store.objects.set(path, { data });
+  }
+  const patched: string[] = [];
+  const withPatchStatus = (status: number) => ({
+    get: <T>(path: string) => store.get<T>(path),
+    async request<T>(method: string, path: string, body?: object): Promise<T> {
+      assert.deepEqual([method, Object.keys(body!)], ['PATCH', ['metadata']]);
+      if (status !== 200) throw new CodedError('KUBERNETES_REFUSED', 'refused', { status });
+      patched.push(path);
+      return body as T;
+    },
+  });
+  await createDevnet(withPatchStatus(403), options);
+  await assert.rejects(createDevnet(withPatchStatus(500), options), { code: 'KUBERNETES_REFUSED' });
+  await createDevnet(withPatchStatus(200), options);
+  assert.deepEqual(patched.sort(), [...store.objects.keys()].sort());
 });
 
 test('invalid genesis entries store nothing', async () => {
@@ -158,6 +191,49 @@ test('the configuration is checked together with the environment, whose secrets 
   await assert.rejects(prepareHome(layout, sources), { code: 'CONFIG_INVALID' });
   await prepareHome(layout, sources, { POTOROO_DATABASE__URL__FILE: mount('postgresql://me:secret@primary/potoroo') });
   assert.deepEqual(JSON.parse(readFileSync(layout.config, 'utf8')), config);
+});
+
+test('a new node prunes to fit its volume, and a home that has been an archive stays one', async (t) => {
+  assert.deepEqual(
+    [0.1, 9.7, 500].map((gib) => retentionForVolume(gib * 2 ** 30)),
+    [100_000, 1_000_000, 1_200_000],
+  );
+  const { directory, mount, mountGenesis } = setUp(t);
+  const genesis = mountGenesis('a');
+  const prepare = async (name: string, database: object = {}, environment = {}) => {
+    const layout = homeLayout(join(directory, name));
+    const { retention } = await prepareHome(
+      layout,
+      { config: mount(JSON.stringify({ database })), genesis },
+      environment,
+    );
+    assert.equal(traceConfig(layout.home, environment).config.database.retention, retention);
+    return retention;
+  };
+  const chosen = await prepare('new');
+  assert.equal(typeof chosen, 'number');
+  assert.equal(await prepare('new', { pool_size: 5 }), chosen);
+
+  const archives = [
+    [{ retention: 'archive' }, {}],
+    [{}, { POTOROO_DATABASE__RETENTION: 'archive' }],
+    [{ start_from: 'genesis' }, {}],
+    [{}, { POTOROO_DATABASE__URL: 'postgresql://db/potoroo' }],
+  ] as const;
+  for (const [index, [database, environment]] of archives.entries()) {
+    await prepare(`pruned-${index}`);
+    for (const name of [`pruned-${index}`, `archive-${index}`]) {
+      assert.equal(await prepare(name, database, environment), 'archive');
+      assert.equal(await prepare(name), 'archive', 'removing the setting began to prune');
+    }
+  }
+  assert.deepEqual([await prepare('own', { retention: 50 }), await prepare('own')], [50, 'archive']);
+
+  // A home of release 0.5.0, and a volume to which only a database was copied.
+  mkdirSync(join(directory, 'released'));
+  writeFileSync(join(directory, 'released/config.json'), '{}');
+  mkdirSync(join(directory, 'copied/database'), { recursive: true });
+  for (const name of ['released', 'copied', 'released', 'copied']) assert.equal(await prepare(name), 'archive');
 });
 
 test('a full node keeps the key that it was given first, and needs no other node to restart', async (t) => {

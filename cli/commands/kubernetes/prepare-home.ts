@@ -14,6 +14,7 @@ import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { resolveNodeUrl } from '../../client/resolve-node.ts';
 import { fetchGenesis, genesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from '../init/genesis.ts';
 import { installStateFile } from '../init/genesis-state.ts';
+import { chooseDefaultRetention } from './default-retention.ts';
 
 /** A key file is about 500 bytes. */
 const MAX_KEY_BYTES = 16 * 1024;
@@ -38,6 +39,8 @@ export interface PreparedHome {
   readonly home: string;
   readonly network_id?: string;
   readonly genesis_sha256?: string;
+  /** The history that a node keeps: `archive`, or a number of blocks. */
+  readonly retention?: string | number;
   /** The addresses of the keys. */
   readonly validator?: string;
   readonly servicer?: string;
@@ -62,7 +65,12 @@ export async function prepareHome(
   if (sources.pod !== undefined) requireFirstPod(sources.pod);
   const configText = readConfigText(sources.config);
   const parsed = parseConfigText(configText, sources.config);
-  checkConfig(nodeConfigSchema, parsed, sources.config, applyEnvironment(parsed.value, environment));
+  const { database } = checkConfig(
+    nodeConfigSchema,
+    parsed,
+    sources.config,
+    applyEnvironment(parsed.value, environment),
+  );
   const [validator, servicer, gateway] = [sources.validatorKey, sources.servicerKey, sources.gatewayKey].map(readKey);
   if (sources.validatorAddress !== undefined) requireAddress(validator, sources.validatorAddress);
   const genesis = await loadGenesis(layout, sources);
@@ -84,10 +92,16 @@ export async function prepareHome(
   if (validator) copyKey(validator, layout.keys, 'validator');
   if (servicer) copyKey(servicer, layout.servicerKeys, 'servicer');
   if (gateway) copyKey(gateway, layout.gatewayKeys, 'gateway');
-  writeConfig(layout, withApplication(JSON.parse(configText), gateway));
+  const config = withApplication(JSON.parse(configText), gateway);
+  const retention = genesis ? chooseDefaultRetention(layout, parsed.value as NodeConfigInput) : undefined;
+  writeConfig(layout, retention === undefined ? config : { ...config, database: { ...config.database, retention } });
   return {
     home: layout.home,
-    ...(genesis && { network_id: genesis.genesis.networkId, genesis_sha256: genesis.hash }),
+    ...(genesis && {
+      network_id: genesis.genesis.networkId,
+      genesis_sha256: genesis.hash,
+      retention: retention ?? database.retention,
+    }),
     ...(validator && { validator: validator.address }),
     ...(servicer && { servicer: servicer.address }),
     ...(gateway && { gateway: gateway.address }),
