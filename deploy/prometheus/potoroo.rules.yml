@@ -10,6 +10,19 @@ groups:
           summary: "{{ $labels.instance }} is unreachable"
           page: docs/operate/troubleshooting.md#the-node-is-not-running
 
+      # A discovered target that is gone, such as a pod without an address, has no `up` at all. This remembers it for a day.
+      # Targets that are named by their address are left out, and so are gateways, whose pods get new names.
+      - alert: PotorooTargetMissing
+        expr: >-
+          max by (job, namespace, instance) (max_over_time(up{job=~"potoroo(-relays)?", instance!~".*:[0-9]+"}[1d])) == 1
+          unless on (job, namespace, instance) up
+          unless on (job, namespace, instance) max_over_time(potoroo_gateway_websockets{job="potoroo-relays"}[1d])
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} is no longer a target: its pod is missing or has no address"
+          page: docs/operate/troubleshooting.md#a-pod-is-missing
+
       - alert: PotorooNoNewBlocks
         expr: changes(potoroo_persistence_height[5m]) == 0
         for: 1m

@@ -40,6 +40,27 @@ tests:
               summary: a is unreachable
               page: docs/operate/troubleshooting.md#the-node-is-not-running
 
+  - name: a pod that is gone, but not one that was replaced
+    interval: 1m
+    input_series:
+      - { series: 'up{job="potoroo", namespace="a", instance="alice-0"}', values: 1x5 stale }
+      - { series: 'up{job="potoroo", namespace="b", instance="alice-0"}', values: 1x60 }
+      - { series: 'up{job="potoroo-relays", namespace="a", instance="bob-0"}', values: 1x5 stale _x20 1x30 }
+      - { series: 'up{job="potoroo", namespace="a", instance="carol-0", node="one"}', values: 1x5 stale }
+      - { series: 'up{job="potoroo", namespace="a", instance="carol-0", node="two"}', values: _x7 1x60 }
+      - { series: 'up{job="potoroo", instance="10.0.0.7:9100"}', values: 1x5 stale }
+      - { series: 'up{job="potoroo-relays", instance="gateway-5d4f-x2k9"}', values: 1x5 stale }
+      - { series: 'potoroo_gateway_websockets{job="potoroo-relays", instance="gateway-5d4f-x2k9"}', values: 0x5 stale }
+    promql_expr_test:
+      - expr: count by (namespace, instance) (ALERTS{alertname="PotorooTargetMissing", alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{namespace="a", instance="alice-0"}', value: 1 }
+          - { labels: '{namespace="a", instance="bob-0"}', value: 1 }
+      - expr: count by (namespace, instance) (ALERTS{alertname="PotorooTargetMissing"})
+        eval_time: 50m
+        exp_samples: [{ labels: '{namespace="a", instance="alice-0"}', value: 1 }]
+
   - name: an isolated node stalls and falls behind
     interval: 1m
     input_series:

@@ -10,7 +10,7 @@ const PROMETHEUS = join(ROOT, 'deploy', 'prometheus');
 const RULES = readFileSync(join(PROMETHEUS, 'potoroo.rules.yml'), 'utf8');
 
 /** What Prometheus adds to every sample, or makes itself. */
-const ADDED_LABELS = ['instance', 'job', 'actor', 'le', 'quantile'];
+const ADDED_LABELS = ['instance', 'job', 'namespace', 'actor', 'le', 'quantile'];
 const OWN_METRICS = ['up'];
 
 /** Labels of each series that a node exports: the reference is made from the code, and checked with every commit. */
