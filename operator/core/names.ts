@@ -6,6 +6,8 @@ export const NETWORK_LABEL = `${GROUP}/network`;
 export const VALIDATOR_LABEL = `${GROUP}/validator`;
 /** On pods: the hash of their template. On the genesis ConfigMap: the hash of `spec.genesis`. */
 export const REVISION_ANNOTATION = `${GROUP}/revision`;
+/** On a pod, set by a user: `true` stops its node and keeps the pod. */
+export const MAINTENANCE_ANNOTATION = `${GROUP}/maintenance`;
 /** On the genesis ConfigMap: the address of the treasury. */
 export const TREASURY_ANNOTATION = `${GROUP}/treasury`;
 

@@ -1,3 +1,4 @@
+import { supervisionLimits } from './memory.ts';
 import {
   CONFIG_ENTRY,
   GENESIS_ENTRY,
@@ -62,8 +63,9 @@ export function genesisConfigMap(network: Network, text: string, treasury: strin
 }
 
 /** Nodes read it when they start, so a change of members restarts none. Running nodes are dialled by the new ones. */
-export function nodeConfig({ metadata, status }: Network): string {
+export function nodeConfig({ metadata, spec, status }: Network): string {
   const peers = status.journal.members.map(({ id }) => `/dns/${validatorHost(metadata, id)}/tcp/${PORTS.p2p}`);
+  const memoryLimit = spec.resources.limits?.memory;
   const config = {
     version: 1,
     p2p: { listen: [`/ip4/0.0.0.0/tcp/${PORTS.p2p}`], peers },
@@ -71,6 +73,7 @@ export function nodeConfig({ metadata, status }: Network): string {
     telemetry: { host: '0.0.0.0', port: PORTS.metrics },
     // The default counts the cores of the machine, not those of the pod.
     utility: { verify_threads: 0 },
+    supervision: memoryLimit ? supervisionLimits(memoryLimit) : undefined,
   };
   return `${JSON.stringify(config, null, 2)}\n`;
 }

@@ -60,6 +60,8 @@ export interface Pod {
   readonly ip: string | undefined;
   readonly isReady: boolean;
   readonly isTerminating: boolean;
+  /** A user has annotated it, so its node is stopped or stopping. */
+  readonly isInMaintenance: boolean;
   /** Why Kubernetes cannot run it, such as `ImagePullBackOff`. */
   readonly problem: string | undefined;
 }

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { REVISION_ANNOTATION, VALIDATOR_LABEL } from './names.ts';
+import { MAINTENANCE_ANNOTATION, REVISION_ANNOTATION, VALIDATOR_LABEL } from './names.ts';
 import type { DisruptionBudget, Pod, Workload } from './observation.ts';
 
 /** Reads the fields that the planner needs from Kubernetes objects. */
@@ -74,6 +74,7 @@ export function parsePod(object: KubernetesObject): Pod {
     ip: status.podIP,
     isReady: status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
     isTerminating: deletionTimestamp !== undefined,
+    isInMaintenance: annotations[MAINTENANCE_ANNOTATION]?.trim().toLowerCase() === 'true',
     problem: unscheduled?.reason ?? waiting?.state?.waiting?.reason,
   };
 }

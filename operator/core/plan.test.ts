@@ -48,6 +48,34 @@ describe('the operator planner', () => {
     assert.notEqual(simulation.cluster.addressOf(5), simulation.cluster.addressOf(6));
   });
 
+  test('pauses a validator in maintenance, keeps its pod through a rollout, and unpauses it afterwards', () => {
+    const simulation = started();
+    const { cluster } = simulation;
+    const { uid } = cluster.objects.get(2)!.pod!;
+    cluster.annotateMaintenance(2, true);
+    simulation.until(() => cluster.chain!.paused.length === 1);
+    cluster.edit({ revision: 'v2' });
+    simulation.run(200);
+    simulation.untilReason('WaitingForReadiness');
+    assert.match(simulation.step!.message, /net-validator-2-0 is in maintenance/);
+    assert.deepEqual([cluster.objects.get(2)!.pod!.uid, simulation.transactions()], [uid, ['pause 2']]);
+    cluster.annotateMaintenance(2, false);
+    simulation.settle();
+    assert.deepEqual(simulation.transactions(), rollout(2, 4, 3, 1));
+    assert.equal(cluster.chain!.slashed.length, 0);
+  });
+
+  test('replaces no pod while all are in maintenance, although the chain has stopped', () => {
+    const simulation = started();
+    const { cluster } = simulation;
+    for (const id of [1, 2, 3, 4]) cluster.annotateMaintenance(id, true);
+    cluster.edit({ revision: 'v2' });
+    simulation.run(200);
+    assert.deepEqual([simulation.step!.reason, cluster.podsWith((one) => one === 'v1')], ['Maintenance', [1, 2, 3, 4]]);
+    for (const id of [1, 2, 3, 4]) cluster.annotateMaintenance(id, false);
+    simulation.settle();
+  });
+
   test('keeps an unstaked validator running until recent blocks were made without it', () => {
     const simulation = started(5);
     const { cluster } = simulation;

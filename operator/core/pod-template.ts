@@ -4,6 +4,7 @@ import {
   CONFIG_ENTRY,
   GENESIS_ENTRY,
   KEY_ENTRY,
+  MAINTENANCE_ANNOTATION,
   NETWORK_LABEL,
   PORTS,
   REVISION_ANNOTATION,
@@ -17,6 +18,10 @@ const HOME = '/var/lib/potoroo';
 const INPUTS = '/etc/potoroo';
 /** The user of the node image. */
 const USER = 1_000;
+/** Clients do not share this port, so they cannot make a probe fail. */
+const LIVENESS = { path: '/health', port: 'metrics' };
+const READINESS = { path: '/health?ready', port: 'metrics' };
+const API_READINESS = { path: '/v1/health/ready', port: 'rpc' };
 
 /** The API server returns the keys of a resource in sorted order, so equal specs have equal texts. */
 export function hashOf(value: object): string {
@@ -44,6 +49,12 @@ export function objectLabels(network: string, id?: number): Record<string, strin
   };
 }
 
+/** False if the tag is that of a release before 0.6.0. */
+function hasReadinessOnMetricsPort(image: string): boolean {
+  return !/:v?0\.[0-5]\.\d+[^/]*$/.test(image);
+}
+
+/** test/kubernetes/chart.test.ts keeps this equal to a validator's pod in the Helm chart. */
 function renderTemplate({ metadata: { name }, spec }: Network, id: number, revision: string): object {
   const container = {
     image: spec.image,
@@ -56,10 +67,17 @@ function renderTemplate({ metadata: { name }, spec }: Network, id: number, revis
     { name: 'home', mountPath: HOME },
     { name: 'tmp', mountPath: '/tmp' },
   ];
-  const inputs = ['config', 'genesis', 'key'].map((name) => ({ name, mountPath: `${INPUTS}/${name}`, readOnly: true }));
-  const probe = (path: string, periodSeconds: number, failureThreshold: number) => ({
-    httpGet: { path, port: 'rpc' },
-    periodSeconds, failureThreshold, timeoutSeconds: 5,
+  const input = (name: string) => ({ name, mountPath: `${INPUTS}/${name}`, readOnly: true });
+  const env = Object.entries({ POTOROO_HOME: HOME, ...spec.env }).map(([name, value]) => ({ name, value }));
+  const maintenance = {
+    path: 'requested',
+    fieldRef: { fieldPath: `metadata.annotations['${MAINTENANCE_ANNOTATION}']` },
+  };
+  const probe = (httpGet: object, periodSeconds: number, failureThreshold: number) => ({
+    httpGet,
+    periodSeconds,
+    failureThreshold,
+    timeoutSeconds: 5,
   });
   const otherValidators = {
     topologyKey: 'kubernetes.io/hostname',
@@ -67,7 +85,7 @@ function renderTemplate({ metadata: { name }, spec }: Network, id: number, revis
   };
   return {
     metadata: {
-      labels: objectLabels(name, id),
+      labels: { ...spec.podLabels, ...objectLabels(name, id) },
       annotations: { ...spec.podAnnotations, [REVISION_ANNOTATION]: revision },
     },
     spec: {
@@ -78,12 +96,16 @@ function renderTemplate({ metadata: { name }, spec }: Network, id: number, revis
       shareProcessNamespace: true,
       terminationGracePeriodSeconds: 60,
       securityContext: {
-        runAsNonRoot: true, runAsUser: USER, runAsGroup: USER, fsGroup: USER,
+        runAsNonRoot: true,
+        runAsUser: USER,
+        runAsGroup: USER,
+        fsGroup: USER,
         // Otherwise each start would make the keys and the database readable by the group, and both would be refused.
         fsGroupChangePolicy: 'OnRootMismatch',
         seccompProfile: { type: 'RuntimeDefault' },
       },
       imagePullSecrets: spec.imagePullSecrets,
+      priorityClassName: spec.priorityClassName,
       nodeSelector: spec.nodeSelector,
       tolerations: spec.tolerations,
       affinity: {
@@ -96,35 +118,47 @@ function renderTemplate({ metadata: { name }, spec }: Network, id: number, revis
           name: 'prepare-home',
           ...container,
           args: [
-            ...['kubernetes', 'prepare-home', '--home', HOME],
-            ...['--config', `${INPUTS}/config/${CONFIG_ENTRY}`],
-            ...['--genesis', `${INPUTS}/genesis/${GENESIS_ENTRY}`],
-            ...['--validator-key', `${INPUTS}/key/${KEY_ENTRY}`],
+            'kubernetes',
+            'prepare-home',
+            `--config=${INPUTS}/config/${CONFIG_ENTRY}`,
+            `--genesis=${INPUTS}/genesis/${GENESIS_ENTRY}`,
+            `--validator-key=${INPUTS}/key/${KEY_ENTRY}`,
+            '--pod=$(POD_NAME)',
           ],
-          volumeMounts: [...writable, ...inputs],
+          // It checks the configuration and chooses a retention, so it needs the node's variables.
+          env: [{ name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }, ...env],
+          volumeMounts: [...writable, ...['config', 'genesis', 'key'].map(input)],
         },
       ],
       containers: [
         {
           name: 'node',
           ...container,
-          args: ['start', '--home', HOME],
-          env: Object.entries(spec.env ?? {}).map(([name, value]) => ({ name, value })),
+          args: ['start'],
+          env: [{ name: 'POTOROO_MAINTENANCE_FILE', value: `${INPUTS}/maintenance/requested` }, ...env],
           ports: Object.entries(PORTS).map(([name, containerPort]) => ({ name, containerPort })),
           // The first start of a new version may convert the database. It gets six hours.
-          startupProbe: probe('/v1/health', 2, 10_800),
-          livenessProbe: probe('/v1/health', 10, 6),
-          readinessProbe: probe('/v1/health/ready', 2, 5),
-          volumeMounts: writable,
+          startupProbe: probe(LIVENESS, 2, 10_800),
+          livenessProbe: probe(LIVENESS, 10, 6),
+          readinessProbe: probe(hasReadinessOnMetricsPort(spec.image) ? READINESS : API_READINESS, 2, 5),
+          volumeMounts: [...writable, input('maintenance')],
         },
       ],
       volumes: [
         // One claim rather than a claim template: a second replica must not get a volume of its own.
         { name: 'home', persistentVolumeClaim: { claimName: validatorName(name, id) } },
         { name: 'tmp', emptyDir: {} },
+        { name: 'maintenance', downwardAPI: { items: [maintenance] } },
         { name: 'config', configMap: { name: sharedName(name, 'config') } },
         { name: 'genesis', configMap: { name: sharedName(name, 'genesis') } },
-        { name: 'key', secret: { secretName: validatorName(name, id), defaultMode: 0o440 } },
+        {
+          name: 'key',
+          secret: {
+            secretName: validatorName(name, id),
+            defaultMode: 0o440,
+            items: [{ key: KEY_ENTRY, path: KEY_ENTRY }],
+          },
+        },
       ],
     },
   };

@@ -113,7 +113,8 @@ function planBudget({ budget, chain, journal }: Observation, validators: readonl
   // Without the chain, it is not known which validators are paused.
   if (chain === undefined) return undefined;
   const isUpdating = validators.some(
-    ({ isLeaving, isOutdated, stake }) => !isLeaving && (isOutdated || stake?.pausedHeight !== undefined),
+    ({ isLeaving, isOutdated, stake, pod }) =>
+      !isLeaving && (isOutdated || pod?.isInMaintenance || stake?.pausedHeight !== undefined),
   );
   const allowsEviction = !isUpdating && journal.transaction?.type !== 'pause';
   if (allowsEviction === budget.allowsEviction) return undefined;

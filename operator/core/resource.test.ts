@@ -1,50 +1,22 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { parse } from 'yaml';
 import * as z from 'zod';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { newDevnetKey } from '../../config/devnet.ts';
 import { parseConfig } from '../../config/load.ts';
+import { exampleNetwork as network, type Schema, specSchema, statusSchema } from '../testing/example-network.ts';
 import { renderGenesis } from './genesis.ts';
 import { nodeConfig } from './objects.ts';
 import { objectSchema, parsePod } from './parse-objects.ts';
 import { podRevision } from './pod-template.ts';
-import { type Network, networkSchema } from './resource.ts';
+import { networkSchema } from './resource.ts';
 import { describeConditions } from './status.ts';
 import { stall, wait } from './step.ts';
-
-interface Schema {
-  readonly properties?: Record<string, Schema>;
-  readonly items?: Schema;
-  readonly default?: unknown;
-}
-
-const crd = parse(readFileSync(new URL('../../../operator/manifests/crd.yaml', import.meta.url), 'utf8'));
-const { spec: specSchema, status: statusSchema } = crd.spec.versions[0].schema.openAPIV3Schema.properties;
 
 function pathsOf({ properties = {}, items }: Schema, prefix = ''): string[] {
   if (items !== undefined) return pathsOf(items, prefix);
   return Object.entries(properties).flatMap(([key, field]) => [prefix + key, ...pathsOf(field, `${prefix}${key}.`)]);
-}
-
-/** Applies defaults as the API server does. */
-function withDefaults({ properties, default: fallback }: Schema, given: unknown): unknown {
-  const value = given ?? fallback;
-  if (properties === undefined || value === undefined) return value;
-  return Object.fromEntries(
-    Object.entries(properties).map(([key, field]) => [key, withDefaults(field, Reflect.get(value as object, key))]),
-  );
-}
-
-function network(spec: object = {}, status: object = {}): Network {
-  const metadata = { name: 'net', namespace: 'ns', uid: 'u', resourceVersion: '1', generation: 3 };
-  return networkSchema.parse({
-    metadata: { ...metadata, creationTimestamp: '2026-01-01T00:00:00Z' },
-    spec: withDefaults(specSchema, { image: 'potoroo:1', ...spec }),
-    status,
-  });
 }
 
 describe('the PotorooNetwork resource', () => {
@@ -55,7 +27,7 @@ describe('the PotorooNetwork resource', () => {
   test('has the same fields in the CRD as in the code, because the API server drops the others silently', () => {
     const { spec, status } = (z.toJSONSchema(networkSchema, { io: 'input' }) as Schema).properties!;
     const isInterpreted = (path: string): boolean => !/^(resources|tolerations)\./.test(path);
-    assert.deepEqual(pathsOf(spec!).sort(), pathsOf(specSchema).filter(isInterpreted).sort());
+    assert.deepEqual(pathsOf(spec!).filter(isInterpreted).sort(), pathsOf(specSchema).filter(isInterpreted).sort());
     for (const field of ['journal', 'conditions']) {
       assert.deepEqual(pathsOf(status!.properties![field]!).sort(), pathsOf(statusSchema.properties[field]).sort());
     }
@@ -87,7 +59,14 @@ describe('the PotorooNetwork resource', () => {
   test('starts a rollout only for fields that change the pods', () => {
     const isRolledOut = (spec: object): boolean => podRevision(network(spec)) !== podRevision(network());
     const inert = [{ validators: 9 }, { stake: '1' }, { suspend: true }, { storage: { size: '1Ti' } }];
-    const rolled = [{ image: 'potoroo:2' }, { env: { A: '1' } }, { podAnnotations: { a: 'b' } }, { resources: {} }];
+    const rolled = [
+      { image: 'potoroo:2' },
+      { env: { A: '1' } },
+      { podAnnotations: { a: 'b' } },
+      { resources: {} },
+      { podLabels: { a: 'b' } },
+      { priorityClassName: 'high' },
+    ];
     assert.deepEqual([inert.some(isRolledOut), rolled.every(isRolledOut)], [false, true]);
   });
 

@@ -27,9 +27,11 @@ const specSchema = z.object({
   storage: z.object({ size: z.string(), className: z.string().optional(), accessMode: z.string() }),
   env: strings.optional(),
   podAnnotations: strings.optional(),
+  podLabels: strings.optional(),
+  priorityClassName: z.string().optional(),
   imagePullPolicy: z.string(),
   imagePullSecrets: z.array(z.object({ name: z.string() })).optional(),
-  resources: z.unknown(),
+  resources: z.looseObject({ limits: z.record(z.string(), z.union([z.number(), z.string()])).optional() }),
   nodeSelector: strings.optional(),
   tolerations: z.array(z.unknown()).optional(),
 });

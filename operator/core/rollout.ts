@@ -29,7 +29,12 @@ export function planRollout(observation: Observation, chain: ChainState, validat
   // An updated validator that is unhealthy may have a bad version, which must not spread.
   const isBlocked = kept.some(({ isOutdated, isHealthy }) => !isOutdated && !isHealthy);
   const next = isBlocked ? undefined : leastNeeded(kept.filter(({ isOutdated }) => isOutdated));
-  const updates = kept.filter((one) => one === next || (one.isOutdated && !one.isActive && one.unready !== undefined));
+  // A validator in maintenance is paused like one that is updated, and then waits like one that is not ready.
+  const updates = kept.filter((one) =>
+    one.pod?.isInMaintenance
+      ? one.isActive
+      : one === next || (one.isOutdated && !one.isActive && one.unready !== undefined),
+  );
   const paused = kept.filter((one) => one.stake?.pausedHeight !== undefined && !updates.includes(one));
   return [
     ...updates.map((validator) => planUpdate(observation, chain, validators, validator)),
@@ -64,6 +69,8 @@ function planUpdate(
 }
 
 function planReplace({ desired }: Observation, { id, name, workload, pod }: Validator): Step {
+  // Its successor would lack the annotation, and start the node in the middle of the work.
+  if (pod?.isInMaintenance && !pod.isTerminating) return wait('Maintenance', `The pod of ${name} is in maintenance`);
   const { revision, resourceVersion, isObserved } = workload!;
   if (revision !== desired.revision) {
     return act('Replacing', `Updating the pod template of ${name}`, { kind: 'updateWorkload', id, resourceVersion });

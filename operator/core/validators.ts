@@ -42,7 +42,12 @@ export function describeValidators(observation: Observation): Validator[] {
     const revision = pod === undefined || pod.isTerminating ? workload?.revision : pod.revision;
     return {
       ...own,
-      id, member, stake, unready, isActive, isLost,
+      id,
+      member,
+      stake,
+      unready,
+      isActive,
+      isLost,
       name: validatorName(name, id),
       isLive: nodes.has(id) && pod?.isTerminating === false,
       isInSet: isActive || chain?.recentMembers.has(address) === true,
@@ -65,6 +70,7 @@ function findUnready(
 ): string | undefined {
   if (pod === undefined) return `pod ${name} does not exist yet`;
   if (pod.isTerminating) return `pod ${name} is terminating`;
+  if (pod.isInMaintenance) return `pod ${name} is in maintenance`;
   if (pod.problem !== undefined) return `pod ${name} has the status ${pod.problem}`;
   if (node === undefined) return `pod ${name} does not answer health requests`;
   // A node whose signer refuses to sign still passes its readiness probe.

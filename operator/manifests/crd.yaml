@@ -185,6 +185,21 @@ spec:
                   description: Annotations of the pods. Changing one starts a rollout.
                   additionalProperties:
                     type: string
+                  x-kubernetes-validations:
+                    - rule: "!('potoroo.dev/maintenance' in self)"
+                      message: remove potoroo.dev/maintenance, and set it on one pod with kubectl annotate
+                podLabels:
+                  type: object
+                  maxProperties: 100
+                  description: Labels of the pods. They cannot replace the operator's own. Changing one starts a rollout.
+                  additionalProperties:
+                    type: string
+                    maxLength: 63
+                    pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
+                priorityClassName:
+                  type: string
+                  maxLength: 253
+                  description: PriorityClass of the pods. Changing it starts a rollout.
                 imagePullPolicy:
                   type: string
                   default: IfNotPresent

@@ -71,6 +71,11 @@ export class ModelCluster {
     own.pod = { ...own.pod, isTerminating: true, countdown: 1 + this.#draw(3) };
   }
 
+  annotateMaintenance(id: number, isInMaintenance: boolean): void {
+    const own = this.objects.get(id)!;
+    own.pod = { ...own.pod!, isInMaintenance };
+  }
+
   /** One block interval passes. */
   tick(): void {
     for (const [id, own] of this.objects) this.#runControllers(id, own);
@@ -87,7 +92,13 @@ export class ModelCluster {
     const { pod } = own;
     if (pod === undefined) {
       if (workload === undefined || key === undefined || own.volume === undefined) return;
-      const status = { ip: undefined, problem: undefined, isReady: false, isTerminating: false };
+      const status = {
+        ip: undefined,
+        problem: undefined,
+        isReady: false,
+        isTerminating: false,
+        isInMaintenance: false,
+      };
       const { revision } = workload;
       own.pod = { ...status, uid: this.#uid(), revision, image: revision, countdown: 1 + this.#draw(15) };
       const home = this.#homes.get(key.address) ?? own.volume.uid;
@@ -104,7 +115,7 @@ export class ModelCluster {
 
   #isRunning(id: number): boolean {
     const pod = this.objects.get(id)?.pod;
-    if (pod === undefined || this.down.has(id)) return false;
+    if (pod === undefined || pod.isInMaintenance || this.down.has(id)) return false;
     return !pod.isTerminating && pod.countdown === 0 && !pod.revision.startsWith(BROKEN);
   }
 

@@ -7,7 +7,7 @@ import { CHAIN_DASHBOARD } from './dashboards/chain.ts';
 import { DASHBOARDS } from './dashboards/dashboards.ts';
 import { grafanaJson } from './dashboards/panels.ts';
 import { errorsReference } from './errors.ts';
-import { chartValuesSchema, chartYaml } from './helm-chart.ts';
+import { chartRules, chartValuesSchema, chartYaml } from './helm-chart.ts';
 import { metricsReference } from './metrics.ts';
 import { openapiReference } from './openapi.ts';
 import { sqlReference } from './sql.ts';
@@ -35,6 +35,8 @@ const GENERATED: Readonly<Record<string, Generator>> = {
   'deploy/grafana/chain.json': () => grafanaJson('chain', CHAIN_DASHBOARD),
   'deploy/helm/potoroo/Chart.yaml': chartYaml,
   'deploy/helm/potoroo/values.schema.json': chartValuesSchema,
+  'deploy/helm/potoroo/rules/potoroo.json': () =>
+    chartRules(readFileSync(join(ROOT, 'deploy/prometheus/potoroo.rules.yml'), 'utf8')),
   ...Object.fromEntries(
     Object.entries(DASHBOARDS).flatMap(([name, dashboard]) => [
       [`deploy/grafana/${name}.json`, () => grafanaJson(name, dashboard)],

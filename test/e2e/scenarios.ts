@@ -349,8 +349,8 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'kubernetes',
     summary: 'The Helm chart on a real control plane',
     when: ['deploy/helm/', ...KUBERNETES],
-    command: ['dist/test/kubernetes/main.js', 'chart', 'sentries'],
-    short: { seconds: 240 },
+    command: ['dist/test/kubernetes/main.js', 'chart', 'sentries', 'released'],
+    short: { seconds: 300, args: ['--released', RELEASE_0_5] },
     needs: CONTROL_PLANE,
   },
   {

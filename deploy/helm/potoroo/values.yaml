@@ -1,6 +1,9 @@
 # The defaults create a DevNet: four validators, a full node, a servicer and a gateway.
 # docs/operate/kubernetes.md has examples.
 
+# If false, nothing is rendered. A parent chart can use it as the condition of this one.
+enabled: true
+
 # Prefix of all names, at most 38 characters. Default: the release name, followed by -potoroo unless it contains that.
 fullnameOverride: ""
 
@@ -41,14 +44,21 @@ network:
   peers: []
 
 # Keys of config.json for all pods (docs/reference/config.md). The `config` of a role overrides them.
+# A node on a new volume prunes old blocks, unless database.retention is set. An existing archive is never pruned.
+# The supervisor's memory limits follow resources.limits.memory.
 config: {}
 
+# The names of StatefulSets whose pods start with their node stopped, such as [alice].
+# To stop the node of a running pod: kubectl annotate pod alice-0 potoroo.dev/maintenance=true
+maintenance: []
+
 validator:
+  enabled: true
   # Your own validators, on an existing network. Each gets a StatefulSet with the name of its Secret.
   # - secret: alice                    # has the entry key.json
   #   encrypted: true                  # the Secret also has the entry password
   #   announce: node.example.org:42069 # where peers outside the cluster reach it
-  #   service: {type: LoadBalancer}    # creates the Service alice-p2p
+  #   service: {type: LoadBalancer}    # creates the Service alice-p2p, with any field of rpc.service
   # To hide a validator behind sentries, replace its announce and service. {index} is 0 for the first sentry.
   # - secret: carol
   #   address: 5f1c…                   # of the key: potoroo keys show NAME --field address
@@ -56,6 +66,7 @@ validator:
   #     enabled: true
   #     announce: "sentry-{index}.example.org:42069"
   #     service: {type: LoadBalancer}  # creates the Services carol-sentry-0-p2p, carol-sentry-1-p2p, …
+  #                                    # a nodePort is that of the first, and the others get the next ones
   keys: []
   # RollingUpdate restarts all validators at once. With OnDelete, a pod is replaced when you delete it.
   # Default: RollingUpdate on a DevNet, otherwise OnDelete.
@@ -73,6 +84,8 @@ validator:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 2Gi }
   podAnnotations: {}
+  podLabels: {}
+  priorityClassName: ""
   nodeSelector: {}
   tolerations: []
   # Default: prefer a different machine for each pod of the role.
@@ -92,11 +105,14 @@ sentry:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 2Gi }
   podAnnotations: {}
+  podLabels: {}
+  priorityClassName: ""
   nodeSelector: {}
   tolerations: []
   affinity: {}
 
 fullNode:
+  enabled: true
   replicas: 1
   databaseSecret: ""
   storage: 10Gi
@@ -108,11 +124,14 @@ fullNode:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 2Gi }
   podAnnotations: {}
+  podLabels: {}
+  priorityClassName: ""
   nodeSelector: {}
   tolerations: []
   affinity: {}
 
 servicer:
+  enabled: true
   # Your own servicers, on an existing network. Each gets a StatefulSet and a Service with the name of its Secret.
   # - {secret: bob, encrypted: false, service: {type: LoadBalancer}}
   keys: []
@@ -128,11 +147,14 @@ servicer:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 1Gi }
   podAnnotations: {}
+  podLabels: {}
+  priorityClassName: ""
   nodeSelector: {}
   tolerations: []
   affinity: {}
 
 gateway:
+  enabled: true
   # On an existing network, a gateway runs only if key.secret is set.
   replicas: 1
   key:
@@ -143,6 +165,10 @@ gateway:
   service:
     type: ClusterIP
     annotations: {}
+    # For NodePort and LoadBalancer. Default: a free port.
+    nodePort: 0
+    # Local keeps the addresses of clients. Default: Cluster.
+    externalTrafficPolicy: ""
   config: {}
   env: []
   extraVolumes: []
@@ -151,6 +177,8 @@ gateway:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 1Gi }
   podAnnotations: {}
+  podLabels: {}
+  priorityClassName: ""
   nodeSelector: {}
   tolerations: []
   affinity: {}
@@ -160,6 +188,10 @@ rpc:
   service:
     type: ClusterIP
     annotations: {}
+    # For NodePort and LoadBalancer. Default: a free port.
+    nodePort: 0
+    # Local keeps the addresses of clients. Default: Cluster.
+    externalTrafficPolicy: ""
 
 persistence:
   # Default: the cluster's default class.
@@ -187,6 +219,13 @@ monitoring:
     enabled: false
     interval: 15s
     labels: {}
+  # A PrometheusRule with the alerts of docs/operate/monitoring.md. It is rendered only with the ServiceMonitor.
+  alerts:
+    enabled: true
+    # Default: those of the ServiceMonitor.
+    labels: {}
+    # Alerts to leave out, such as [PotorooNoPeers].
+    disabled: []
   # ConfigMaps for the dashboard sidecar of Grafana's chart.
   dashboards:
     enabled: false

@@ -18,6 +18,8 @@ export interface Cluster {
   readonly kubeconfig: string;
   /** For scratch files. It also has all logs. */
   readonly directory: string;
+  /** A built checkout of release 0.5.0. */
+  readonly released: string | undefined;
   /** Resolves with the standard output, or rejects with all output in the message. */
   kubectl(args: readonly string[], input?: string): Promise<string>;
   helm(args: readonly string[]): Promise<string>;
@@ -28,10 +30,17 @@ export interface Cluster {
   stop(): Promise<void>;
 }
 
-export async function startCluster(directory: string): Promise<Cluster> {
+export async function startCluster(directory: string, released: string | undefined): Promise<Cluster> {
   const controlPlane = await startControlPlane(directory);
   const { api, access, kubeconfig } = controlPlane;
-  const kubelet = new Kubelet({ api, access, directory, dnsFile: join(directory, 'dns.json'), podUser: findPodUser() });
+  const kubelet = new Kubelet({
+    api,
+    access,
+    directory,
+    dnsFile: join(directory, 'dns.json'),
+    podUser: findPodUser(),
+    released,
+  });
   // Nothing else is inherited, so that neither tool can reach the user's own cluster.
   const env = { PATH: process.env.PATH, HOME: directory, KUBECONFIG: kubeconfig };
   const run = (program: string, args: readonly string[], input = ''): Promise<string> =>
@@ -48,6 +57,7 @@ export async function startCluster(directory: string): Promise<Cluster> {
     kubelet,
     kubeconfig,
     directory,
+    released,
     kubectl: (args, input) => run('kubectl', args, input),
     helm: (args) => run('helm', args),
     async createNamespace(name) {

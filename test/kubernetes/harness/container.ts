@@ -22,6 +22,8 @@ export interface NodeContext {
   readonly directory: string;
   readonly dnsFile: string;
   readonly podUser: number | undefined;
+  /** A built checkout of release 0.5.0, which is the image of that tag. */
+  readonly released: string | undefined;
 }
 
 /** A pod, and what the stand-in has assigned to it. */
@@ -32,8 +34,9 @@ export interface Sandbox {
 }
 
 /** Undefined for an image that cannot be pulled. */
-export function entryPointOf(image: string): string | undefined {
+export function entryPointOf({ released }: NodeContext, image: string): string | undefined {
   const [repository, tag] = image.split('/').at(-1)!.split(/[:@]/);
+  if (tag === '0.5.0') return released && join(released, 'bin/potoroo');
   return tag === 'missing' ? undefined : IMAGES[repository!];
 }
 
@@ -55,7 +58,7 @@ export async function prepareContainer(node: NodeContext, sandbox: Sandbox, cont
   const local = (text: string) => toLocalPath(text, mounts);
   return {
     program: process.execPath,
-    args: ['--import', PRELOAD, entryPointOf(container.image)!, ...(container.args ?? []).map(expand).map(local)],
+    args: ['--import', PRELOAD, entryPointOf(node, container.image)!, ...(container.args ?? []).map(expand).map(local)],
     cwd: sandbox.directory,
     user: node.podUser,
     env: {
@@ -69,6 +72,16 @@ export async function prepareContainer(node: NodeContext, sandbox: Sandbox, cont
       ...Object.fromEntries(Object.entries(env).map(([name, value]) => [name, local(value)])),
     },
   };
+}
+
+/** Another command of the same image, with the container's variables and volumes. */
+export function withArguments(command: Command, args: readonly string[]): Command {
+  return { ...command, args: [...command.args.slice(0, command.args.indexOf(PRELOAD) + 2), ...args] };
+}
+
+/** A kubelet rewrites these files while the pod runs. */
+export async function refreshDownwardVolumes(node: NodeContext, sandbox: Sandbox): Promise<void> {
+  for (const volume of sandbox.pod.spec.volumes ?? []) if (volume.downwardAPI) await mountVolume(node, sandbox, volume);
 }
 
 /** Rewrites a path below a mount point, also after `--option=`. Any other absolute path would be one of this machine. */
@@ -113,7 +126,7 @@ function readField({ pod, ip }: Sandbox, path: string): string {
 
 /** Returns the directory of a volume. That of a claim outlives the pod. */
 async function mountVolume(node: NodeContext, sandbox: Sandbox, volume: Volume): Promise<string> {
-  const { secret, configMap, projected, persistentVolumeClaim: claim } = volume;
+  const { secret, configMap, downwardAPI, projected, persistentVolumeClaim: claim } = volume;
   let directory = join(sandbox.directory, volume.name);
   if (claim) {
     const { metadata } = await read<{ metadata: Metadata }>(node, sandbox, 'persistentvolumeclaims', claim.claimName);
@@ -121,7 +134,9 @@ async function mountVolume(node: NodeContext, sandbox: Sandbox, volume: Volume):
   }
   createVolumeDirectory(directory, node.podUser);
   if (claim || volume.emptyDir) return directory;
-  const sources = projected?.sources ?? [{ secret: secret && { ...secret, name: secret.secretName }, configMap }];
+  const sources = projected?.sources ?? [
+    { secret: secret && { ...secret, name: secret.secretName }, configMap, downwardAPI },
+  ];
   const mode = (projected ?? secret ?? configMap)?.defaultMode ?? 0o644;
   for (const source of sources) {
     for (const [name, content] of await project(node, sandbox, source))

@@ -45,6 +45,15 @@ export class Kubelet {
     return readFileSync(this.#find(namespace, pod).logFile, 'utf8');
   }
 
+  home(namespace: string, pod: string): string {
+    return this.#find(namespace, pod).home;
+  }
+
+  /** Runs `potoroo` with these arguments in the running container. */
+  exec(namespace: string, pod: string, ...args: string[]): Promise<string> {
+    return this.#find(namespace, pod).exec(args);
+  }
+
   /** Kills the running container, which is then restarted according to the pod's policy. */
   kill(namespace: string, pod: string): void {
     this.#find(namespace, pod).kill();
@@ -103,6 +112,7 @@ export class Kubelet {
       return;
     }
     const runner = this.#runners.get(uid) ?? this.#startPod(pod);
+    await runner.updateMetadata(pod);
     if (deletionTimestamp !== undefined) void runner.stop(deletionGracePeriodSeconds);
     const { status, isFinished } = runner;
     const text = JSON.stringify(status);

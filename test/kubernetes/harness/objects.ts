@@ -57,14 +57,15 @@ export interface Projection {
   readonly secret?: Selection & { readonly name: string };
   readonly configMap?: Selection & { readonly name: string };
   readonly serviceAccountToken?: { readonly path: string };
-  readonly downwardAPI?: {
-    readonly items: readonly { readonly path: string; readonly fieldRef: { readonly fieldPath: string } }[];
-  };
+  readonly downwardAPI?: Volume['downwardAPI'];
 }
 
 export interface Volume {
   readonly name: string;
   readonly emptyDir?: object;
+  readonly downwardAPI?: {
+    readonly items: readonly { readonly path: string; readonly fieldRef: { readonly fieldPath: string } }[];
+  };
   readonly persistentVolumeClaim?: { readonly claimName: string };
   readonly secret?: Selection & { readonly secretName: string };
   readonly configMap?: Selection & { readonly name: string };

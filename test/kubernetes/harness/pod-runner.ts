@@ -1,8 +1,16 @@
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Child } from './child.ts';
-import { entryPointOf, type NodeContext, prepareContainer, type Sandbox } from './container.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { Child, type Command } from './child.ts';
+import {
+  entryPointOf,
+  type NodeContext,
+  prepareContainer,
+  refreshDownwardVolumes,
+  type Sandbox,
+  withArguments,
+} from './container.ts';
 import type { Container, Pod } from './objects.ts';
 import { runProbes } from './probes.ts';
 
@@ -21,7 +29,7 @@ interface ContainerStatus {
 
 /** Runs the containers of one pod, and keeps its status. */
 export class PodRunner implements Sandbox {
-  readonly pod: Pod;
+  pod: Pod;
   readonly ip: string;
   readonly directory: string;
   readonly logFile: string;
@@ -32,6 +40,7 @@ export class PodRunner implements Sandbox {
   #phase: 'Pending' | 'Running' | 'Succeeded' | 'Failed' = 'Pending';
   #readiness = { isReady: false, since: now() };
   #child: Child | undefined;
+  #command: Command | undefined;
   #isStopping = false;
   #isFinished = false;
   readonly #finished: Promise<void>;
@@ -91,6 +100,28 @@ export class PodRunner implements Sandbox {
     };
   }
 
+  /** The home of the running container, on this machine. */
+  get home(): string {
+    return this.#command!.env.POTOROO_HOME!;
+  }
+
+  async updateMetadata({ metadata }: Pod): Promise<void> {
+    if (isDeepStrictEqual(metadata.annotations, this.pod.metadata.annotations)) return;
+    this.pod = { ...this.pod, metadata };
+    await refreshDownwardVolumes(this.#node, this);
+  }
+
+  /** Like `kubectl exec POD -- potoroo ARGS`. Resolves with the output, or rejects with it. */
+  async exec(args: readonly string[]): Promise<string> {
+    if (!this.hasProcess) throw new Error(`${this.pod.metadata.name} has no running container`);
+    const file = join(this.directory, 'exec.log');
+    writeFileSync(file, '');
+    const code = await new Child(withArguments(this.#command!, args), file).exited;
+    const output = readFileSync(file, 'utf8');
+    if (code !== 0) throw new Error(`potoroo ${args.join(' ')} exited with ${code}:\n${output}`);
+    return output;
+  }
+
   kill(): void {
     this.#child?.kill();
   }
@@ -128,11 +159,12 @@ export class PodRunner implements Sandbox {
 
   /** Undefined if the container cannot start yet. Its status then says why. */
   async #start(container: Container, status: ContainerStatus): Promise<Child | undefined> {
-    const isPulled = entryPointOf(container.image) !== undefined;
+    const isPulled = entryPointOf(this.#node, container.image) !== undefined;
     try {
       if (!isPulled) throw new Error(`there is no image ${container.image}`);
       const command = await prepareContainer(this.#node, this, container);
       if (this.#isStopping) return undefined;
+      this.#command = command;
       this.#child = new Child(command, this.logFile);
     } catch (error) {
       const { message } = error as Error;

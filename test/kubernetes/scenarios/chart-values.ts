@@ -10,12 +10,14 @@ import type { Cluster } from '../harness/cluster.ts';
 export const CHART = join(ROOT, 'deploy/helm/potoroo');
 
 const ADDRESS = 'ab'.repeat(20);
-const EXPOSED = { type: 'LoadBalancer', annotations: { 'example.org/pool': 'public' } };
+const EXPOSED = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', annotations: { 'example.org/pool': 'public' } };
 const POD_SETTINGS = {
   env: [{ name: 'POTOROO_LOG__LEVEL', valueFrom: { configMapKeyRef: { name: 'settings', key: 'level' } } }],
   extraVolumes: [{ name: 'tls', secret: { secretName: 'tls' } }],
   extraVolumeMounts: [{ name: 'tls', mountPath: '/etc/tls' }],
   podAnnotations: { 'example.org/team': 'chain' },
+  podLabels: { team: 'chain' },
+  priorityClassName: 'high',
   nodeSelector: { disk: 'ssd' },
   tolerations: [{ key: 'dedicated', operator: 'Exists' }],
 };
@@ -28,6 +30,7 @@ const VALID: Readonly<Record<string, object>> = {
     devnet: { validators: 10, servicers: 3, chainId: 'a', accounts: [ADDRESS], genesis: { params: { x: 1 } } },
     validator: POD_SETTINGS,
     fullNode: { replicas: 0 },
+    maintenance: [`${'n'.repeat(38)}-validator-2`],
     podDisruptionBudget: { enabled: false },
   },
   'every setting of an existing network': {
@@ -53,7 +56,7 @@ const VALID: Readonly<Record<string, object>> = {
       config: { servicer: { services: { '0021': { url: 'http://geth:8545' } }, drain_timeout_ms: 100_000 } },
     },
     gateway: { ...POD_SETTINGS, replicas: 2, key: { secret: 'gateway', encrypted: true }, service: EXPOSED },
-    rpc: { service: { type: 'NodePort' } },
+    rpc: { service: { type: 'NodePort', nodePort: 30_832 } },
     persistence: { storageClass: 'fast', accessMode: 'ReadWriteOnce' },
     monitoring: { serviceMonitor: { enabled: true, labels: { release: 'metrics' } }, dashboards: { enabled: true } },
   },
@@ -80,17 +83,23 @@ const INVALID: readonly (readonly [object, RegExp])[] = [
     /validator.keys\[1\].secret.*key of its own/,
   ],
   [{ ...JOINED, servicer: { keys: [{ secret: 'a' }] } }, /servicer.config.servicer.services is empty: add a backend/],
+  [{ rpc: { service: { nodePort: 30_000 } } }, /rpc.service.nodePort is set.*type to NodePort or LoadBalancer/],
+  [{ validator: { podLabels: { 'app.kubernetes.io/component': 'full-node' } } }, /validator.podLabels has.*remove it/],
+  [{ validator: { enabled: false } }, /a DevNet needs its validators/],
+  [{ maintenance: ['alice'] }, /maintenance has "alice".*potoroo-validator-1, /],
+  [{ maintenance: ['potoroo-full-node'], image: { tag: '0.5.0' } }, /maintenance needs an image of release 0.6.0/],
+  [{ monitoring: { serviceMonitor: { enabled: true }, alerts: { disabled: ['NoPeers'] } } }, /disabled has "NoPeers"/],
 ];
 
-/** Stands in for the Prometheus Operator's definition. It accepts any content. */
-const SERVICE_MONITOR_CRD = {
+/** Stands in for the Prometheus Operator's definitions. They accept any content. */
+const MONITORING_CRDS = ['ServiceMonitor', 'PrometheusRule'].map((kind) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
-  metadata: { name: 'servicemonitors.monitoring.coreos.com' },
+  metadata: { name: `${kind.toLowerCase()}s.monitoring.coreos.com` },
   spec: {
     group: 'monitoring.coreos.com',
     scope: 'Namespaced',
-    names: { kind: 'ServiceMonitor', plural: 'servicemonitors' },
+    names: { kind, plural: `${kind.toLowerCase()}s` },
     versions: [
       {
         name: 'v1',
@@ -100,7 +109,7 @@ const SERVICE_MONITOR_CRD = {
       },
     ],
   },
-};
+}));
 
 /** Writes the values to a file, and returns the option that passes it to Helm. */
 export function valuesOption({ directory }: Cluster, values: object): string {
@@ -120,8 +129,10 @@ function documentedValues(): object[] {
 /** Lints the chart and has the API server validate what it renders. Pod Security reports through warnings, so they are errors. */
 export async function checkValidValues(cluster: Cluster, namespace: string): Promise<void> {
   const apply = ['apply', '-n', namespace, '--dry-run=server', '--validate=strict', '--warnings-as-errors', '-f', '-'];
-  await cluster.kubectl(['apply', '-f', '-'], JSON.stringify(SERVICE_MONITOR_CRD));
-  await cluster.kubectl(['wait', '--for=condition=Established', `crd/${SERVICE_MONITOR_CRD.metadata.name}`]);
+  for (const crd of MONITORING_CRDS) {
+    await cluster.kubectl(['apply', '-f', '-'], JSON.stringify(crd));
+    await cluster.kubectl(['wait', '--for=condition=Established', `crd/${crd.metadata.name}`]);
+  }
   let rendered = '';
   for (const values of [...documentedValues(), ...Object.values(VALID)]) {
     await cluster.helm(['lint', '--strict', CHART, valuesOption(cluster, values)]);

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { chownSync, copyFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
@@ -12,6 +14,7 @@ import { step } from '../../support/step.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import type { List, Metadata, Pod } from '../harness/objects.ts';
 import { CHART, checkInvalidValues, checkValidValues, valuesOption } from './chart-values.ts';
+import { annotateMaintenance } from './maintenance.ts';
 
 const DEVNET = 'devnet';
 const JOINED = 'joined';
@@ -19,6 +22,7 @@ const WAIT_MS = 240_000;
 const VALIDATORS = [1, 2, 3, 4].map((number) => `potoroo-validator-${number}-0`);
 const FULL_NODE = 'potoroo-full-node-0';
 const RPC_PORT = 50_832;
+const METRICS_PORT = 9_100;
 
 interface Stored {
   readonly metadata: Metadata;
@@ -42,6 +46,8 @@ export async function chartScenario(cluster: Cluster): Promise<void> {
   await step('the API client reports a missing right and an untrusted server', () => checkApiErrors(cluster));
   await step('a drain may evict one validator at a time', () => checkBudget(cluster));
   await step('a killed validator is restarted, and signs again', () => checkRestart(cluster));
+  await step('a node whose API has no connection left passes its probes', () => checkBusyApi(cluster));
+  await step('a validator is put into maintenance, repaired, and signs again', () => checkMaintenance(cluster));
   await step('an upgrade keeps the keys and the chain', () => checkUpgrade(cluster));
   await step('a second release joins with its own key and an external database', () => checkJoin(cluster));
   await step('a second pod of a validator does not start', () => checkSecondPod(cluster));
@@ -68,9 +74,14 @@ async function checkRelay(cluster: Cluster): Promise<void> {
   const before = await heightOf(cluster, DEVNET, FULL_NODE);
   const relayed = await fetchJson<{ height: number }>(`${kubelet.url(DEVNET, gateway, 8_800)}/v1/0001/v1/query/height`);
   assert.ok(relayed.height >= before);
-  const scrape = async (pod: string) => (await fetch(`${kubelet.url(DEVNET, pod, 9_100)}/metrics`)).text();
+  const scrape = async (pod: string) => (await fetch(`${kubelet.url(DEVNET, pod, METRICS_PORT)}/metrics`)).text();
   const isCounted = async () => /^potoroo_servicer_relays_total\S* [1-9]/m.test(await scrape('potoroo-servicer-1-0'));
   await until("the relay in the servicer's metrics", isCounted);
+  for (const pod of [gateway, 'potoroo-servicer-1-0']) {
+    const statusOf = async (id: string) =>
+      (await fetch(`${kubelet.url(DEVNET, pod, METRICS_PORT)}/health?ready=${id}`)).status;
+    assert.deepEqual([await statusOf('0001'), await statusOf('0021')], [200, 503]);
+  }
   assert.match(await scrape(gateway), /^potoroo_gateway_/m);
   assert.match(await scrape(FULL_NODE), /^potoroo_consensus_/m);
 }
@@ -122,6 +133,48 @@ async function checkRestart(cluster: Cluster): Promise<void> {
     WAIT_MS,
   );
   await awaitProposal(cluster, JSON.parse(await readKeyFile(cluster, 'potoroo-validator-4')).address);
+}
+
+async function checkBusyApi({ kubelet }: Cluster): Promise<void> {
+  const api = kubelet.url(DEVNET, FULL_NODE, RPC_PORT);
+  const sockets = Array.from({ length: 600 }, () =>
+    connectTcp(RPC_PORT, new URL(api).hostname).on('error', () => undefined),
+  );
+  try {
+    // The node closes a connection only when it has no room left.
+    await Promise.any(sockets.map((socket) => once(socket.resume(), 'close')));
+    for (const path of ['/health', '/health?ready'])
+      await fetchJson(kubelet.url(DEVNET, FULL_NODE, METRICS_PORT) + path);
+  } finally {
+    for (const socket of sockets) socket.destroy();
+  }
+  await until('room for clients', () => heightOf({ kubelet }, DEVNET, FULL_NODE).then(Boolean, () => false));
+}
+
+async function checkMaintenance(cluster: Cluster): Promise<void> {
+  const { kubelet } = cluster;
+  const name = VALIDATORS[2]!;
+  const exec = (...args: string[]) => kubelet.exec(DEVNET, name, ...args);
+  const readPod = () => cluster.api.request<Pod>('GET', `/api/v1/namespaces/${DEVNET}/pods/${name}`);
+  const { uid } = (await readPod()).metadata;
+  await assert.rejects(exec('rollback', '--blocks', '2'), /HOME_IN_USE/);
+
+  await annotateMaintenance(cluster, DEVNET, name, true);
+  const statusOf = async (path: string) => (await fetch(kubelet.url(DEVNET, name, METRICS_PORT) + path)).status;
+  assert.deepEqual(await Promise.all(['/health', '/health?ready', '/metrics'].map(statusOf)), [200, 503, 503]);
+  assert.match(await exec('rollback', '--blocks', '2'), /after 2 blocks were removed/);
+  assert.match(await exec('db', 'prune', '--keep', '20', '--json'), /"dry_run": ?false/);
+  // A volume that was moved to another disk has a copy of the safety record.
+  const record = join(kubelet.home(DEVNET, name), 'signer/record');
+  copyFileSync(record, `${record}.copy`);
+  chownSync(`${record}.copy`, statSync(record).uid, statSync(record).gid);
+  renameSync(`${record}.copy`, record);
+  await assert.rejects(exec('signer', 'accept', '--sole-signer'), /the record is a copy/);
+  await exec('signer', 'accept', '--sole-signer', '--height', String((await heightOf(cluster, DEVNET, FULL_NODE)) + 1));
+
+  await annotateMaintenance(cluster, DEVNET, name, false);
+  assert.equal((await readPod()).metadata.uid, uid);
+  await awaitProposal(cluster, JSON.parse(await readKeyFile(cluster, 'potoroo-validator-3')).address);
 }
 
 async function checkUpgrade(cluster: Cluster): Promise<void> {
@@ -264,7 +317,7 @@ async function awaitHeader(cluster: Cluster, namespace: string, pod: string, hei
   return block.block_header;
 }
 
-async function heightOf({ kubelet }: Cluster, namespace: string, pod: string): Promise<number> {
+async function heightOf({ kubelet }: Pick<Cluster, 'kubelet'>, namespace: string, pod: string): Promise<number> {
   return (await fetchJson<{ height: number }>(`${kubelet.url(namespace, pod, RPC_PORT)}/v1/query/height`)).height;
 }
 

@@ -22,6 +22,8 @@ const INVALID: readonly (readonly [spec: object, refusal: RegExp])[] = [
   [{ resources: { limits: { memory: '1 GB' } } }, /spec\.resources\.limits\[memory\]: .*1Gi for memory/],
   [{ env: { 'log.level': 'debug' } }, /spec\.env: .*such as POTOROO_LOG__LEVEL/],
   [{ env: { POTOROO_DATABASE__URL: 'postgresql://db' } }, /spec\.env: .*remove POTOROO_HOME and/],
+  [{ podAnnotations: { 'potoroo.dev/maintenance': 'true' } }, /spec\.podAnnotations: .*kubectl annotate/],
+  [{ podLabels: { team: 'a b' } }, /spec\.podLabels\.team: .*should match/],
 ];
 
 export async function checkInvalidResources({ api }: Cluster, namespace: string): Promise<void> {

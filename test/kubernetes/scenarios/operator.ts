@@ -4,12 +4,16 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { parse } from 'yaml';
 import { Client } from '../../../sdk/client.ts';
 import { BIN, potoroo, until } from '../../support/command.ts';
 import { withExtraCertificates } from '../../support/environment.ts';
+import { codeBlocks } from '../../support/pages.ts';
 import { step } from '../../support/step.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import type { RunningPod } from '../harness/kubelet.ts';
+import { CHART, valuesOption } from './chart-values.ts';
+import { annotateMaintenance } from './maintenance.ts';
 import { checkInvalidResources } from './operator-resources.ts';
 
 const ROOT = join(BIN, '../..');
@@ -47,6 +51,8 @@ export async function operatorScenario(cluster: Cluster): Promise<void> {
     await withKills(cluster, 'scale back to 4', () => scale(cluster, 4, [1, 2, 3, 4]));
     await step('an image that never starts stops at one validator, and is reverted', () => checkBadImage(cluster));
     await withKills(cluster, 'roll out a version', () => rollOut(cluster));
+    await step('a validator in maintenance is paused, and unpaused afterwards', () => checkMaintenance(cluster));
+    await step('the chart adds a full node for public clients', () => checkFullNode(cluster));
     await step('scale up again, with two operator processes', () => checkOverlap(cluster));
     await step('the chain made blocks throughout, with exactly these transactions', () => checkHistory(cluster));
     await step('the treasury key in the Secret funds an account', () => checkTreasury(cluster));
@@ -149,6 +155,32 @@ async function rollOut(cluster: Cluster): Promise<void> {
   await assert.rejects(client(cluster).get('/v1/node/actors'), 'spec.env did not reach the node');
 }
 
+async function checkMaintenance(cluster: Cluster): Promise<void> {
+  const pod = `${NAME}-validator-1-0`;
+  await annotateMaintenance(cluster, NAMESPACE, pod, true);
+  await awaitReason(cluster, 'WaitingForReadiness', /is in maintenance.*still paused/);
+  assert.match(await cluster.kubelet.exec(NAMESPACE, pod, 'rollback', '--blocks', '2'), /2 blocks were removed/);
+  await annotateMaintenance(cluster, NAMESPACE, pod, false);
+  await awaitReady(cluster, [1, 2, 3, 4]);
+}
+
+async function checkFullNode(cluster: Cluster): Promise<void> {
+  const values = parse(
+    codeBlocks('docs/operate/operator.md', 'yaml')
+      .get('Serve public clients')!
+      .replaceAll('.networks.', `.${NAMESPACE}.`),
+  );
+  // No load balancer would give the Service an address.
+  const local = ['--set=fullNode.replicas=1,rpc.service.type=NodePort', '--wait', `--timeout=${WAIT_MS}ms`];
+  await cluster.helm(['install', 'public', CHART, '-n', NAMESPACE, valuesOption(cluster, values), ...local]);
+  const fullNode = new Client(cluster.kubelet.url(NAMESPACE, 'public-potoroo-full-node-0', RPC_PORT));
+  const height = await fullNode.height();
+  assert.ok(height > 0n);
+  await until('a new block on the full node', async () => (await fullNode.height()) > height, WAIT_MS);
+  await cluster.helm(['uninstall', 'public', '-n', NAMESPACE]);
+  await kubectl(cluster, 'delete', 'pvc', '-l', 'app.kubernetes.io/instance=public');
+}
+
 async function checkOverlap(cluster: Cluster): Promise<void> {
   await kubectl(cluster, 'scale', 'deployment/potoroo-operator', '--replicas=2');
   await kubectl(cluster, 'rollout', 'status', 'deployment/potoroo-operator', `--timeout=${WAIT_MS}ms`);
@@ -161,7 +193,7 @@ async function checkHistory(cluster: Cluster): Promise<void> {
   for await (const { messageType, error } of node.history((await readNetwork(cluster)).status!.treasury)) {
     types.unshift(messageType.replace('utility.Message', '') + error);
   }
-  const restarts = Array(5).fill(['Pause', 'Unpause']).flat();
+  const restarts = Array(6).fill(['Pause', 'Unpause']).flat();
   assert.deepEqual(types, ['Stake', 'Unstake', ...restarts, 'Stake']);
   const stakes = (await node.actors('validator')).map(({ stakedAmount }) => stakedAmount);
   assert.deepEqual(stakes, Array(6).fill(20_000_000_000n), 'a validator was slashed');

@@ -25,6 +25,33 @@
 {{ get (dict "servicer" 8900 "gateway" 8800) .role | default 50832 }}
 {{- end }}
 
+{{/* A quantity, such as 2Gi, 1.5G or 1e9, in MiB. */}}
+{{- define "potoroo.mebibytes" -}}
+{{- $text := toString . -}}
+{{- $unit := regexFind "[A-Za-z]*$" $text -}}
+{{- $units := dict "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624 "Ei" 1152921504606846976 -}}
+{{- divf (mulf (trimSuffix $unit $text | float64) (get $units $unit | default 1)) 1048576 | int -}}
+{{- end }}
+
+{{/*
+The settings of .role that follow from the memory limit of its pods, as JSON. One actor may take three quarters of the pod.
+The supervisor then restarts it before the kernel kills the whole process. operator/core/memory.ts has the same rule.
+*/}}
+{{- define "potoroo.memoryConfig" -}}
+{{- $config := dict -}}
+{{- $resources := (get .root.Values (include "potoroo.valuesKey" .)).resources -}}
+{{- with ($resources.limits).memory -}}
+  {{- $limit := include "potoroo.mebibytes" . | int -}}
+  {{- $external := div $limit 2 | max 64 | min 1024 -}}
+  {{- $_ := set $config "supervision" (dict "max_heap_mb" (div $limit 4 | max 64 | min 1024) "max_external_mb" $external) -}}
+  {{- if has $.role (list "servicer" "gateway") -}}
+    {{- /* It applies to three kinds of buffer. They must fill up before the supervisor steps in. */ -}}
+    {{- $_ := set $config $.role (dict "max_buffered_bytes" (div $external 5 | mul 1048576)) -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $config -}}
+{{- end }}
+
 {{/* The config.json of .role. */}}
 {{- define "potoroo.config" -}}
 {{- $values := .root.Values -}}
@@ -40,5 +67,5 @@
   {{- $defaults = dict "utility" (dict "verify_threads" 0) "rpc" (dict "page" $values.devnet.enabled) -}}
 {{- end -}}
 {{- $own := (get $values (include "potoroo.valuesKey" .)).config -}}
-{{- mergeOverwrite $defaults (deepCopy $values.config) (deepCopy $own) (include "potoroo.managedConfig" . | fromJson) | toPrettyJson -}}
+{{- mergeOverwrite $defaults (include "potoroo.memoryConfig" . | fromJson) (deepCopy $values.config) (deepCopy $own) (include "potoroo.managedConfig" . | fromJson) | toPrettyJson -}}
 {{- end }}

@@ -23,6 +23,16 @@ potoroo-workload: {{ . | quote }}
 {{- end }}
 {{- end }}
 
+{{/* Not empty unless these values have `enabled: false`. After --reuse-values from an earlier chart, the key is missing. */}}
+{{- define "potoroo.isEnabled" -}}
+{{- if ne (toString .enabled) "false" }}true{{ end -}}
+{{- end }}
+
+{{/* Not empty if the tag is that of a release before 0.6.0, which has neither maintenance nor readiness on the metrics port. */}}
+{{- define "potoroo.isOldImage" -}}
+{{- if regexMatch "^v?0\\.[0-5]\\.[0-9]+" .Values.image.tag }}true{{ end -}}
+{{- end }}
+
 {{/* The values of .role. */}}
 {{- define "potoroo.valuesKey" -}}
 {{ eq .role "full-node" | ternary "fullNode" .role }}
@@ -47,7 +57,7 @@ A workload with a key has the name of its Secret, so two workloads in a namespac
       {{- $members = append $members (dict "name" $name "secret" $name "sentries" (dict "enabled" $isHidden)) -}}
     {{- end -}}
   {{- end -}}
-  {{- $_ := set $all $role $members -}}
+  {{- $_ := set $all $role (include "potoroo.isEnabled" (get $.Values $role) | empty | ternary list $members) -}}
 {{- end -}}
 {{- $sentries := list -}}
 {{- range $all.validator -}}
@@ -62,6 +72,10 @@ A workload with a key has the name of its Secret, so two workloads in a namespac
 {{- $gateway := merge (dict "name" (printf "%s-gateway" $fullname)) .Values.gateway.key -}}
 {{- if .Values.devnet.enabled }}{{ $_ := set $gateway "secret" $gateway.name }}{{ end -}}
 {{- $_ := set $all "gateway" (and (gt (int .Values.gateway.replicas) 0) (not (empty $gateway.secret)) | ternary (list $gateway) list) -}}
+{{- range $role := keys $all -}}
+  {{- $values := get $.Values (include "potoroo.valuesKey" (dict "role" $role)) | default dict -}}
+  {{- if not (and (include "potoroo.isEnabled" $.Values) (include "potoroo.isEnabled" $values)) }}{{ $_ := set $all $role list }}{{ end -}}
+{{- end -}}
 {{- toJson $all -}}
 {{- end }}
 

@@ -24,7 +24,7 @@ securityContext:
 {{- gt (len .name) 36 | ternary (printf "%s-%s" (trunc 27 .name) (sha256sum .name | trunc 8)) .name | replace "-" "_" -}}
 {{- end }}
 
-{{/* The pod template of a workload: .root, .role, and an entry of potoroo.workloads. */}}
+{{/* The pod template of a workload: .root, .role, and an entry of potoroo.workloads. A test keeps a validator's equal to the operator's. */}}
 {{- define "potoroo.pod" -}}
 {{- $root := .root -}}
 {{- $values := get $root.Values (include "potoroo.valuesKey" .) -}}
@@ -32,15 +32,20 @@ securityContext:
 {{- $isNode := has .role (list "validator" "sentry" "full-node") -}}
 {{- $genesis := $isNode | ternary (include "potoroo.genesisConfigMap" $root) "" -}}
 {{- $config := include "potoroo.config" . -}}
+{{- $annotations := dict "checksum/config" (sha256sum $config) -}}
+{{- if has .name ($root.Values.maintenance | default list) }}{{ $_ := set $annotations "potoroo.dev/maintenance" "true" }}{{ end -}}
 metadata:
-  labels: {{- include "potoroo.selector" . | nindent 4 }}
-  annotations: {{- merge (dict "checksum/config" (sha256sum $config)) $values.podAnnotations | toYaml | nindent 4 }}
+  labels: {{- merge (include "potoroo.selector" . | fromYaml) ($values.podLabels | default dict) | toYaml | nindent 4 }}
+  annotations: {{- merge $annotations $values.podAnnotations | toYaml | nindent 4 }}
 spec:
   {{- include "potoroo.podSettings" $root | nindent 2 }}
   automountServiceAccountToken: false
   # The pause container becomes the init process, which reaps the database's processes.
   shareProcessNamespace: true
-  terminationGracePeriodSeconds: {{ div (dig .role "drain_timeout_ms" ($isNode | ternary 0 30000) (fromJson $config) | int) 1000 | add 35 }}
+  terminationGracePeriodSeconds: {{ $isNode | ternary 60 (div (dig .role "drain_timeout_ms" 30000 (fromJson $config) | int) 1000 | add 35) }}
+  {{- with $values.priorityClassName }}
+  priorityClassName: {{ quote . }}
+  {{- end }}
   {{- with $values.nodeSelector }}
   nodeSelector: {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -102,7 +107,11 @@ spec:
     - name: potoroo
       {{- include "potoroo.containerSettings" $root | nindent 6 }}
       args: {{ $isNode | ternary (list "start") (list .role "start") | toJson }}
-      env: {{- include "potoroo.env" . | trim | nindent 8 }}
+      env:
+        {{- if $isNode }}
+        - { name: POTOROO_MAINTENANCE_FILE, value: /etc/potoroo/maintenance/requested }
+        {{- end }}
+        {{- include "potoroo.env" . | trim | nindent 8 }}
       ports:
         - { name: http, containerPort: {{ include "potoroo.httpPort" . }} }
         - { name: metrics, containerPort: 9100 }
@@ -115,30 +124,43 @@ spec:
         preStop:
           sleep: { seconds: 5 }
       {{- end }}
-      # An hour, because a new version may have to convert a large database.
+      # Clients do not share the metrics port, so they cannot make a probe fail.
+      # Six hours, because a new version may have to convert a large database.
       startupProbe:
-        httpGet: { path: /v1/health, port: http }
+        httpGet: { path: /health, port: metrics }
         periodSeconds: 2
         timeoutSeconds: 5
-        failureThreshold: 1800
+        failureThreshold: 10800
       # The process restarts its own actors. Kubernetes steps in only after a minute without a response.
       livenessProbe:
-        httpGet: { path: /v1/health, port: http }
+        httpGet: { path: /health, port: metrics }
         periodSeconds: 10
         timeoutSeconds: 5
         failureThreshold: 6
       readinessProbe:
-        httpGet: { path: {{ include "potoroo.readinessPath" . }}, port: http }
-        periodSeconds: 5
+        httpGet: {{ include "potoroo.readiness" . }}
+        periodSeconds: 2
         timeoutSeconds: 5
-        failureThreshold: 3
+        failureThreshold: 5
       resources: {{- toYaml $values.resources | nindent 8 }}
-      volumeMounts: {{- include "potoroo.volumeMounts" . | trim | nindent 8 }}
+      volumeMounts:
+        {{- include "potoroo.volumeMounts" . | trim | nindent 8 }}
+        {{- if $isNode }}
+        - { name: maintenance, mountPath: /etc/potoroo/maintenance, readOnly: true }
+        {{- end }}
   volumes:
     {{- if eq .role "gateway" }}
     - { name: home, emptyDir: {} }
     {{- end }}
     - { name: tmp, emptyDir: {} }
+    {{- if $isNode }}
+    - name: maintenance
+      downwardAPI:
+        items:
+          - path: requested
+            fieldRef:
+              fieldPath: metadata.annotations['potoroo.dev/maintenance']
+    {{- end }}
     - name: config
       configMap: { name: {{ include "potoroo.fullname" $root }}-{{ .role }}-config }
     {{- with $genesis }}
@@ -216,12 +238,15 @@ spec:
 {{- end }}
 {{- end }}
 
-{{/* /v1/ready needs every service, so with several of them one dead backend would stop the others. */}}
-{{- define "potoroo.readinessPath" -}}
-{{- if has .role (list "validator" "sentry" "full-node") -}}
-/v1/health/ready
+{{/* The readiness request of .role. Without a service ID it needs every service, so one dead backend would stop the others. */}}
+{{- define "potoroo.readiness" -}}
+{{- $service := (get .root.Values (include "potoroo.valuesKey" .)).readinessService -}}
+{{- if not (include "potoroo.isOldImage" .root) -}}
+{ path: "/health?ready{{ with $service }}={{ . }}{{ end }}", port: metrics }
+{{- else if has .role (list "servicer" "gateway") -}}
+{ path: /v1/ready{{ with $service }}/{{ . }}{{ end }}, port: http }
 {{- else -}}
-{{- with (get .root.Values .role).readinessService }}/v1/ready/{{ . }}{{ else }}/v1/ready{{ end -}}
+{ path: /v1/health/ready, port: http }
 {{- end -}}
 {{- end }}
 

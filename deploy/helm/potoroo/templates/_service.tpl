@@ -1,4 +1,4 @@
-{{/* A Service named .serviceName, with the settings in .service, for one port of the pods that potoroo.selector selects, or of .pod. */}}
+{{/* A Service named .serviceName, with the settings in .service, for one port of the pods that potoroo.selector selects, or of .pod, whose .index is added to the node port. */}}
 {{- define "potoroo.service" -}}
 {{- $settings := .service | default dict -}}
 apiVersion: v1
@@ -11,6 +11,9 @@ metadata:
   {{- end }}
 spec:
   type: {{ $settings.type | default "ClusterIP" }}
+  {{- with $settings.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
   selector: {{- include "potoroo.selector" . | nindent 4 }}
     {{- with .pod }}
     statefulset.kubernetes.io/pod-name: {{ . }}
@@ -20,9 +23,10 @@ spec:
   publishNotReadyAddresses: true
   {{- end }}
   ports:
-    {{- if .isP2p }}
-    - { name: p2p, port: 42069, targetPort: p2p }
-    {{- else }}
-    - { name: http, port: {{ include "potoroo.httpPort" . }}, targetPort: http }
-    {{- end }}
+    - name: {{ .isP2p | empty | ternary "http" "p2p" }}
+      port: {{ .isP2p | empty | ternary (include "potoroo.httpPort" .) "42069" }}
+      targetPort: {{ .isP2p | empty | ternary "http" "p2p" }}
+      {{- with $settings.nodePort }}
+      nodePort: {{ add . ($.index | default 0) }}
+      {{- end }}
 {{- end }}

@@ -11,7 +11,7 @@ data:
 {{- end }}
 {{- end }}
 
-{{- with .Values.network.genesis }}
+{{- with and (include "potoroo.isEnabled" .Values) .Values.network.genesis }}
 ---
 apiVersion: v1
 kind: ConfigMap

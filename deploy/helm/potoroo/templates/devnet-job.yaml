@@ -12,7 +12,7 @@ annotations:
   {{- end }}
 {{- end }}
 
-{{- if .Values.devnet.enabled }}
+{{- if and .Values.devnet.enabled (include "potoroo.isEnabled" .Values) }}
 {{- $devnet := .Values.devnet }}
 {{- $fullname := include "potoroo.fullname" . }}
 {{- $workloads := include "potoroo.workloads" . | fromJson }}
@@ -25,22 +25,27 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{- include "potoroo.devnetMetadata" (dict "root" .) | nindent 2 }}
 rules:
-  # Kubernetes cannot restrict `create` by name. The Job cannot update, delete or list anything.
+  # Kubernetes cannot restrict `create` by name. The Job cannot delete or list anything.
   - apiGroups: [""]
     resources: [secrets, configmaps]
     verbs: [create]
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [get]
+    # It annotates the objects of release 0.5.0. They are immutable, so no patch can change a key.
+    verbs: [get, patch]
     resourceNames:
       - {{ $fullname }}-owner
       - {{ $fullname }}-gateway
-      {{- range concat $workloads.validator $workloads.servicer }}
+      {{- range $workloads.validator }}
       - {{ .secret }}
+      {{- end }}
+      {{- /* Also while servicers are disabled, so that the genesis stakes them. */}}
+      {{- range until (int $devnet.servicers) }}
+      - {{ $fullname }}-servicer-{{ add1 . }}
       {{- end }}
   - apiGroups: [""]
     resources: [configmaps]
-    verbs: [get]
+    verbs: [get, patch]
     resourceNames: [{{ $fullname }}-genesis{{ range $workloads.sentry }}, {{ .validator }}-address{{ end }}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -81,7 +86,8 @@ spec:
             - --hidden={{ . }}
             {{- end }}
             - --label=app.kubernetes.io/name=potoroo
-            - --label=app.kubernetes.io/instance={{ .Release.Name }}
+            # Not app.kubernetes.io/instance, by which Argo CD finds what to prune.
+            - --label=potoroo-release={{ .Release.Name }}
             {{- range $id, $_ := (include "potoroo.config" (dict "root" . "role" "servicer") | fromJson).servicer.services }}
             - --service={{ $id }}
             {{- end }}

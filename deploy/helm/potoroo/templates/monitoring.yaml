@@ -1,6 +1,7 @@
 {{- $fullname := include "potoroo.fullname" . }}
+{{- $isEnabled := include "potoroo.isEnabled" .Values }}
 {{- with .Values.monitoring.serviceMonitor }}
-{{- if .enabled }}
+{{- if and .enabled $isEnabled }}
 ---
 apiVersion: v1
 kind: Service
@@ -27,6 +28,7 @@ spec:
   endpoints:
     - port: metrics
       interval: {{ .interval }}
+      honorLabels: true
       # The job names are those of deploy/prometheus/potoroo.rules.yml. A pod's name is stable, and its address is not.
       relabelings:
         - { action: replace, targetLabel: job, replacement: potoroo }
@@ -36,11 +38,13 @@ spec:
           targetLabel: job
           replacement: potoroo-relays
         - { action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance }
+        # In our metrics, `service` is a relay service. A Prometheus may be set to ignore honorLabels.
+        - { action: labeldrop, regex: service }
 {{- end }}
 {{- end }}
 
 {{- with .Values.monitoring.dashboards }}
-{{- if .enabled }}
+{{- if and .enabled $isEnabled }}
 ---
 apiVersion: v1
 kind: ConfigMap

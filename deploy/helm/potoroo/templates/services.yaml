@@ -20,7 +20,7 @@ spec:
 {{- range until (int $.Values.sentry.replicas) }}
 {{- $pod := printf "%s-%d" $workload.name . }}
 ---
-{{ include "potoroo.service" (dict "root" $ "role" $role "name" $workload.name "pod" $pod "serviceName" (printf "%s-p2p" $pod) "service" $workload.service "isP2p" true) }}
+{{ include "potoroo.service" (dict "root" $ "role" $role "name" $workload.name "pod" $pod "index" . "serviceName" (printf "%s-p2p" $pod) "service" $workload.service "isP2p" true) }}
 {{- end }}
 {{- else if .service }}
 ---

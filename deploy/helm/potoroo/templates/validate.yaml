@@ -7,6 +7,14 @@ a schema error could not say what to do.
 {{- if and .value (not (regexMatch .pattern .value)) }}{{ fail (printf "%s is %q: use %s" .field .value .fix) }}{{ end -}}
 {{- end }}
 
+{{/* YAML reads an unquoted 0021 as the octal number 17. */}}
+{{- define "potoroo.requireServiceId" -}}
+{{- if not (and (kindIs "string" .value) (regexMatch "^[0-9A-Za-z]{4}$" .value)) -}}
+  {{- fail (printf "%s has the service ID %v: use four letters or digits and quote them, as in \"0021\" or with --set-string. Without quotes, YAML reads 0021 as the number 17" .field .value) -}}
+{{- end -}}
+{{- end }}
+
+{{- if include "potoroo.isEnabled" .Values }}
 {{- $v := .Values }}
 {{- $network := $v.network }}
 {{- $workloads := include "potoroo.workloads" . | fromJson }}
@@ -28,7 +36,8 @@ a schema error could not say what to do.
   {{- $checks = append $checks (dict "field" (printf "%s.storage" $role) "value" (get $v $role | default dict).storage "pattern" "^[0-9]+(\\.[0-9]+)?[MGT]i?$" "fix" "a size such as 10Gi") }}
 {{- end }}
 {{- range $role := list "servicer" "gateway" }}
-  {{- $checks = append $checks (dict "field" (printf "%s.readinessService" $role) "value" (get $v $role).readinessService "pattern" "^[0-9A-Za-z]{4}$" "fix" "a service ID of four letters or digits, such as \"0021\"") }}
+  {{- $id := (get $v $role).readinessService }}
+  {{- if ne (toString $id) "" }}{{ include "potoroo.requireServiceId" (dict "field" (printf "%s.readinessService" $role) "value" $id) }}{{ end }}
 {{- end }}
 {{- range $i, $account := $v.devnet.accounts }}
   {{- $checks = append $checks (dict "field" (printf "devnet.accounts[%d]" $i) "value" $account "pattern" "^[0-9A-Fa-f]{40}$" "fix" "an address of 40 hex digits") }}
@@ -78,9 +87,39 @@ a schema error could not say what to do.
   {{- if has .name $secrets }}{{ fail (printf "%s is the name of the sentries of %s: rename that Secret" .name .validator) }}{{ end }}
 {{- end }}
 
+{{- /* Services and pods */}}
+{{- $services := dict "rpc.service" $v.rpc.service "gateway.service" $v.gateway.service }}
+{{- range $role := list "validator" "servicer" }}
+  {{- range $i, $key := (get $v $role).keys }}
+    {{- $_ := set $services (printf "%s.keys[%d].service" $role $i) (.service | default dict) }}
+    {{- $_ := set $services (printf "%s.keys[%d].sentries.service" $role $i) ((.sentries).service | default dict) }}
+  {{- end }}
+{{- end }}
+{{- range $field, $service := $services }}
+  {{- range $key := list "nodePort" "externalTrafficPolicy" }}
+    {{- if and (get $service $key) (eq $service.type "ClusterIP") }}
+      {{- fail (printf "%[1]s.%[2]s is set, but the Service is not exposed: set %[1]s.type to NodePort or LoadBalancer" $field $key) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- range $role := list "validator" "sentry" "fullNode" "servicer" "gateway" }}
+  {{- range $label := list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component" "potoroo-workload" }}
+    {{- if hasKey ((get $v $role | default dict).podLabels | default dict) $label }}
+      {{- fail (printf "%s.podLabels has %s: remove it, because Services select pods by it" $role $label) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- $nodes := list }}
+{{- range concat $workloads.validator $workloads.sentry (get $workloads "full-node") }}{{ $nodes = append $nodes .name }}{{ end }}
+{{- range $v.maintenance }}
+  {{- if not (has . $nodes) }}{{ fail (printf "maintenance has %q: use the name of a node's StatefulSet: %s" . (join ", " $nodes)) }}{{ end }}
+  {{- if include "potoroo.isOldImage" $ }}{{ fail "maintenance needs an image of release 0.6.0 or later: change image.tag" }}{{ end }}
+{{- end }}
+
 {{- /* A DevNet or an existing network */}}
 {{- $sources := compact (list $network.genesis $network.genesisConfigMap $network.genesisFrom) }}
 {{- if $v.devnet.enabled }}
+  {{- if not $workloads.validator }}{{ fail "validator.enabled is false, but a DevNet needs its validators: set devnet.enabled to false" }}{{ end }}
   {{- $own := dict "network.genesis" $network.genesis "network.genesisConfigMap" $network.genesisConfigMap "network.genesisFrom" $network.genesisFrom "validator.keys" $v.validator.keys "servicer.keys" $v.servicer.keys "gateway.key.secret" $v.gateway.key.secret "gateway.key.encrypted" $v.gateway.key.encrypted }}
   {{- range $field, $value := $own }}
     {{- if $value }}{{ fail (printf "%s is set, but a DevNet creates its own keys and genesis: set devnet.enabled to false" $field) }}{{ end }}
@@ -111,6 +150,11 @@ a schema error could not say what to do.
   {{- $_ := set $managed . "remove it, because the probes and Services depend on it" }}
 {{- end }}
 {{- range $field, $config := dict "config" $v.config "validator.config" $v.validator.config "sentry.config" ($sentry.config | default dict) "fullNode.config" $v.fullNode.config "servicer.config" $v.servicer.config "gateway.config" $v.gateway.config }}
+  {{- range $role := list "servicer" "gateway" "fisherman" }}
+    {{- range $id, $_ := (get $config $role | default dict).services }}
+      {{- include "potoroo.requireServiceId" (dict "field" (printf "%s.%s.services" $field $role) "value" $id) }}
+    {{- end }}
+  {{- end }}
   {{- range $path, $fix := $managed }}
     {{- $parts := splitList "." $path }}
     {{- if hasKey (get $config (first $parts) | default dict) (last $parts) }}
@@ -134,4 +178,5 @@ a schema error could not say what to do.
       {{- fail "servicer.config.servicer.services is empty: add a backend, such as {\"0021\": {url: \"http://geth:8545\"}}" }}
     {{- end }}
   {{- end }}
+{{- end }}
 {{- end }}

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { until } from '../../support/command.ts';
+import { step } from '../../support/step.ts';
+import type { Cluster } from '../harness/cluster.ts';
+import type { List, Metadata } from '../harness/objects.ts';
+import { CHART, valuesOption } from './chart-values.ts';
+
+const NAMESPACE = 'released';
+const WAIT_MS = 240_000;
+const VALIDATOR = 'potoroo-validator-1-0';
+const VALUES = { image: { tag: '0.5.0' }, devnet: { validators: 1 }, fullNode: { replicas: 0 } };
+
+/** Upgrades a DevNet of release 0.5.0: first its chart, and then its image. */
+export async function releasedScenario(cluster: Cluster): Promise<void> {
+  const { kubelet, released } = cluster;
+  assert.ok(released, 'pass --released with a built checkout of release 0.5.0');
+  const apply = async (chart: string, values: object, ...options: string[]): Promise<void> => {
+    const before = kubelet.running().filter(({ namespace }) => namespace === NAMESPACE);
+    const release = ['potoroo', chart, '-n', NAMESPACE, valuesOption(cluster, values)];
+    await cluster.helm(['upgrade', '--install', ...release, '--wait', `--timeout=${WAIT_MS / 1_000}s`, ...options]);
+    const isReplaced = () => !kubelet.running().some(({ uid }) => before.some((old) => old.uid === uid));
+    await until('the end of the old pods', isReplaced, WAIT_MS);
+  };
+  const retentionOf = (pod: string): unknown =>
+    JSON.parse(readFileSync(join(kubelet.home(NAMESPACE, pod), 'config.json'), 'utf8')).database?.retention;
+
+  await cluster.createNamespace(NAMESPACE);
+  await step('install the released chart and image', () => apply(join(released, 'deploy/helm/potoroo'), VALUES));
+  await step('this chart runs the released image, with the released values', async () => {
+    await apply(CHART, {}, '--reuse-values');
+    assert.match(await kubelet.exec(NAMESPACE, VALIDATOR, '--version'), /0\.5\.0/);
+  });
+  await step('the new image keeps the archive, and protects the keys from Argo CD', async () => {
+    await apply(CHART, { image: { tag: '' }, fullNode: { replicas: 1 } }, '--reuse-values');
+    assert.deepEqual([retentionOf(VALIDATOR), typeof retentionOf('potoroo-full-node-0')], [undefined, 'number']);
+    const selector = 'app.kubernetes.io/instance=potoroo,!app.kubernetes.io/managed-by';
+    const text = await cluster.kubectl(['get', 'secrets,configmaps', '-n', NAMESPACE, '-l', selector, '-o', 'json']);
+    const { items } = JSON.parse(text) as List<{ metadata: Metadata }>;
+    const options = items.map(({ metadata }) => metadata.annotations?.['argocd.argoproj.io/sync-options']);
+    assert.deepEqual(options, Array(5).fill('Prune=false,Delete=false'));
+  });
+  await cluster.deleteNamespace(NAMESPACE);
+}
