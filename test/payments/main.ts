@@ -119,7 +119,8 @@ writeFileSync(keyFile, toHex(seed));
 const urls = status.nodes.map(({ rpc_url }) => rpc_url);
 const network = new Localnet(layout, status, { script: BIN, note: report });
 const balancer = new Balancer(urls, randomFor(2n));
-process.once('exit', () => network.killNow());
+const killNodes = (): void => network.killNow();
+process.once('exit', killNodes);
 try {
   await network.start();
   const archive = new Client(urls[VALIDATOR - 1]!);
@@ -148,4 +149,5 @@ try {
 } finally {
   await Promise.all([network.stop(), balancer.close()]);
 }
+process.off('exit', killNodes);
 rmSync(directory, { recursive: true, force: true });
