@@ -1,3 +1,5 @@
+import { BoundedMap } from './bounded-map.ts';
+
 export interface Rate {
   readonly perSecond: number;
   readonly burst: number;
@@ -11,21 +13,17 @@ interface Bucket {
 /** A token bucket per key. When the map is full, the least recently used key is evicted and so gets a full bucket again. */
 export class RateLimiter {
   readonly #rate: Rate;
-  readonly #maxKeys: number;
-  /** In order of last use. */
-  readonly #buckets = new Map<string, Bucket>();
+  readonly #buckets: BoundedMap<string, Bucket>;
 
   constructor(rate: Rate, maxKeys: number) {
     this.#rate = rate;
-    this.#maxKeys = maxKeys;
+    this.#buckets = new BoundedMap(maxKeys);
   }
 
   /** Takes `amount` tokens of the key if it has them. */
   take(key: string, amount: number, nowMs: number): boolean {
     const bucket = this.#refilled(key, nowMs);
-    this.#buckets.delete(key);
-    this.#buckets.set(key, bucket);
-    if (this.#buckets.size > this.#maxKeys) this.#buckets.delete(this.#buckets.keys().next().value!);
+    this.#buckets.setNewest(key, bucket);
     if (bucket.tokens < amount) return false;
     bucket.tokens -= amount;
     return true;

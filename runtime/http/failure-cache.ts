@@ -1,3 +1,4 @@
+import { BoundedMap } from '../bounded-map.ts';
 import { CodedError } from '../errors.ts';
 
 /** When the cache is full, the oldest entry is dropped. */
@@ -11,12 +12,10 @@ interface Failure {
 
 /** Remembers failed lookups for a while, so that repeating a bad request does not query the node again. */
 export class FailureCache {
-  readonly #failures = new Map<string, Failure>();
+  readonly #failures = new BoundedMap<string, Failure>(MAX_ENTRIES);
 
   add(key: string, { code, message }: { code: string; message: string }, untilMs: number): void {
-    this.#failures.delete(key);
-    this.#failures.set(key, { code, message, untilMs });
-    if (this.#failures.size > MAX_ENTRIES) this.#failures.delete(this.#failures.keys().next().value!);
+    this.#failures.setNewest(key, { code, message, untilMs });
   }
 
   /** @throws the remembered error, unless it has expired */

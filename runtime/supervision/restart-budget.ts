@@ -1,3 +1,4 @@
+import { exponentialDelayMs } from '../backoff.ts';
 import type { Random } from '../random.ts';
 import type { Intensity } from './child-spec.ts';
 
@@ -35,7 +36,7 @@ export class RestartBudget {
     const deaths = this.#deaths.length;
     const exceeded = deaths > restarts;
     if (exceeded) this.#deaths.shift();
-    const fullMs = deaths < 2 ? 0 : Math.min(BACKOFF_CAP_MS, BACKOFF_MS * 2 ** (deaths - 2));
+    const fullMs = deaths < 2 ? 0 : exponentialDelayMs(deaths - 2, BACKOFF_MS, BACKOFF_CAP_MS);
     return { deaths, exceeded, waitMs: Math.round(fullMs * (1 - JITTER * this.#random.fraction())) };
   }
 

@@ -6,6 +6,7 @@ import type { Clock } from '../clock.ts';
 import { CodedError, toErrorRecord } from '../errors.ts';
 import type { LogLevel, LogOptions } from '../logging/logging.ts';
 import type { Random } from '../random.ts';
+import { SerialQueue } from '../serial-queue.ts';
 import type { TracingOptions } from '../tracing/span.ts';
 import { type Child, createChild, detach, markRunning, statusOf } from './child.ts';
 import type { ActorStatus, Fault, GroupSpec } from './child-spec.ts';
@@ -72,7 +73,7 @@ export class Supervisor {
   readonly #metrics: SupervisorMetrics;
   readonly #records: DeathRecords;
   #giveUp!: (reason: CodedError) => void;
-  #work: Promise<void> = Promise.resolve();
+  readonly #changes = new SerialQueue();
   #stopping = false;
   #logOptions: LogOptions;
   /** Set if a thread cannot be terminated. The process must then be killed, whatever else has failed. */
@@ -115,7 +116,7 @@ export class Supervisor {
     await this.#main.host.start();
     await this.#main.host.ready();
     try {
-      await this.#serial(() => this.#bringUp(this.#active(), (lives) => this.#allReady(lives)));
+      await this.#changes.run(() => this.#bringUp(this.#active(), (lives) => this.#allReady(lives)));
       this.#watch();
     } catch (error) {
       await this.stop();
@@ -129,7 +130,7 @@ export class Supervisor {
   /** Stops all actors in reverse order, each within its shutdown time. Aborts a start that is in progress. */
   async stop(): Promise<void> {
     this.#cease(stopped());
-    await this.#serial(() => this.#takeDown(this.#children));
+    await this.#changes.run(() => this.#takeDown(this.#children));
     await this.#main.host.stop();
   }
 
@@ -156,7 +157,7 @@ export class Supervisor {
     const child = this.#child(name);
     child.config = config ?? child.config;
     const affected = restartSet(this.#children, child);
-    await this.#serial(() => this.#replace(child, 'ORDERED'));
+    await this.#changes.run(() => this.#replace(child, 'ORDERED'));
     const { clock } = this.#options;
     const untilMs = clock.monotonicMs() + RESTART_STARTS * child.spec.startTimeoutMs;
     while (affected.some(({ phase }) => phase !== 'running')) {
@@ -174,7 +175,7 @@ export class Supervisor {
    */
   async reconfigure(name: string, config: unknown): Promise<void> {
     const child = this.#child(name);
-    await this.#serial(async () => {
+    await this.#changes.run(async () => {
       await child.thread?.reconfigure(config, child.spec.startTimeoutMs);
       child.config = config;
     });
@@ -235,15 +236,9 @@ export class Supervisor {
     this.#giveUp(reason);
   }
 
-  #serial(work: () => Promise<void>): Promise<void> {
-    const done = this.#work.then(work);
-    this.#work = done.catch(() => undefined);
-    return done;
-  }
-
   /** Queues a change that no caller awaits. An unexpected error is fatal, so that actors never stay down unnoticed. */
   #change(work: () => Promise<void>): void {
-    this.#serial(work).catch((error: unknown) => {
+    this.#changes.run(work).catch((error: unknown) => {
       if (!this.#stopping) this.#surrender(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message));
     });
   }

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { answerConnectRequest, CONNECT_REQUEST, readConnectReply } from '../core/handshake.ts';
 import { type Codec, decode } from '../core/messages.ts';
 import { type ConversationState, Multiplexer, type MultiplexerOptions } from '../core/multiplexer.ts';
@@ -57,8 +58,8 @@ export class Connection {
   #isActive = true;
   #isFlushDue = false;
   #unsentWrites = 0;
-  readonly #largeResponses = new Serial();
-  readonly #requests = new Serial();
+  readonly #largeResponses = new SerialQueue();
+  readonly #requests = new SerialQueue();
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
@@ -252,17 +253,6 @@ export class Connection {
 
   #wake(): void {
     for (const check of this.#waiters) check();
-  }
-}
-
-/** Runs tasks one after another. */
-class Serial {
-  #last: Promise<unknown> = Promise.resolve();
-
-  run<T>(task: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(task);
-    this.#last = result.catch(() => undefined);
-    return result;
   }
 }
 

@@ -2,6 +2,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
 import { listenHttp } from '../../../../runtime/http/listen.ts';
@@ -112,7 +113,7 @@ export class LegacyNetwork {
     if (this.#isStopped) return;
     const failed = session.hasCaughtUp ? 0 : failures;
     // The jitter keeps proxies that lost the same peer from all dialling at once.
-    const delayMs = Math.min(RETRY_MAX_MS, this.#config.retryMs * 2 ** failed) * (1 - this.#random.fraction() / 5);
+    const delayMs = exponentialDelayMs(failed, this.#config.retryMs, RETRY_MAX_MS) * (1 - this.#random.fraction() / 5);
     const retry = clock.after(delayMs, () => void this.#dial(peer, failed + 1));
     this.#cancelRetry.set(peer, retry);
     const fields = { peer: address, error: toErrorRecord(reason), retry_ms: Math.round(delayMs) };

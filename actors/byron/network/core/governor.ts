@@ -1,3 +1,4 @@
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
 import { idOf, type PeerAddress } from '../../peering/address.ts';
 
 /** Target numbers of known, established and active peers. */
@@ -108,7 +109,7 @@ export class Governor {
       this.#known.delete(idOf(peer));
       return;
     }
-    const doubledMs = Math.min(LONGEST_REST_MS, this.#firstRestMs * 2 ** (known.failures - 1));
+    const doubledMs = exponentialDelayMs(known.failures - 1, this.#firstRestMs, LONGEST_REST_MS);
     const spreadMs = Math.min(SPREAD_MS, doubledMs / 2) * (2 * fraction - 1);
     known.restMs = nowMs + Math.max(leastMs, doubledMs + spreadMs);
     this.#enter(known, 'cold', nowMs);

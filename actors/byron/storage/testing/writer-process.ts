@@ -1,10 +1,12 @@
 /** Adds the blocks that its parent sends, one per message, until it is killed: `writer-process.js FOLDER`. */
+
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { openChain } from './chains.ts';
 
 const chain = await openChain(process.argv[2] as string);
-let last: Promise<unknown> = Promise.resolve();
+const queue = new SerialQueue();
 process.on('message', (block: string) => {
-  last = last.then(async () => {
+  void queue.run(async () => {
     await chain.add([new Uint8Array(Buffer.from(block, 'base64'))]);
     process.send?.(Number(chain.tip?.number));
   });

@@ -1,5 +1,6 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { traceOf } from '../../../../runtime/tracing/span.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
@@ -13,13 +14,10 @@ import { emitDecided } from './checkpoints.ts';
 
 /** Commits decided blocks, one request at a time. The database is written first; memory follows. */
 export class Committer {
-  /** Settles when the latest commit has finished. */
-  #latest: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   commit(store: Store, request: Request<'commit'>, envelope: Envelope): Promise<Reply<'commit'>> {
-    const turn = this.#latest.then(() => commitBranch(store, request, envelope));
-    this.#latest = turn.catch(() => undefined);
-    return turn;
+    return this.#queue.run(() => commitBranch(store, request, envelope));
   }
 }
 

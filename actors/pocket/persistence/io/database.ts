@@ -1,8 +1,10 @@
 import type { Logger } from 'pino';
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
 import { afterAwake, type Clock } from '../../../../runtime/clock.ts';
 import { withoutPassword } from '../../../../runtime/logging/secrets.ts';
 import { LostConnection } from '../../../../runtime/postgres/errors.ts';
 import { searchPath } from '../../../../runtime/postgres/session.ts';
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { describeFault, isConnectionError, isLostConnection, toDatabaseError } from './database-errors.ts';
 import { type ChainPool, createPool, type Sql } from './pool.ts';
 
@@ -50,7 +52,7 @@ export class Database {
    * which throws outside any promise. With a single-connection client, the loss is detected and nothing is sent.
    */
   readonly #writer: ChainPool;
-  #writing: Promise<unknown> = Promise.resolve();
+  readonly #writes = new SerialQueue();
   #downSinceMs: number | null = null;
   /** The time of the server's last response. */
   #heardMs = Number.NEGATIVE_INFINITY;
@@ -95,7 +97,7 @@ export class Database {
     const once = () =>
       this.#writer.use(attemptMs, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, patient));
     // A long operation is expected to be silent for a long time.
-    return this.#inTurn(deadlineMs, isLong ? once : () => this.#noticing(once));
+    return this.#queueWrite(deadlineMs, isLong ? once : () => this.#noticing(once));
   }
 
   /**
@@ -103,7 +105,7 @@ export class Database {
    * @throws DATABASE_UNREACHABLE, DATABASE_REFUSED
    */
   write<T>(deadlineMs: number, work: (sql: Sql) => Promise<T>): Promise<T> {
-    return this.#inTurn(deadlineMs, () => this.#noticing(() => this.#writer.use(ATTEMPT_TIMEOUT_MS, work)));
+    return this.#queueWrite(deadlineMs, () => this.#noticing(() => this.#writer.use(ATTEMPT_TIMEOUT_MS, work)));
   }
 
   /**
@@ -119,20 +121,18 @@ export class Database {
     await Promise.all([this.#readers.close(CLOSE_TIMEOUT_S), this.#writer.close(CLOSE_TIMEOUT_S)]);
   }
 
-  #inTurn<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
-    const turn = this.#writing.then(async () => {
+  #queueWrite<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
+    return this.#writes.run(async () => {
       const result = await this.#repeat(deadlineMs, attempt);
       this.#fault = '';
       return result;
     });
-    this.#writing = turn.catch(() => undefined);
-    return turn;
   }
 
   async #repeat<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
     const { clock } = this.#options;
     const untilMs = Math.min(deadlineMs, clock.monotonicMs() + MAX_WAIT_MS);
-    for (let delayMs = FIRST_DELAY_MS; ; delayMs = Math.min(delayMs * 2, MAX_DELAY_MS)) {
+    for (let retries = 0; ; retries++) {
       try {
         const result = await attempt();
         this.#up();
@@ -141,6 +141,7 @@ export class Database {
         if (this.#closed || !isConnectionError(error)) throw this.#failed(error);
         if (error instanceof SessionChanged) for (const pool of [this.#readers, this.#writer]) pool.reset();
         this.#down(error as Error, clock.monotonicMs());
+        const delayMs = exponentialDelayMs(retries, FIRST_DELAY_MS, MAX_DELAY_MS);
         if (clock.monotonicMs() + delayMs > untilMs) throw this.#failed(error);
         this.#options.onRetry();
         await new Promise<void>((resolve) => clock.after(delayMs, resolve));

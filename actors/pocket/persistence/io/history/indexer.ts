@@ -1,5 +1,6 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { SerialQueue } from '../../../../../runtime/serial-queue.ts';
 import { BALANCE_BYTES } from '../../../chain/state/balance-list.ts';
 import type { CommittedBalances } from '../../core/history/balance-pages.ts';
 import type { IndexedBlock } from '../../core/history/index-pages.ts';
@@ -47,8 +48,7 @@ export class Indexer {
   #dueHeight = -1n;
   #changesUntilCheckpoint = 0;
   #deletedPages = 0;
-  /** Settles when the current step or exclusive work has finished. */
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #isRunning = false;
   #isStopped = false;
   #isFailing = false;
@@ -95,9 +95,7 @@ export class Indexer {
 
   /** Runs `work` between two steps. */
   exclusive<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#turn.then(work);
-    this.#turn = result.catch(() => undefined);
-    return result;
+    return this.#queue.run(work);
   }
 
   #reaches(limits: typeof FULL, above: bigint): boolean {

@@ -3,6 +3,7 @@ import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { takeFileLock } from '../../../../../runtime/files/file-lock.ts';
 import { findBinaries, findConfiguredBinaries } from './binaries.ts';
@@ -159,7 +160,7 @@ class ServerSupervisor {
   async #restart(): Promise<void> {
     const now = performance.now();
     this.#restarts = [...this.#restarts.filter((at) => at > now - RESTART_WINDOW_MS), now];
-    const delayMs = Math.min(RESTART_DELAY_MS * 2 ** (this.#restarts.length - 1), MAX_RESTART_DELAY_MS);
+    const delayMs = exponentialDelayMs(this.#restarts.length - 1, RESTART_DELAY_MS, MAX_RESTART_DELAY_MS);
     try {
       await sleep(delayMs);
       if (this.#stopping) return;

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
+import { SerialQueue } from '../../../../../runtime/serial-queue.ts';
 import { blockHash } from '../../../chain/blocks/block.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
@@ -46,7 +47,7 @@ export class Snapshots {
   readonly #maker: SnapshotScheduler;
   readonly #incoming: IncomingSnapshot;
   /** Serializes operations on the incoming snapshot. */
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #listedFrom = 0n;
   /** Set to the first stored block while there is no snapshot at or above it. */
   #lacksSnapshotFrom: bigint | null = null;
@@ -131,7 +132,9 @@ export class Snapshots {
   }
 
   putChanges(after: bigint, changes: readonly StoredHeader[], deadlineMs: number): Promise<void> {
-    return this.#inTurn(() => this.#options.database.transaction(deadlineMs, (tx) => stageChanges(tx, after, changes)));
+    return this.#queue.run(() =>
+      this.#options.database.transaction(deadlineMs, (tx) => stageChanges(tx, after, changes)),
+    );
   }
 
   /**
@@ -142,7 +145,7 @@ export class Snapshots {
     const { header } = decodeSnapshotManifest(manifest);
     this.#requireNetwork(header.networkId);
     requireBelow(tip, header.height);
-    return this.#inTurn(async () => {
+    return this.#queue.run(async () => {
       requireReplaceable(await this.policy(deadlineMs), tip, header.height);
       if (tip === 0n) await this.#options.database.run(deadlineMs, (sql) => markJoining(sql, header.height));
       return this.#incoming.begin(manifest);
@@ -151,7 +154,7 @@ export class Snapshots {
 
   /** @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_CHUNK_MISMATCH */
   put(index: number, chunk: Uint8Array): Promise<void> {
-    return this.#inTurn(() => this.#incoming.put(index, chunk));
+    return this.#queue.run(() => this.#incoming.put(index, chunk));
   }
 
   /**
@@ -159,7 +162,7 @@ export class Snapshots {
    * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE, SNAPSHOT_INVALID, SNAPSHOT_NOT_NEEDED, SNAPSHOT_FORBIDDEN, STATE_HASH_MISMATCH
    */
   restore(deadlineMs: number): ReturnType<typeof loadState> {
-    return this.#inTurn(async () => {
+    return this.#queue.run(async () => {
       const { database, genesis, relays, settings, clock, log, metrics } = this.#options;
       this.#incoming.requireComplete();
       const beganMs = clock.monotonicMs();
@@ -202,12 +205,6 @@ export class Snapshots {
     } catch (error) {
       this.#options.log.warn({ err: error }, 'cannot keep the restored snapshot for peers');
     }
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#turn.then(work);
-    this.#turn = turn.catch(() => undefined);
-    return turn;
   }
 
   /** A snapshot below the start of the stored chain cannot be checked against the database, and is accepted. */
