@@ -1,3 +1,8 @@
+import ipaddr from 'ipaddr.js';
+
+const GLOBAL_IPV6 = ipaddr.parseCIDR('2000::/3');
+const MULTICAST_AND_ABOVE = ipaddr.parseCIDR('224.0.0.0/3');
+
 /** Where a node listens; `host` is an IP address. */
 export interface PeerAddress {
   readonly host: string;
@@ -23,33 +28,14 @@ export type Reach = 0 | 1 | 2;
 
 /** `undefined` for an address that cannot be a peer, such as a multicast or link-local one. */
 export function reachOf(host: string): Reach | undefined {
-  return host.includes(':') ? reachOfGroups(parseIpv6Groups(host)) : reachOfOctets(host.split('.').map(Number));
-}
-
-function reachOfOctets([a = 0, b = 0]: readonly number[]): Reach | undefined {
-  if (a === 127) return 0;
-  if (a === 10 || (a === 172 && b >> 4 === 1) || (a === 192 && b === 168) || (a === 100 && b >> 6 === 1)) return 1;
-  return a === 0 || a >= 224 || (a === 169 && b === 254) ? undefined : 2;
-}
-
-function reachOfGroups(groups: readonly number[]): Reach | undefined {
-  const [first = 0] = groups;
-  const [high = 0, low = 0] = groups.slice(6);
-  const isShort = groups.slice(0, 5).every((group) => group === 0);
-  if (isShort && groups[5] === 0xffff) return reachOfOctets([high >> 8, high & 0xff, low >> 8, low & 0xff]);
-  if (isShort && groups[5] === 0 && high === 0 && low === 1) return 0;
-  if (first >> 9 === 0x7e) return 1;
-  return first >> 13 === 1 ? 2 : undefined;
-}
-
-/** The eight groups of an IPv6 address, with "::" expanded. */
-export function parseIpv6Groups(host: string): number[] {
-  const [left = '', right = ''] = host.split('::');
-  const numbers = (part: string): number[] =>
-    part === '' ? [] : part.split(':').map((group) => Number.parseInt(group, 16));
-  const before = numbers(left);
-  const after = numbers(right);
-  return [...before, ...new Array<number>(Math.max(0, 8 - before.length - after.length)).fill(0), ...after];
+  if (!ipaddr.isValid(host)) return undefined;
+  const address = ipaddr.process(host);
+  const range = address.range();
+  if (range === 'loopback') return 0;
+  if (range === 'private' || range === 'carrierGradeNat' || range === 'uniqueLocal') return 1;
+  // Documentation ranges count as public.
+  if (address.kind() === 'ipv6') return address.match(GLOBAL_IPV6) ? 2 : undefined;
+  return range === 'unspecified' || range === 'linkLocal' || address.match(MULTICAST_AND_ABOVE) ? undefined : 2;
 }
 
 /** Strips the prefix of an IPv4-mapped address. */

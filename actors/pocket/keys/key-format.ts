@@ -11,7 +11,8 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../chain/encoding/address.ts';
-import { fromHex, normalizeHex, toHex } from '../chain/encoding/hex.ts';
+import { fromHex, toHex } from '../chain/encoding/hex.ts';
+import { userHexSchema } from '../chain/encoding/schemas.ts';
 
 /** How a new key file protects its seed. Unencrypted keys are meant for test networks. */
 export type Protection = { readonly password: string } | { readonly unencrypted: true };
@@ -23,27 +24,21 @@ const SALT_BYTES = 16;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
-const hexOf = (bytes: number): z.ZodString =>
-  z
-    .string()
-    .overwrite(normalizeHex)
-    .regex(new RegExp(`^[0-9a-f]{${2 * bytes}}$`), `must be ${2 * bytes} hex digits`);
-
 const identity = {
   version: z.literal(1),
-  address: hexOf(20),
-  publicKey: hexOf(32),
+  address: userHexSchema(20),
+  publicKey: userHexSchema(32),
 };
 const encryption = z.strictObject({
   kdf: z.literal('scrypt-17-8-1'),
-  salt: hexOf(SALT_BYTES),
+  salt: userHexSchema(SALT_BYTES),
   cipher: z.literal('aes-256-gcm'),
-  nonce: hexOf(NONCE_BYTES),
-  tag: hexOf(TAG_BYTES),
-  ciphertext: hexOf(KEY_BYTES),
+  nonce: userHexSchema(NONCE_BYTES),
+  tag: userHexSchema(TAG_BYTES),
+  ciphertext: userHexSchema(KEY_BYTES),
 });
 const encryptedSchema = z.strictObject({ ...identity, encryptedSeed: encryption });
-const clearSchema = z.strictObject({ ...identity, seed: hexOf(KEY_BYTES) });
+const clearSchema = z.strictObject({ ...identity, seed: userHexSchema(KEY_BYTES) });
 
 /** The content of a key file. The address and public key are plaintext, so listing keys needs no password. */
 export type KeyFile = z.infer<typeof encryptedSchema> | z.infer<typeof clearSchema>;

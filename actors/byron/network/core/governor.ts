@@ -1,4 +1,5 @@
 import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+import { shuffled } from '../../../../runtime/shuffle.ts';
 import { idOf, type PeerAddress } from '../../peering/address.ts';
 
 /** Target numbers of known, established and active peers. */
@@ -202,11 +203,4 @@ function inPhase(peers: readonly Known[], phase: PeerStatus): Known[] {
 /** Cold peers whose backoff has expired. */
 function rested(peers: readonly Known[], nowMs: number): Known[] {
   return peers.filter(({ phase, restMs }) => phase === 'cold' && restMs <= nowMs);
-}
-
-function shuffled<T>(values: readonly T[], random: () => number): T[] {
-  return values
-    .map((value) => ({ value, order: random() }))
-    .sort((a, b) => a.order - b.order)
-    .map(({ value }) => value);
 }

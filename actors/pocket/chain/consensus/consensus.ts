@@ -2,6 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { verify, verifyAll } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
+import { HEX_ADDRESS } from '../encoding/address-text.ts';
 import {
   type CodePrefix,
   decodeCanonical,
@@ -41,7 +42,6 @@ const MAX_CONSENSUS_MESSAGE_BYTES = MAX_BLOCK_BYTES + MAX_QC_BYTES + MAX_TIMEOUT
 
 const NO_HASH = new Uint8Array();
 const DOMAIN = 'potoroo/consensus/v1';
-const ADDRESS_HEX = /^[0-9a-f]{40}$/;
 
 export interface PartialSignature {
   /** 20 bytes. */
@@ -358,7 +358,7 @@ function isVoteStep(step: number): boolean {
 }
 
 function addressIn(hex: string, prefix: CodePrefix): Uint8Array {
-  ensure(ADDRESS_HEX.test(hex), prefix, 'address', 'must be 40 lower-case hex digits');
+  ensure(HEX_ADDRESS.test(hex), prefix, 'address', 'must be 40 lower-case hex digits');
   return fromHex(hex);
 }
 

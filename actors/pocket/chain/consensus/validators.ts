@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
+import { HEX_ADDRESS } from '../encoding/address-text.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from '../encoding/hex.ts';
@@ -19,7 +20,6 @@ const VALIDATOR_SET: Format<typeof ValidatorSetSchema> = {
   prefix: 'VALIDATORS',
   maxBytes: MAX_VALIDATORS * MAX_ENCODED_BYTES,
 };
-const ADDRESS_HEX = /^[0-9a-f]{40}$/;
 const KEY_HEX = /^[0-9a-f]{64}$/;
 /** As encodeValidatorSet writes it: 1 is empty. */
 const POWER = /^(?:|0|[2-9]|[1-9][0-9]{1,38})$/;
@@ -149,7 +149,7 @@ export function encodeValidatorSet(set: ValidatorSet): Uint8Array {
 export function decodeValidatorSet(bytes: Uint8Array): ValidatorSet {
   const { validators } = decodeCanonical(VALIDATOR_SET, bytes);
   const list = validators.map(({ address, pubKey, votingPower }): Validator => {
-    ensure(ADDRESS_HEX.test(address), 'VALIDATORS', 'address', 'must be 40 lower-case hex digits');
+    ensure(HEX_ADDRESS.test(address), 'VALIDATORS', 'address', 'must be 40 lower-case hex digits');
     ensure(KEY_HEX.test(pubKey), 'VALIDATORS', 'pub_key', 'must be 64 lower-case hex digits');
     ensure(POWER.test(votingPower), 'VALIDATORS', 'voting_power', 'must be a whole number, and empty for 1');
     const power = votingPower === '' ? 1n : parseAmount(votingPower);

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { HEX_ADDRESS } from './address-text.ts';
 import { fromHex } from './hex.ts';
 
 export const ADDRESS_BYTES = 20;
@@ -11,7 +12,7 @@ export function addressOf(publicKey: Uint8Array): Uint8Array {
 
 /** @throws ADDRESS_INVALID */
 export function parseAddress(hex: string): Uint8Array {
-  if (!/^[0-9a-f]{40}$/.test(hex)) {
+  if (!HEX_ADDRESS.test(hex)) {
     throw new CodedError('ADDRESS_INVALID', 'an address is 40 lower-case hex digits', {
       value: hex.slice(0, 80),
       length: hex.length,

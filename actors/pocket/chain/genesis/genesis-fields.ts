@@ -1,17 +1,13 @@
 import * as z from 'zod';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
-import { fromHex, normalizeHex } from '../encoding/hex.ts';
+import { fromHex } from '../encoding/hex.ts';
+import { userHexSchema } from '../encoding/schemas.ts';
 
 /** The field types that several parts of a genesis file use. Each message says how to fix the entry. */
 
-export const ADDRESS = /^[0-9a-f]{40}$/;
 export const AMOUNT = /^(?:0|[1-9][0-9]{0,38})$/;
 
-export const address = z
-  .string('expected 40 hex digits')
-  .overwrite(normalizeHex)
-  .regex(ADDRESS, 'expected 40 hex digits')
-  .transform(fromHex);
+export const address = userHexSchema(20, 'expected 40 hex digits').transform(fromHex);
 
 const AMOUNT_FIX = `expected a whole number of uPOKT from 0 to ${MAX_AMOUNT} as a string`;
 export const amount = z

@@ -1,10 +1,11 @@
 import * as z from 'zod';
 import { MAX_STAKED_VALIDATORS } from '../consensus/validators.ts';
 import { addressOf } from '../encoding/address.ts';
-import { ADDRESS_PREFIX, ADDRESS_PREFIX_FIX, DEFAULT_ADDRESS_PREFIX } from '../encoding/address-text.ts';
+import { ADDRESS_PREFIX, ADDRESS_PREFIX_FIX, DEFAULT_ADDRESS_PREFIX, HEX_ADDRESS } from '../encoding/address-text.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { NETWORK_ID } from '../encoding/canonical.ts';
-import { equalBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
+import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
+import { hexSchema, userHexSchema } from '../encoding/schemas.ts';
 import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
 import { isStorableText } from '../encoding/text.ts';
 import { checkParamValue, MAX_PARAM_CHARACTERS, normalizeParamValue } from '../governance/param-value.ts';
@@ -21,8 +22,9 @@ import {
 import { actorOptions } from '../state/actor-options.ts';
 import { IBC_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS, V4_PARAMS } from '../state/params.ts';
 import { IBC_POOLS } from '../state/pools.ts';
+import { SERVICE_ID } from '../state/service.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
-import { ADDRESS, AMOUNT, address, amount, whole } from './genesis-fields.ts';
+import { AMOUNT, address, amount, whole } from './genesis-fields.ts';
 import { delegations, geoZone, groups, ibcState, reportCards, revenueShares, services } from './genesis-records.ts';
 
 /** Each message says how to fix the entry. It is printed after the entry's path and value. */
@@ -48,7 +50,7 @@ const pool = account.refine((entry) => IBC_POOLS.some((known) => equalBytes(know
 });
 
 const chains = z
-  .array(z.string().regex(/^[0-9A-Za-z]{4}$/, 'expected a relay chain id of four characters'))
+  .array(z.string().regex(SERVICE_ID, 'expected a relay chain id of four characters'))
   .nullish()
   .transform((ids) => ids ?? [])
   .refine((ids) => new Set(ids).size === ids.length, { error: 'list each relay chain only once' });
@@ -56,11 +58,7 @@ const chains = z
 /** Needs no upper bound of its own: a height beyond 2^53 blocks is never reached. */
 const eventHeight = whole(-1, Number.MAX_SAFE_INTEGER).default(-1).transform(BigInt);
 
-const publicKey = z
-  .string('expected 64 hex digits')
-  .overwrite(normalizeHex)
-  .regex(/^[0-9a-f]{64}$/, 'expected 64 hex digits')
-  .transform(fromHex);
+const publicKey = userHexSchema(32, 'expected 64 hex digits').transform(fromHex);
 
 const serviceUrl = z.string(SERVICE_URL_FIX).refine(isServiceUrl, { error: SERVICE_URL_FIX });
 /** An application is never called. The earlier node wrote `unused` or nothing. */
@@ -143,7 +141,7 @@ const params = z
 
 function paramFix(name: string, value: string): string | null {
   if (![V2_PARAMS, V4_PARAMS, IBC_PARAMS].some((params) => params.has(name))) return 'remove it: unknown parameter';
-  if (isOwnerParam(name)) return ADDRESS.test(value) ? null : 'expected an address: 40 hex digits';
+  if (isOwnerParam(name)) return HEX_ADDRESS.test(value) ? null : 'expected an address: 40 hex digits';
   // Existing networks may have older parameters outside the ranges that governance must keep to.
   if (!RELAY_PARAMS.has(name)) return checkParamValue(name, value);
   return AMOUNT.test(value) && BigInt(value) <= MAX_AMOUNT ? null : 'expected a non-negative whole number';
@@ -165,7 +163,7 @@ export const listsSchema = z.strictObject({
 });
 
 const stateFile = z.strictObject({
-  sha256: z.string().regex(/^[0-9a-f]{64}$/, 'expected 64 lower-case hex digits'),
+  sha256: hexSchema(32, 'expected 64 lower-case hex digits'),
   bytes: whole(0, Number.MAX_SAFE_INTEGER),
 });
 

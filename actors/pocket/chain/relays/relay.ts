@@ -11,6 +11,7 @@ import {
   RelayMetaSchema,
   RelayResultSchema,
 } from '../gen/relay_pb.ts';
+import { SERVICE_ID } from '../state/service.ts';
 
 /** Messages between gateways and servicers. One signature covers a batch of relays, and another covers its responses. */
 
@@ -141,7 +142,6 @@ const PATH = /^\/[!-~]*$/;
 const HEADER_NAME = /^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,128}$/;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what must not be there
 const HEADER_VALUE = /^[^\u0000-\u0008\u000a-\u001f\u007f\u0100-\uffff]*$/;
-const SERVICE = /^[0-9A-Za-z]{4}$/;
 
 export function encodeRelayBatch(batch: RelayBatch): Uint8Array {
   return encodeCanonical(RelayBatchSchema, batch as MessageShape<typeof RelayBatchSchema>);
@@ -152,7 +152,7 @@ export function decodeRelayBatch(bytes: Uint8Array): RelayBatch {
   const batch = decodeInPlace(BATCH, bytes);
   const { application, servicer, signer, signature, relays } = batch;
   ensureLength('application', application, ADDRESS_BYTES);
-  ensure(SERVICE.test(batch.service), 'RELAY', 'service', 'must be four letters or digits');
+  ensure(SERVICE_ID.test(batch.service), 'RELAY', 'service', 'must be four letters or digits');
   ensureLength('servicer', servicer, ADDRESS_BYTES);
   ensureLength('signer', signer, PUBLIC_KEY_BYTES);
   ensureLength('signature', signature, SIGNATURE_BYTES);

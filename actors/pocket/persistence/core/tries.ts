@@ -1,31 +1,11 @@
 import { type CompactProof, SparseMerkleTrie, type TrieChanges, type TrieKernel } from '../../../../wasm/trie/trie.ts';
 import { type KeyTrace, traceKey } from '../../chain/ibc/ics23/prove.ts';
+import { SNAPSHOT_TREES } from '../../chain/state/snapshots/snapshot.ts';
 import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-root.ts';
 import { OPTIONAL_TREES } from '../../chain/state/state-values.ts';
 
 /** The state tries (spec 4.3), sorted by name as in a header. */
-export const TREE_NAMES = [
-  'account',
-  'app',
-  'card',
-  'claim',
-  'fish',
-  'flags',
-  'gateway',
-  'group',
-  'ibc',
-  'params',
-  'pool',
-  'proposal',
-  'replay',
-  'report',
-  'service',
-  'servicer',
-  'session',
-  'token',
-  'transactions',
-  'val',
-] as const;
+export const TREE_NAMES = [...SNAPSHOT_TREES, 'flags' as const].sort();
 /** The memory used by a leaf: references, path, digest and value digest. */
 const LEAF_BYTES = 104;
 /** The memory used by a branch: references, children, position and digest. */

@@ -1,4 +1,5 @@
 import { type Random, seededRandom } from '../../../../runtime/random.ts';
+import { shuffled } from '../../../../runtime/shuffle.ts';
 import type { Fault } from '../../../../runtime/supervision/child-spec.ts';
 
 /** The actors that chaos can kill. */
@@ -37,10 +38,13 @@ const NODE_SHARE = 0.2;
  */
 export function createChaosPlan(mode: ChaosMode, nodes: number, seed: number): ChaosPlan {
   const random = seededRandom(BigInt(seed));
-  const covering = shuffled(random, [
-    ...(mode === 'nodes' ? [] : coveringActors(random, nodes)),
-    ...(mode === 'actors' ? [] : NODE_FAULTS.map((by) => onNode(random, nodes, by))),
-  ]);
+  const covering = shuffled(
+    [
+      ...(mode === 'nodes' ? [] : coveringActors(random, nodes)),
+      ...(mode === 'actors' ? [] : NODE_FAULTS.map((by) => onNode(random, nodes, by))),
+    ],
+    random.fraction,
+  );
   return { coverage: covering.length, acts: actsOf(mode, nodes, random, covering) };
 }
 
@@ -60,7 +64,7 @@ function* actsOf(
 
 function coveringActors(random: Random, nodes: number): ChaosAction[] {
   const actors = filledUp(random, CHAOS_ACTORS);
-  const faults = shuffled(random, filledUp<Fault>(random, ACTOR_FAULTS));
+  const faults = shuffled(filledUp<Fault>(random, ACTOR_FAULTS), random.fraction);
   return actors.map((actor, index) => onActor(random, nodes, actor, faults[index]!));
 }
 
@@ -88,16 +92,6 @@ function anyNode(random: Random, nodes: number): number {
 
 function pick<T>(random: Random, all: readonly T[]): T {
   return all[Math.floor(random.fraction() * all.length)]!;
-}
-
-/** Fisher-Yates. */
-function shuffled<T>(random: Random, all: readonly T[]): T[] {
-  const list = [...all];
-  for (let last = list.length - 1; last > 0; last--) {
-    const other = Math.floor(random.fraction() * (last + 1));
-    [list[last], list[other]] = [list[other]!, list[last]!];
-  }
-  return list;
 }
 
 /** Describes an action and its target for display. */

@@ -1,6 +1,7 @@
+import ipaddr from 'ipaddr.js';
 import type { CborReader } from '../../../chain/cbor-reader.ts';
 import { list, record, uint } from '../../../chain/cbor-writer.ts';
-import { type PeerAddress, parseIpv6Groups } from '../../../peering/address.ts';
+import { type PeerAddress } from '../../../peering/address.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 
@@ -47,7 +48,7 @@ function encodeAddress({ host, port }: PeerAddress): Uint8Array {
     const word = host.split('.').reduceRight((sum, octet) => sum * 256 + Number(octet), 0);
     return record(uint(0), uint(word), uint(port));
   }
-  const groups = parseIpv6Groups(host);
+  const groups = ipaddr.IPv6.parse(host).parts;
   const words = [0, 2, 4, 6].map((i) => uint((groups[i] as number) * 0x1_0000 + (groups[i + 1] as number)));
   return record(uint(1), ...words, uint(port));
 }
