@@ -1,4 +1,4 @@
-/** BLAKE2b with a digest of 32 or 28 bytes and without a key (RFC 7693), of one message. It begins with the values of SHA-512. */
+/** Unkeyed BLAKE2b with a 32- or 28-byte digest (RFC 7693). It shares its initial values with SHA-512. */
 import { INITIAL } from './sha512';
 
 const BLOCK_BYTES: usize = 128;
@@ -8,7 +8,7 @@ const STATE: usize = memory.data(64, 16);
 const WORK: usize = memory.data(128, 16);
 const TAIL: usize = memory.data(128, 16);
 
-/** Order in which the words of a block are used, per round; after ten it begins anew. */
+/** The message word permutation of each round. It repeats after ten rounds. */
 const ORDER: usize = memory.data<u8>([
   0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 14, 10, 4, 8, 9, 15, 13, 6, 1, 12, 0, 2, 11, 7, 5, 3, 11, 8, 12,
   0, 5, 2, 15, 13, 10, 14, 3, 6, 7, 1, 9, 4, 7, 9, 3, 1, 13, 12, 11, 14, 2, 6, 5, 10, 4, 0, 15, 8, 9, 0, 5, 7, 2, 4, 10,
@@ -19,22 +19,22 @@ const ORDER: usize = memory.data<u8>([
 const ROUNDS: usize = 12;
 const ORDERS: usize = 10;
 
-/** Hashes the `length` bytes at `source` into the 32 at `target`. */
+/** Hashes `length` bytes at `source`, and writes 32 bytes to `target`. */
 export function blake2b256(source: usize, length: usize, target: usize): void {
   blake2b(source, length, target, 32);
 }
 
-/** The same into 28 bytes: another digest, not the beginning of the longer one. */
+/** Writes 28 bytes. This is a different hash, not a prefix of the 32-byte one. */
 export function blake2b224(source: usize, length: usize, target: usize): void {
   blake2b(source, length, target, 28);
 }
 
 function blake2b(source: usize, length: usize, target: usize, digestBytes: usize): void {
   memory.copy(STATE, INITIAL, 64);
-  // Parameters: the length of the digest, no key, one tree of one leaf.
+  // The parameter block: the digest length, no key, fanout 1 and depth 1.
   store<u64>(STATE, load<u64>(STATE) ^ 0x01010000 ^ digestBytes);
   let taken: usize = 0;
-  // The last block is another one, even if it is full.
+  // The last block is compressed with the final flag, even if it is full.
   for (; length - taken > BLOCK_BYTES; ) {
     taken += BLOCK_BYTES;
     compress(source, taken, false);
@@ -46,7 +46,7 @@ function blake2b(source: usize, length: usize, target: usize, digestBytes: usize
   memory.copy(target, STATE, digestBytes);
 }
 
-/** @param taken bytes of the message up to the end of this block */
+/** @param taken the message length up to the end of this block */
 function compress(block: usize, taken: usize, isLast: bool): void {
   memory.copy(WORK, STATE, 64);
   memory.copy(WORK + 64, INITIAL, 64);

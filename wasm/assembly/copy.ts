@@ -1,4 +1,4 @@
-/** Copies few bytes, less than a block of a hash. V8 calls out for a memory.copy, which takes longer than they do. */
+/** Copies less than one hash block. For so few bytes, V8's call for `memory.copy` costs more than the copy. */
 export function copyShort(target: usize, source: usize, bytes: usize): void {
   const end = source + bytes;
   for (; source + 8 <= end; source += 8) {

@@ -1,8 +1,7 @@
 /**
- * Verification of Ed25519 signatures under ZIP-215, by pointer. The host writes up to ITEMS_MAX signatures and keys,
- * lets their messages be hashed (or writes the challenges itself), prepares all of them, and then asks for
- * single ones or for several together, as often as it likes. All memory is laid out when the module is compiled.
- * ECVRF is part of this kernel, because it uses the same curve arithmetic and tables.
+ * Ed25519 verification under ZIP-215, by pointer. The host writes up to ITEMS_MAX signatures and keys, has their
+ * messages hashed (or writes the challenges itself), and calls `prepare`. It can then verify any of them, singly or in
+ * batches. All memory is static. ECVRF is in this kernel because it shares the curve arithmetic and tables.
  */
 import { decompressNegated } from './ed25519/decompress';
 import { challenge, key, signature } from './ed25519/items';
@@ -12,19 +11,19 @@ import * as sha512 from './sha512';
 
 export * from './ecvrf/ecvrf';
 export { CHALLENGES, COEFFICIENTS, ITEMS_MAX, KEYS, SIGNATURES, WELL_FORMED } from './ed25519/items';
-/** Where the host writes four odd numbers (u64) that nobody else knows, once. */
+/** The host writes four secret odd u64 values here, once. */
 export { FACTORS } from './ed25519/signers';
 export { prepare, verifyOne, verifyTogether } from './ed25519/verify';
 
-/** Where the host writes messages, one after the other. */
+/** The host writes the messages here, concatenated. */
 export const MESSAGES_BYTES: usize = 1048576;
 export const MESSAGES: usize = memory.data(1048576, 16);
-/** Where they begin, u32 each, and where the last one ends. */
+/** The u32 offset of each message, followed by the end of the last. */
 export const OFFSETS: usize = memory.data(16388, 16);
-/** Where the host writes the numbers of items that it asks for together, u32 each. */
+/** The host writes the u32 indices of the items to verify as a batch here. */
 export const SELECTED: usize = memory.data(16384, 16);
 
-/** Writes the challenges of `count` items from `first` on, whose messages stand in MESSAGES. */
+/** Computes the challenges of `count` items, starting at `first`. Their messages are in MESSAGES. */
 export function hashMessages(first: u32, count: u32): void {
   for (let i: u32 = 0; i < count; i++) {
     const from = load<u32>(OFFSETS + ((<usize>i) << 2));
@@ -37,7 +36,7 @@ export function hashMessages(first: u32, count: u32): void {
   }
 }
 
-/** The base point: y = 4/5. Its encoding with the sign set is that of its opposite, and decompression negates. */
+/** The base point has y = 4/5. The sign bit is set because decompression negates the point. */
 function setBasePoint(): void {
   const encoding: usize = memory.data(32, 16);
   const cached: usize = memory.data(160, 16);

@@ -1,6 +1,6 @@
 /**
- * Hashes by pointer. Nothing is allocated and no object crosses the border: the host writes messages at INPUT (and where
- * they begin at OFFSETS), calls, and reads digests at OUTPUT. All memory is laid out when the module is compiled.
+ * Hashing by pointer. The host writes messages to INPUT and their offsets to OFFSETS, calls a function, and reads the
+ * digests from OUTPUT. All memory is static, and no object crosses the boundary.
  */
 import { blake2b224, blake2b256 } from './blake2b';
 import { sha3 } from './sha3';
@@ -9,16 +9,16 @@ import { begin, end, update } from './sha512';
 export { markBelow } from './relay';
 export { hashEqual, hashMixed } from './sha256/batch';
 
-/** Where the host writes messages: a whole batch of relays of usual size. */
+/** The input buffer holds a whole batch of typical relays. */
 export const INPUT_BYTES: usize = 1048576;
 export const INPUT: usize = memory.data(1048576, 16);
-/** Messages of one batch at most. */
+/** The maximum number of messages in a batch. */
 export const BATCH_MAX: u32 = 4096;
-/** Where messages of different lengths begin, u32 each, and where the last one ends. */
+/** For messages of different lengths: the u32 offset of each, followed by the end of the last. */
 export const OFFSETS: usize = memory.data(16400, 16);
-/** Where the digests of a batch appear: as long as the hash makes them. */
+/** The digests of a batch, concatenated. */
 export const OUTPUT: usize = memory.data(262144, 16);
-/** The target of relay difficulty, a 256-bit number, big-endian. */
+/** The relay difficulty target, a big-endian 256-bit number. */
 export const TARGET: usize = memory.data(32, 16);
 /** One bit per message of a batch. */
 export const BITMAP: usize = memory.data(512, 16);
@@ -49,7 +49,7 @@ function sha512(source: usize, length: usize, target: usize): void {
   end(target);
 }
 
-/** One message after the other. */
+/** Hashes the messages one at a time. */
 function hashEach(
   source: usize,
   offsets: usize,

@@ -1,4 +1,4 @@
-/** Relay difficulty (relay mining): which of a batch of serialized relays are hashed below a target. */
+/** Relay mining: finds the relays of a batch whose hashes are below the difficulty target. */
 import { DIGEST_BYTES } from './sha256/constants';
 
 /** Sets bit i % 8 of byte i / 8 of `bitmap` where digest i is less than `target`, both 256-bit and big-endian. */

@@ -1,6 +1,6 @@
 /** SHA3-256 (FIPS 202) of one message. */
 
-/** Bytes taken per permutation: 1600 bits less twice the 256 of the digest. */
+/** The bytes absorbed in each permutation: 1,600 bits minus twice the digest's 256. */
 const RATE: usize = 136;
 /** 25 lanes of 64 bits: lane x, y at (x + 5 y) * 8. */
 const STATE: usize = memory.data(200, 16);
@@ -16,7 +16,7 @@ const ROUND: usize = memory.data<u64>([
   0x8000000080008081, 0x8000000000008080, 0x0000000080000001, 0x8000000080008008,
 ]);
 
-/** Hashes the `length` bytes at `source` into the 32 at `target`. */
+/** Hashes `length` bytes at `source`, and writes 32 bytes to `target`. */
 export function sha3(source: usize, length: usize, target: usize): void {
   memory.fill(STATE, 0, 200);
   let rest = length;
@@ -26,7 +26,7 @@ export function sha3(source: usize, length: usize, target: usize): void {
   }
   memory.copy(TAIL, source, rest);
   memory.fill(TAIL + rest, 0, RATE - rest);
-  // The domain of SHA-3 and the first bit of the padding, then its last bit; they may share a byte.
+  // The SHA-3 domain bits and the first padding bit, then the last padding bit. They may share a byte.
   store<u8>(TAIL + rest, 0x06);
   store<u8>(TAIL + RATE - 1, load<u8>(TAIL + RATE - 1) | 0x80);
   absorb(TAIL);
@@ -46,7 +46,7 @@ function absorb(block: usize): void {
   }
 }
 
-/** Theta, and with it rho and pi: each lane is turned and put where chi wants it. */
+/** Theta, rho and pi: each lane is rotated and stored where chi reads it. */
 function mixColumns(): void {
   const c0 = column(0);
   const c1 = column(8);

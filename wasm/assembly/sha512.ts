@@ -1,4 +1,4 @@
-/** SHA-512 (FIPS 180-4) by pointer, block by block, for kernels that hash what they have at hand. */
+/** Incremental SHA-512 (FIPS 180-4) by pointer, for use inside other kernels. */
 import { copyShort } from './copy';
 
 const BLOCK_BYTES: usize = 128;
@@ -33,7 +33,7 @@ const ROUND: usize = memory.data<u64>([
 const STATE: usize = memory.data(64, 16);
 /** The message schedule: 80 words. */
 const SCHEDULE: usize = memory.data(640, 16);
-/** What is not a whole block yet. */
+/** The incomplete block. */
 const PENDING: usize = memory.data(128, 16);
 
 let pending: usize = 0;
@@ -45,7 +45,7 @@ export function begin(): void {
   total = 0;
 }
 
-/** Takes `length` more bytes of the message. */
+/** Adds `length` bytes to the message. */
 export function update(source: usize, length: usize): void {
   const end = source + length;
   total += length;
@@ -61,7 +61,7 @@ export function update(source: usize, length: usize): void {
   append(source, end - source);
 }
 
-/** Keeps what is to be taken later. */
+/** Appends to the incomplete block. */
 function append(source: usize, length: usize): void {
   copyShort(PENDING + pending, source, length);
   pending += length;
@@ -82,7 +82,7 @@ export function end(target: usize): void {
   for (let i: usize = 0; i < 64; i += 8) store<u64>(target + i, bswap<u64>(load<u64>(STATE + i)));
 }
 
-/** Takes one block into STATE. */
+/** Compresses one block into STATE. */
 function compress(block: usize): void {
   expand(block);
   let a = load<u64>(STATE, 0);
@@ -93,7 +93,7 @@ function compress(block: usize): void {
   let f = load<u64>(STATE, 40);
   let g = load<u64>(STATE, 48);
   let h = load<u64>(STATE, 56);
-  // Eight rounds a turn: after eight, every word is back under its own name.
+  // After eight rounds every word is back in its own variable.
   for (let i: usize = 0; i < 640; i += 64) {
     h += word(i) + choose(e, f, g) + SIGMA1(e);
     d += h;
@@ -130,7 +130,7 @@ function compress(block: usize): void {
   add(56, h);
 }
 
-/** The block's 16 words, and 64 more made of them. */
+/** Loads the block's 16 words, and extends them by 64. */
 function expand(block: usize): void {
   for (let i: usize = 0; i < 128; i += 8) store<u64>(SCHEDULE + i, bswap<u64>(load<u64>(block + i)));
   for (let w: usize = SCHEDULE; w < SCHEDULE + 512; w += 32) {
@@ -141,7 +141,7 @@ function expand(block: usize): void {
   }
 }
 
-/** The word 16 places further on. */
+/** Computes the word 16 positions ahead. */
 function extend(w: usize): void {
   store<u64>(w, load<u64>(w) + sigma0(load<u64>(w, 8)) + load<u64>(w, 72) + sigma1(load<u64>(w, 112)), 128);
 }

@@ -1,6 +1,6 @@
 /**
- * Sparse Merkle tries and sum tries, whole in this memory. The host refers to a trie by its root node, of which it holds
- * one reference; an update makes a new root that shares what is the same. See trie/layout.ts for the records.
+ * Sparse Merkle tries and sum tries, held entirely in this memory. The host identifies a trie by its root, and owns one
+ * reference to it. An update creates a new root that shares unchanged nodes. See trie/layout.ts for the records.
  */
 
 import { hashOne } from './sha256/one';
@@ -42,14 +42,14 @@ export {
   WEIGHTS,
 } from './trie/stage';
 
-/** Not a root: it is odd, and no leaf is there. */
+/** An error value. It cannot be a root: it is odd, and no leaf has that address. */
 export const NO_ROOM: usize = 0xffffffff;
 
-/** Where the host writes keys, values and encodings. */
+/** The buffer to which the host writes keys, values and encodings. */
 let input: usize = 0;
 let inputBytes: usize = 0;
 
-/** Once, before anything else. */
+/** Must be called once, before any other function. */
 export function configure(sum: bool, values: bool, paths: bool, bytes: usize, limitBytes: usize): void {
   setLayout(sum, values, paths, bytes);
   resetArena(limitBytes);
@@ -57,7 +57,7 @@ export function configure(sum: bool, values: bool, paths: bool, bytes: usize, li
   prepareStage();
 }
 
-/** The address of at least `bytes` for the host to write to, or 0 where there is no room. */
+/** The address of an input buffer of at least `bytes`, or 0 if memory is exhausted. */
 export function openInput(bytes: usize): usize {
   if (bytes <= inputBytes) return input;
   const larger = takeRegion(bytes);
@@ -68,21 +68,21 @@ export function openInput(bytes: usize): usize {
   return input;
 }
 
-/** Before the batches of an update: false where there is no room for its leaves. */
+/** Starts an update. Returns false if its leaves do not fit. */
 export function open(count: u32): bool {
   return openStage(count);
 }
 
-/** Gives up the update that was opened. */
+/** Aborts the open update. */
 export function abandon(): void {
   dropChanges();
 }
 
 /**
- * The root after the changes staged since `open`. `consume`: the host hands over its reference to the old root, and what
- * nobody else sees is changed in place; otherwise the old trie stays as it is. A reference to the new root is the host's.
- * `size`: leaves of the old trie. NO_ROOM where the branches might not fit; then nothing has changed, and the update is still
- * open.
+ * Applies the changes staged since `open`, and returns the new root, to which the host owns a reference. Returns
+ * NO_ROOM if the branches might not fit. Nothing has changed then, and the update is still open.
+ * @param consume takes over the host's reference to the old root, so that unshared nodes can change in place
+ * @param size the number of leaves in the old trie
  */
 export function commit(root: usize, consume: bool, size: u32): usize {
   orderChanges();
@@ -95,8 +95,8 @@ export function commit(root: usize, consume: bool, size: u32): usize {
 }
 
 /**
- * Each change may need a branch, and each branch on its way a copy: of those, at first, as many are reckoned as a trie of
- * this size can have. Only where so many would not fit are they counted.
+ * Each change may need a new branch, and a copy of each branch on its path. The copies are first estimated from the
+ * size of the trie, and counted exactly only if the estimate does not fit.
  */
 function hasRoomToMerge(root: usize, consume: bool, size: u32): bool {
   const count = changeCount();
@@ -104,7 +104,7 @@ function hasRoomToMerge(root: usize, consume: bool, size: u32): bool {
   return hasRoom(0, most, 0) || hasRoom(0, countNew(root, !consume), 0);
 }
 
-/** The path of the key of `length` bytes in the input, to QUERY. */
+/** Writes to QUERY the path of the key of `length` bytes in the input buffer. */
 export function hashKey(length: usize): void {
   hashOne(input, length, QUERY);
 }

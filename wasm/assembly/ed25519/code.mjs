@@ -1,7 +1,7 @@
 /**
- * Text of a function that is written without loops. Values are pairs: two elements of the field modulo p = 2^255 - 19,
- * lane A and lane B, cut into limbs, each part of them under a name. `bound` is the largest that a limb of either lane
- * can be, as a multiple of what a carried one is at most; whoever computes with values keeps it true.
+ * Builds the source of an unrolled function. A value is a pair of field elements modulo p = 2^255 - 19, in lanes A and
+ * B, split into limbs that are held in named variables. Its `bound` is the largest possible limb, as a multiple of the
+ * largest carried limb. Every operation must keep `bound` correct.
  */
 export class Code {
   #lines = [];
@@ -11,14 +11,14 @@ export class Code {
     this.#lines.push(text);
   }
 
-  /** Gives an expression a name. */
+  /** Assigns an expression to a new variable. */
   name(expression) {
     const name = `t${this.#names++}`;
     this.line(`  const ${name} = ${expression};`);
     return name;
   }
 
-  /** Gives each of some expressions a name. */
+  /** Assigns each expression to a new variable. */
   names(expressions) {
     return expressions.map((expression) => this.name(expression));
   }
@@ -28,7 +28,7 @@ export class Code {
   }
 }
 
-/** The sum of some terms, as an expression. */
+/** An expression for the sum of the terms. */
 export function sum(terms, add) {
   return terms.reduce((left, right) => add(left, right));
 }

@@ -1,6 +1,6 @@
 /**
- * From 32 bytes to a point, with the leniency of ZIP-215: y may be p or more, the sign bit may be set where x is 0, and
- * points of small order are points. Two encodings go together, one in each lane.
+ * Decodes points as leniently as ZIP-215 requires: y may be p or more, the sign bit may be set when x is 0, and
+ * small-order points are accepted. Two encodings are decoded at once, one in each lane.
  */
 import {
   add,
@@ -20,7 +20,7 @@ import {
 import { candidateRoot, correctRoot } from './powers';
 import * as roots from './roots';
 
-/** Encodings that are decompressed together. */
+/** The number of encodings that are decompressed at once. */
 export const GROUP_MAX: u32 = 2;
 
 /** The square roots of the last decompression, before their signs were set. */
@@ -35,9 +35,9 @@ const T: usize = memory.data(80, 16);
 const W: usize = memory.data(80, 16);
 
 /**
- * Decompresses `count` encodings (1 or 2) at the addresses listed (u32 each) into cached points at the addresses
- * listed, negated: verification subtracts all of them. Bit i of the result tells that encoding i is a point; where it is
- * not, what is written means nothing.
+ * Decompresses `count` encodings (1 or 2) into cached points, negated because verification subtracts them. `encodings`
+ * and `targets` list u32 addresses. Bit i of the result is set if encoding i is a point. Otherwise its target is
+ * undefined.
  */
 export function decompressNegated(encodings: usize, targets: usize, count: u32): u32 {
   setEquation(load<u32>(encodings), load<u32>(encodings + ((count - 1) << 2)));
@@ -51,7 +51,7 @@ export function decompressNegated(encodings: usize, targets: usize, count: u32):
   return valid;
 }
 
-/** Like `decompressNegated` for one encoding, with a remembered root. Returns false and writes nothing if it is not the root. */
+/** Like `decompressNegated` for one encoding and a cached root. A wrong root writes nothing and returns false. */
 export function decompressWithRoot(encoding: usize, target: usize, slot: u32): bool {
   setEquation(encoding, encoding);
   roots.restore(X, slot);
@@ -71,7 +71,7 @@ function setEquation(first: usize, second: usize): void {
   add(V, V, ONE);
 }
 
-/** Gives x in one lane the sign opposite to the encoded one; false if the encoding is no point. */
+/** Gives x in one lane the opposite of the encoded sign. Returns false if the encoding is not a point. */
 function settle(lane: usize, encoding: usize): bool {
   if (!correctRoot(X, U, V, lane)) return false;
   copyLane(LAST_ROOTS, lane, X, lane);

@@ -1,21 +1,21 @@
 /**
- * The field modulo p = 2^255 - 19, two elements at a time: a pair is 80 bytes, its lanes are independent. How a pair is
- * cut into limbs is for the generated files alone; results of all functions are carried and may be operands of all.
+ * Arithmetic modulo p = 2^255 - 19 on pairs of elements. A pair is 80 bytes, and its two lanes are independent. The
+ * generated files define its limbs. Every function returns a carried result, which is a valid operand for any other.
  */
 import * as plain from './generated/plain';
 import * as relaxed from './generated/relaxed';
 import * as simd from './generated/simd';
 
 export const PAIR_BYTES: usize = 80;
-/** From a limb of lane A to that of lane B. */
+/** The offset from a limb of lane A to the same limb of lane B. */
 const LANE_BYTES: usize = ASC_FEATURE_RELAXED_SIMD ? 8 : 4;
 const LIMB_51: i64 = 0x7ffffffffffff;
 
-/** Both lanes 0, 1, and 2. */
+/** The constants 0, 1 and 2, in both lanes. */
 export const ZERO: usize = memory.data(80, 16);
 export const ONE: usize = memory.data(80, 16);
 export const TWO: usize = memory.data(80, 16);
-/** Both lanes d = -121665/121666, 2d, and a square root of -1. */
+/** The constants d = -121665/121666, 2d and sqrt(-1), in both lanes. */
 export const D: usize = memory.data(80, 16);
 export const TWICE_D: usize = memory.data(80, 16);
 export const ROOT_OF_MINUS_1: usize = memory.data(80, 16);
@@ -36,7 +36,7 @@ export function multiply(target: usize, a: usize, b: usize): void {
   else plain.multiply(target, a, b);
 }
 
-/** Squares `times` times over. */
+/** Squares `times` times. */
 export function square(target: usize, a: usize, times: u32): void {
   if (ASC_FEATURE_RELAXED_SIMD) relaxed.square(target, a, times);
   else if (ASC_FEATURE_SIMD) simd.square(target, a, times);
@@ -55,7 +55,7 @@ export function subtract(target: usize, a: usize, b: usize): void {
   else plain.subtract(target, a, b);
 }
 
-/** Sets one lane to the low 255 bits of 32 bytes, little-endian; a value of p or more is taken as it is. */
+/** Sets one lane to the low 255 bits of 32 little-endian bytes. A value of p or more is not reduced. */
 export function setLane(pair: usize, lane: usize, bytes: usize): void {
   const at = pair + lane * LANE_BYTES;
   const w0 = load<u64>(bytes);
@@ -67,11 +67,11 @@ export function setLane(pair: usize, lane: usize, bytes: usize): void {
   setLimb(at + 32, (w1 >> 38) | (w2 << 26));
   setLimb(at + 48, (w2 >> 25) | (w3 << 39));
   setLimb(at + 64, w3 >> 12);
-  // Doubles are signed, and twice too large until they are carried.
+  // Floating-point limbs are signed, so these are twice the allowed size until they are carried.
   if (ASC_FEATURE_RELAXED_SIMD) relaxed.add(pair, pair, ZERO);
 }
 
-/** Of `bits`, the low 51. */
+/** Stores the low 51 bits. */
 function setLimb(at: usize, bits: u64): void {
   const limb = bits & <u64>LIMB_51;
   if (ASC_FEATURE_RELAXED_SIMD) {
@@ -87,7 +87,7 @@ function limb(at: usize): i64 {
   return <i64>load<u32>(at) + ((<i64>load<u32>(at, 8)) << 26);
 }
 
-/** Writes the 32 bytes of one lane, little-endian, below p. */
+/** Writes one lane, fully reduced, as 32 little-endian bytes. */
 export function writeLane(target: usize, pair: usize, lane: usize): void {
   const at = pair + lane * LANE_BYTES;
   let t0 = limb(at);
@@ -95,7 +95,7 @@ export function writeLane(target: usize, pair: usize, lane: usize): void {
   let t2 = limb(at + 32);
   let t3 = limb(at + 48);
   let t4 = limb(at + 64);
-  // The first round leaves a value from -19 (limbs of doubles are signed) to 2^255 - 1, the second one from 0.
+  // After round one the value is in [-19, 2^255), as floating-point limbs are signed. Round two makes it non-negative.
   for (let round = 0; round < 2; round++) {
     t1 += t0 >> 51;
     t2 += t1 >> 51;
@@ -107,7 +107,7 @@ export function writeLane(target: usize, pair: usize, lane: usize): void {
     t3 &= LIMB_51;
     t4 &= LIMB_51;
   }
-  // It is p or more if 19 more pass 2^255.
+  // The value is at least p if adding 19 overflows 255 bits.
   let over = (t0 + 19) >> 51;
   over = (t1 + over) >> 51;
   over = (t2 + over) >> 51;
@@ -143,7 +143,7 @@ export function laneParity(pair: usize, lane: usize): u32 {
   return <u32>load<u64>(LANE_VALUE) & 1;
 }
 
-/** Copies one lane into a lane, the same or the other. */
+/** Copies one lane into either lane of the target. */
 export function copyLane(target: usize, targetLane: usize, source: usize, sourceLane: usize): void {
   target += targetLane * LANE_BYTES;
   source += sourceLane * LANE_BYTES;

@@ -1,8 +1,7 @@
 /**
- * Writes what of the field arithmetic is unrolled, one file per build of the kernel: generated/plain.ts, simd.ts and
- * relaxed.ts. Besides multiplication and squaring these are the steps between the multiplications of a point operation,
- * the same formulas in each representation. Bounds are followed through them: a sum that the next multiplication
- * could not take is carried, and one that would overflow fails the build.
+ * Generates the unrolled field arithmetic for each build: generated/plain.ts, simd.ts and relaxed.ts. It covers
+ * multiplication, squaring, and the steps between the multiplications of a point operation. The generator tracks limb
+ * bounds: it carries a sum that is too large for the next multiplication, and fails the build on an overflow.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -13,11 +12,11 @@ import { Wide } from './wide.mjs';
 
 const folder = join(dirname(fileURLToPath(import.meta.url)), 'generated');
 
-/** Makes a value fit for the left or the right side of a multiplication. */
+/** Carries a value if it is too large for the left or right operand of a multiplication. */
 const asLeft = (field, code, x) => (field.fitsLeft(x.bound) ? x : field.carry(code, x));
 const asRight = (field, code, x) => (field.fitsRight(x.bound) ? x : field.carry(code, x));
 
-/** A function of pointers. */
+/** Emits a function whose parameters are pointers. */
 function define(code, comment, name, parameters, body) {
   code.line(`/** ${comment} */`);
   code.line(`export function ${name}(${parameters.map((parameter) => `${parameter}: usize`).join(', ')}): void {`);
@@ -26,7 +25,7 @@ function define(code, comment, name, parameters, body) {
   return result;
 }
 
-/** What is done between two multiplications of pairs elsewhere: always carried. */
+/** General addition and subtraction. Their results are always carried. */
 function sums(field, code) {
   for (const name of ['add', 'subtract']) {
     define(code, `Carried: ${name}.`, name, ['target', 'a', 'b'], () => {
@@ -37,9 +36,9 @@ function sums(field, code) {
 }
 
 /**
- * Points are (X | Y) and (T | Z), twisted Edwards with a = -1, XY = ZT. The addition is that of Hisil, Wong, Carter and
- * Dawson with one operand as (Y - X | Y + X) and (2dT | 2Z); the same with both halves of the first exchanged and the
- * sign of the second changed is the subtraction.
+ * Points are (X | Y) and (T | Z) on a twisted Edwards curve with a = -1 and XY = ZT. This is the addition of Hisil,
+ * Wong, Carter and Dawson, with one operand cached as (Y - X | Y + X) and (2dT | 2Z). Subtraction swaps the lanes of
+ * the first pair and negates the second.
  */
 function addition(field, code, negative) {
   const [name, what] = negative ? ['subtract', 'a subtraction'] : ['add', 'an addition'];
@@ -67,7 +66,7 @@ function addition(field, code, negative) {
   });
 }
 
-/** (E | G), (H | F) and (F | H), of which the products are (X | Y) and (T | Z). */
+/** Writes (E | G), (H | F) and (F | H), whose products are (X | Y) and (T | Z). */
 function tail(field, code, comment, name, body) {
   define(code, comment, name, ['eg', 'hf', 'fh', 'first', 'second'], () => {
     const values = body();
@@ -80,7 +79,7 @@ function tail(field, code, comment, name, body) {
   });
 }
 
-/** Doubling: squares of (X | Y) and (X + Y | Z); all of E, F, G, H with the other sign of the usual, which cancels. */
+/** Doubling squares (X | Y) and (X + Y | Z). E, F, G and H are all negated, which cancels in their products. */
 function doubling(field, code) {
   const head = define(code, 'Before a doubling: (X + Y | Z).', 'doubleHead', ['target', 'xy', 'tz'], () => {
     const xy = field.load(code, 'xy');
@@ -103,7 +102,7 @@ function doubling(field, code) {
   });
 }
 
-/** The first half of a point that is to be added to others. */
+/** The first pair of a cached point. */
 function caching(field, code) {
   define(code, '(Y - X | Y + X), for the left side of a product.', 'cacheHead', ['target', 'xy'], () => {
     const xy = field.load(code, 'xy');
@@ -113,7 +112,7 @@ function caching(field, code) {
   });
 }
 
-/** What cacheHead gives at most. */
+/** The bound of the result of `cacheHead`. */
 function cachedBound(field) {
   const code = new Code();
   const value = field.subtract(code, field.load(code, ''), field.load(code, ''));
@@ -132,7 +131,7 @@ function textOf(field) {
   return code.toString();
 }
 
-/** Writes the files that are not as they should be: one that is keeps its time, and the kernels are not built anew. */
+/** Writes only the files that changed. The others keep their timestamps, so the kernels are not rebuilt. */
 export function generateField() {
   mkdirSync(folder, { recursive: true });
   for (const field of [new Narrow(false), new Narrow(true), new Wide()]) {

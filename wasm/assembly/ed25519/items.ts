@@ -1,6 +1,6 @@
-/** What the host writes of the signatures to verify, and where the kernel keeps what it makes of them. */
+/** The signatures to verify, which the host writes, and the values that the kernel derives from them. */
 
-/** Signatures of one batch at most. */
+/** The maximum batch size. */
 export const ITEMS_MAX: u32 = 4096;
 
 /** 64 bytes each: R and S. */
@@ -11,11 +11,11 @@ const KEYS: usize = memory.data(131072, 16);
 const CHALLENGES: usize = memory.data(262144, 16);
 /** 16 bytes each: random. */
 const COEFFICIENTS: usize = memory.data(65536, 16);
-/** u8 each: 1 if S is below L and both points are points. */
+/** u8 each: 1 if S is below L and both points decode. */
 const WELL_FORMED: usize = memory.data(4096, 16);
 /** -R, cached. */
 const POINTS: usize = memory.data(655360, 16);
-/** u32 each: number of the key among the different ones. */
+/** u32 each: the index of the key among the distinct keys of the batch. */
 const SIGNERS: usize = memory.data(16384, 16);
 
 export { CHALLENGES, COEFFICIENTS, KEYS, SIGNATURES, WELL_FORMED };

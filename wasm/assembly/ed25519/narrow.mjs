@@ -1,7 +1,7 @@
 /**
- * Radix 2^25.5: ten unsigned limbs of 26 and 25 bits by turns, limb i of lane A and of lane B side by side as two u32 at
- * byte 8 * i. Both builds without relaxed SIMD have it: 'plain' holds two limbs in a u64 and multiplies lane by lane,
- * 'simd' holds four in a vector and multiplies both lanes at once.
+ * Radix 2^25.5: ten unsigned limbs of alternately 26 and 25 bits. Limb i of lanes A and B is stored as two u32 at byte
+ * 8 * i. The 'plain' build holds two limbs in a u64 and multiplies one lane at a time. The 'simd' build holds four
+ * limbs in a vector and multiplies both lanes at once.
  */
 import { fail, sum } from './code.mjs';
 
@@ -12,13 +12,13 @@ const maskOf = (limb) => 2 ** bitsOf(limb) - 1;
 /** Limbs of p. */
 const primeLimb = (limb) => (limb === 0 ? 2 ** 26 - 19 : maskOf(limb));
 
-/** After a multiplication a limb is at most its mask plus a carry of 18 bits: 1.005 times 2^25 in the worst place. */
+/** After a multiplication, a limb is at most its mask plus an 18-bit carry: 1.005 * 2^25 in the worst case. */
 const REDUCED = 1.01;
-/** A right operand times 19 fits 32 bits. */
+/** A right operand times 19 must fit in 32 bits. */
 const RIGHT_MAX = 3.36;
-/** A left operand is doubled, in a square twice: that fits 32 bits. */
+/** A left operand is doubled (twice in a square), and must still fit in 32 bits. */
 const LEFT_MAX = 16;
-/** The largest column is 498 * 2^50 times both bounds, and takes carries of 44 bits: that fits 64 bits. */
+/** The largest column is 498 * 2^50 times both bounds, plus a 44-bit carry. It must fit in 64 bits. */
 const PRODUCT_MAX = 30;
 
 export class Narrow {
@@ -40,7 +40,7 @@ export class Narrow {
     return bound <= RIGHT_MAX;
   }
 
-  /** The bound of a product. @throws where it would overflow */
+  /** The bound of a product. @throws if it would overflow */
   product(left, right) {
     if (left > LEFT_MAX || right > RIGHT_MAX || left * right > PRODUCT_MAX) fail(`${left} times ${right} is too much`);
     return REDUCED;
@@ -64,7 +64,7 @@ export class Narrow {
     return { parts: code.names(this.#each(x, y, (a, b) => this.#plus(a, b))), bound: x.bound + y.bound };
   }
 
-  /** Adds a multiple of p that is larger than y limb by limb: no limb falls below zero. */
+  /** Adds a multiple of p that exceeds y in every limb, so that no limb becomes negative. */
   subtract(code, x, y) {
     const times = Math.ceil(y.bound / 0.999);
     const parts = this.parts.map((i) => {
@@ -89,7 +89,7 @@ export class Narrow {
     return { parts: code.names(this.#each(x, y, blend)), bound: Math.max(x.bound, y.bound) };
   }
 
-  /** Every limb hands on what it has too much, all at once: no more than 19 * 2^7 comes in. */
+  /** Carries all limbs in parallel. No limb receives more than 19 * 2^7. */
   carry(code, x) {
     return {
       parts: this.vectors ? this.#carryVectors(code, x.parts) : this.#carryWords(code, x.parts),
@@ -120,7 +120,7 @@ export class Narrow {
     return this.vectors ? `i32x4.add(${a}, ${b})` : `${a} + ${b}`;
   }
 
-  /** A part of which both lanes hold the same limbs. */
+  /** A constant with the same limbs in both lanes. */
   #constant(part, limbOf) {
     const limbs = this.vectors ? [2 * part, 2 * part + 1] : [part];
     const values = limbs.flatMap((limb) => [limbOf(limb), limbOf(limb)]);
@@ -128,7 +128,7 @@ export class Narrow {
     return `0x${(BigInt(values[0]) * 0x1_0000_0001n).toString(16)}`;
   }
 
-  /** Functions that multiply and square, by pointer. */
+  /** Emits the multiplication and squaring functions. */
   arithmetic(code) {
     if (this.vectors) {
       this.#multiplyVectors(code);
@@ -236,7 +236,7 @@ function limbsOf(code, pointer) {
   return Array.from({ length: LIMBS }, (_, i) => code.name(`<u64>load<u32>(${pointer}, ${8 * i})`));
 }
 
-/** A right operand, straight and times 19, each also with its two limbs exchanged. */
+/** A right operand and 19 times that operand, each also with its two limbs swapped. */
 function withWrapped(code, parts) {
   const exchanged = (list) => code.names(list.map((x) => `v128.shuffle<u32>(${x}, ${x}, 2, 3, 0, 1)`));
   const times19 = code.names(parts.map((x) => `i32x4.mul(${x}, i32x4.splat(19))`));
@@ -246,7 +246,7 @@ function withWrapped(code, parts) {
   };
 }
 
-/** Limb i times limb j in both lanes: the limbs must stand in the same half of their vectors. */
+/** Limb i times limb j in both lanes. The limbs must be in the same half of their vectors. */
 function extended(left, i, right, j) {
   const half = i % 2 === 0 ? 'low' : 'high';
   const parts = i % 2 === j % 2 ? right.same : right.other;
@@ -254,8 +254,8 @@ function extended(left, i, right, j) {
 }
 
 /**
- * The products of each column. Two odd limbs count twice (their weights are rounded up), what passes 2^255 comes back
- * times 19, and a square takes the two products of different limbs as one.
+ * The products in each column. A product of two odd limbs is doubled, because their weights are rounded up. Terms above
+ * 2^255 wrap around times 19. A square merges the two products of different limbs into one.
  */
 function columnsOf(squares, product) {
   return Array.from({ length: LIMBS }, (_, column) => {
@@ -270,7 +270,7 @@ function columnsOf(squares, product) {
   });
 }
 
-/** Carries in two chains side by side, then once around: limbs end below 2^26 or 2^25 plus little. */
+/** Carries in two interleaved chains, then wraps around once. Limbs end at most slightly above 2^26 or 2^25. */
 function carryColumns(code, columns, { add, shift, mask, wrap }) {
   const limbs = columns.map((terms) => code.name(sum(terms, add)));
   const carry = (i) => {

@@ -1,7 +1,7 @@
 /**
- * Points of the curve -x^2 + y^2 = 1 + d x^2 y^2, every operation in two lanes. A point is (X | Y) and (T | Z) with
- * x = X/Z, y = Y/Z, xy = T/Z. To be added to others it is cached as (Y - X | Y + X) and (2dT | 2Z).
- * The formulas are complete: they hold for all points, small orders and equal operands too.
+ * Points of the curve -x^2 + y^2 = 1 + d x^2 y^2, computed in two lanes. A point is (X | Y) and (T | Z), with x = X/Z,
+ * y = Y/Z and xy = T/Z. An addend is first cached as (Y - X | Y + X) and (2dT | 2Z). The formulas are complete: they
+ * also hold for small-order points and equal operands.
  */
 import {
   copyLane,
@@ -18,10 +18,10 @@ import * as plain from './generated/plain';
 import * as relaxed from './generated/relaxed';
 import * as simd from './generated/simd';
 
-/** Of a point, and of a cached one. */
+/** The size of a point, cached or not. */
 export const POINT_BYTES: usize = 160;
 
-/** First operands and results on the way through an operation. */
+/** Scratch space for intermediate values. */
 const HEAD: usize = memory.data(80, 16);
 const FIRST: usize = memory.data(80, 16);
 const SECOND: usize = memory.data(80, 16);
@@ -29,7 +29,7 @@ const EG: usize = memory.data(80, 16);
 const HF: usize = memory.data(80, 16);
 const FH: usize = memory.data(80, 16);
 
-/** (2d | 2), which makes (2dT | 2Z) of (T | Z). */
+/** (2d | 2), which turns (T | Z) into (2dT | 2Z). */
 const CACHING: usize = memory.data(80, 16);
 const IDENTITY: usize = memory.data(160, 16);
 const SHIFTED: usize = memory.data(160, 16);
@@ -78,7 +78,7 @@ function finish(point: usize): void {
   multiply(point + PAIR_BYTES, EG, HF);
 }
 
-/** Makes a point fit to be added. */
+/** Converts a point to the cached form that `add` and `subtract` take. */
 export function cache(target: usize, point: usize): void {
   if (ASC_FEATURE_RELAXED_SIMD) relaxed.cacheHead(target, point);
   else if (ASC_FEATURE_SIMD) simd.cacheHead(target, point);
@@ -86,7 +86,7 @@ export function cache(target: usize, point: usize): void {
   multiply(target + PAIR_BYTES, CACHING, point + PAIR_BYTES);
 }
 
-/** Doubles a cached point `times` times over. */
+/** Doubles a cached point `times` times. */
 export function shift(target: usize, cached: usize, times: u32): void {
   setIdentity(SHIFTED);
   add(SHIFTED, cached);
@@ -98,7 +98,7 @@ export function setIdentity(point: usize): void {
   copyPoint(point, IDENTITY);
 }
 
-/** Copies a point, or a cached one. */
+/** Copies a point, cached or not. */
 export function copyPoint(target: usize, point: usize): void {
   for (let i: usize = 0; i < POINT_BYTES; i += 16) {
     if (ASC_FEATURE_SIMD) {
@@ -110,7 +110,7 @@ export function copyPoint(target: usize, point: usize): void {
   }
 }
 
-/** True if 8 times the point is the identity. The point is lost. */
+/** True if 8 times the point is the identity. Overwrites the point. */
 export function isSmallOrder(point: usize): bool {
   double(point);
   double(point);

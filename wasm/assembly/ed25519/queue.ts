@@ -1,8 +1,8 @@
-/** Encodings that wait to be decompressed, until they are as many as go together. */
+/** Queues encodings until there are enough to decompress at once. */
 import { decompressNegated, GROUP_MAX, LAST_ROOTS } from './decompress';
 import * as roots from './roots';
 
-/** u32 each: where the encoding is, where the cached point goes, and where a byte that tells if it is one. */
+/** u32 addresses: of each encoding, of its cached point, and of the byte that says whether it is valid. */
 const ENCODINGS: usize = memory.data(16, 16);
 const TARGETS: usize = memory.data(16, 16);
 const VERDICTS: usize = memory.data(16, 16);

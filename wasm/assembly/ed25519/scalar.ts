@@ -1,16 +1,16 @@
-/** Numbers of 32-bit limbs, least first, and their remainders modulo the order L of the base point. */
+/** Integers with 32-bit limbs, least significant first, and their reduction modulo the group order L. */
 
 const SCALAR_LIMBS: i32 = 8;
-/** A sum has 21 limbs, the largest number that is reduced: 4096 products of 128 and 512 bits, added up, have 652 bits. */
+/** A sum has 21 limbs. The largest adds 4,096 products of 128 and 512 bits, and has 652 bits. */
 export const SUM_BYTES: usize = 96;
-/** Scalars stand with zeros behind them, so that digits can be read past their end. */
+/** Scalars are padded with zeros, so that digits can be read past their end. */
 const SCALAR_BYTES: usize = 48;
 
 /** L = 2^252 + 27742317777372353535851937790883648493 */
 const ORDER: usize = memory.data<u32>([
   0x5cf5d3ed, 0x5812631a, 0xa2f79cd6, 0x14def9de, 0x00000000, 0x00000000, 0x00000000, 0x10000000,
 ]);
-/** 2^672 / L, rounded down: 2^672 is the first number that is too large for a sum. */
+/** floor(2^672 / L). Every sum is below 2^672. */
 const INVERSE: usize = memory.data<u32>([
   0xb5c63aa9, 0x7f5be65c, 0xeec73d21, 0xc309a3dc, 0x399411b7, 0x0a2c131b, 0xed9ce5a3, 0x086329a7, 0x2106215d,
   0xffffffeb, 0xffffffff, 0xffffffff, 0xffffffff, 0x0000000f,
@@ -73,8 +73,8 @@ function multiply(a: usize, aLimbs: i32, b: usize, bLimbs: i32): void {
 }
 
 /**
- * Writes the remainder of a sum modulo L, as a scalar (Barrett). The quotient is estimated from the
- * limbs above 2^224 <= L and is at most 2 too small. Runs in constant time.
+ * Reduces a sum modulo L to a scalar, in constant time (Barrett). The quotient is estimated from the limbs above 2^224
+ * <= L, and is too small by at most 2.
  */
 export function reduce(scalar: usize, sum: usize): void {
   multiply(sum + 28, INVERSE_LIMBS, INVERSE, INVERSE_LIMBS);
@@ -123,7 +123,7 @@ export function setScalar128(scalar: usize, source: usize): void {
   for (let i: usize = 16; i < SCALAR_BYTES; i += 8) store<u64>(scalar + i, 0);
 }
 
-/** Bits of the lower half of a scalar. */
+/** The number of bits in the lower half of a scalar. */
 export const HALF_BITS: u32 = 127;
 
 /** Writes both halves of a scalar as scalars. */

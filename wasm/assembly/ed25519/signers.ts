@@ -1,7 +1,6 @@
 /**
- * The different keys of a batch, numbered from 0, and a cache of the points of keys seen before: sets of four by a hash with
- * secret factors, so that it is not worth while to aim at a set; in a set, the key that was used longest ago makes room. What is no
- * point is remembered as well.
+ * Numbers the distinct keys of a batch from 0, and caches their points, including invalid ones. The cache is four-way
+ * set-associative with LRU eviction. Its hash has secret factors, so an attacker cannot target a set.
  */
 
 import { decompressWithRoot } from './decompress';
@@ -14,8 +13,8 @@ import { HALF_BITS } from './scalar';
 const POINTS: usize = memory.data(655360, 16);
 /** u8 each: 1 if the key is a point. */
 const VALID: usize = memory.data(4096, 16);
-/** u32 each: the slot of the key; 1 more if its point is not there yet. */
-const PLACES: usize = memory.data(16384, 16);
+/** u32 each: the address of the key's slot, plus 1 if the slot does not hold its point yet. */
+const KEY_SLOTS: usize = memory.data(16384, 16);
 
 const WAYS: usize = 4;
 /** 1024 sets: more keys than there are validators and busy applications. */
@@ -23,8 +22,8 @@ const SET_BITS: u64 = 10;
 const SLOT_BYTES: usize = 384;
 const SLOTS: usize = memory.data(1572864, 16);
 /**
- * Of a slot: the point from 0 on, the point times 2^127, the key, when it was used last and in which batch (u64), its number
- * there, if it is a point, and how often it was verified with alone (u32).
+ * Offsets in a slot. The point is at 0. Then come the point times 2^127, the key, the time and batch of its last use
+ * (u64), its number in that batch, whether it is valid, and the count of its single verifications (u32).
  */
 const HIGH: usize = 160;
 const KEY: usize = 320;
@@ -32,17 +31,17 @@ const USED: usize = 352;
 const BATCH: usize = 360;
 const NUMBER: usize = 368;
 const IS_POINT: usize = 372;
-const ALONE: usize = 376;
+const SINGLE_USES: usize = 376;
 
 /**
- * The point times 2^127 is made when a key is verified with alone for the third time: it costs a third of a verification and
- * saves as much each time from then on.
+ * The point times 2^127 is computed at a key's third single verification. It costs a third of a verification, and saves
+ * as much in each later one.
  */
-const WORTH_HIGH: u32 = 3;
+const HIGH_POINT_USES: u32 = 3;
 
-/** Factors of the hash, odd. */
+/** The odd factors of the hash. */
 const FACTORS: usize = memory.data(32, 16);
-/** Counters of 64 bits: one of 32 would come around in days. */
+/** These counters have 64 bits, because 32 would wrap around within days. */
 let clock: u64 = 0;
 let batch: u64 = 0;
 let count: u32 = 0;
@@ -62,7 +61,7 @@ export function isValid(number: u32): bool {
   return load<u8>(VALID + <usize>number) === 1;
 }
 
-/** The number of a key. Its point is there once the queue is empty. */
+/** The number of a key in the batch. Its point is available once the queue is flushed. */
 export function numberOf(key: usize): u32 {
   const set = SLOTS + <usize>(hash(key) >> (64 - SET_BITS)) * (WAYS * SLOT_BYTES);
   let oldest = set;
@@ -74,13 +73,13 @@ export function numberOf(key: usize): u32 {
   }
   for (let i: usize = 0; i < 32; i += 8) store<u64>(oldest + KEY + i, load<u64>(key + i));
   const number = newNumber(oldest);
-  store<u32>(PLACES + ((<usize>number) << 2), <u32>oldest + 1);
-  store<u32>(oldest + ALONE, 0);
+  store<u32>(KEY_SLOTS + ((<usize>number) << 2), <u32>oldest + 1);
+  store<u32>(oldest + SINGLE_USES, 0);
   decompress(key, number);
   return number;
 }
 
-/** At once if the key's root is remembered, and otherwise through the queue. */
+/** Decompresses at once if the key's root is cached, and otherwise through the queue. */
 function decompress(key: usize, number: u32): void {
   const slot = roots.find(hash(key));
   if (slot !== roots.NO_SLOT && decompressWithRoot(key, point(number), slot)) store<u8>(VALID + <usize>number, 1);
@@ -92,7 +91,7 @@ function numberOfSlot(slot: usize): u32 {
   store<u64>(slot + USED, clock);
   if (load<u64>(slot + BATCH) === batch) return load<u32>(slot + NUMBER);
   const number = newNumber(slot);
-  store<u32>(PLACES + ((<usize>number) << 2), <u32>slot);
+  store<u32>(KEY_SLOTS + ((<usize>number) << 2), <u32>slot);
   store<u8>(VALID + <usize>number, <u8>load<u32>(slot + IS_POINT));
   copyPoint(point(number), slot);
   return number;
@@ -105,25 +104,25 @@ function newNumber(slot: usize): u32 {
   return count++;
 }
 
-/** Keeps the points that were new, unless a later key of the batch has taken the place. */
+/** Caches the new points, except where a later key of the batch has taken the slot. */
 export function keep(): void {
   for (let number: u32 = 0; number < count; number++) {
-    const place = <usize>load<u32>(PLACES + ((<usize>number) << 2));
-    const slot = place - 1;
-    if ((place & 1) === 0 || load<u32>(slot + NUMBER) !== number) continue;
+    const tagged = <usize>load<u32>(KEY_SLOTS + ((<usize>number) << 2));
+    const slot = tagged - 1;
+    if ((tagged & 1) === 0 || load<u32>(slot + NUMBER) !== number) continue;
     store<u32>(slot + IS_POINT, <u32>isValid(number));
     copyPoint(slot, point(number));
   }
 }
 
-/** -A times 2^127, cached; 0 for a key that is not verified with alone often enough. */
+/** -A times 2^127 as a cached point, or 0 if the key has had too few single verifications. */
 export function highPoint(number: u32): usize {
-  const slot = <usize>load<u32>(PLACES + ((<usize>number) << 2)) & ~1;
+  const slot = <usize>load<u32>(KEY_SLOTS + ((<usize>number) << 2)) & ~1;
   if (load<u64>(slot + BATCH) !== batch || load<u32>(slot + NUMBER) !== number) return 0;
-  const times = load<u32>(slot + ALONE);
-  if (times === WORTH_HIGH) return slot + HIGH;
-  store<u32>(slot + ALONE, times + 1);
-  if (times + 1 < WORTH_HIGH) return 0;
+  const times = load<u32>(slot + SINGLE_USES);
+  if (times === HIGH_POINT_USES) return slot + HIGH;
+  store<u32>(slot + SINGLE_USES, times + 1);
+  if (times + 1 < HIGH_POINT_USES) return 0;
   shift(slot + HIGH, slot, HALF_BITS);
   return slot + HIGH;
 }

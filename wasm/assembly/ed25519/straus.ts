@@ -1,29 +1,29 @@
 /**
- * A sum of few points times scalars (Straus): the doublings are shared by all terms, every term has a table of its odd
- * multiples and is added where its digits say. Digits are odd and signed, no two of one term nearer to each other
- * than its width (NAF), and stand in one list per bit, so that no time goes into the places where there is none.
+ * Multi-scalar multiplication for few points (Straus). All terms share the doublings, and each has a table of its odd
+ * multiples. Scalars are in non-adjacent form: digits are odd, signed, and at least a window apart. The digits are kept
+ * in one list for each bit, so zeros cost nothing.
  */
 import { add, cache, copyPoint, double, POINT_BYTES, setIdentity, shift, subtract } from './point';
 import { HALF_BITS } from './scalar';
 
-/** Terms at most: of the largest sum that is not left to buckets, two per signature and the base point. */
+/** Larger sums use Pippenger's method. There are two terms for each signature, and the base point. */
 export const TERMS_MAX: u32 = 449;
 
-/** Digits of a term with a table of its own are odd and below 2^4: eight multiples. */
+/** The digits of an ordinary term are odd and below 2^4, so its table has eight multiples. */
 const WIDTH: u32 = 5;
 const TABLE_BYTES: usize = 8 * 160;
-/** Digits of the base point are odd and below 2^7: 64 multiples, made once. */
+/** The digits of the base point are odd and below 2^7. Its 64 multiples are computed once. */
 const BASE_WIDTH: u32 = 8;
 export const BASE_TABLE: usize = memory.data(10240, 16);
-/** The same of the base point times 2^127, for the upper half of a scalar. */
+/** The table of the base point times 2^127, for the upper half of a scalar. */
 const HIGH_BASE_TABLE: usize = memory.data(10240, 16);
 
 /** One table per term. */
 const TABLES: usize = memory.data(574720, 16);
-/** First entry of every bit's list; 0 is its end. Scalars have 253 bits, and a digit may carry into one more. */
+/** The head of each bit's list, or 0. Scalars have 253 bits, and a digit may carry into one more. */
 const BITS: usize = 256;
 const LISTS: usize = memory.data(1024, 16);
-/** Entries: address of the next one, and of the multiple, plus 1 if it is subtracted. At most 51 per term of width 5, and one. */
+/** An entry: the addresses of the next entry and of the multiple, plus 1 to subtract it. At most 52 for each term. */
 const ENTRY_BYTES: usize = 8;
 const ENTRIES: usize = memory.data(186784, 16);
 
@@ -58,7 +58,7 @@ export function addHighBase(scalar: usize): void {
   addDigits(HIGH_BASE_TABLE, scalar, BASE_WIDTH);
 }
 
-/** Adds a cached point itself. */
+/** Adds a cached point with a scalar of 1. */
 export function addPoint(cached: usize): void {
   addEntry(0, <u32>cached);
 }
@@ -71,7 +71,7 @@ function addEntry(bit: usize, multiple: u32): void {
   entry += ENTRY_BYTES;
 }
 
-/** Odd multiples of a cached point. */
+/** Writes the odd multiples of a cached point. */
 function fillTable(table: usize, cached: usize, bytes: usize): void {
   setIdentity(MULTIPLE);
   add(MULTIPLE, cached);
@@ -85,13 +85,13 @@ function fillTable(table: usize, cached: usize, bytes: usize): void {
   }
 }
 
-/** Enters the digits of a scalar in the lists. */
+/** Adds the digits of a scalar to the lists. */
 function addDigits(table: usize, scalar: usize, width: u32): void {
   const full: u64 = 1 << width;
   let carry: u64 = 0;
   let bit: usize = 0;
   while (bit < BITS) {
-    // Zeros are skipped; with a carry, ones are.
+    // Skip zeros, or ones if there is a carry.
     const bits = load<u64>(scalar + (bit >> 3)) >> (bit & 7);
     const skipped = <usize>min<u64>(ctz<u64>(carry > 0 ? ~bits : bits), 56);
     if (skipped > 0) {
@@ -121,7 +121,7 @@ export function finish(): void {
   }
 }
 
-/** Makes the tables of the base point. */
+/** Computes the tables of the base point. */
 export function setBase(cached: usize): void {
   const bytes = POINT_BYTES * 64;
   fillTable(BASE_TABLE, cached, bytes);

@@ -1,6 +1,6 @@
 /**
- * The equation of ZIP-215, 8 ([S]B - R - [k]A) = 0: of one signature, and of many as one sum in which each is multiplied by
- * a random coefficient of 128 bits. If one of them does not hold, the sum is the identity with a chance of 2^-128.
+ * Checks the ZIP-215 equation 8 ([S]B - R - [k]A) = 0, for one signature or a batch. A batch is one sum with a random
+ * 128-bit coefficient for each signature. It accepts an invalid signature with a probability of 2^-128.
  */
 import { challenge, coefficient, key, point, response, signature, signer, wellFormed } from './items';
 import * as pippenger from './pippenger';
@@ -10,9 +10,9 @@ import { addProduct, clearSum, isBelowOrder, reduce, SUM_BYTES, setScalar128, sp
 import * as signers from './signers';
 import * as straus from './straus';
 
-/** Of each key: the sum of coefficients times challenges. */
+/** For each key, the sum of coefficients times challenges. */
 const KEY_SUMS: usize = memory.data(393216, 16);
-/** u64 each: the last combination in which a key was. */
+/** u64 each: the last combination that included the key. */
 const COMBINATIONS: usize = memory.data(32768, 16);
 /** u32 each: the keys of this combination. */
 const COMBINED: usize = memory.data(16384, 16);
@@ -23,18 +23,18 @@ const SCALAR: usize = memory.data(48, 16);
 const LOW_HALF: usize = memory.data(48, 16);
 const HIGH_HALF: usize = memory.data(48, 16);
 
-/** Signer of an item whose S is too large. */
-const NOBODY: u32 = 0xffffffff;
+/** The signer of an item whose S is too large. */
+const NO_SIGNER: u32 = 0xffffffff;
 
 let combination: u64 = 0;
 
-/** Decompresses the points of the first `count` items, and tells which are well-formed. */
+/** Decompresses the points of the first `count` items, and marks the well-formed ones. */
 export function prepare(count: u32): void {
   signers.begin();
   for (let item: u32 = 0; item < count; item++) {
     store<u8>(wellFormed(item), 0);
     if (!isBelowOrder(response(item))) {
-      store<u32>(signer(item), NOBODY);
+      store<u32>(signer(item), NO_SIGNER);
       continue;
     }
     store<u32>(signer(item), signers.numberOf(key(item)));
@@ -44,16 +44,16 @@ export function prepare(count: u32): void {
   signers.keep();
   for (let item: u32 = 0; item < count; item++) {
     const number = load<u32>(signer(item));
-    if (number === NOBODY || !signers.isValid(number)) store<u8>(wellFormed(item), 0);
+    if (number === NO_SIGNER || !signers.isValid(number)) store<u8>(wellFormed(item), 0);
   }
 }
 
-/** The exact equation of a well-formed item. */
+/** Verifies one well-formed item. */
 export function verifyOne(item: u32): bool {
   const number = load<u32>(signer(item));
   const high = signers.highPoint(number);
   straus.begin();
-  // What follows the 32 bytes in SCALAR is zero at all times.
+  // The bytes of SCALAR after the first 32 are always zero.
   memory.copy(SCALAR, response(item), 32);
   if (high === 0) {
     straus.addBase(SCALAR);
@@ -77,7 +77,7 @@ export function verifyOne(item: u32): bool {
   return isSmallOrder(straus.SUM);
 }
 
-/** The equation of several well-formed items, their numbers u32 each. */
+/** Verifies well-formed items as a batch. `items` lists their u32 indices. */
 export function verifyTogether(items: usize, count: u32): bool {
   const keys = addUp(items, count);
   const width = widthOf(keys + 1, count);
@@ -89,7 +89,7 @@ export function verifyTogether(items: usize, count: u32): bool {
   return isSmallOrder(pippenger.SUM);
 }
 
-/** Multiplies by the coefficients and adds up, for each key and for the base point. Gives the number of keys. */
+/** Sums the weighted scalars of each key and of the base point. Returns the number of keys. */
 function addUp(items: usize, count: u32): u32 {
   let keys: u32 = 0;
   combination++;
@@ -111,15 +111,15 @@ function addUp(items: usize, count: u32): u32 {
 }
 
 /**
- * The cheapest width of digits for buckets, or 0 if tables are cheaper, counted in additions: a point is one in each
- * place, a bucket two and a half (it must be cached), a table costs nine and saves the zeros between the digits.
+ * The cheapest window width for Pippenger's method, or 0 if Straus's is cheaper. Costs are in additions: 1 for a point
+ * in each window, 2.5 for a bucket (it must be cached), and 9 for a table, which then skips zero digits.
  */
 function widthOf(long: u32, short: u32): u32 {
   let best: u32 = 0;
   let least: u32 = long + short > straus.TERMS_MAX ? u32.MAX_VALUE : long * (42 + 9) + short * (21 + 9);
   for (let width = pippenger.WIDTH_MIN; width <= pippenger.WIDTH_MAX; width++) {
-    const places = 253 / width + 1;
-    const additions = long * places + short * (128 / width + 1) + ((places * 5) << (width - 1)) / 2;
+    const windows = 253 / width + 1;
+    const additions = long * windows + short * (128 / width + 1) + ((windows * 5) << (width - 1)) / 2;
     if (additions < least) {
       least = additions;
       best = width;

@@ -1,11 +1,11 @@
 /**
- * Radix 2^51 in doubles: five signed limbs, limb i of lane A and of lane B side by side as two f64 at byte 16 * i. For the
- * build with relaxed SIMD, whose fused multiply-add gives both halves of a product exactly:
+ * Radix 2^51 in doubles: five signed limbs. Limb i of lanes A and B is stored as two f64 at byte 16 * i. This is for
+ * the relaxed SIMD build, whose fused multiply-add gives both halves of a product exactly:
  *
- *     high = a * b + 1.5 * 2^103    rounds a * b to a multiple of 2^51, its distance from the constant in its low bits
- *     low  = a * b - rounded + 1.5 * 2^52    is what was rounded away, at most 2^50, in its low bits
+ *     high = a * b + 1.5 * 2^103             its low bits hold a * b, rounded to a multiple of 2^51
+ *     low  = a * b - rounded + 1.5 * 2^52    its low bits hold the rounding error, at most 2^50
  *
- * The bits are added up as integers, constants and all; what the constants amount to is subtracted once per column.
+ * The bit patterns are summed as integers, and the total of the constants is subtracted once for each column.
  */
 import { fail } from './code.mjs';
 
@@ -15,17 +15,17 @@ const ALL_BITS = (1n << 64n) - 1n;
 
 const HIGH = 1.5 * 2 ** 103;
 const LOW = 1.5 * 2 ** 52;
-/** Integers up to 2^51 and some thousand more or less stand in the low bits of this, and stay within its power of two. */
+/** Adding an integer of up to about 2^51 to this leaves its exponent unchanged, so the low bits hold the integer. */
 const OUT = 2 ** 52 + 2 ** 50;
 
-/** A carried limb is at most 2^50 and some thousand. */
+/** A carried limb exceeds 2^50 by at most a few thousand. */
 const REDUCED = 1.000001;
-/** A product is below 2^102, so that its sum with HIGH stays within one power of two. */
+/** A product must be below 2^102, so that adding it to HIGH leaves the exponent unchanged. */
 const PRODUCT_MAX = 3.999;
 /** Sums of limbs are exact below 2^53. */
 const SUM_MAX = 7.9;
 
-/** Columns are made positive before they are carried: by 2^61, which carries this much, and by half a limb. */
+/** Before the carry, 2^61 and half a limb are added to a column to make it positive. This is the carry of 2^61. */
 const LIFT_CARRY = 1n << 10n;
 const LIFT = (LIFT_CARRY << 51n) + (1n << 50n);
 
@@ -55,13 +55,13 @@ export class Wide {
     return bound * REDUCED <= PRODUCT_MAX;
   }
 
-  /** The bound of a product. @throws where it would not be exact */
+  /** The bound of a product. @throws if it would not be exact */
   product(left, right) {
     if (left * right > PRODUCT_MAX) fail(`${left} times ${right} is too much`);
     return REDUCED;
   }
 
-  /** Products of different limbs are taken twice. */
+  /** Products of different limbs are doubled. */
   square(bound) {
     return this.product(2 * bound, bound);
   }
@@ -98,7 +98,7 @@ export class Wide {
     return { parts: code.names(parts), bound: Math.max(x.bound, y.bound) };
   }
 
-  /** Every limb hands on its nearest multiple of 2^51, all at once: not more than 19 * 4 comes in. */
+  /** Carries the nearest multiple of 2^51 out of all limbs in parallel. No limb receives more than 19 * 4. */
   carry(code, x) {
     const constant = code.name(`f64x2.splat(${HIGH})`);
     const over = code.names(x.parts.map((a) => `f64x2.sub(f64x2.add(${a}, ${constant}), ${constant})`));
@@ -107,7 +107,7 @@ export class Wide {
     return { parts: code.names(parts), bound: REDUCED };
   }
 
-  /** Functions that multiply and square, by pointer. */
+  /** Emits the multiplication and squaring functions. */
   arithmetic(code) {
     table.length = 0;
     code.line('export function multiply(target: usize, a: usize, b: usize): void {');
@@ -135,7 +135,7 @@ export class Wide {
   }
 }
 
-/** The carried limbs of a sum of products, column by column: V8 then holds few of them at a time. */
+/** The carried limbs of a sum of products. Working column by column keeps few values live in V8's registers. */
 function products(code, pairs) {
   const high = code.name(splat(bits(HIGH)));
   const both = code.name(splat(bits(HIGH + LOW)));
@@ -154,7 +154,7 @@ function products(code, pairs) {
   return carryColumns(code, columns);
 }
 
-/** Upper columns come back times 19. The lift of a column leaves it as a carry, so the next one starts without. */
+/** Upper columns wrap around times 19. Each column's lift reappears as a carry, so it is deducted from the next. */
 function carryColumns(code, columns) {
   const mask = code.name(splat((1n << 51n) - 1n));
   const limbs = PARTS.map((i) => {

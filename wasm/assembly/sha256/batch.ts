@@ -1,11 +1,11 @@
-/** SHA-256 of many messages, four at a time where the build has vectors, one by one where it has not. */
+/** SHA-256 of many messages: four at a time with SIMD, and otherwise one at a time. */
 import { copyShort } from '../copy';
 import { BLOCK_BYTES, DIGEST_BYTES, tailBytes, writeTail } from './constants';
 import { begin, beginLane, compressFour, compressPadding64, endFour, endLane } from './four';
 import { hashOne } from './one';
 import { compressLast } from './pairs';
 
-/** The ends of four messages with their padding: one or two blocks each. */
+/** The padded tails of four messages, one or two blocks each. */
 const TAILS: usize = memory.data(512, 16);
 const TAIL_BYTES: usize = 128;
 
@@ -13,10 +13,10 @@ const TAIL_BYTES: usize = 128;
 export function hashEqual(source: usize, count: u32, length: usize, stride: usize, target: usize): void {
   let left = count;
   if (ASC_FEATURE_SIMD && left > 1) {
-    // The padding is the same for all of them.
+    // All messages have the same padding.
     const rest = length % BLOCK_BYTES;
     for (let lane: usize = 0; lane < 4; lane++) writeTail(TAILS + lane * TAIL_BYTES, source, rest, length);
-    // Four lanes take as long for two messages as for four, and less than two by one lane.
+    // Four lanes cost the same for two messages as for four, and less than hashing two singly.
     for (; left > 1; left -= min<u32>(left, 4)) {
       hashUpToFour(source, min<u32>(left, 4), length, stride, target);
       source += stride * 4;
@@ -30,7 +30,7 @@ export function hashEqual(source: usize, count: u32, length: usize, stride: usiz
   }
 }
 
-/** Lanes without a message repeat the last one. The tails are padded already. */
+/** Unused lanes repeat the last message. The tails are already padded. */
 function hashUpToFour(source: usize, count: u32, length: usize, stride: usize, target: usize): void {
   let p0 = source;
   let p1 = source + stride;
@@ -66,18 +66,18 @@ function compressTails(offset: usize): void {
   compressFour(tails, tails + TAIL_BYTES, tails + TAIL_BYTES * 2, tails + TAIL_BYTES * 3);
 }
 
-/** Of each lane: where it goes on, whole blocks until something happens there, and the number of its message. */
+/** For each lane: its position, the blocks left in its body or tail, and the index of its message. */
 const LANE_AT: usize = memory.data(16, 16);
 const LANE_BLOCKS: usize = memory.data(16, 16);
 const LANE_MESSAGE: usize = memory.data(16, 16);
-/** Of each lane: 1 while it is in the tail of its message. */
+/** For each lane: 1 while it is in the tail of its message. */
 const LANE_IN_TAIL: usize = memory.data(16, 16);
-/** Nothing happens in a lane without a message. */
+/** The block count of an idle lane. */
 const NEVER: u32 = 0xffffffff;
 
 /**
- * Hashes `count` messages that follow each other, message i from offsets[i] to offsets[i + 1] (u32, relative to
- * `source`), into consecutive digests. Lengths may differ: a lane that is done takes the next message, so no lane waits.
+ * Hashes `count` concatenated messages into consecutive digests. Message i spans offsets[i] to offsets[i + 1] (u32,
+ * relative to `source`). A lane that finishes takes the next message, so different lengths leave no lane waiting.
  */
 export function hashMixed(source: usize, offsets: usize, count: u32, target: usize): void {
   if (!ASC_FEATURE_SIMD || count === 1) {
@@ -108,7 +108,7 @@ export function hashMixed(source: usize, offsets: usize, count: u32, target: usi
   }
 }
 
-/** As many blocks as there are until a lane comes to the end of its stretch. */
+/** Compresses blocks until some lane reaches the end of its body or tail. */
 function compressUntilNext(): void {
   let nearest: usize = 0;
   for (let lane: usize = 4; lane < 16; lane += 4) {
@@ -160,7 +160,7 @@ function rests(lane: usize): void {
   store<u32>(LANE_BLOCKS + lane, NEVER);
 }
 
-/** A lane that rests repeats what another one does, and nobody reads the result. */
+/** An idle lane repeats a busy one, and its result is ignored. */
 function positionOf(lane: usize, busy: usize): usize {
   return load<u32>(LANE_AT + (load<u32>(LANE_BLOCKS + lane) === NEVER ? busy : lane));
 }

@@ -1,4 +1,4 @@
-/** SHA-256's numbers (FIPS 180-4). */
+/** The constants and padding of SHA-256 (FIPS 180-4). */
 import { copyShort } from '../copy';
 
 export const BLOCK_BYTES: usize = 64;
@@ -23,12 +23,12 @@ export const ROUND: usize = memory.data<u32>([
   0xc67178f2,
 ]);
 
-/** Bytes that the end of a message takes with its padding: one block or two. */
+/** The size of a message's padded tail: one block or two. */
 export function tailBytes(rest: usize): usize {
   return rest + 1 + LENGTH_BYTES <= BLOCK_BYTES ? BLOCK_BYTES : 2 * BLOCK_BYTES;
 }
 
-/** Writes the end of a message of `length` bytes, its last `rest` ones at `source`, padded to `tail`. */
+/** Writes the padded tail of a message of `length` bytes, whose last `rest` bytes are at `source`. */
 export function writeTail(tail: usize, source: usize, rest: usize, length: usize): void {
   const bytes = tailBytes(rest);
   copyShort(tail, source, rest);

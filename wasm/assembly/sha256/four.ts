@@ -1,6 +1,6 @@
 /**
- * SHA-256 of four messages at once: word i of all four stands in one vector. Block by block, so that callers who know
- * what they hash build their blocks themselves: begin, compressFour for each block, end.
+ * SHA-256 of four messages at once. One vector holds word i of all four. Callers can build their own blocks: they call
+ * `begin`, then `compressFour` for each block, then one of the `end` functions.
  */
 import { BLOCK_BYTES, INITIAL, ROUND } from './constants';
 import { completeSchedule } from './one';
@@ -10,16 +10,16 @@ const STATE: usize = memory.data(128, 16);
 /** The message schedule: 64 vectors. */
 const SCHEDULE: usize = memory.data(1024, 16);
 /**
- * Four intermediate values of a round are stored here and never read. It keeps V8 from holding them in registers for
- * longer than needed, of which it has sixteen: a twentieth of the time.
+ * Four intermediate values of each round are stored here and never read. This stops V8 from keeping them in its sixteen
+ * vector registers for too long, and saves 5 % of the time.
  */
 const ANCHOR: usize = memory.data(64, 16);
-/** Four digests on their way to four places. */
+/** Scratch space for four digests with separate targets. */
 const DIGESTS: usize = memory.data(128, 16);
-/** Round constants plus schedule of the block that pads a message of 64 bytes: it is always the same. */
+/** The schedule plus round constants of the padding block of a 64-byte message, which is constant. */
 const PADDING_64: usize = memory.data(256, 16);
 
-/** What the rounds are fed with: words of the schedule, words plus round constants, or the padding of 64 bytes. */
+/** The input of the rounds: the schedule, the schedule plus round constants, or PADDING_64. */
 const WORDS: u32 = 0;
 const COMPLETE: u32 = 1;
 const PADDING: u32 = 2;
@@ -29,7 +29,7 @@ export function begin(): void {
   for (let i: usize = 0; i < 32; i += 4) v128.store(STATE + (i << 2), v128.load_splat<u32>(INITIAL + i));
 }
 
-/** Starts the hash of one lane anew. */
+/** Restarts the hash of one lane. */
 export function beginLane(lane: usize): void {
   for (let i: usize = 0; i < 32; i += 4) store<u32>(STATE + (i << 2) + (lane << 2), load<u32>(INITIAL + i));
 }
@@ -39,7 +39,7 @@ export function endLane(lane: usize, target: usize): void {
   for (let i: usize = 0; i < 32; i += 4) store<u32>(target + i, bswap<u32>(load<u32>(STATE + (i << 2) + (lane << 2))));
 }
 
-/** Writes the digests of all lanes, one after the other, to `target`. */
+/** Writes the digests of all lanes to `target`, concatenated. */
 export function endFour(target: usize): void {
   transpose(v128.load(STATE), v128.load(STATE, 16), v128.load(STATE, 32), v128.load(STATE, 48), target, 32);
   transpose(v128.load(STATE, 64), v128.load(STATE, 80), v128.load(STATE, 96), v128.load(STATE, 112), target + 16, 32);
@@ -55,7 +55,7 @@ export function endFourAt(targets: usize, count: usize): void {
   }
 }
 
-/** Takes one block of each message into STATE. */
+/** Compresses one block of each message into STATE. */
 export function compressFour(p0: usize, p1: usize, p2: usize, p3: usize): void {
   for (let i: usize = 0; i < BLOCK_BYTES; i += 16)
     transpose(v128.load(p0 + i), v128.load(p1 + i), v128.load(p2 + i), v128.load(p3 + i), SCHEDULE + (i << 2), 16);
@@ -63,14 +63,14 @@ export function compressFour(p0: usize, p1: usize, p2: usize, p3: usize): void {
   rounds(WORDS);
 }
 
-/** Takes the padding of a message of 64 bytes into STATE: its schedule is known beforehand. */
+/** Compresses the padding block of 64-byte messages into STATE, with its precomputed schedule. */
 export function compressPadding64(): void {
   rounds(PADDING);
 }
 
 /**
- * Starts four hashes with the first 64 bytes of a prefix and two halves of 32, without putting them together: `pairs` has
- * the addresses of the halves, u32 each. The byte before each half is read, and not used.
+ * Starts four hashes with the first block of a prefix byte and two 32-byte halves, without concatenating them. `pairs`
+ * lists the u32 addresses of the halves. The byte before each half is read and ignored.
  */
 export function beginPairs(prefix: u8, pairs: usize): void {
   const a = <usize>load<u32>(pairs);
@@ -90,7 +90,7 @@ export function beginPairs(prefix: u8, pairs: usize): void {
   rounds(WORDS);
 }
 
-/** Takes one block of each message into STATE whose schedule, 64 words plus round constants, is known beforehand. */
+/** Compresses one block of each message, given as a precomputed schedule of 64 words plus round constants. */
 export function compressScheduled(p0: usize, p1: usize, p2: usize, p3: usize): void {
   for (let i: usize = 0; i < 256; i += 16) {
     const a = v128.load(p0 + i);
@@ -112,12 +112,12 @@ function between(half: usize, next: usize): v128 {
   return shifted(next, load<u8>(half, 31));
 }
 
-/** Turns rows into columns, `stride` bytes apart, and the bytes of each word from big-endian to ours or back. */
+/** Transposes rows into columns, `stride` bytes apart, and swaps the byte order of each word. */
 function transpose(a: v128, b: v128, c: v128, d: v128, target: usize, stride: usize): void {
   columns(swapBytes(a), swapBytes(b), swapBytes(c), swapBytes(d), target, stride);
 }
 
-/** Turns rows into columns, `stride` bytes apart. */
+/** Transposes rows into columns, `stride` bytes apart. */
 function columns(a: v128, b: v128, c: v128, d: v128, target: usize, stride: usize): void {
   const ab = v128.shuffle<u32>(a, b, 0, 4, 1, 5);
   const cd = v128.shuffle<u32>(c, d, 0, 4, 1, 5);
@@ -129,7 +129,7 @@ function columns(a: v128, b: v128, c: v128, d: v128, target: usize, stride: usiz
   v128.store(target + 3 * stride, v128.shuffle<u64>(ef, gh, 1, 3));
 }
 
-/** 48 more words made of the first 16; eight a turn. */
+/** Extends the first 16 words by 48, eight in each iteration. */
 function expand(): void {
   for (let w: usize = SCHEDULE; w < SCHEDULE + 768; w += 128) {
     extend(w);
@@ -148,7 +148,7 @@ function extend(w: usize): void {
   v128.store(w, i32x4.add(far, i32x4.add(sigma0(v128.load(w, 16)), sigma1(v128.load(w, 224)))), 256);
 }
 
-/** Eight rounds a turn: after eight, every word is back under its own name. More only make V8 spill. */
+/** After eight rounds every word is back in its own variable. Unrolling further only makes V8 spill registers. */
 function rounds(source: u32): void {
   let a = v128.load(STATE, 0);
   let b = v128.load(STATE, 16);
@@ -213,7 +213,7 @@ function first(h: v128, e: v128, f: v128, g: v128, word: v128): v128 {
   return sum;
 }
 
-/** T1 + T2: T2 = Sigma0(a) + majority(a, b, c), the latter from a xor b and the b xor c of the round before. */
+/** T1 + T2, where T2 = Sigma0(a) + majority(a, b, c). The majority reuses b xor c from the previous round. */
 function second(t1: v128, a: v128, b: v128, ab: v128, bc: v128): v128 {
   const sigma = SIGMA0(a);
   v128.store(ANCHOR, sigma, 32);
@@ -256,7 +256,7 @@ function swapBytes(x: v128): v128 {
   return v128.shuffle<u8>(x, x, 3, 2, 1, 0, 7, 6, 5, 4, 11, 10, 9, 8, 15, 14, 13, 12);
 }
 
-/** The padding, once: a one bit, zeros, and the length of 512 bits. */
+/** Precomputes PADDING_64 from a one bit, zeros, and the length of 512 bits. */
 function fillPadding64(): void {
   store<u32>(PADDING_64, 0x80000000);
   store<u32>(PADDING_64, 512, 60);

@@ -1,14 +1,14 @@
-/** SHA-256 of one message (FIPS 180-4), by pointer: one lane, where four would wait for company. */
+/** SHA-256 of one message (FIPS 180-4), by pointer, for when there are no others to fill four lanes. */
 import { BLOCK_BYTES, INITIAL, ROUND, tailBytes, writeTail } from './constants';
 
 /** The eight words of the running hash. */
 const STATE: usize = memory.data(32, 16);
-/** The message schedule: 64 words. In memory, which keeps the code short; V8 spills a rolling one to the stack anyway. */
+/** The message schedule: 64 words. It is in memory because V8 would spill a rolling one to the stack anyway. */
 const SCHEDULE: usize = memory.data(256, 16);
-/** The end of a message with its padding: one or two blocks. */
+/** The padded tail of a message: one or two blocks. */
 const TAIL: usize = memory.data(128, 16);
 
-/** Hashes the `length` bytes at `source` into the 32 at `target`. */
+/** Hashes `length` bytes at `source`, and writes 32 bytes to `target`. */
 export function hashOne(source: usize, length: usize, target: usize): void {
   memory.copy(STATE, INITIAL, 32);
   const end = source + length;
@@ -20,7 +20,7 @@ export function hashOne(source: usize, length: usize, target: usize): void {
   for (let i: usize = 0; i < 32; i += 4) store<u32>(target + i, bswap<u32>(load<u32>(STATE + i)));
 }
 
-/** Takes one block of 64 bytes into STATE. */
+/** Compresses one 64-byte block into STATE. */
 function compress(block: usize): void {
   expand(block);
   let a = load<u32>(STATE, 0);
@@ -31,7 +31,7 @@ function compress(block: usize): void {
   let f = load<u32>(STATE, 20);
   let g = load<u32>(STATE, 24);
   let h = load<u32>(STATE, 28);
-  // Eight rounds a turn: after eight, every word is back under its own name. More only make V8 spill.
+  // After eight rounds every word is back in its own variable. Unrolling further only makes V8 spill registers.
   for (let i: usize = 0; i < 256; i += 32) {
     h += word(i) + choose(e, f, g) + SIGMA1(e);
     d += h;
@@ -68,7 +68,7 @@ function compress(block: usize): void {
   add(28, h);
 }
 
-/** The block's 16 words, and 48 more made of them. */
+/** Loads the block's 16 words, and extends them by 48. */
 function expand(block: usize): void {
   for (let i: usize = 0; i < 64; i += 4) store<u32>(SCHEDULE + i, bswap<u32>(load<u32>(block + i)));
   for (let w: usize = SCHEDULE; w < SCHEDULE + 192; w += 32) {
@@ -83,13 +83,13 @@ function expand(block: usize): void {
   }
 }
 
-/** Makes a whole schedule with the round constants of its first 16 words, in place: 256 bytes. */
+/** Extends 16 words in place to a whole schedule (256 bytes), and adds the round constants. */
 export function completeSchedule(words: usize): void {
   for (let w = words; w < words + 192; w += 4) extend(w);
   for (let i: usize = 0; i < 256; i += 4) store<u32>(words + i, load<u32>(words + i) + load<u32>(ROUND + i));
 }
 
-/** The word 16 places further on. */
+/** Computes the word 16 positions ahead. */
 function extend(w: usize): void {
   store<u32>(w, load<u32>(w) + sigma0(load<u32>(w, 4)) + load<u32>(w, 36) + sigma1(load<u32>(w, 56)), 64);
 }

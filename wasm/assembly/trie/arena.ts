@@ -1,6 +1,6 @@
 /**
- * Memory for nodes. It grows from the end of what is laid out at compile time up to a limit that the host states, and is
- * taken in chunks; each chunk serves records of one size, and a freed record is used again for its own kind.
+ * The allocator for nodes. Memory grows from the end of the static data up to a limit that the host sets. It is divided
+ * into chunks that each hold records of one size. A freed record is reused for a record of the same kind.
  */
 import { popFree, pushFree } from './free-list';
 import {
@@ -22,16 +22,16 @@ import {
 const PAGE_BYTES: usize = 65536;
 const CHUNK_BYTES: usize = 65536;
 /**
- * Memory doubles, by 32 MiB at most. V8 takes all of it for new after each step, and collects the heap of the thread; pages that nobody
- * has written cost nothing.
+ * Memory doubles, by at most 32 MiB. V8 counts the whole memory as newly allocated after each step, and collects the
+ * thread's heap. Unwritten pages cost nothing.
  */
 const GROWTH_PAGES: u32 = 512;
 
-/** First byte that nothing uses yet. */
+/** The first unused byte. */
 let top: usize = 0;
-/** No byte behind this one is used. */
+/** `top` never exceeds this address. */
 let limit: usize = 0;
-/** Chunks that came back whole. The first word of each leads to the next. */
+/** A list of free chunks, linked through their first words. */
 let freeChunks: usize = 0;
 let freeChunkCount: u32 = 0;
 
@@ -46,8 +46,8 @@ let branchCursor: usize = 0;
 let branchEnd: usize = 0;
 
 /**
- * Blocks of long values: sizes in four steps per doubling, so that at most a fifth of a block is lost above 64
- * bytes, and a free list for each. A block is never cut, so there is nothing to merge; a size that went out of use keeps its blocks.
+ * Long values are stored in blocks, with a free list for each size. There are four sizes for each power of two, so a
+ * block above 64 bytes wastes at most a fifth. Blocks are never split or merged, so an unused size keeps its blocks.
  */
 const freeBlocks: usize = memory.data(512, 16);
 /** Larger blocks do not come from chunks. */
@@ -64,17 +64,17 @@ export function resetArena(limitBytes: usize): void {
   limit = limitBytes;
 }
 
-/** Bytes of memory that are or were in use. */
+/** The high-water mark of memory use. */
 export function usedBytes(): usize {
   return top;
 }
 
-/** True if `bytes` more may be taken from the end. */
+/** True if `bytes` more can be allocated at the top. */
 function fits(bytes: u64): bool {
   return <u64>top + bytes <= <u64>limit;
 }
 
-/** Takes bytes from the end; the caller has asked for room. Should the machine have none, this traps. */
+/** Allocates at the top. The caller has checked the limit. Traps if the machine is out of memory. */
 function takeTop(bytes: usize): usize {
   const at = top;
   top += (bytes + 63) & ~63;
@@ -88,12 +88,12 @@ function takeTop(bytes: usize): usize {
   return at;
 }
 
-/** A region of its own, or 0 where it does not fit. */
+/** Allocates a region outside the chunks. Returns 0 if it does not fit. */
 export function takeRegion(bytes: usize): usize {
   return fits(<u64>bytes + 64) ? takeTop(bytes) : 0;
 }
 
-/** A region that is not needed any more becomes chunks. */
+/** Turns a region that is no longer needed into free chunks. */
 export function giveRegion(at: usize, bytes: usize): void {
   for (let left = bytes; left >= CHUNK_BYTES; left -= CHUNK_BYTES) {
     store<u32>(at, <u32>freeChunks);
@@ -111,7 +111,7 @@ function takeChunk(): usize {
   return chunk;
 }
 
-/** Chunks to come by `count` records more. */
+/** The number of new chunks that `count` more records need. */
 function chunksFor(count: u64, free: u32, cursor: usize, end: usize, bytes: usize): u64 {
   const present = <u64>free + <u64>((end - cursor) / bytes);
   if (count <= present) return 0;
@@ -119,11 +119,11 @@ function chunksFor(count: u64, free: u32, cursor: usize, end: usize, bytes: usiz
   return (count - present + each - 1) / each;
 }
 
-/** True if so many leaves and branches, and values in so many bytes of blocks, can be made without passing the limit. */
+/** True if these leaves, branches and bytes of blocks can be allocated within the limit. */
 export function hasRoom(leafCount: u64, branchCount: u64, blockBytes: u64): bool {
   let chunks = chunksFor(leafCount, freeLeafCount, leafCursor, leafEnd, leafBytes);
   chunks += chunksFor(branchCount, freeBranchCount, branchCursor, branchEnd, branchBytes);
-  // A chunk of blocks may end in a rest too small for the next one.
+  // The end of a chunk may be too small for the next block.
   if (blockBytes > 0) chunks += 1 + (blockBytes + blockBytes / 8) / CHUNK_BYTES + 1;
   return fits((chunks > <u64>freeChunkCount ? chunks - <u64>freeChunkCount : 0) * CHUNK_BYTES);
 }
@@ -146,7 +146,7 @@ export function newLeaf(): usize {
   return leaf;
 }
 
-/** Frees a leaf that nobody refers to. One that only asks to delete has no value. */
+/** Frees an unreferenced leaf. A leaf that marks a deletion has no value. */
 export function freeLeaf(leaf: usize): void {
   const length = valueLength(leaf);
   if (length > <u32>INLINE_BYTES && length !== DELETES) freeBlock(load<u32>(valueSlot(leaf)), length);
@@ -179,15 +179,15 @@ export function freeBranch(branch: usize): void {
   branches--;
 }
 
-/** Branches that are freed together: the machine waits for all their children at once. */
+/** Branches are freed in groups, so that the cache misses on their children overlap. */
 const FREED_TOGETHER: usize = 32;
 const FREED: usize = memory.data(128, 16);
-/** Branches without an owner that still own their children, linked through their records. */
+/** A list of unreferenced branches that still hold references to their children. */
 let unowned: usize = 0;
-/** Keeps the loads that fetch children from being dropped as useless. */
+/** Stops the compiler from removing the loads that prefetch children. */
 let _fetched: u32 = 0;
 
-/** One owner less of a node; what nobody owns then is freed, all the way down. */
+/** Drops one reference to a node, and recursively frees the nodes that become unreferenced. */
 export function release(node: usize): void {
   disown(node);
   while (unowned !== 0) {
@@ -219,14 +219,14 @@ function disown(node: usize): void {
   unowned = node;
 }
 
-/** The number of a size: four to each power of two, from 64 bytes on. */
+/** The index of a block size. There are four for each power of two, starting at 64 bytes. */
 function sizeClass(bytes: usize): usize {
   if (bytes <= 64) return 0;
   const power: usize = 31 - clz<usize>(bytes - 1);
   return ((power - 6) << 2) + (((bytes - 1) >> (power - 2)) & 3) + <usize>1;
 }
 
-/** What a block of a size takes. */
+/** The size of the block that holds `bytes`. */
 export function blockBytesFor(bytes: usize): usize {
   if (bytes <= 64) return 64;
   const step: usize = 1 << (29 - clz<usize>(bytes - 1));

@@ -1,24 +1,24 @@
 /**
- * The changes of one update, in ascending order of their paths: for each, the first 32 bits of the path (high half) and
- * its staged leaf. Those 32 bits decide nearly every comparison without a look at the leaf.
+ * The changes of one update, sorted by path. Each is a u64: the first 32 bits of the path in the high half, and the
+ * staged leaf in the low half. Those 32 bits decide nearly every comparison without reading the leaf.
  */
 import { freeLeaf, giveRegion, takeRegion } from './arena';
 import { leafPath } from './layout';
 import { bitAt, firstDifference } from './path';
 
 const CHANGE_BYTES: usize = 8;
-/** Fewer than this are sorted by insertion: counting 256 values twice over takes longer. */
+/** Fewer changes than this use insertion sort, which is faster than two passes over 256 counters. */
 const INSERTION_MAX: u32 = 48;
 const COUNTS: usize = memory.data(1024, 16);
 const PATH_WORDS: u32 = 8;
 
-/** Two halves: the changes, and as much again to sort them into. */
+/** The first half holds the changes, and the second is scratch space for sorting. */
 let region: usize = 0;
 let regionBytes: usize = 0;
 let capacity: u32 = 0;
 let count: u32 = 0;
 
-/** Makes room for the changes of an update; false where the arena has none. */
+/** Allocates space for the changes of an update. Returns false if the arena is full. */
 export function openChanges(most: u32): bool {
   count = 0;
   if (most <= capacity) return true;
@@ -46,13 +46,13 @@ export function addChange(leaf: usize): void {
   count++;
 }
 
-/** Gives the staged leaves back; for an update that does not take place. */
+/** Frees the staged leaves of an aborted update. */
 export function dropChanges(): void {
   for (let i: u32 = 0; i < count; i++) freeLeaf(changedLeaf(i));
   count = 0;
 }
 
-/** After the update has taken its leaves. */
+/** Called after the merge has consumed the staged leaves. */
 export function closeChanges(): void {
   count = 0;
 }
@@ -69,12 +69,12 @@ function setChange(i: u32, value: u64): void {
   store<u64>(region + <usize>i * CHANGE_BYTES, value);
 }
 
-/** The leaf that a change would set; where its length is DELETES, it stands for its path only. */
+/** The staged leaf of a change. If its length is DELETES, only its path is meaningful. */
 export function changedLeaf(i: u32): usize {
   return <usize>(<u32>change(i));
 }
 
-/** Sorts by path, if they did not come so; of several changes of one path the last one stays. */
+/** Sorts by path, unless already sorted. Of several changes to one path, only the last is kept. */
 export function orderChanges(): void {
   if (!areSorted()) sort(0, count, 0);
   let kept: u32 = 0;
@@ -94,7 +94,7 @@ function areSorted(): bool {
   return true;
 }
 
-/** Sorts changes that agree in the words of the path before `word` by the rest; keeps the order of equal ones. */
+/** A stable sort of changes whose paths are equal before word number `word`. */
 function sort(from: u32, to: u32, word: u32): void {
   if (to - from < INSERTION_MAX) {
     insertionSort(from, to);
@@ -111,7 +111,7 @@ function sort(from: u32, to: u32, word: u32): void {
   if (word > 0) for (let i = from; i < to; i++) setChange(i, entry(changedLeaf(i), 0));
 }
 
-/** Stable, by one byte of the high half: into the other half of the region and back. */
+/** A stable sort by one byte of the high half, through the scratch space. */
 function countingSort(from: u32, to: u32, shift: u64): void {
   memory.fill(COUNTS, 0, 1024);
   for (let i = from; i < to; i++) {
@@ -122,7 +122,7 @@ function countingSort(from: u32, to: u32, shift: u64): void {
   let begins = from;
   for (let at = COUNTS; at < COUNTS + 1024; at += 4) {
     const size = load<u32>(at);
-    // All alike: nothing to do.
+    // All changes have the same byte.
     if (size === to - from) return;
     store<u32>(at, begins);
     begins += size;
@@ -130,9 +130,9 @@ function countingSort(from: u32, to: u32, shift: u64): void {
   for (let i = from; i < to; i++) {
     const value = change(i);
     const at = COUNTS + ((<usize>((value >> shift) & 0xff)) << 2);
-    const place = load<u32>(at);
-    store<u32>(at, place + 1);
-    store<u64>(target + <usize>place * CHANGE_BYTES, value);
+    const position = load<u32>(at);
+    store<u32>(at, position + 1);
+    store<u64>(target + <usize>position * CHANGE_BYTES, value);
   }
   const bytes = <usize>(to - from) * CHANGE_BYTES;
   memory.copy(region + <usize>from * CHANGE_BYTES, target + <usize>from * CHANGE_BYTES, bytes);
@@ -142,12 +142,12 @@ function insertionSort(from: u32, to: u32): void {
   for (let i = from; i < to; i++) setChange(i, entry(changedLeaf(i), 0));
   for (let i = from + 1; i < to; i++) {
     const value = change(i);
-    let place = i;
-    while (place > from && isAbove(change(place - 1), value)) {
-      setChange(place, change(place - 1));
-      place--;
+    let position = i;
+    while (position > from && isAbove(change(position - 1), value)) {
+      setChange(position, change(position - 1));
+      position--;
     }
-    setChange(place, value);
+    setChange(position, value);
   }
 }
 
@@ -173,7 +173,7 @@ export function differenceFrom(i: u32, path: usize): u32 {
   return firstDifference(leafPath(changedLeaf(i)), path);
 }
 
-/** The first of the changes `from` to `to - 1` whose bit is set; they agree in all bits before it. */
+/** The first change in [from, to) whose bit is set. Their paths are equal before that bit. */
 export function firstWithBit(bit: u32, from: u32, to: u32): u32 {
   while (from < to) {
     const middle = (from + to) >> 1;

@@ -1,4 +1,4 @@
-/** The published encodings, of which digests are the hashes. */
+/** The published node encodings. A digest is the hash of an encoding. */
 
 import { hashOne } from '../sha256/one';
 import {
@@ -18,12 +18,12 @@ import {
 } from './layout';
 import { bitAt, pathBelow } from './path';
 
-/** First byte of an encoding; keeps a leaf from being read as an inner node and the reverse. */
+/** The first byte of an encoding, which separates leaves from inner nodes. */
 export const LEAF: u8 = 0;
 export const INNER: u8 = 1;
 const EXTENSION: u8 = 2;
 
-/** What an empty subtree has for a digest. */
+/** The digest of an empty subtree. */
 export const PLACEHOLDER: usize = memory.data(48, 16);
 const MESSAGE: usize = memory.data(128, 16);
 
@@ -57,7 +57,7 @@ function addBig(a: usize, b: usize): u64 {
   return bswap<u64>(bswap<u64>(load<u64>(a)) + bswap<u64>(load<u64>(b)));
 }
 
-/** Where the trie sums, the totals stand behind the hash as they stand in the encoding. */
+/** In a sum trie, the totals follow the hash, in the same form as in the encoding. */
 export function copyTotals(digest: usize, encoding: usize, length: usize): void {
   if (!sums) return;
   store<u64>(digest, load<u64>(encoding + length - 16), 32);
@@ -72,20 +72,20 @@ function innerDigest(leftDigest: usize, rightDigest: usize, target: usize): void
   copyTotals(target, MESSAGE, length);
 }
 
-/** Moves the digest at `target` up one level; the other side of that level is `side`. */
+/** Moves the digest at `target` up one level. `side` is its sibling. */
 export function fold(target: usize, bit: u32, side: usize): void {
   if (bit === 0) innerDigest(target, side, target);
   else innerDigest(side, target, target);
 }
 
-/** Writes the digest at level `from` of a branch whose one-child levels began there. */
+/** Writes the digest that a branch would have if its one-child levels started at level `from`. */
 export function digestFrom(branch: usize, from: u32, target: usize): void {
   innerDigest(digestOf(left(branch)), digestOf(right(branch)), target);
   const path = pathBelow(branch);
   for (let level = bitOf(branch); level > from; level--) fold(target, bitAt(path, level - 1), PLACEHOLDER);
 }
 
-/** Writes the published encoding of a leaf that holds its value in place; returns its length. */
+/** Writes the published encoding of a leaf with an inline value, and returns its length. */
 export function encodeLeaf(leaf: usize, target: usize): usize {
   const length = valueLength(leaf);
   const value = target + 1 + pathBytes;
@@ -97,7 +97,7 @@ export function encodeLeaf(leaf: usize, target: usize): usize {
   return 1 + pathBytes + length + TOTALS_BYTES;
 }
 
-/** Writes the published encoding of a branch whose place begins at level `start`; returns its length. */
+/** Writes the published encoding of a branch that starts at level `start`, and returns its length. */
 export function encodeBranch(branch: usize, start: u32, target: usize): usize {
   if (start === bitOf(branch)) {
     writeInner(target, digestOf(left(branch)), digestOf(right(branch)));

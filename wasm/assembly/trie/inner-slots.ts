@@ -6,7 +6,7 @@ import { sums } from './layout';
 import { hashSlots, padSlots, SLOT_BYTES } from './slots';
 
 const SLOTS: usize = memory.data(512, 16);
-/** The digests of the two children of each node, and where its own goes: addresses, u32 each. */
+/** u32 addresses: the digests of each node's two children, and the target of its own digest. */
 const PAIRS: usize = memory.data(32, 16);
 const TARGETS: usize = memory.data(16, 16);
 
@@ -15,7 +15,7 @@ export function prepareInner(): void {
   for (let at: usize = 0; at < 32; at += 4) store<u32>(PAIRS + at, <u32>PLACEHOLDER);
 }
 
-/** Puts down inner node `i` of up to four. */
+/** Queues an inner node in slot `i` of four. */
 export function addInner(i: usize, left: usize, right: usize, target: usize): void {
   store<u32>(TARGETS + (i << 2), <u32>target);
   if (ASC_FEATURE_SIMD && !sums) {
@@ -26,7 +26,7 @@ export function addInner(i: usize, left: usize, right: usize, target: usize): vo
   }
 }
 
-/** Writes the digests of the `count` nodes that were put down. */
+/** Writes the digests of the `count` queued nodes. */
 export function hashInner(count: usize): void {
   if (ASC_FEATURE_SIMD && !sums) {
     hashInnerPairs(count);
@@ -43,7 +43,7 @@ function hashInnerPairs(count: usize): void {
     hashSlots(SLOTS, innerBytes(), 1, TARGETS);
     return;
   }
-  // Lanes without a node hash an older one again.
+  // Unused lanes hash an earlier node again.
   hashPairs(INNER, PAIRS);
   endFourAt(TARGETS, count);
 }

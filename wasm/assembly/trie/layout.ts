@@ -1,27 +1,26 @@
 /**
- * How nodes lie in memory. A reference is the address of a record; that of a leaf is odd, so that nobody must touch a
- * record to know its kind. 0 is the empty subtree.
+ * The memory layout of nodes. A reference is the address of a record, plus 1 for a leaf, so its kind is known without a
+ * load. The empty subtree is 0.
  *
- * A leaf:   0 references u32 · 4 bytes of its value u32 · 8 path (32, zeros behind a shorter one) · 40 digest · then the
- *           value: hashed ones and up to 32 bytes in place, longer ones as the address of a block.
- * A branch: 0 references u32 · 4 left u32 · 8 right u32 · 12 next of its list u32 · 16 start u8 · 17 bit u8 · 18 dirty u8 ·
- *           20 the path's bits from start on, as many as fit, u32 · 32 digest. 64 bytes, a cache line, where the trie does
- *           not sum.
+ * Leaf: 0 reference count u32 · 4 value length u32 · 8 path (32 bytes, zero-padded) · 40 digest · then the value. A
+ * hashed value or one of up to 32 bytes is inline. For a longer one, the leaf holds the address of a block.
+ * Branch: 0 reference count u32 · 4 left u32 · 8 right u32 · 12 next in its list u32 · 16 start u8 · 17 bit u8 · 18
+ * dirty u8 · 20 the 32 path bits from `start` u32 · 32 digest. Without sums it is 64 bytes, one cache line.
  *
- * A branch parts at bit `bit`; its one-child levels, `start` to `bit - 1`, are numbers here and hashes in its digest only.
+ * A branch splits at bit `bit`. Its one-child levels, `start` to `bit - 1`, have no records and only affect its digest.
  */
 export const HASH_BYTES: usize = 32;
-/** Sum and count, big-endian u64 each, behind the hash in every digest of a sum trie. */
+/** In a sum trie, each digest is a hash followed by the sum and the count, as big-endian u64. */
 export const TOTALS_BYTES: usize = 16;
-/** Paths are kept in 32 bytes, and depths in one: the deepest level is 255. */
+/** A path is stored in 32 bytes and a depth in one, so the deepest level is 255. */
 export const PATH_ROOM: usize = 32;
 export const LEVELS: u32 = 256;
-/** Values up to this many bytes stand in the leaf itself: as many as a hashed one takes. */
+/** Values up to the size of a hash are stored in the leaf itself. */
 export const INLINE_BYTES: usize = 32;
-/** In place of a value's length: this staged leaf asks to delete its path. */
+/** A value length that marks a staged leaf as a deletion of its path. */
 export const DELETES: u32 = 0xffffffff;
 
-/** What the host chose for all tries of this instance. */
+/** The settings of all tries in this instance. */
 export let sums: bool = false;
 export let hashesValues: bool = true;
 export let hashesPaths: bool = true;
@@ -47,7 +46,7 @@ export function isLeaf(node: usize): bool {
   return (node & 1) !== 0;
 }
 
-/** The record of a reference to a leaf. */
+/** The address of the record that a leaf reference points to. */
 export function leafOf(node: usize): usize {
   return node - 1;
 }
@@ -56,13 +55,13 @@ export function referencesOf(node: usize): u32 {
   return load<u32>(node & ~1);
 }
 
-/** One more owner of a node. */
+/** Adds a reference to a node. */
 export function retain(node: usize): void {
   const record = node & ~1;
   store<u32>(record, load<u32>(record) + 1);
 }
 
-/** One owner less where others remain. */
+/** Drops a reference that is not the last. */
 export function forget(node: usize): void {
   const record = node & ~1;
   store<u32>(record, load<u32>(record) - 1);
@@ -88,7 +87,7 @@ export function setValueLength(leaf: usize, length: u32): void {
   store<u32>(leaf, length, 4);
 }
 
-/** Where the value stands in the leaf, or the address of its block. */
+/** The field of a leaf that holds an inline value or the address of a block. */
 export function valueSlot(leaf: usize): usize {
   return leaf + leafValue;
 }

@@ -1,11 +1,10 @@
 /**
- * Merges sorted changes into a trie. The result is canonical: no one-child level is ever a node of its own, so roots and
- * proofs do not depend on history.
+ * Merges sorted changes into a trie. The result is canonical: a one-child level is never a node, so roots and proofs do
+ * not depend on history.
  *
- * Every function takes over one reference to the node it is given and gives one back to the node it returns. A node that
- * has no other owner is changed in place; a node that other tries see as well is copied, and its children get one owner
- * more. What is returned may still have its one-child levels begin where they began before: whoever attaches it puts that
- * right (`place`), so that a node which nothing changed is neither copied nor hashed again.
+ * Every function consumes one reference to the node that it is given, and returns one to its result. An unshared node
+ * is changed in place. A shared node is copied, and its children each gain a reference. A result may keep its old start
+ * level. The caller corrects it with `withStart`, so an unchanged node is neither copied nor hashed again.
  */
 import { freeBranch, freeLeaf, newBranch, release } from './arena';
 import { changeCount, changeDifference, changedLeaf, differenceFrom, firstWithBit } from './changes';
@@ -31,37 +30,40 @@ import {
   valueAt,
   valueLength,
 } from './layout';
-import { bitAt, noteSkip, partsAt, skipBit } from './path';
+import { bitAt, divergesAt, noteSkip, skipBit } from './path';
 import { mustSeal, seal } from './seal';
 import { TOGETHER, warm, warmLeaves } from './warm';
 
-/** Leaves gained by the update, minus leaves lost. */
+/** The net number of leaves that the update added. */
 export let growth: i32 = 0;
 /** Counts the leaves that were added, replaced or deleted. It may wrap around. */
 let edits: u32 = 0;
 
-/** The trie after `count` changes. */
+/** Applies `count` changes, and returns the new root. */
 export function mergeChanges(root: usize, count: u32): usize {
   growth = 0;
   if (root !== 0 && !isLeaf(root) && count > 1 && count <= TOGETHER) warm(root, 0, count);
   const merged = merge(root, 0, count);
-  return merged === 0 ? 0 : place(merged, 0);
+  return merged === 0 ? 0 : withStart(merged, 0);
 }
 
 function merge(node: usize, from: u32, to: u32): usize {
   if (from === to) return node;
   if (node === 0) return build(from, to);
   if (isLeaf(node)) return mergeLeaf(node, from, to);
-  // In sorted order the paths that leave the node earliest are at the ends.
-  const parts = min<u32>(partsAt(node, leafPath(changedLeaf(from))), partsAt(node, leafPath(changedLeaf(to - 1))));
-  if (parts < LEVELS) return split(node, parts, skipBit(node, parts), from, to);
+  // The changes are sorted, so the first or the last diverges earliest from the node.
+  const divergence = min<u32>(
+    divergesAt(node, leafPath(changedLeaf(from))),
+    divergesAt(node, leafPath(changedLeaf(to - 1))),
+  );
+  if (divergence < LEVELS) return split(node, divergence, skipBit(node, divergence), from, to);
   const middle = firstWithBit(bitOf(node), from, to);
   return referencesOf(node) === 1 ? changeInPlace(node, from, middle, to) : changeCopy(node, from, middle, to);
 }
 
 /**
- * Branches that the merge can make at most: one for each leaf that it sets, and a copy of each that others see too, on the
- * way of a change or beside it, where a delete may lift it. `shared`: the root is one of them.
+ * An upper bound on the branches that the merge creates: one for each leaf that it sets, and a copy of each shared
+ * branch on the path of a change or beside it, where a deletion may lift it. `shared` says whether the root is shared.
  */
 export function countNew(root: usize, shared: bool): u64 {
   const count = changeCount();
@@ -70,7 +72,7 @@ export function countNew(root: usize, shared: bool): u64 {
   return branches;
 }
 
-/** What a shared branch leads to is seen by others as well. */
+/** The descendants of a shared branch are shared too. */
 function countCopies(node: usize, shared: bool, from: u32, to: u32): u64 {
   if (isLeaf(node)) return 0;
   const isShared = shared || referencesOf(node) > 1;
@@ -81,8 +83,8 @@ function countCopies(node: usize, shared: bool, from: u32, to: u32): u64 {
 }
 
 /**
- * Merges into a child of a branch into which `count` changes go. A large update is cut into groups of up to TOGETHER changes,
- * each of which is fetched, merged and hashed while it is in the cache.
+ * Merges into one child of a branch that receives `count` changes. A large update is split into groups of up to
+ * TOGETHER changes. Each group is prefetched, merged and hashed while it is in the CPU cache.
  */
 function mergeChild(child: usize, from: u32, to: u32, count: u32): usize {
   if (count <= TOGETHER || to - from > TOGETHER || to - from <= 1) return merge(child, from, to);
@@ -93,7 +95,7 @@ function mergeChild(child: usize, from: u32, to: u32, count: u32): usize {
   return merged;
 }
 
-/** A subtree of nothing but changes. */
+/** Builds a subtree from changes alone. */
 function build(from: u32, to: u32): usize {
   if (to - from === 1) return put(from);
   const bit = changeDifference(from, to - 1);
@@ -114,8 +116,8 @@ function put(i: u32): usize {
 
 function mergeLeaf(node: usize, from: u32, to: u32): usize {
   const path = leafPath(leafOf(node));
-  const parts = min<u32>(differenceFrom(from, path), differenceFrom(to - 1, path));
-  if (parts < LEVELS) return split(node, parts, bitAt(path, parts), from, to);
+  const divergence = min<u32>(differenceFrom(from, path), differenceFrom(to - 1, path));
+  if (divergence < LEVELS) return split(node, divergence, bitAt(path, divergence), from, to);
   const leaf = changedLeaf(from);
   if (valueLength(leaf) === DELETES) {
     growth--;
@@ -124,7 +126,7 @@ function mergeLeaf(node: usize, from: u32, to: u32): usize {
     release(node);
     return 0;
   }
-  if (holdSame(leaf, leafOf(node))) {
+  if (hasSameValue(leaf, leafOf(node))) {
     freeLeaf(leaf);
     return node;
   }
@@ -133,15 +135,15 @@ function mergeLeaf(node: usize, from: u32, to: u32): usize {
   return leaf + 1;
 }
 
-function holdSame(a: usize, b: usize): bool {
+function hasSameValue(a: usize, b: usize): bool {
   const length = valueLength(a);
   if (length !== valueLength(b)) return false;
   if (memory.compare(valueAt(a), valueAt(b), length) !== 0) return false;
-  // The totals of a leaf stand in its digest, behind the hash.
+  // The totals of a leaf follow the hash in its digest.
   return !sums || memory.compare(a + 40 + 32, b + 40 + 32, 16) === 0;
 }
 
-/** Parts the changes at `bit`; the node, whole, goes to its own side. */
+/** Splits the changes at `bit`. The whole node goes to `side`. */
 function split(node: usize, bit: u32, side: u32, from: u32, to: u32): usize {
   const middle = firstWithBit(bit, from, to);
   const leftNode = merge(side === 0 ? node : 0, from, middle);
@@ -149,13 +151,13 @@ function split(node: usize, bit: u32, side: u32, from: u32, to: u32): usize {
   return join(leftNode, rightNode, bit);
 }
 
-/** Two subtrees under a new branch; one alone stays what it is. */
+/** Joins two subtrees under a new branch. If one is empty, returns the other. */
 function join(leftNode: usize, rightNode: usize, bit: u32): usize {
   if (leftNode === 0) return rightNode;
   if (rightNode === 0) return leftNode;
   const branch = newBranch();
   setLevels(branch, bit, bit);
-  setChildren(branch, place(leftNode, bit + 1), place(rightNode, bit + 1));
+  setChildren(branch, withStart(leftNode, bit + 1), withStart(rightNode, bit + 1));
   setDirty(branch, false);
   mustSeal(branch);
   return branch;
@@ -170,12 +172,12 @@ function changeInPlace(branch: usize, from: u32, middle: u32, to: u32): usize {
     return newLeft === 0 ? newRight : newLeft;
   }
   const bit = bitOf(branch);
-  setChildren(branch, place(newLeft, bit + 1), place(newRight, bit + 1));
+  setChildren(branch, withStart(newLeft, bit + 1), withStart(newRight, bit + 1));
   if (edits !== editsBefore) mustSeal(branch);
   return branch;
 }
 
-/** A branch that other tries see. Its children are merged with an owner more, which keeps them as they are. */
+/** Changes a shared branch. Its children are retained before the merge, so that they are not changed in place. */
 function changeCopy(branch: usize, from: u32, middle: u32, to: u32): usize {
   const oldLeft = left(branch);
   const oldRight = right(branch);
@@ -199,14 +201,14 @@ function copyOf(branch: usize, leftNode: usize, rightNode: usize): usize {
   const bit = bitOf(branch);
   setLevels(copy, startOf(branch), bit);
   setSkip(copy, skipOf(branch));
-  setChildren(copy, place(leftNode, bit + 1), place(rightNode, bit + 1));
+  setChildren(copy, withStart(leftNode, bit + 1), withStart(rightNode, bit + 1));
   setDirty(copy, false);
   mustSeal(copy);
   return copy;
 }
 
 /** The same subtree with its one-child levels beginning at `start`. A leaf is the same at any depth. */
-function place(node: usize, start: u32): usize {
+function withStart(node: usize, start: u32): usize {
   if (isLeaf(node) || startOf(node) === start) return node;
   let branch = node;
   if (referencesOf(node) !== 1) {

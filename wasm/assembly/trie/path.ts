@@ -1,7 +1,7 @@
-/** Paths: bit strings of up to 256 bits, the most significant bit of the first byte first; 0 is left, 1 is right. */
+/** A path has up to 256 bits, most significant first. A 0 goes left, and a 1 goes right. */
 import { bitOf, isLeaf, LEVELS, leafOf, leafPath, left, PATH_ROOM, setSkip, skipOf, startOf } from './layout';
 
-/** As many bits of the path of a branch as the record holds. */
+/** The number of path bits that a branch record holds. */
 const SKIP_BITS: u32 = 32;
 
 export function bitAt(path: usize, index: u32): u32 {
@@ -17,19 +17,19 @@ export function firstDifference(a: usize, b: usize): u32 {
   return LEVELS;
 }
 
-/** 32 bits of a path from any one on. Behind a path stands its leaf's digest: reading over its end does no harm. */
+/** 32 bits of a path, starting at any bit. Reading past the end is safe, because the leaf's digest follows. */
 function window(path: usize, from: u32): u32 {
   const bits = bswap<u64>(load<u64>(path + (from >> 3)));
   return <u32>((bits << (from & 7)) >> 32);
 }
 
-/** The path of a leaf below: all of them agree on the bits above the branch. */
+/** The path of any leaf below the node. They all share the bits above it. */
 export function pathBelow(node: usize): usize {
   while (!isLeaf(node)) node = left(node);
   return leafPath(leafOf(node));
 }
 
-/** Takes down the path's bits over the one-child levels, for those who come by later. */
+/** Caches the path bits of the one-child levels in the branch record. */
 export function noteSkip(branch: usize): void {
   const start = startOf(branch);
   if (start < bitOf(branch)) setSkip(branch, window(pathBelow(branch), start));
@@ -42,8 +42,8 @@ export function skipBit(branch: usize, level: u32): u32 {
   return bitAt(pathBelow(branch), level);
 }
 
-/** The first one-child level at which a path that shares all bits above parts from a branch, or 256. */
-export function partsAt(branch: usize, path: usize): u32 {
+/** The first one-child level at which a path diverges from a branch, or 256. The bits above must be equal. */
+export function divergesAt(branch: usize, path: usize): u32 {
   const start = startOf(branch);
   const span = bitOf(branch) - start;
   if (span === 0) return LEVELS;

@@ -1,4 +1,4 @@
-/** Walks down a trie that leave a proof for the host to take: siblings from the top, and what the walk ended at. */
+/** Builds proofs for the host to read: the siblings from the root down, and the node at which the walk ended. */
 import { copyDigest, digestFrom, encodeBranch, encodeLeaf, fold, PLACEHOLDER } from './encode';
 import { addInner, hashInner } from './inner-slots';
 import {
@@ -15,25 +15,25 @@ import {
   startOf,
   valueLength,
 } from './layout';
-import { bitAt, firstDifference, partsAt, skipBit } from './path';
+import { bitAt, divergesAt, firstDifference, skipBit } from './path';
 
-/** The path asked for: 32 bytes, zeros behind a shorter one. Four of them: as many proofs are verified at a time. */
+/** The queried path, zero-padded to 32 bytes. There are four, because four proofs are verified at once. */
 export const QUERY: usize = memory.data(128, 16);
-/** Digests of siblings: of a proof that is made from the top down, of those that are verified from the bottom up. */
+/** Sibling digests: top-down when a proof is built, and bottom-up when proofs are verified. */
 export const SIDES: usize = memory.data(49152, 16);
 export const SIDES_BYTES: usize = 12288;
 /** How many siblings each of four proofs has, u32 each. */
 export const SIDE_COUNTS: usize = memory.data(16, 16);
-/** Levels at which the walk to the closest leaf found its own side empty, a byte each. */
+/** The levels at which the walk to the closest leaf found its side empty, u8 each. */
 export const FLIPS: usize = memory.data(256, 16);
-/** The digests that `foldSides` and its like work on. */
+/** The running digests of `foldSides` and `climb`. */
 export const FOLDED: usize = memory.data(256, 16);
 export const FOLDED_BYTES: usize = 64;
 
 /**
- * What a walk came to, u32 each: how many siblings and how many flips; the leaf that it ended at, or 0 of an empty place;
- * the lowest sibling, 0, a leaf (its reference is odd) or a branch, and the bytes of its encoding, which stands behind the
- * last of SIDES; 0 of a leaf with a long value.
+ * The result of a walk, u32 each: the number of siblings; the number of flips; the leaf reached, or 0; the reference to
+ * the lowest sibling, or 0; and the length of that sibling's encoding, which follows the last digest in SIDES. The
+ * length is 0 for a leaf with a long value.
  */
 export const WALKED: usize = memory.data(20, 16);
 
@@ -52,14 +52,14 @@ export function find(root: usize): usize {
   return leafOf(node);
 }
 
-/** The way to QUERY; true if it ends at the very leaf. */
+/** Walks to QUERY. Returns true if a leaf has exactly that path. */
 export function prove(root: usize): bool {
   begin();
   let node = root;
   while (node !== 0 && !isLeaf(node)) {
-    const parts = partsAt(node, QUERY);
-    if (parts < LEVELS) {
-      leave(node, parts);
+    const divergence = divergesAt(node, QUERY);
+    if (divergence < LEVELS) {
+      diverge(node, divergence);
       return false;
     }
     node = descend(node);
@@ -68,7 +68,7 @@ export function prove(root: usize): bool {
   return foundLeaf !== 0 && firstDifference(leafPath(foundLeaf), QUERY) === LEVELS;
 }
 
-/** The way to the leaf closest to QUERY: to the other side wherever its own is empty. */
+/** Walks to the leaf closest to QUERY, taking the other side wherever its own side is empty. */
 export function proveClosest(root: usize): void {
   begin();
   let node = root;
@@ -116,7 +116,7 @@ function addSide(digest: usize): void {
   sideCount++;
 }
 
-/** Through the one-child levels of a branch and to the child on the path's side. */
+/** Passes the one-child levels of a branch, and returns the child on the path's side. */
 function descend(branch: usize): usize {
   const bit = bitOf(branch);
   for (let level = startOf(branch); level < bit; level++) addSide(PLACEHOLDER);
@@ -127,18 +127,18 @@ function descend(branch: usize): usize {
   return goesRight ? right(branch) : left(branch);
 }
 
-/** Off the one-child levels of a branch: the place is empty, and the rest of the branch is its sibling. */
-function leave(branch: usize, parts: u32): void {
-  for (let level = startOf(branch); level < parts; level++) addSide(PLACEHOLDER);
-  digestFrom(branch, parts + 1, SIDES + <usize>sideCount * digestBytes);
+/** Ends a walk that diverges within the one-child levels of a branch. The rest of the branch is the sibling. */
+function diverge(branch: usize, divergence: u32): void {
+  for (let level = startOf(branch); level < divergence; level++) addSide(PLACEHOLDER);
+  digestFrom(branch, divergence + 1, SIDES + <usize>sideCount * digestBytes);
   sideCount++;
   sibling = branch;
-  siblingStart = parts + 1;
+  siblingStart = divergence + 1;
   siblingBytes = encodeSibling();
   report();
 }
 
-/** The roots that SIDES, from the bottom up, give with FOLDED at the end of QUERY, of up to four proofs; to FOLDED. */
+/** Computes the roots of up to four proofs in FOLDED, from the leaf digests in FOLDED, SIDES and QUERY. */
 export function foldSides(proofs: u32): void {
   for (let i: u32 = 0; ; i++) {
     let slots: usize = 0;
@@ -155,7 +155,7 @@ export function foldSides(proofs: u32): void {
   }
 }
 
-/** The digest at level `from` of a subtree that is FOLDED at level `to`, alone along QUERY; to FOLDED. */
+/** Moves the digest in FOLDED from level `to` up to level `from` along QUERY, with empty siblings. */
 export function climb(from: u32, to: u32): void {
   for (let level = to; level > from; level--) fold(FOLDED, bitAt(QUERY, level - 1), PLACEHOLDER);
 }

@@ -1,6 +1,6 @@
 /**
- * Digests of changed branches, from the deepest level up, four at a time. A branch with one-child levels above it takes
- * part in several levels: its running digest climbs until it reaches `start`.
+ * Hashes changed branches from the deepest level up, four at a time. A branch with one-child levels is hashed at each
+ * of them, until its digest reaches `start`.
  */
 
 import { PLACEHOLDER } from './encode';
@@ -13,7 +13,7 @@ const LISTS: usize = memory.data(1024, 16);
 /** The branches of the four slots, u32 each. */
 const BRANCHES: usize = memory.data(16, 16);
 
-/** Puts a branch down for hashing, if it is not yet. */
+/** Queues a branch for hashing, unless it is already queued. */
 export function mustSeal(branch: usize): void {
   if (isDirty(branch)) return;
   setDirty(branch, true);
@@ -26,7 +26,7 @@ function push(branch: usize, level: u32): void {
   store<u32>(list, <u32>branch);
 }
 
-/** Hashes all branches that were put down. One that is moved afterwards is put down again. */
+/** Hashes all queued branches. A branch that is moved afterwards is queued again. */
 export function seal(): void {
   for (let level = LEVELS; level > 0; level--) sealLevel(level - 1);
 }
@@ -47,7 +47,7 @@ function sealLevel(level: u32): void {
   }
 }
 
-/** The node that a branch has at this level: its two children, or itself beside an empty place. */
+/** Queues the branch's inner node at this level: its two children, or its running digest and an empty sibling. */
 function addLevel(slot: usize, branch: usize, level: u32): void {
   const digest = digestOf(branch);
   if (bitOf(branch) === level) addInner(slot, digestOf(left(branch)), digestOf(right(branch)), digest);

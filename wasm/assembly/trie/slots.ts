@@ -1,4 +1,4 @@
-/** Four messages of one or two blocks, padded once: writers fill in the message only. */
+/** Slots for four messages of one or two blocks. They are padded once, so callers write only the message. */
 import { BLOCK_BYTES, tailBytes } from '../sha256/constants';
 import { begin, compressFour, endFourAt } from '../sha256/four';
 import { hashOne } from '../sha256/one';

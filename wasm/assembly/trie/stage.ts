@@ -1,6 +1,6 @@
 /**
- * Takes the entries of an update in batches: hashes keys and values, and makes of each entry the leaf that it may become,
- * with its digest. Nothing of the trie changes until the last batch is there.
+ * Stages the entries of an update in batches: hashes keys and values, and creates a leaf with its digest for each
+ * entry. The trie does not change until the update is committed.
  */
 import { hashEqual, hashMixed } from '../sha256/batch';
 import { endFourAt } from '../sha256/four';
@@ -25,12 +25,12 @@ import {
 } from './layout';
 import { hashSlots, padSlots, SLOT_BYTES } from './slots';
 
-/** Entries of one batch at most. */
+/** The maximum number of entries in a batch. */
 export const BATCH_MAX: u32 = 1024;
-/** Where keys of different lengths begin and the last one ends, addresses; the same of values. */
+/** For keys of different lengths: the address of each, followed by the end of the last. Likewise for values. */
 export const KEY_OFFSETS: usize = memory.data(4100, 16);
 export const VALUE_OFFSETS: usize = memory.data(4100, 16);
-/** Weights, u64 each; and 1 for each entry that is to be deleted. */
+/** The u64 weight of each entry, and a flag that is 1 for a deletion. */
 export const WEIGHTS: usize = memory.data(8192, 16);
 export const DELETE_FLAGS: usize = memory.data(1024, 16);
 
@@ -43,7 +43,7 @@ const TARGETS: usize = memory.data(16, 16);
 const LEAVES: usize = memory.data(16, 16);
 const PAIRS: usize = memory.data(32, 16);
 
-/** What a batch can come to. */
+/** The results of `stageBatch`. */
 const TAKEN: i32 = 0;
 const FULL: i32 = 1;
 
@@ -52,7 +52,7 @@ function leafLength(): usize {
   return 1 + pathBytes + HASH_BYTES + (sums ? TOTALS_BYTES : 0);
 }
 
-/** Of a leaf that holds its value: bytes of the encoding before and behind the value. */
+/** For an unhashed value: the bytes of the leaf's encoding before and after it. */
 function leafHead(): usize {
   return 1 + pathBytes;
 }
@@ -62,16 +62,16 @@ export function prepareStage(): void {
   for (let at: usize = 0; at < 32; at += 4) store<u32>(PAIRS + at, <u32>PATHS);
 }
 
-/** True if the leaves of an update of `count` entries have room, but for long values. */
+/** True if the leaves of an update of `count` entries fit, not counting long values. */
 export function openStage(count: u32): bool {
   return openChanges(count) && hasRoom(count, 0, 0);
 }
 
 /**
- * Takes `count` entries. `keyBytes` and `valueBytes` are the lengths of all keys or values, which then follow each other
- * from `keys` and `values`; -1: the offsets tell. Values that are not hashed always have offsets, which lead to the place
- * of each value's encoding: `leafHead` bytes before the value, in a sum trie 16 behind it, are left free.
- * `raw`: keys are paths of 32 bytes, values to be hashed are digests already.
+ * Stages `count` entries. `keyBytes` and `valueBytes` are the fixed lengths of the keys and values, which are
+ * concatenated at `keys` and `values`, or -1 to use the offsets. Unhashed values always use offsets, which point to
+ * each leaf's encoding: the host leaves `leafHead` bytes free before the value, and in a sum trie 16 after it.
+ * With `raw`, keys are already 32-byte paths, and values that would be hashed are already digests.
  */
 export function stageBatch(
   count: u32,
@@ -97,7 +97,7 @@ export function stageBatch(
   return TAKEN;
 }
 
-/** Where the paths of the keys of a batch are, until the next one. */
+/** The address of the paths of a batch's keys. It is valid until the next batch. */
 function pathsOf(count: u32, keys: usize, keyBytes: i32): usize {
   if (!hashesPaths) cutPaths(count, keys, keyBytes);
   else if (keyBytes < 0) hashMixed(0, KEY_OFFSETS, count, PATHS);
@@ -105,7 +105,7 @@ function pathsOf(count: u32, keys: usize, keyBytes: i32): usize {
   return PATHS;
 }
 
-/** Paths that are the first bytes of the keys, with zeros behind. */
+/** Uses the first bytes of each key as its path, zero-padded. */
 function cutPaths(count: u32, keys: usize, keyBytes: i32): void {
   for (let i: usize = 0; i < <usize>count; i++) {
     const key = keyBytes < 0 ? <usize>load<u32>(KEY_OFFSETS + (i << 2)) : keys + i * <usize>keyBytes;
@@ -115,7 +115,7 @@ function cutPaths(count: u32, keys: usize, keyBytes: i32): void {
   }
 }
 
-/** Blocks that the values of a batch may need. */
+/** The bytes of blocks that the values of a batch may need. */
 function blockBytes(count: u32): u64 {
   let bytes: u64 = 0;
   for (let i: usize = 0; i < <usize>count; i++) {
@@ -134,7 +134,7 @@ function isDelete(i: usize, deletes: bool): bool {
   return deletes && load<u8>(DELETE_FLAGS + i) !== 0;
 }
 
-/** A leaf with its path, and put down as a change. */
+/** Creates a leaf with this path, and adds it to the changes. */
 function stageLeaf(path: usize): usize {
   const leaf = newLeaf();
   const target = leafPath(leaf);
@@ -146,7 +146,7 @@ function stageLeaf(path: usize): usize {
   return leaf;
 }
 
-/** Sum and count of a leaf, behind the hash in its digest. */
+/** Writes the sum and count of a leaf after the hash in its digest. */
 function setTotals(leaf: usize, i: usize): void {
   if (!sums) return;
   store<u64>(leafDigest(leaf), bswap<u64>(load<u64>(WEIGHTS + (i << 3))), 32);
@@ -191,7 +191,7 @@ function hashLeaves(count: usize): void {
     hashSlots(SLOTS, leafLength(), <u32>count, TARGETS);
     return;
   }
-  // Lanes without a leaf hash an older one again.
+  // Unused lanes hash an earlier leaf again.
   hashPairs(LEAF, PAIRS);
   endFourAt(TARGETS, count);
 }
@@ -199,7 +199,7 @@ function hashLeaves(count: usize): void {
 function writeSlot(slot: usize, leaf: usize): void {
   const path = leafPath(leaf);
   const hash = slot + 1 + pathBytes;
-  // A path shorter than its room is overwritten by the hash behind it.
+  // The hash that follows overwrites the excess of a shorter path.
   for (let at: usize = 0; at < PATH_ROOM; at += 8) store<u64>(slot + 1 + at, load<u64>(path + at));
   for (let at: usize = 0; at < HASH_BYTES; at += 8) store<u64>(hash + at, load<u64>(valueSlot(leaf) + at));
   if (!sums) return;
@@ -207,7 +207,7 @@ function writeSlot(slot: usize, leaf: usize): void {
   store<u64>(hash, load<u64>(leafDigest(leaf), 40), 40);
 }
 
-/** Leaves that hold their values: the encodings are completed where the values stand, and hashed there. */
+/** Stages leaves with unhashed values. Each encoding is completed around its value and hashed in place. */
 function stageWhole(count: u32, paths: usize, deletes: bool): void {
   for (let i: usize = 0; i < <usize>count; i++) {
     const encoding = load<u32>(VALUE_OFFSETS + (i << 2));
@@ -242,7 +242,7 @@ function keepValue(leaf: usize, value: usize, length: usize): void {
   memory.copy(target, value, length);
 }
 
-/** Hashes messages that begin where KEY_OFFSETS tells, as many as a batch has at most, to HASHES. */
+/** Hashes up to BATCH_MAX messages at KEY_OFFSETS into HASHES. */
 export function hashMessages(count: u32): void {
   hashMixed(0, KEY_OFFSETS, count, HASHES);
 }

@@ -1,18 +1,18 @@
 /**
- * Brings what an update will touch into the caches. A descent waits at each level for memory, one change after the
- * other; here many changes go down level by level together, and the machine waits for all of them at once.
+ * Prefetches the nodes that an update will touch. A single descent has a cache miss at each level. Here many changes
+ * descend level by level together, so their misses overlap.
  */
 import { changeBit, changedLeaf } from './changes';
 import { bitOf, digestBytes, digestOf, isLeaf, left, right } from './layout';
 
-/** Changes that go down together: the nodes that they touch, some 20 each, stay in a cache of the second level. */
+/** The number of changes that descend together. They touch about 20 nodes each, which fit in the L2 cache. */
 export const TOGETHER: u32 = 256;
 const CURSORS: usize = memory.data(1024, 16);
 
-/** Keeps the loads below from being dropped as useless. */
+/** Stops the compiler from removing the loads below. */
 let _seen: u32 = 0;
 
-/** For the changes `from` to `to - 1`, at most TOGETHER, below a branch. */
+/** Prefetches below a branch for the changes in [from, to), at most TOGETHER of them. */
 export function warm(branch: usize, from: u32, to: u32): void {
   for (let i = from; i < to; i++) store<u32>(CURSORS + ((<usize>(i - from)) << 2), <u32>branch);
   let goesOn = true;
@@ -30,12 +30,12 @@ export function warm(branch: usize, from: u32, to: u32): void {
   }
 }
 
-/** The new leaves of the changes `from` to `to - 1`. They lie in the order in which they were staged. */
+/** Prefetches the new leaves of the changes in [from, to). In memory they are in staging order, not path order. */
 export function warmLeaves(from: u32, to: u32): void {
   for (let i = from; i < to; i++) touch(changedLeaf(i) + 1);
 }
 
-/** The references and the digest of a sibling: where it is copied it gets an owner more, and its digest is hashed. */
+/** Loads the reference count and digest of a sibling. A copy of its parent increments one and hashes the other. */
 function touch(node: usize): void {
   _seen ^= load<u32>(node & ~1) ^ load<u32>(digestOf(node) + digestBytes - 4);
 }
