@@ -8,7 +8,7 @@ test('recently used entries keep their latest values, and the size never exceeds
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 6 }), fc.array(use, { maxLength: 200 }), (capacity, uses) => {
       const cache = new LruMap<number, number>(capacity);
-      /** All that was ever set, the last used at the end. */
+      /** Every entry that was ever set, with the most recently used last. */
       const model = new Map<number, number>();
       for (const [key, value] of uses) {
         const recent = [...model].slice(-capacity);

@@ -16,7 +16,7 @@ function node(change: Partial<NodeSample>): NodeSample {
   return { node: 1, state: 'running', pid: 7, height: 0, actor_restarts: 0, ...nothing, ...change };
 }
 
-/** As many samples as are wanted, each by its time. */
+/** `count` samples, each computed from its time. */
 function samples(count: number, at: (atSeconds: number, index: number) => Partial<Sample>): Sample[] {
   return Array.from({ length: count }, (_, index) => {
     const atSeconds = index * EVERY_SECONDS;
@@ -69,7 +69,7 @@ test('database memory is the proportional share of each of its processes', () =>
 });
 
 test('restarts are summed across the runs of a node, and a restart storm is detected', () => {
-  // Two in a minute; then another process, whose counter begins anew, with a hundred in its last minute.
+  // Two restarts in a minute. Then a new process, whose counter starts again, has a hundred in its last minute.
   const restarts = [0, 1, 1, 2, 2, 2, 3, 3, null, 0, 1, 1, 1, 101];
   const look = samples(restarts.length, (_atSeconds, index) => ({
     nodes: [node({ actor_restarts: restarts[index]!, pid: index < 8 ? 7 : 8, height: index })],

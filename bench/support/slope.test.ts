@@ -54,7 +54,7 @@ test('a slow oscillation gives a larger error than fast noise of the same amplit
 });
 
 test('groups at different levels share a slope', () => {
-  // Each new life begins low: all points together would show a fall.
+  // Each process starts low, so one fit over all points would show a decrease.
   const life = (start: number, level: number): Point[] =>
     [0, 1, 2, 3].map((age) => ({ x: start + age, y: level + 3 * age }));
   near(fitCommonSlope([life(0, 100), life(10, 50), life(20, 10)])?.slope, 3);

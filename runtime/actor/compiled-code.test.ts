@@ -13,7 +13,7 @@ const seen: string[] = [];
 (globalThis as { seen?: string[] }).seen = seen;
 after(() => rmSync(folder, { recursive: true }));
 
-/** Runs the script as another thread would: within one, V8 remembers a script by its text, but in files by its length. */
+/** Runs the script as another thread would. V8 caches by text within a thread, but files are matched by length. */
 function start(): void {
   writeFileSync(
     script,

@@ -5,7 +5,7 @@ import type { Protocol } from '../messaging/protocol.ts';
 import type { Context } from './actor.ts';
 import { openResources } from './resources.ts';
 
-/** All of a context that is used here. */
+/** The parts of a context that are used here. */
 const contextOf = (fail: (error: unknown) => void) => ({ fail, clock: systemClock }) as Context<Protocol, object>;
 
 const unexpected = (error: unknown): void => assert.fail(String(error));

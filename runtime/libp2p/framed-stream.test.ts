@@ -12,7 +12,7 @@ class FakeStream extends EventTarget {
   writeStatus = 'writable';
   writableNeedsDrain = false;
   readonly sent: number[] = [];
-  /** Slices it takes before it says stop. */
+  /** The slices that it accepts before it signals backpressure. */
   room = 3;
 
   send(data: Uint8Array): boolean {

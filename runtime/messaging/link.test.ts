@@ -9,7 +9,7 @@ import { frameCodec, OP, type WireEnvelope } from './wire.ts';
 
 const LANE: Lane = 'bulk';
 
-/** Two ends in one thread; `receive` is what the second does with a message. */
+/** Two ends of a link in one thread. `receive` handles the messages of the second. */
 function pair(receive: (envelope: WireEnvelope, weight: number, finished: (weight: number) => void) => void) {
   const tasks: (() => void)[] = [];
   const schedule = (task: () => void) => tasks.push(task);

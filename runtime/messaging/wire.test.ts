@@ -29,7 +29,7 @@ test('any message survives a hop: declared, undeclared, nested, big', () => {
     value: fc.oneof(
       fc.string(),
       fc.integer(),
-      // MessagePack writes -0 as the integer 0, and no message means anything by the difference.
+      // MessagePack writes -0 as the integer 0. No message depends on the difference.
       fc.double({ noNaN: true }).map((number) => number + 0),
       fc.bigInt({ min: -(2n ** 200n), max: 2n ** 200n }),
       fc.boolean(),
@@ -100,7 +100,7 @@ test('a link can use any number of shapes repeatedly', () => {
     const records = Array.from({ length: count }, (_, index) => [`a${index}`, 'b']);
     const protocol = { ...echoProtocol, name: 'wide', records };
     const [sender, receiver] = [frameCodec([protocol]), frameCodec([protocol])];
-    // The readers of a shape are replaced by quicker ones after some use.
+    // msgpackr optimizes the reader of a shape after a few uses.
     for (let use = 0; use < 5; use++) {
       const bodies = records.map(([first], index) => ({
         [first!]: index,

@@ -74,7 +74,7 @@ async function start(
   return { supervisor, caller: context!.peer(callerProtocol), context: context! };
 }
 
-/** Asks until the answer is as wanted; a restart takes a moment. */
+/** Repeats a request until the response is the wanted one. It fails while an actor restarts. */
 async function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> {
   for (const end = performance.now() + 30_000; performance.now() < end; ) {
     try {
@@ -88,7 +88,7 @@ async function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): 
   throw new Error('the wanted answer did not come');
 }
 
-/** A thread that is told to hang, or to wait for the system, has begun with it once it does not beat. */
+/** Resolves when a thread that was told to block has stopped its heartbeat. */
 async function blocked(supervisor: Supervisor, beats = 2): Promise<void> {
   await until(
     async () => supervisor.status()[0]!.silent_ms ?? 0,
@@ -134,7 +134,7 @@ for (const how of ['die', 'exit']) {
 test('a blocked thread can be killed and is restarted', async () => {
   const { caller, supervisor } = await start();
   const provoked = caller.ask('provoke', { how: 'hang' });
-  // Before its asker gives up.
+  // Before its caller times out.
   await blocked(supervisor, 1.5);
   await supervisor.kill('echo');
   assert.deepEqual(await provoked, { code: 'ACTOR_RESTARTED' });
@@ -269,7 +269,7 @@ test('the last log lines of a crashed thread are in the log', async () => {
     assert.equal(last?.actor, 'echo');
     assert.equal(last?.err.code, 'ECHO_DIED');
     assert.match(last?.err.stack, /echo\.[jt]s/);
-    // Renamed, as whoever rotates logs does it, and with another level from now on.
+    // Rename the file as logrotate does, and change the level.
     renameSync(file, `${file}.1`);
     await until(say(caller), ({ code }) => code === '');
     await supervisor.renewLog('error');
@@ -296,7 +296,7 @@ test('with human-readable logs, the last lines of a crashed thread reach the mai
   );
 });
 
-/** The counter of this node's replacements of `echo`, by reason. */
+/** This node's restart counter of `echo`, by reason. */
 async function reasons(context: Started['context']): Promise<Record<string, number>> {
   const [main] = await context.observe();
   const values = main?.metrics.find(({ name }) => name === 'potoroo_actor_restarts_total')?.values ?? [];
@@ -305,7 +305,7 @@ async function reasons(context: Started['context']): Promise<Record<string, numb
   );
 }
 
-/** With limits that a test reaches soon. On a busy machine only a test of stalls may be impatient. */
+/** Limits that a test reaches quickly. Only the stall tests get a short timeout, as the machine may be busy. */
 const limited = (how: string): ChildSpec[] => [
   child('echo', {
     limits: { maxHeapMb: 64, maxExternalMb: 128, stallMs: how === 'hang' || how === 'loop' ? 3_000 : 60_000 },
@@ -335,7 +335,7 @@ for (const [how, code] of detected) {
       assert.equal(report.actor, 'echo');
       assert.equal(report.incarnation, 1);
       assert.equal(report.reason.code, code);
-      // That of the buffers was done with its handler, and only waits.
+      // The handler that allocates buffers had already returned, so its message is not blamed.
       assert.equal(report.blamed, how === 'buffers' ? null : 'ask misbehave from caller');
       assert.equal(report.messages.at(-1)?.message, 'ask misbehave');
       assert.ok(report.memory.heap_bytes > 0);

@@ -16,7 +16,7 @@ async function started(node: VirtualNode): Promise<VirtualNode> {
   return node;
 }
 
-/** Scripts by name and life, e.g. `{ 'b 2': … }`. */
+/** Scripts by name and incarnation, such as `{ 'b 2': … }`. */
 const scripts =
   (given: Record<string, Script>) =>
   (name: string, incarnation: number): Script =>
@@ -24,7 +24,7 @@ const scripts =
 
 test('actors start and become ready in order, and stop in reverse order', async () => {
   const node = new VirtualNode([virtualGroup(four())]);
-  // The slowest to load comes first all the same.
+  // The first actor starts first even if it is the slowest to load.
   node.script = scripts({ 'a 1': { load: { ends: 'well', afterMs: 500 }, start: { ends: 'well', afterMs: 100 } } });
   await started(node);
   assert.deepEqual(node.order('start'), NAMES);
@@ -405,10 +405,10 @@ const script: fc.Arbitrary<Script> = fc.record({
   endsMs: fc.constantFrom(0, 0, 0, 300, 2_000),
 });
 
-/** Who asks whom: connections are made between these. */
+/** The actors that each actor calls, and is therefore connected to. */
 const USES = { b: ['a'], c: ['a', 'b'], d: ['b', 'c'] };
 
-/** Later actors hang on earlier ones, in any way. */
+/** Any dependencies of later actors on earlier ones. */
 const dependents = fc.record(
   Object.fromEntries(NAMES.map((one, index) => [one, fc.subarray(NAMES.slice(index + 1))])) as Record<
     string,
@@ -462,7 +462,7 @@ async function perform(node: VirtualNode, one: Act): Promise<void> {
   if (one.act === 'fall') thread?.fall('TEST');
   else if (one.act === 'leave') thread?.fall('TEST', true);
   else if (one.act === 'hang') thread?.hang();
-  // These take time, which later acts may use; one that is down cannot be killed.
+  // Later steps may overlap with these. Killing an actor that is down fails.
   else if (one.act === 'kill') node.supervisor.kill(one.name).catch(() => undefined);
   else node.supervisor.restart(one.name).catch(() => undefined);
 }

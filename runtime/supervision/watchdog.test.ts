@@ -4,7 +4,7 @@ import { WATCH_MS, Watchdog } from './watchdog.ts';
 
 const LIMITS = { maxHeapMb: 64, maxExternalMb: 100, stallMs: 5_000 };
 
-/** Looks again and again; returns the code of the first verdict and after how much time it came, or null. */
+/** Runs the checks, and returns the code and time of the first failure, or null. */
 function watch(
   beatsAt: (nowMs: number) => number,
   options: { looks?: readonly number[]; externalMb?: number; reservedMb?: number } = {},
@@ -53,7 +53,7 @@ test('a thread that stops sending heartbeats is stalled after its timeout', () =
 });
 
 test('no thread is blamed when the process was suspended for a minute', () => {
-  // Both sleep from 1 s to 61 s; afterwards the thread beats half a second later than the watchdog looks.
+  // Both sleep from 1 s to 61 s. The next heartbeat comes half a second after the watchdog's check.
   const looks = [0, 250, 500, 750, 1_000, 61_000, 61_250, 61_500, 61_750];
   assert.equal(
     watch((nowMs) => (nowMs < 61_500 ? Math.min(nowMs, 1_000) : nowMs), { looks }),
@@ -62,7 +62,7 @@ test('no thread is blamed when the process was suspended for a minute', () => {
 });
 
 test('no thread is blamed when the process was suspended for less than a minute', () => {
-  // Stopped from 1 s to 5.9 s; the thread comes after the watchdog.
+  // Suspended from 1 s to 5.9 s. The watchdog resumes before the thread.
   const looks = [0, 500, 1_000, 5_900, 6_400];
   assert.equal(
     watch((nowMs) => (nowMs < 6_400 ? Math.min(nowMs, 1_000) : nowMs), { looks }),

@@ -13,11 +13,11 @@ import { eventually } from '../support/eventually.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
 
 /**
- * Two real nodes in this process, under load. On one of them, every actor dies in every way: the node goes on committing, which
- * none can without the other, nothing that any node accepted is lost, and what each actor's README promises of its death is kept.
+ * Two real nodes in this process, under load, both needed for a quorum. Every actor of one node is killed with every
+ * kind of fault. The chain must advance and lose no transaction, and each actor must recover as its README says.
  */
 
-/** Blocks that the node must commit after deaths: it has led one of them. */
+/** Enough blocks after a crash for the node to have led one. */
 const BLOCKS_AFTER = 2;
 const LOAD_TPS = 20;
 
@@ -27,7 +27,7 @@ interface Health {
   readonly peers: number;
 }
 
-/** When each file was written that keeps what V8 compiled of an actor. */
+/** The modification time of each V8 code cache file. */
 function compiled(): Map<string, number> {
   const folder = new URL('threads/compiled/', BUILT);
   return new Map(readdirSync(folder).map((file) => [file, statSync(new URL(file, folder)).mtimeMs]));
@@ -44,7 +44,7 @@ before(async () => {
     LOAD_TPS,
     (config) => ({
       ...config,
-      // Memory need not grow so far, and many deaths are no reason to give up.
+      // A low memory limit is reached sooner, and the supervisor must tolerate many crashes.
       supervision: { ...config.supervision, max_external_mb: 384, max_restarts: 100 },
       telemetry: { ...config.telemetry, cache_ms: 0 },
     }),
@@ -52,7 +52,7 @@ before(async () => {
   );
   const [{ home, metrics_url }] = network.entries as [(typeof network.entries)[0]];
   audit = new ChainAudit(network.victim.databaseUrl);
-  // A view takes some tens of ms at least, and the record shows all of it until the next one.
+  // A view takes at least tens of milliseconds, and the record holds all of it until the next.
   safety = new SafetyWatch(join(home, 'signer', 'record'), 15);
   scraper = new Scraper(metrics_url);
   scraper.start(250);
@@ -66,7 +66,7 @@ after(async () => {
   await network?.stop();
 });
 
-/** Kills one actor of the victim in these ways, one after the other; after each the node commits a block. */
+/** Kills one actor of the target with each fault in turn, and waits for a block after each. */
 async function dies(actor: string, ways: readonly Fault[]): Promise<void> {
   for (const way of ways) {
     await network.kill([actor], way);
@@ -90,7 +90,7 @@ test('p2p: the node reconnects to its peer, and its gossip arrives', async () =>
     const answers = (await Promise.all(network.clients.map((client) => client.getJson('/v1/health')))) as Health[];
     return answers.every(({ ready, degraded, peers }) => ready && !degraded && peers === 1);
   });
-  // Who proposes what only the victim was given has it from the victim's gossip.
+  // The other node can only propose what was submitted to the target if the target gossips it.
   const source = network.transactions();
   const other = network.entries[1]!.address;
   const given: string[] = [];
@@ -191,11 +191,11 @@ test('utility: without a quorum nothing is committed, and accepted transactions 
   assert.deepEqual(await pending(), hashes);
   for (const [actors, way] of [
     [['utility'], 'throw'],
-    // Utility is its dependent, and replaced with it.
+    // Utility depends on it, and restarts with it.
     [['persistence'], 'exit'],
   ] as const) {
     await network.kill(actors, way);
-    // It is taken back beside other work: a dead persistence must not hold up the start.
+    // The journal is replayed in the background, so that a dead persistence does not block the start.
     await network.until('it is all there again', async () => (await pending()).length === hashes.length);
     assert.deepEqual(await pending(), hashes, `in the same order after the death of ${actors}`);
   }

@@ -23,28 +23,27 @@ import { MovedSigner } from '../support/faults/moved-signer.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
 /**
- * One network of four real nodes under load. People give it orders. Then nodes are away or all killed at once, databases die or
- * hang, processes stand still, a signer is away: it goes on by itself, replaces no actor for it, and loses nothing. In the end
- * it is stopped, and started again.
+ * Four real nodes under load. After some transactions from the command line come outages of nodes, databases and a
+ * signer. The network must recover by itself, restart no actor and lose nothing. Finally it is stopped and resumed.
  */
 
 const LOAD_TPS = 10;
 const LIMIT_MS = 600_000;
-/** A block that was decided before a node went may still be written after. */
+/** A block that was decided before a node stopped may still be written afterwards. */
 const SETTLE_MS = 2_000;
-/** Several timeouts of a view. */
+/** Several view timeouts. */
 const WATCH_MS = 6_000;
-/** Longer than the log needs to notice, shorter than asks wait. */
+/** Long enough for a warning in the log, and shorter than the request timeouts. */
 const HANG_MS = 8_000;
 const SUSPENSION_MS = 5_000;
 
 let network: LocalNetwork;
-/** Accounts of the network. */
+/** The addresses of two funded accounts. */
 let sender: string;
 let friend: string;
 let driver: LoadDriver;
 const clients: NodeClient[] = [];
-/** Of node 4, once it has moved. */
+/** The signer of node 4, once it is remote. */
 let signer: MovedSigner | undefined;
 
 before(async () => {
@@ -102,7 +101,7 @@ function signal(pids: readonly number[], name: NodeJS.Signals): void {
   for (const pid of pids) process.kill(pid, name);
 }
 
-/** The server must be there; a backend may have ended by itself since it was listed. */
+/** The server must exist. A backend may have exited since it was listed. */
 function signalDatabase([server, ...backends]: readonly number[], name: NodeJS.Signals): void {
   process.kill(server!, name);
   for (const pid of backends) {
@@ -121,12 +120,12 @@ function logFrom(number: number): () => string {
   return () => readFileSync(log).subarray(begin).toString('utf8');
 }
 
-/** Every node is well, commits, and has all the actors that it began with. */
+/** Asserts that every node is ready, commits blocks, and has restarted no actor. */
 async function recovers(): Promise<void> {
   const numbers = network.nodes.map(({ number }) => number);
   const top = Math.max(...(await Promise.all(numbers.map((number) => network.height(number)))));
   await network.reaches(top + 3);
-  // Only now: right after a blow, a node may still give the answer of just before.
+  // Health is cached, so directly after a fault it may still be the old response.
   await eventually(network, 'all nodes are ready', async () => {
     for (const { ready, reasons } of await Promise.all(numbers.map(health))) assert.ok(ready, reasons.join());
   });
@@ -139,7 +138,7 @@ async function run(...parameters: string[]) {
   return { code, stderr, answer: stdout === '' ? null : JSON.parse(stdout) };
 }
 
-/** Gives an order to the network, and waits until it is done. */
+/** Runs a command that sends a transaction, and waits for its commit. */
 async function done(...parameters: string[]): Promise<{ hash: string; height: number; fee: number }> {
   const { code, stderr, answer } = await run(...parameters, '--wait');
   assert.equal(code, 0, stderr);
@@ -198,7 +197,7 @@ describe('outages', { timeout: LIMIT_MS }, () => {
   it('the network continues with one node down, halts with two down, and resumes when they return', async () => {
     await order('stop', 4);
     await network.reaches((await network.height(1)) + 3, [1, 2, 3]);
-    // It comes back with fewer blocks than it has signed, and the network needs it.
+    // It returns with fewer blocks than it has signed, and the network needs it.
     const { code, stderr } = await potoroo('rollback', '--home', network.node(4).home, '--blocks', '2');
     assert.equal(code, 0, stderr);
     signer = await MovedSigner.from(homeLayout(network.node(4).home), join(network.directory, 'signer'));
@@ -254,7 +253,7 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     signalDatabase(server, 'SIGSTOP');
     try {
       const began = performance.now();
-      // An answer of just before may be served once more.
+      // A cached response may be served once more.
       await eventually(network, 'the node says so', async () => {
         const { ready, reasons } = await health(2);
         assert.match(reasons.join(), /database: DATABASE_UNAVAILABLE/);
@@ -333,13 +332,13 @@ describe('shutdown', { timeout: LIMIT_MS }, () => {
     await network.allRunning();
     const { hash: traced, height } = await done('account', 'send', sender, friend, '2');
     await network.reaches(height);
-    // Spans are collected once a second, thread by thread: one that is there says nothing of the others.
+    // Spans are collected from each thread once a second, so they do not all appear together.
     await eventually(network, 'the trace of the payment is whole', async () => {
       const { spans } = (await trace(traced)).answer as { spans: Span[] };
       const work = spans.map(({ actor, name }) => `${actor} ${name}`).join('\n');
       assert.match(work, /^consensus height$/m);
       assert.match(work, /^utility judged$/m);
-      // The block that a node proposes is not executed once more.
+      // A node does not execute its own proposal again.
       assert.match(work, /^utility (proposed|executed)$/m);
       assert.match(work, /^persistence committed$/m);
       assert.match(work, /^signer sign$/m);

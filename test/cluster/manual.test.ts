@@ -11,7 +11,7 @@ import { PATH_WITH_POTOROO, pasteIntoShell, ROOT, shellBlocks } from '../support
 /** A node starts, catches up and is staked: half a minute on two busy cores. */
 const LIMIT_MS = 240_000;
 
-/** The commands of the pages, as printed, in their order: from a folder in which a network runs. */
+/** Runs the commands of the manual as printed and in order, in a directory with a running network. */
 describe('commands pasted from the documentation', () => {
   let folder: string;
   let network: LocalNetwork;
@@ -19,7 +19,7 @@ describe('commands pasted from the documentation', () => {
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), 'potoroo-manual-'));
     symlinkSync(join(ROOT, 'bin'), join(folder, 'bin'));
-    // As `bin/potoroo localnet` makes it: in a quicker one, transactions are valid for a shorter time.
+    // With the default block rate. In a faster network, transactions expire sooner.
     network = new LocalNetwork(join(folder, 'localnet'));
     await network.allRunning();
   });
@@ -33,12 +33,12 @@ describe('commands pasted from the documentation', () => {
     mkdirSync(home);
     const page = shellBlocks(join('docs', 'operate', 'validator.md'));
     assert.ok(page.length >= 3);
-    // It begins with the README's commands: what both say is pasted once.
+    // The page begins with the README's commands, which must run only once.
     const lines = [...shellBlocks('README.md').slice(0, 1), ...page]
       .flatMap((block) => block.trimEnd().split('\n'))
       .map((line) => line.replace(/ +#.*/, ''));
     const commands = new Map(lines.map((line) => [line.replace('bin/potoroo', 'potoroo'), line]));
-    // What was started in the background ends with the shell. `status` ends with 3 while a block is missing.
+    // Background jobs end with the shell. `status` exits with 3 while a block is missing.
     const script = `set -uxE
 trap 'code=$?; [ $code = 3 ] || exit $code' ERR
 trap 'kill $(jobs -p); wait' EXIT

@@ -10,15 +10,15 @@ import { eventually } from '../support/eventually.ts';
 import { LyingPeer } from '../support/faults/lying-peer.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
 
-/** A node that has lost all its blocks catches up with a network that goes on under load; among liars, too. */
+/** A node that has lost all its blocks catches up with a network under load, even with a dishonest peer. */
 
 const LIMIT_MS = 600_000;
 const LOAD_TPS = 20;
-/** Blocks as quickly as they are decided: hundreds of them in seconds. */
+/** Almost no block interval, which gives hundreds of blocks in seconds. */
 const GENESIS = { block_interval_ms: 20, empty_block_interval_ms: 20 };
-/** How far the node is behind: little here, more by hand. */
+/** How far the node is behind. Set the variable for a longer run. */
 const BLOCKS = Number(process.env.POTOROO_SYNC_BLOCKS ?? 25);
-/** Waited for at a time: a busy machine needs long for all of them. */
+/** The blocks to wait for at once. On a busy machine, all of them would exceed the time limit. */
 const STRIDE = 20;
 const LATE = 4;
 const LIAR = 3;
@@ -53,7 +53,7 @@ function counts(text: string, name: string, label: string): Map<string, number> 
   return found;
 }
 
-/** Resolves when the late node takes part again, at the height of the others. */
+/** Resolves when the late node votes again, at the height of the others. */
 function inSync(others: readonly number[]): Promise<void> {
   return network.until('the late node is in sync', async () => {
     const { sync, height } = await stateOf(LATE);
@@ -62,14 +62,14 @@ function inSync(others: readonly number[]): Promise<void> {
   });
 }
 
-/** Of the present life of the late node. */
+/** The log of the late node since it was wiped. */
 function log(): string {
   return readFileSync(network.entries[LATE - 1]!.log, 'utf8');
 }
 
 describe('catching up', { timeout: LIMIT_MS }, () => {
   it('syncs from genesis while the network advances, and then votes again', async () => {
-    // With all four: a leader that is away would cost a timeout every fourth block.
+    // Keep all four running, because an absent leader would cost a timeout every fourth block.
     for (let height = STRIDE; height < BLOCKS; height += STRIDE) await network.reaches(height);
     await network.reaches(BLOCKS);
     await network.stopNode(LATE);
@@ -83,7 +83,7 @@ describe('catching up', { timeout: LIMIT_MS }, () => {
       assert.deepEqual([...states.keys()], ['pacemaker']);
     });
     const text = await metrics(LATE);
-    // Of one peer or of more: who is connected first may have served so few before the next one is there.
+    // The first peer to connect may have served all blocks, so the sum is over all peers.
     assert.ok(sumMetric(text, 'potoroo_consensus_sync_blocks_fetched_total') >= BLOCKS);
     assert.equal(sumMetric(text, 'potoroo_consensus_bad_peers_total'), 0);
     assert.match(log(), /writing the genesis state/);

@@ -17,17 +17,17 @@ import { Follower } from '../killsweep/statements.ts';
 import { Victim } from '../killsweep/victim.ts';
 import { potoroo, until } from '../support/command.ts';
 
-/** Of a round: three of four go on without the fourth. */
+/** The round timeout, after which three validators continue without the fourth. */
 const TIMEOUT_MS = 5_000;
 const LIMIT_MS = 120_000;
 /**
- * No block without a transaction, and so none before both twins are up. Who comes later is refused: its record lacks votes
- * of the other that the chain holds.
+ * No empty blocks, so that none is decided before both twins are up. A later twin would be refused, because its record
+ * would lack votes that the chain holds.
  */
 const EMPTY_BLOCK_INTERVAL_MS = 600_000;
 
 let stage: SweepNetwork;
-/** Two processes with one key, neither of which has a past that the other's votes are missing in. */
+/** Two processes with one key. Both start with an empty safety record. */
 let first: Victim;
 let twin: Victim;
 let clients: readonly NodeClient[];
@@ -56,7 +56,7 @@ after(async () => {
 
 const healthSchema = z.object({ sync_state: z.string(), reasons: z.array(z.string()) });
 
-/** A client of the node of this home, once it takes part in rounds with a quorum. */
+/** A client of this home's node, once it takes part in consensus with a quorum. */
 async function inRounds(home: string): Promise<NodeClient> {
   const { rpcAddress } = homeLayout(home);
   const url = await until('it serves', () =>
@@ -70,7 +70,7 @@ async function inRounds(home: string): Promise<NodeClient> {
   return client;
 }
 
-/** One transaction after the other, each to both twins at the same moment: where they lead, both make a block of it. */
+/** Each call submits one transaction to both twins at once. If they lead, each proposes its own block. */
 function transactions(): () => Promise<void> {
   const { directory, genesis } = stage;
   const { networkId, txWindowBlocks } = parseGenesis(genesis);
@@ -134,7 +134,7 @@ test('twins with separate safety records cannot be refused: double-signing slash
     const { contradictions } = await findContradictions(statements, genesis, victim.address);
     assert.ok(contradictions.length > 0);
     for (const { address } of contradictions) assert.equal(address, victim.address);
-    // The others are a quorum: they go on without it.
+    // The others are a quorum, and continue without it.
     const follower = new Follower(statements, other!.address);
     follower.mark();
     await until('they vote', async () => {

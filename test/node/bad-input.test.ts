@@ -16,10 +16,7 @@ import { encodeRaw, otherSignature, type RawTransaction, rawTransaction } from '
 import { startUnknownPeer } from '../support/faults/unknown-peer.ts';
 import { exchange, OneNode } from '../support/one-node.ts';
 
-/**
- * Everything that can be given to a node and must be refused: with a code, at the border, and without a change.
- * One running node takes all of it.
- */
+/** Bad input to one running node. Each must be rejected at the border with an error code, and change nothing. */
 
 const random = seededRandom(1n);
 
@@ -34,20 +31,20 @@ let seeds: Uint8Array[];
 let slowClient: Promise<string>;
 /** A node waits 25 s for its database: meanwhile the other tests run. */
 let withoutDatabase: Promise<void>;
-/** Peers of which some must be waited for: what they sent could be the beginning of something. */
+/** Connections that the node closes only after a timeout, because their bytes could start a valid message. */
 let cutOff: Promise<string>[] = [];
 before(async () => {
   directory = mkdtempSync(join(tmpdir(), 'potoroo-bad-'));
   node = await OneNode.start(join(directory, 'net'));
   seeds = node.accountSeeds;
-  // Never finishes its headers; what it gets is looked at when the other tests are over.
+  // Never finishes its headers. Its response is checked after the other tests.
   slowClient = exchange(node.entry.ports.rpc, 'POST /v1/query/height HTTP/1.1\r\nhost: x\r\n');
   withoutDatabase = refusesToStart(
     new BrokenHome(node, 'no_database', { database: { url: 'postgresql://me:secret@127.0.0.1:1/x' } }),
     'DATABASE_UNREACHABLE',
     /postgresql:\/\/me@127\.0\.0\.1:1\/x does not answer.*Start it, or correct database\.url/,
   );
-  // Whoever awaits it later hears of its failure.
+  // The failure is reported where it is awaited.
   withoutDatabase.catch(() => undefined);
 });
 after(async () => {
@@ -55,7 +52,7 @@ after(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** Runs a test and asserts that the state and the mempool are what they were, and that blocks go on. */
+/** Runs a test, and asserts that the state and the mempool are unchanged and that the chain advances. */
 function unchanging(name: string, test: () => Promise<void>): void {
   it(name, async () => {
     const state = await node.stateRoots();
@@ -66,7 +63,7 @@ function unchanging(name: string, test: () => Promise<void>): void {
   });
 }
 
-/** Valid for longer than the tests take: the end of a replay key's time changes the state. */
+/** Valid for longer than the tests take, because the expiry of a replay key changes the state. */
 async function payment(change: Partial<RawTransaction> = {}, from = seeds[0]!): Promise<RawTransaction> {
   const validUntilHeight = BigInt(await node.height()) + TX_WINDOW_BLOCKS - 100n;
   return rawTransaction(from, { networkId: node.networkId, validUntilHeight }, change);
@@ -138,7 +135,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
     await refused(Buffer.concat([valid, other]), 206, 'TX_NOT_CANONICAL');
     await refused(Buffer.concat([valid, nonce('again')]), 206, 'TX_NOT_CANONICAL');
     await refused(Buffer.concat([nonce('first'), valid]), 206, 'TX_NOT_CANONICAL');
-    // Fields 4 and 5 of what is well signed, in the other order.
+    // Fields 4 and 5 of a correctly signed transaction, swapped.
     const network = Buffer.concat([Uint8Array.of(0x22, node.networkId.length), Buffer.from(node.networkId)]);
     const at = Buffer.from(valid).indexOf(network);
     const swapped = [valid.subarray(0, at), valid.subarray(at + network.length), network];
@@ -147,7 +144,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
 
   unchanging('is rejected outside the validity window, exact to the block', async () => {
     const next = BigInt(await node.height()) + 1n;
-    // Blocks go on meanwhile, so the limit is approached from the far side.
+    // The chain advances meanwhile, so start well beyond the limit.
     const far = await payment({ validUntilHeight: next + TX_WINDOW_BLOCKS + 20n });
     await refused(encodeRaw(far), 203, 'TX_TOO_FAR');
     await refused(encodeRaw(await payment({ validUntilHeight: next - 1n })), 202, 'TX_EXPIRED');
@@ -173,7 +170,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
     const batch = await Promise.all([each(), each(), each(), each()]);
     const { body } = await node.post(SUBMIT_BATCH, { raw_hex_bytes: batch.map(toHex) });
     const results = body.results as { code: number; message: string }[];
-    // 25,000 pay for two of 10,001.
+    // 25,000 uPOKT cover two transfers of 10,001.
     assert.deepEqual(
       results.map(({ code }) => code),
       [0, 0, 41, 41],
@@ -296,12 +293,12 @@ describe('a peer that sends garbage', { timeout: 120_000 }, () => {
       peer.services.pubsub.subscribe(topic);
       await until('the subscription', () => peer.services.pubsub.getSubscribers(topic)[0]);
       await counted('gossip_malformed', () => peer.services.pubsub.publish(topic, random.bytes(1_000)));
-      // Another one, for which it is the only offence: the first may afford no more than follows.
+      // A second peer commits this offence, because it would get the first one banned too early.
       const other = await hasty.dial(multiaddr(node.entry.p2p_address));
       const early = Uint8Array.of(0, 0, 0, 3, 4, 9, 9);
       await counted('sync_before_handshake', () => say('/potoroo/sync/1.0.0', early, other).catch(() => null));
       await counted('frame_too_large', () => utter(consensus, Buffer.alloc(64, 0xff)));
-      // The last straw: with this the score of the peer is over the limit.
+      // This takes the peer's score over the limit.
       await counted('hello_malformed', () => utter(consensus, Uint8Array.of(0, 0, 0, 2, 1, 0)));
       assert.ok((await node.metric('potoroo_p2p_bans_total')) >= 1);
       await until('the end of the connection', () => connection.status !== 'open');
@@ -312,7 +309,7 @@ describe('a peer that sends garbage', { timeout: 120_000 }, () => {
   });
 });
 
-/** Starts the node of a home that must not start; asserts what the operator reads. */
+/** Asserts that the node of this home fails to start, and checks its error message. */
 async function refusesToStart(home: BrokenHome, code: string, advice: RegExp): Promise<void> {
   const outcome = await potoroo('start', '--home', home.home);
   failed(outcome, code, advice);
@@ -410,7 +407,7 @@ describe('a broken home', { timeout: 240_000 }, () => {
 
   unchanging('does not start, and suggests a fix', async () => {
     await newerSchema('newer_schema');
-    // Two at a time: some of them wait.
+    // Two at a time, because some of them wait.
     const waiting = [...cases].reverse();
     const worker = async (): Promise<void> => {
       for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {

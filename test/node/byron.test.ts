@@ -36,7 +36,7 @@ it('Byron-era nodes take turns, and one that was offline for more than k blocks 
       seen.push(line);
       const block = Number(/^slot .* block (\d+) /.exec(line)?.[1] ?? 0);
       if (killedAt === undefined && block >= 5) {
-        // The second one waits until the first is in a block.
+        // The second transfer waits until the first is in a block.
         for (const lovelace of ['5000000', '6000000']) {
           const { code, stderr } = await potoroo(
             ...LOCALNET,

@@ -8,10 +8,10 @@ import { fileURLToPath } from 'node:url';
 import { CHAOS_ACTORS } from '../../cli/commands/localnet/chaos/plan.ts';
 import type { LocalnetReport } from '../../cli/commands/localnet/report.ts';
 
-/** A real node under load, on which everything is killed: every actor, by every fault, and the node by every signal. */
+/** A real node under load. Chaos kills every actor, uses every fault, and sends the node every signal. */
 
 const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
-/** A plan with a single endless loop, for each costs the time of the watchdog; others by hand. */
+/** This plan has only one endless loop, as each costs a watchdog timeout. Set the variable for other plans. */
 const SEED = process.env.POTOROO_CHAOS_SEED ?? '673';
 /** It takes a minute; a loaded machine of two cores needs several times as long. */
 const TIMEOUT_MS = 480_000;

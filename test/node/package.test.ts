@@ -40,7 +40,7 @@ import { until } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';
 import { shellBlocks } from '../support/pages.ts';
 
-/** What `npm pack` makes, installed far from any checkout as a user has it. */
+/** The result of `npm pack`, installed outside any checkout as a user would. */
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const run = promisify(execFile);
@@ -60,13 +60,13 @@ const PRODUCT = [
   /^deploy\/(systemd\/potoroo(-\w+)*\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
   /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards)\/[\w-]+\.(yaml|tpl|txt|json))$/,
 ];
-/** Beyond this something is in it that was not meant to be. */
+/** A larger package contains something unintended. */
 const MAX_PACKED_BYTES = 11_500_000;
 
 /** Large directories. Of the compiled sources, `dist/cli` stays to show that they are not packed. */
 const NOT_COPIED = /^(\.git|\.cache|localnet|release|(.*\/)?node_modules|dist\/(actors|test|threads\/compiled))$/;
 
-/** What people have in a checkout: keys, homes and networks. */
+/** Private files that a checkout may have: keys, homes and networks. */
 const PRIVATE = ['home/keys/validator.json', 'keys/node.key', 'localnet/node-1/signer/record', 'docs/operate/me.key'];
 
 const PROGRAM = `
@@ -119,12 +119,12 @@ describe('the package', () => {
       mkdirSync(join(checkout, path, '..'), { recursive: true });
       writeFileSync(join(checkout, path), 'secret');
     }
-    // Without scripts: this checkout is built, and what was built is to be packed.
+    // Skip the scripts, because this checkout is already built.
     const { stdout } = await run('npm', ['pack', '--ignore-scripts', '--json'], { cwd: checkout });
     files = (JSON.parse(stdout) as { files: { path: string }[] }[])[0]!.files.map(({ path }) => path);
     tarball = join(checkout, readdirSync(checkout).find((name) => name.endsWith('.tgz'))!);
     mkdirSync(installed);
-    // The package `node` gets its binary by a script; those of potoroo's packages may run or not.
+    // The package `node` needs its install script. Potoroo must work with or without its own.
     const project = { private: true, type: 'module', allowScripts: { node: true } };
     writeFileSync(join(installed, 'package.json'), JSON.stringify(project));
     const packages = [tarball, 'node@latest'];
@@ -174,7 +174,7 @@ describe('the package', () => {
       const output = Promise.all([text(network.stdout), text(network.stderr), once(network, 'close')]);
       let isStopped = false;
       stop = async () => {
-        // As Ctrl-C does: to npx and to the network.
+        // Like Ctrl-C, signal both npx and the network.
         if (!isStopped && network.exitCode === null) process.kill(-network.pid!, 'SIGINT');
         isStopped = true;
         const [stdout, stderr] = await output;

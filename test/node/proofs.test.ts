@@ -12,7 +12,7 @@ import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { potoroo } from '../support/command.ts';
 import { OneNode } from '../support/one-node.ts';
 
-/** What a node proves is believed by those who trust its genesis file and nothing that it says. */
+/** A client that trusts only the genesis file can verify a node's proofs. */
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const PAGE = join(ROOT, 'docs', 'develop', 'light-client.md');
@@ -33,7 +33,7 @@ after(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** A proof from the node, in a file. */
+/** Requests a proof from the node, and saves it to a file. */
 async function save(route: string, question: object, change: object = {}): Promise<string> {
   const { status, body } = await node.post(`/v1/proof/${route}`, question);
   assert.equal(status, 200, JSON.stringify(body));
@@ -93,7 +93,7 @@ describe('a proof from a running node', () => {
 
   it('is verified by the example program in the documentation, which passes the type check', async () => {
     const [, program] = /```js\n([\s\S]*?)```/.exec(readFileSync(PAGE, 'utf8')) ?? [];
-    // Below the checkout: that is where the package is found by its name.
+    // Inside the checkout, where the package resolves by its name.
     const folder = mkdtempSync(join(ROOT, 'dist', 'light-client-'));
     try {
       const path = join(folder, 'balance.mjs');

@@ -44,7 +44,7 @@ function readRecipe(page: string): { variables: string; commands: string } {
 describe('relays on a real chain', () => {
   let folder: string;
   let network: LocalNetwork;
-  /** Answers that a client has got. */
+  /** The number of relays that were answered. */
   let answered = 0;
 
   before(async () => {

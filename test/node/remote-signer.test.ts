@@ -1,6 +1,6 @@
 /**
- * A validator whose signer is another process: real processes, a real connection. It is alone, so that its blocks tell what
- * its signer does; cluster.test.ts has one among others, whose chain it follows meanwhile.
+ * A validator whose signer is another process. It is the only validator, so its blocks show whether the signer signs.
+ * cluster.test.ts covers one among others, which follows their chain while its signer is down.
  */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
@@ -24,7 +24,7 @@ function ask(route: string): Promise<Response> {
   return fetch(`${readFileSync(node.rpcAddress, 'utf8').trim()}${route}`);
 }
 
-/** Resolves once health says of the signer what is expected: the reason, or that there is none. */
+/** Resolves when the health route's reason about the signer matches. It is empty if there is none. */
 async function saysOfSigner(expected: RegExp): Promise<void> {
   await until(`signer: ${expected}`, async () => {
     const { ready, reasons } = (await (await ask('/v1/health')).json()) as { ready: boolean; reasons: string[] };
@@ -33,7 +33,7 @@ async function saysOfSigner(expected: RegExp): Promise<void> {
   });
 }
 
-/** Asks until the node tells it: it serves before its database has a block. */
+/** Retries, because the API starts before the database has a block. */
 function height(): Promise<number> {
   return until('the height', async () => {
     const response = await ask('/v1/query/height');

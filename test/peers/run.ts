@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), 'peers-'));
 const chain = [FIRST, ...grow(FIRST, 300)];
 const branch = grow(chain[280]!, 40, 1);
 
-/** What a program says when it is run with these arguments; a failure is no error. */
+/** The output of a program, whatever its exit code. */
 async function say(program: string, ...args: readonly (string | number)[]): Promise<string> {
   try {
     return (await run(program, args.map(String), { timeout: 30_000 })).stdout.trim();
@@ -28,14 +28,14 @@ async function say(program: string, ...args: readonly (string | number)[]): Prom
   }
 }
 
-/** A transaction that spends the first entry of the ledger, and its id. */
+/** A transaction that spends the genesis UTxO, and its ID. */
 function payment(lovelace: bigint): [id: string, transaction: string] {
   const outputs = [{ address: addressOf(RICH), lovelace }];
   const { bytes, hash, witnesses } = pay({ inputs: [RICH_INPUT], outputs, signers: [RICH] });
   return [toHex(hash), toHex(record(bytes, witnesses))];
 }
 
-/** The program follows a node of ours, over TCP and over its socket, and gives it transactions. */
+/** The program follows a Potoroo node over TCP and over its socket, and submits transactions. */
 async function asClient(program: string): Promise<void> {
   const node = await startNode({ blocks: bytesOf(chain) });
   const pending = async (): Promise<number> => (await node.storage.ask('mempool', {})).count;
@@ -50,7 +50,7 @@ async function asClient(program: string): Promise<void> {
   const [id, transaction] = payment(1_000_000n);
   assert.equal(await say(program, 'offer', tcp, MAGIC, id, transaction), 'taken');
   assert.equal(await pending(), 1);
-  // It spends the same.
+  // A double spend.
   assert.match(
     await say(program, 'submit', node.socket, MAGIC, payment(2_000_000n)[1]),
     /^(rejected 8182008200820182|error)/,
@@ -63,7 +63,7 @@ async function asClient(program: string): Promise<void> {
   await other.stop();
 }
 
-/** A node of ours fetches the chain of the program, which changes to another branch at its end. */
+/** A Potoroo node fetches the program's chain, which ends with a switch to another branch. */
 async function asServer(program: string): Promise<void> {
   const line = ({ slot, number, hash }: Grown): string => `${slot} ${number} ${toHex(hash)}`;
   const withBlock = (one: Grown): string => `${line(one)} ${one.bytes[1]} ${toHex(one.bytes.subarray(2))}`;

@@ -19,12 +19,12 @@ const LOOK_MS = 300;
 const claimsSchema = z.object({ claims: z.array(z.object({ session_height: z.int(), root: z.string() })) });
 const accountSchema = z.object({ coins: z.array(z.object({ amount: z.string() })) });
 
-/** What one servicer has recorded, claimed and got, seen from outside. */
+/** Observes what one servicer has logged, claimed and earned. */
 export class Accounting {
   readonly #servicer: ServicerHome;
   readonly #node: NodeClient;
   readonly #kept: string;
-  /** Roots in the state of the chain, by the first height of the session. */
+  /** The roots of its claims on the chain, by session height. */
   readonly #claims = new Map<string, string>();
   readonly #timer: NodeJS.Timeout;
 
@@ -36,7 +36,7 @@ export class Accounting {
     this.#timer = setInterval(() => void this.#look(), LOOK_MS);
   }
 
-  /** True once nothing is open any more. */
+  /** True once no session is open. */
   get areClosed(): boolean {
     const { relays } = homeLayout(this.#servicer.home);
     return !readdirSync(relays).some(parseLogName) && readEarnings(relays).sessions.every(isSettled);
@@ -47,7 +47,7 @@ export class Accounting {
     this.#node.close();
   }
 
-  /** What does not agree. @param seen gets payload and request hashes of all relays in claims, the latter once each */
+  /** Finds discrepancies. @param seen collects the payload and request hashes of claimed relays */
   async faults(seen: Set<string>): Promise<{ faults: string[]; earnings: Earnings }> {
     const { home, output } = this.#servicer;
     const { stdout } = await potoroo('servicer', 'earnings', '--home', home, '--json');
@@ -84,7 +84,7 @@ export class Accounting {
 
   async #look(): Promise<void> {
     const { relays } = homeLayout(this.#servicer.home);
-    // A second name, because the miner deletes what is settled.
+    // Make hard links, because the miner deletes settled logs.
     for (const name of existsSync(relays) ? readdirSync(relays) : []) {
       const kept = join(this.#kept, name);
       if (parseLogName(name) !== null && !existsSync(kept)) linkSync(join(relays, name), kept);

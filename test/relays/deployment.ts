@@ -11,13 +11,13 @@ import { LocalNetwork } from '../support/local-network.ts';
 import { ManagedProcess } from './managed-process.ts';
 
 export const SERVICE = '0021';
-/** Development accounts of every Ethereum node that has some. */
+/** The usual development accounts of Ethereum nodes. */
 export const MNEMONIC = 'test test test test test test test test test test test junk';
 const APPLICATION_STAKE_UPOKT = '1500000000000';
 const SERVICER_STAKE_UPOKT = '15000000000';
 /** The stake, and fees of claims and proofs. */
 const SERVICER_MONEY_UPOKT = '15100000000';
-/** Blocks of a session. A block a second: whoever is killed has time to come back for its claims and proofs. */
+/** The session length. At one block a second, a killed servicer is back in time for its claims and proofs. */
 export const SESSION = 20;
 /** The longest that a session may take on a busy machine. */
 export const SESSION_MS = 120_000;
@@ -29,7 +29,7 @@ const GENESIS = {
     claim_window_open_offset: '2',
     claim_window_close_offset: String(SESSION - 3),
     proof_window_close_offset: String(SESSION - 3),
-    // Who leaves stays until the last claim is settled.
+    // An unstaking actor stays until its last claim is settled.
     app_unstaking_blocks: String(4 * SESSION),
     servicer_unstaking_blocks: String(4 * SESSION),
   },
@@ -39,18 +39,18 @@ export interface ServicerHome {
   readonly home: string;
   /** 40 hex digits. */
   readonly address: string;
-  /** Where its pay goes, and nothing else. */
+  /** The address that receives only its rewards. */
   readonly output: string;
 }
 
-/** What the pages under docs/relays describe, each part a process of its own. */
+/** The setup that docs/relays describes, with each part in its own process. */
 export interface Deployment {
   readonly network: LocalNetwork;
   readonly backend: ManagedProcess;
   readonly servicers: readonly ManagedProcess[];
   readonly homes: readonly ServicerHome[];
   readonly gateway: ManagedProcess;
-  /** Of the service, for clients. */
+  /** The service's URL at the gateway. */
   readonly url: string;
   readonly backendUrl: string;
   readonly gatewayHome: string;
@@ -126,7 +126,7 @@ export async function waitForFirstSession({ url }: Deployment): Promise<void> {
   await until('the first session', async () => (await fetch(url, request)).ok, SESSION_MS);
 }
 
-/** The program itself: its npm package starts it from a script, which would be killed in its place. */
+/** The path of the binary. Its npm wrapper is a script, and killing that would leave anvil running. */
 export function anvil(): string {
   const { platform, arch } = process;
   const name = `@foundry-rs/anvil-${platform}-${arch === 'x64' ? 'amd64' : arch}`;
@@ -150,7 +150,7 @@ export function installClients(): void {
   runInClients('node_modules/.python/bin/pip', 'install', '--quiet', '--requirement', 'requirements.txt');
 }
 
-/** Stakes with the money of the network's accounts, by the commands of the manual. */
+/** Stakes with the network's funded accounts, using the commands of the manual. */
 function stakingIn(network: LocalNetwork, services: NonNullable<DeploymentOptions['services']>) {
   const serviceIds = Object.keys(services).join(',');
   const accounts = join(network.directory, 'accounts');

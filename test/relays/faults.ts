@@ -7,7 +7,7 @@ import type { Failure } from './requests.ts';
 const KINDS = ['backend', 'servicer', 'gateway', 'node', 'stall'] as const;
 type Kind = (typeof KINDS)[number];
 
-/** Something was away for a time. */
+/** A period during which one part was down. */
 export interface Outage {
   readonly kind: Kind;
   readonly fromMs: number;
@@ -16,10 +16,10 @@ export interface Outage {
 
 const LONGEST_PAUSE_MS = 4_000;
 const LONGEST_REST_MS = 2_000;
-/** Claims are made meanwhile, but the servicer does not give up yet. */
+/** Long enough for claims to be made meanwhile, and shorter than the servicer's timeout. */
 const STALL_MS = 6_000;
 
-/** Kills each part by turns, at moments that the seed decides, and starts it again; the backend is also held up for a while. */
+/** Kills and restarts each part in turn, at seeded times. It also suspends the backend. */
 export async function injectFault(
   scene: Deployment,
   { seed, blows, say }: { seed: number; blows: number; say: (text: string) => void },
@@ -39,7 +39,7 @@ export async function injectFault(
   return outages;
 }
 
-/** Then what is under way is answered when others make their claims. */
+/** The requests in flight are then answered while other servicers make their claims. */
 async function sessionEnds({ network }: Deployment): Promise<void> {
   const isEnding = async () => (await network.height(1)) % SESSION === SESSION - 2;
   await network.until('the end of a session', isEnding);
@@ -49,7 +49,7 @@ async function killAndStart(scene: Deployment, kind: Kind, random: Random): Prom
   const { servicers, backend, gateway, network } = scene;
   const restMs = random.fraction() * LONGEST_REST_MS;
   if (kind === 'node') {
-    // The one that servicers and gateway ask.
+    // The node that the servicers and the gateway use.
     for (const action of ['kill', 'start']) {
       await order('localnet', 'node', action, '1', '--dir', network.directory);
     }
@@ -63,11 +63,11 @@ async function killAndStart(scene: Deployment, kind: Kind, random: Random): Prom
   await part.start();
 }
 
-/** What the pages under docs/relays say of errors: which outage explains one. */
+/** The errors that each kind of outage may cause, according to docs/relays. */
 const EXPLAINS: Readonly<Record<Kind, (failure: Failure) => boolean>> = {
   gateway: ({ what }) => what.startsWith('connection: '),
   backend: ({ what }) => what.startsWith('502 ') && what.includes('GATEWAY_NO_ANSWER'),
-  // A read is answered by the other one.
+  // A read is retried on the other servicer.
   servicer: ({ what, writes }) => writes && what.startsWith('502 ') && what.includes('GATEWAY_NO_ANSWER'),
   node: () => false,
   stall: () => false,

@@ -1,8 +1,8 @@
 /**
  * `npm run test:e2e -- relays -- [--sessions 10] [--blows 15] [--seed S] [--rate 40] [--validators 1]`
  *
- * An Ethereum node behind two servicers, and its usual clients at a gateway. First sessions change under load, and no client may
- * see an error; then each part is killed by turns and started again. In the end the books must agree: see README.md.
+ * The usual Ethereum clients call an Ethereum node through a gateway and two servicers. First sessions change under
+ * load, and no client may see an error. Then each part is killed in turn. The accounts must agree. See README.md.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -26,7 +26,7 @@ import { injectFault, isExplained } from './faults.ts';
 import { Requests } from './requests.ts';
 
 const ASKERS = 16;
-/** A hundred blocks, on a machine that is busy with all this. */
+/** A hundred blocks on a busy machine. */
 const SETTLEMENT_MS = 900_000;
 
 const { values: flags } = parseArgs({
@@ -34,21 +34,21 @@ const { values: flags } = parseArgs({
     sessions: { type: 'string', default: '10' },
     blows: { type: 'string', default: '15' },
     seed: { type: 'string', default: String(Math.floor(Math.random() * 1e6)) },
-    /** Requests a second, besides those of the clients. */
+    /** Requests per second, in addition to those of the clients. */
     rate: { type: 'string', default: '40' },
     validators: { type: 'string', default: '1' },
   },
 });
 const say = (text: string): void => void process.stderr.write(`${text}\n`);
 
-/** Commands of the clients; each sends to an address of its own. */
+/** The commands of the clients. Each sends to its own address. */
 const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
   viem: [process.execPath, 'viem.js'],
   ethers: [process.execPath, 'ethers.js'],
   'web3.py': ['node_modules/.python/bin/python', 'web3_client.py'],
 };
 
-/** Has the clients work while sessions change. Resolves with those that failed. */
+/** Runs the clients while sessions change, and returns those that failed. */
 async function changeSessions({ network, url }: Deployment, sessions: number): Promise<string[]> {
   const running = Object.entries(PROGRAMS).map(([name, [program, ...parameters]], index) => {
     const to = `0x${String(index + 1).repeat(40)}`;

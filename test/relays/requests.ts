@@ -7,9 +7,9 @@ import { sha256 } from '../../wasm/hash/hash.ts';
 
 /** Equal calls would share a relay without `no-cache`. */
 const HEADERS = { 'cache-control': 'no-cache', 'content-type': 'application/json' };
-/** Longer than the gateway tries. */
+/** Longer than the gateway's retries. */
 const TIMEOUT_MS = 40_000;
-/** Every so many requests one is a call that writes, and one a batch. */
+/** Each round of this many requests has one write and one batch. */
 const ROUND = 10;
 const BATCH = 5;
 
@@ -18,23 +18,23 @@ export interface Failure {
   readonly fromMs: number;
   readonly toMs: number;
   readonly writes: boolean;
-  /** Status and code of the gateway, or what became of the connection. */
+  /** The gateway's status and code, or the connection error. */
   readonly what: string;
 }
 
-/** A steady load of requests, each of which can be told from all others in the logs of the servicers. */
+/** A steady load of requests, each of which is identifiable in the servicers' logs. */
 export class Requests {
-  /** SHA-256 of the payloads of relays that were answered, hex. */
+  /** The hex SHA-256 of each answered relay's payload. */
   readonly answered = new Set<string>();
   readonly failures: Failure[] = [];
   readonly #url: string;
-  /** Without a timeout it would keep idle connections until the server closes them, perhaps under a request. */
+  /** Without a timeout, the server could close an idle connection just as a request is sent. */
   readonly #agent = new Agent({ keepAlive: true, timeout: 4_000 });
   readonly #running: Promise<void>[];
   #isOver = false;
   #id = 0;
 
-  /** @param rate a second */
+  /** @param rate requests per second */
   constructor(url: string, rate: number, askers: number) {
     this.#url = url;
     this.#running = Array.from({ length: askers }, () => this.#askers((askers * 1_000) / rate));
@@ -58,7 +58,7 @@ export class Requests {
     const id = ++this.#id;
     const writes = id % ROUND === 0;
     const call = (one: number) => ({ jsonrpc: '2.0', id: `${id}.${one}`, method: 'eth_gasPrice', params: [] });
-    // Anvil refuses it, which is an answer like any other.
+    // Anvil rejects it, which still counts as a response.
     const writing = { ...call(0), method: 'eth_sendRawTransaction', params: ['0x00'] };
     const calls = id % ROUND === 1 ? Array.from({ length: BATCH }, (_, one) => call(one)) : writes ? writing : call(0);
     const body = Buffer.from(JSON.stringify(calls));

@@ -6,12 +6,12 @@ import { fileURLToPath } from 'node:url';
 export const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
 
 const POLL_MS = 100;
-/** A loaded machine of two cores needs tens of seconds for what takes five. */
+/** On a loaded two-core machine, five seconds of work can take tens of seconds. */
 const LIMIT_MS = 60_000;
 /** A node waits 25 s for its database before it gives up. */
 const COMMAND_LIMIT_MS = 45_000;
 
-/** Looks until there is something to see: anything but `undefined` and `false`. */
+/** Polls until the result is neither `undefined` nor `false`. */
 export async function until<T>(
   what: string,
   look: () => T | false | undefined | Promise<T | false | undefined>,
@@ -32,12 +32,12 @@ export interface Outcome {
   readonly stderr: string;
 }
 
-/** Runs the command line to its end. A signal counts as no exit code. */
+/** Runs `potoroo` until it exits. The code is null if a signal killed it. */
 export function potoroo(...parameters: string[]): Promise<Outcome> {
   return potorooWithin(COMMAND_LIMIT_MS, parameters);
 }
 
-/** The same for a command that may take longer. */
+/** Like `potoroo`, with another time limit. */
 export function potorooWithin(limitMs: number, parameters: readonly string[]): Promise<Outcome> {
   return new Promise((resolve) => {
     const child = execFile(process.execPath, [BIN, ...parameters], { timeout: limitMs }, (_error, stdout, stderr) =>
@@ -47,7 +47,7 @@ export function potorooWithin(limitMs: number, parameters: readonly string[]): P
   });
 }
 
-/** The same for what has to succeed. */
+/** Like `potoroo`, but throws if the command fails. */
 export async function order(...parameters: string[]): Promise<void> {
   const { code, stderr } = await potoroo(...parameters);
   if (code !== 0) throw new Error(`potoroo ${parameters.join(' ')}: ${stderr}`);

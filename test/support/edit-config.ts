@@ -3,7 +3,7 @@ import { writeConfig } from '../../config/home.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 
-/** Replaces the configuration of a home by what `change` makes of it. */
+/** Replaces a home's configuration with the result of `change`. */
 export function editConfig(home: HomeLayout, change: (config: NodeConfigInput) => NodeConfigInput): void {
   writeConfig(home, change(JSON.parse(readFileSync(home.config, 'utf8')) as NodeConfigInput));
 }

@@ -1,6 +1,6 @@
 /**
- * Node.js 20 spends 0.15 s on NODE_EXTRA_CA_CERTS at every start, and the tests start hundreds of processes. The test runners
- * therefore move the variable aside.
+ * Node.js 20 spends 0.15 s on NODE_EXTRA_CA_CERTS at every start, and the tests start hundreds of processes. The test
+ * runners therefore rename the variable.
  */
 export function withoutExtraCertificates(): NodeJS.ProcessEnv {
   const { NODE_EXTRA_CA_CERTS, ...environment } = process.env;

@@ -19,17 +19,17 @@ import { createLog } from '../../runtime/logging/logging.ts';
 import type { Fault } from '../../runtime/supervision/child-spec.ts';
 import { assertOneChain, loadOn } from './checks/load.ts';
 
-/** A loaded machine of two cores needs tens of seconds for what takes five. */
+/** On a loaded two-core machine, five seconds of work can take tens of seconds. */
 const LIMIT_MS = 60_000;
-/** What stays of a home that begins from scratch. */
+/** The entries of a home that `wipeHome` keeps. */
 const KEPT = new Set(['config.json', 'genesis.json', 'keys', 'signer']);
 
-/** Leaves a node that does not run nothing but who it is and what it signed: it begins at genesis. */
+/** Deletes everything but a stopped node's identity and safety record, so that it starts from genesis. */
 export function wipeHome(home: string): void {
   for (const name of readdirSync(home)) if (!KEPT.has(name)) rmSync(join(home, name), { recursive: true });
 }
 
-/** Real nodes in this process, under load, the first of which is the victim of what tests do. */
+/** Real nodes in this process, under load. Tests inject faults into the first, the target. */
 export class InProcessNetwork {
   readonly entries: readonly NodeStatus[];
   readonly clients: readonly NodeClient[];
@@ -58,10 +58,10 @@ export class InProcessNetwork {
   }
 
   /**
-   * Resolves when all of them commit blocks under load.
-   * @param rate transactions per second, all nodes together
-   * @param change of every node's configuration
-   * @param options how many nodes, entries of the genesis that are to be others, and how many nodes, from the first, get the load
+   * Resolves when all nodes commit blocks under load.
+   * @param rate transactions per second, in total
+   * @param change edits every node's configuration
+   * @param options the number of nodes, overrides of the genesis, and how many nodes (from the first) get the load
    */
   static async start(
     rate: number,
@@ -111,12 +111,12 @@ export class InProcessNetwork {
     rmSync(this.#layout.directory, { recursive: true, force: true });
   }
 
-  /** An endless supply of transactions that no driver knows of. */
+  /** An endless supply of transactions that the load driver does not track. */
   transactions(): TransactionSource {
     return new TransactionSource({ seed: this.#seed, ...this.#genesis });
   }
 
-  /** Waits for something of the running network; what throws is not yet so. */
+  /** Polls a condition, and retries if it throws. */
   async until(what: string, look: () => Promise<boolean> | boolean): Promise<void> {
     let failure = '';
     const found = async (): Promise<boolean> => look();
@@ -134,22 +134,22 @@ export class InProcessNetwork {
     throw new Error(`not within ${LIMIT_MS} ms: ${[what, failure, ...states, ...actors].join('\n')}`);
   }
 
-  /** These nodes have committed that height. */
+  /** Resolves when these nodes have committed the height. */
   reaches(height: number, of: readonly NodeClient[] = this.clients): Promise<void> {
     return this.until(`height ${height}`, async () => Math.min(...(await Promise.all(of.map(latestHeight)))) >= height);
   }
 
-  /** Height of the node that is ahead. */
+  /** The highest height of any node. */
   async top(): Promise<number> {
     return Math.max(...(await Promise.all(this.clients.map((client) => latestHeight(client).catch(() => 0)))));
   }
 
-  /** Has the victim commit some more blocks. */
+  /** Resolves when the target has committed this many blocks above the current top height. */
   async goesOn(blocks: number): Promise<void> {
     await this.reaches((await this.top()) + blocks, this.clients.slice(0, 1));
   }
 
-  /** Kills actors of the victim at once; resolves when all of it runs again, in new lives. */
+  /** Kills these actors of the target at once, and resolves when all have restarted. */
   async kill(actors: readonly string[], by: Fault = 'terminate'): Promise<void> {
     const before = this.#incarnations();
     await Promise.all(actors.map((actor) => this.victim.kill(actor, by)));
@@ -160,14 +160,14 @@ export class InProcessNetwork {
     });
   }
 
-  /** Ends the load; what was accepted is in one and the same chain on all nodes, once. */
+  /** Stops the load, and asserts that all nodes have the same chain with each accepted transaction once. */
   async settle(): Promise<void> {
     this.driver.halt();
     await this.until('all is committed', () => isSettled(this.driver.figures()));
     await this.agrees(this.driver.acceptedHashes());
   }
 
-  /** These transactions are in one and the same chain on all nodes, once. */
+  /** Asserts that all nodes have the same chain, with each of these transactions once. */
   async agrees(accepted: readonly string[]): Promise<void> {
     const to = await this.top();
     await this.reaches(to);

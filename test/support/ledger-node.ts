@@ -22,7 +22,7 @@ import { beaconAfter } from './real-ledger.ts';
 
 const codec = frameCodec([persistenceProtocol]);
 
-/** The utility and persistence actors of one node on a real database. Requests and events go through the codec of their link. */
+/** The utility and persistence actors of one node on a real database. Their messages pass through the real codec. */
 export class LedgerNode {
   /** False drops `committed` events, as if they were still on their way. */
   deliversEvents = true;

@@ -5,13 +5,13 @@ import { type LocalnetStatus, localnetLayout, type NodeStatus, readStatus } from
 import { exampleCall } from '../../cli/commands/localnet/setup/relays.ts';
 import { BIN, until } from './command.ts';
 
-/** Time for what all nodes must do, on a machine that is busy with them. */
+/** Generous, because one machine runs all the nodes. */
 const LIMIT_MS = 90_000;
 
-/** Blocks twice as often as by default. With more, the nodes of two networks would leave no time for what is tried. */
+/** Twice the default block rate. At a higher rate, two networks would leave no CPU time for the test. */
 const QUICK = { block_interval_ms: 250, empty_block_interval_ms: 500 };
 
-/** A network that `potoroo localnet` runs in a process of its own, seen from outside. */
+/** A `potoroo localnet` process, observed from outside. */
 export class LocalNetwork {
   readonly directory: string;
   /** Settles with the exit code when the command has ended. */
@@ -99,7 +99,7 @@ export class LocalNetwork {
     );
   }
 
-  /** Asks until the node tells it: its database may be away, or slow. */
+  /** Retries until the node responds, because its database may be down or slow. */
   height(number: number): Promise<number> {
     return this.until(`the height of node ${number}`, () => this.#askHeight(number));
   }
@@ -111,7 +111,7 @@ export class LocalNetwork {
     return height;
   }
 
-  /** Has the servicers of the network answer a relay, as it tells people to; resolves with the status. */
+  /** Sends the example relay that the network prints, and returns the HTTP status. */
   async relay(): Promise<number> {
     const response = await fetch(exampleCall(this.status.relays!).split(' ')[1]!);
     await response.text();

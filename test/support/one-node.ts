@@ -5,7 +5,7 @@ import type { NodeStatus } from '../../cli/commands/localnet/files.ts';
 import { seedsIn } from './account-seeds.ts';
 import { LocalNetwork } from './local-network.ts';
 
-/** Sends bytes to a port and collects what comes back until the other end closes. */
+/** Sends bytes to a port, and returns everything received until the other end closes. */
 export function exchange(port: number, bytes: Uint8Array | string): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');
@@ -24,7 +24,7 @@ export interface Answer {
   readonly body: Record<string, unknown>;
 }
 
-/** A network of one validator in a process of its own, seen from outside. */
+/** A network of one validator in its own process, observed from outside. */
 export class OneNode {
   readonly directory: string;
   readonly #network: LocalNetwork;
@@ -54,7 +54,7 @@ export class OneNode {
     return this.#network.status.network_id;
   }
 
-  /** All that the node and the process around it have written. */
+  /** The output of the node and of its parent process. */
   get log(): string {
     return this.#network.output + readFileSync(this.entry.log, 'utf8');
   }
@@ -68,7 +68,7 @@ export class OneNode {
     return answerOf(await fetch(this.entry.rpc_url + path));
   }
 
-  /** @param body sent as it is if it is a text, else as JSON */
+  /** @param body a string is sent unchanged, and anything else as JSON */
   async post(path: string, body: unknown, type = 'application/json'): Promise<Answer> {
     const headers = type === '' ? undefined : { 'content-type': type };
     const text = typeof body === 'string' ? Buffer.from(body) : JSON.stringify(body);
@@ -79,7 +79,7 @@ export class OneNode {
     return this.#network.height(1);
   }
 
-  /** Roots of the state trees after the latest block. Empty blocks change none of these: only sessions begin by themselves. */
+  /** The roots of the state tries after the latest block, except `session`, the only one that empty blocks change. */
   async stateRoots(): Promise<Record<string, string>> {
     const { block } = (await this.post('/v1/query/block', {})).body as {
       block: { block_header: { state_tree_hashes: Record<string, string> } };
@@ -93,14 +93,14 @@ export class OneNode {
     await this.#network.reaches((await this.height()) + blocks);
   }
 
-  /** Value of a metric, summed over the series that have this label. */
+  /** The value of a metric, summed over the series that have this label. */
   async metric(name: string, label = ''): Promise<number> {
     const text = await (await fetch(`${this.entry.metrics_url}/metrics`)).text();
     const lines = text.split('\n').filter((line) => line.startsWith(`${name}{`) && line.includes(label));
     return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
   }
 
-  /** Stops it in order, once; resolves with the exit code. */
+  /** Shuts down gracefully, and returns the exit code. */
   stop(): Promise<number | null> {
     return this.#network.end();
   }

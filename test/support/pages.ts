@@ -10,7 +10,7 @@ export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** A block waits for a few transactions, on a busy machine. */
 const PASTE_LIMIT_MS = 120_000;
 
-/** The README, the manual, and what is deployed, by their path below the root. */
+/** The README, the manual and the deployment files, as paths relative to the root. */
 export function pages(): string[] {
   const below = (folder: string, ending: RegExp) =>
     readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
@@ -51,7 +51,7 @@ export function codeBlocks(page: string, language: string): Map<string, string> 
   return blocks;
 }
 
-/** What the page says of the command: lines of code, continued ones in one, and what stands in the text. */
+/** The `potoroo` commands of a page, from code blocks and inline code. Continued lines are joined. */
 export function commandLines(page: string): string[] {
   const text = readFileSync(join(ROOT, page), 'utf8').replaceAll(/\\\n\s*/g, '');
   const isManual = page.endsWith('.md');

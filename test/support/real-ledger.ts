@@ -33,7 +33,7 @@ const SUBMISSION_TRANSACTIONS = 1_000;
 
 type StartOptions = NonNullable<Parameters<typeof startActor>[1]> & { genesis: string };
 
-/** The real ledger actor over the real persistence actor and its database; threads and network are left out. */
+/** The real utility and persistence actors on a real database, without threads or a network. */
 export class RealLedger {
   readonly persistence: TestActor;
   readonly #utility: Behaviour<UtilityProtocol>;
@@ -91,7 +91,7 @@ export class RealLedger {
     }
   }
 
-  /** Submits, proposes on the tip, and commits; replies with the block. `absent` do not sign it. */
+  /** Submits, proposes on the tip, commits, and returns the block. The validators in `absent` do not sign it. */
   async advance(
     transactions: Uint8Array[] = [],
     absent: readonly { address: Uint8Array }[] = [],
@@ -112,7 +112,7 @@ export class RealLedger {
       },
       envelope(),
     );
-    // What waited in the journal may come with them.
+    // The block may also have transactions from the journal.
     assert.ok(splitBody(splitBlock(block).body).starts.length >= transactions.length);
     const present = tip.validators.filter(({ address }) => !absent.some((one) => equalBytes(one.address, address)));
     const signatures = present.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
@@ -131,7 +131,7 @@ export class RealLedger {
     return (await this.#utility.ask.executeRun({ blocks }, envelope())).executed;
   }
 
-  /** Executes and commits a block that another one has built. */
+  /** Executes and commits a block that another node has built. */
   async follow(block: Uint8Array): Promise<void> {
     const { blockHash } = await this.execute(block);
     const { height, validators } = await this.persistence.ask.tip({});

@@ -1,9 +1,8 @@
 /**
- * Stands in for a node where tests are about the processes around it: it understands `start --home H`, serves
- * the routes that a local network asks, and "commits" an empty block every 100 ms, the same on every node.
- * Its admin socket tells of actors that are back a moment after a kill, as if a supervisor were there.
- * A file `fail` in the home makes it end at once with that text as its reason, `crash` without telling it; with a file `stubborn`, what is killed
- * stays down.
+ * A stub node for tests of the processes that manage nodes. It accepts `start --home H`, serves the routes that a local
+ * network uses, and reports the same empty block as every other stub each 100 ms. Its admin socket lists actors that
+ * restart shortly after a kill. Files in the home change its behaviour: with `fail` it exits and reports the file's
+ * text as the reason, with `crash` it throws that text, and with `stubborn` killed actors stay down.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -43,7 +42,7 @@ function answer(url: URL): unknown {
     const from = Number(url.searchParams.get('from'));
     const to = Math.min(Number(url.searchParams.get('to')), height());
     const heights = Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index);
-    // A file `fork` makes this node's chain another one.
+    // A file named `fork` gives this node a different chain.
     const kind = existsSync(join(home, 'fork')) ? 'x' : 'h';
     return heights.map((at) => ({
       height: at,

@@ -55,7 +55,7 @@ before(async () => {
 });
 after(() => server.stop());
 
-/** Writes the rows into a schema as that release had made it. */
+/** Writes the rows into a schema of that release's version. */
 async function restore(schema: string): Promise<void> {
   const { migration: applied = [], ...tables } = older.tables;
   const database = new Database({

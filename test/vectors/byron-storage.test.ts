@@ -9,7 +9,7 @@ import { ChainReader } from '../../actors/byron/storage/reader.ts';
 import { openChain, temporaryDirectory } from '../../actors/byron/storage/testing/chains.ts';
 import { toHex } from '../../wasm/bytes.ts';
 
-/** A folder with blocks of the main network and genesis files: they are not part of the project. */
+/** A directory with mainnet blocks and genesis files, which are not part of the project. */
 const fixtures = process.env.BYRON_FIXTURES ?? '';
 const options = { skip: existsSync(join(fixtures, 'mainnet')) ? false : 'BYRON_FIXTURES names no folder of blocks' };
 
@@ -37,7 +37,7 @@ test('2,301 mainnet objects are stored on disk in the known layout, and survive 
     assert.equal(entry.readBigUInt64BE(0), BigInt(offset));
     assert.deepEqual([entry.readUInt16BE(8), entry.readUInt16BE(10), entry.readUInt32BE(12)], [3, headerSize, crc]);
     assert.equal(entry.toString('hex', 16, 48), hash);
-    // Of a boundary block it is the epoch.
+    // For a boundary block, this field is the epoch.
     assert.equal(entry.readBigUInt64BE(48), kind === 0 ? 0n : BigInt(slot));
   }
   const lastSlot = rows[final - 1]![3];

@@ -11,7 +11,7 @@ import { startNode } from '../../actors/byron/testing/node.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { readVectors } from './read.ts';
 
-/** What two other programs said to each other. */
+/** A recorded exchange between two third-party programs. */
 interface Recorded {
   readonly from: 'client' | 'server';
   readonly protocol: number;
@@ -22,17 +22,17 @@ const VECTORS = new URL('../../../test/vectors/byron-wire.json.gz', import.meta.
 const { sessions } = readVectors(VECTORS) as { sessions: [{ frames: Recorded[] }, { frames: Recorded[] }] };
 const MAIN_MAGIC = 764_824_073;
 
-/** A folder with blocks of the main network and genesis files: they are not part of the project. */
+/** A directory with mainnet blocks and genesis files, which are not part of the project. */
 const fixtures = process.env.BYRON_FIXTURES ?? '';
 const options = { skip: existsSync(join(fixtures, 'mainnet')) ? false : 'BYRON_FIXTURES names no folder of blocks' };
 
-/** All that one side said in a protocol, in hex. */
+/** Everything that one side sent in a protocol, in hex. */
 function said(frames: readonly Recorded[], from: Recorded['from'], protocol: number): string {
   const chosen = frames.filter((frame) => frame.from === from && frame.protocol === protocol);
   return chosen.map(({ payload }) => payload).join('');
 }
 
-/** Says all that the recorded client said, at once. @returns what the node answers in these protocols, until it is as much as was recorded */
+/** Sends the recorded client's bytes at once. Returns the node's responses, once they are as long as recorded. */
 async function replay(
   to: string | number,
   frames: readonly Recorded[],

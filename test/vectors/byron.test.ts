@@ -19,7 +19,7 @@ import { encodeUpdateState } from '../../actors/byron/storage/core/update-state.
 import { toHex } from '../../wasm/bytes.ts';
 import { verify } from '../../wasm/ed25519/ed25519.ts';
 
-/** A folder with blocks of the main network and genesis files: they are not part of the project. */
+/** A directory with mainnet blocks and genesis files, which are not part of the project. */
 const folder = process.env.BYRON_FIXTURES ?? '';
 const options = { skip: existsSync(join(folder, 'mainnet')) ? false : 'BYRON_FIXTURES names no folder of blocks' };
 
@@ -51,7 +51,7 @@ test('mainnet: 2,301 objects, the transactions of epoch 0, the head of epoch 1',
 
   const { state } = ledger;
   for (const { epoch, txId, txAuxCbor } of jsonOf('mainnet/epoch0-txs.json')) {
-    // The last one stands in the first blocks of epoch 1.
+    // The last one is in the first blocks of epoch 1.
     if (epoch > 0) continue;
     const transaction = readTransaction(new CborReader(new Uint8Array(Buffer.from(txAuxCbor, 'hex'))));
     const id = new Uint8Array(Buffer.from(txId, 'hex'));
@@ -97,7 +97,7 @@ test('the mainnet proposals are valid in sequence, and four votes confirm each',
     const block = decodeBlock(bytesOf(name));
     assert(block.kind === 'main' && block.proposal, name);
     const { proposal, version, votes } = block;
-    // The blocks between are not there: the adopted version is that of the header, the application one before the proposed.
+    // The blocks in between are missing. Assume the header's protocol version, and the previous application version.
     const applications = { [proposal.application]: proposal.applicationVersion - 1 };
     const before = { ...initialUpdateState(parameters), version, applications };
     let updates = registerProposal(before, proposal, digest(proposal.bytes), { slot: 0n, magic: genesis.magic }, true);

@@ -6,7 +6,7 @@ import { checkSessionVectors, isSessionVectors } from './session-vectors.ts';
 import type { Tally } from './tally.ts';
 import { checkTrieVectors, isTrieVectors } from './trie-vectors.ts';
 
-/** Checks all vectors of a file, on every build of the kernels that they are about. */
+/** Checks all vectors of a file on every build of the relevant kernel. */
 export function checkFile(file: string | URL, tally: Tally): void {
   tally.check('file', String(file), () => {
     const content = readVectors(file);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 
-/** The content of a file of vectors, compressed or not. @throws what the file system or the parser says */
+/** Reads a vector file, compressed or not. @throws file system and parser errors */
 export function readVectors(file: string | URL): object {
   const data = readFileSync(file);
   const content: unknown = JSON.parse((String(file).endsWith('.gz') ? gunzipSync(data) : data).toString());

@@ -72,7 +72,7 @@ export function checkRelayMiningVectors(vectors: RelayMiningVectors, build: 'pla
   checkLottery(vectors, tally);
 }
 
-/** The kernel hashes and compares; of a hash alone, which no relay is known for, it compares. */
+/** The kernel hashes and compares. A vector that has only a hash is just compared. */
 function checkApplicability({ literals, generatedApplicable }: RelayMiningVectors, kernel: HashKernel, tally: Tally) {
   for (const { relayBytes, sha256, targetHash, applicable } of literals.minedRelayFixtures) {
     tally.check('relay', sha256, () => {

@@ -65,7 +65,7 @@ export function checkRelayVectors({ batches, counting }: RelayVectors, tally: Ta
   for (const vector of counting) tally.check('counting', vector.request_hash, () => checkCounting(vector));
 }
 
-/** Everything that both ends make of a batch, byte for byte, up to the records, which show what they are to show. */
+/** Checks every byte that both ends derive from a batch, and that the resulting records verify. */
 function checkBatch({ gateway_seed, servicer_seed, session_id, relays, expected }: BatchVector): void {
   const gateway = fromHex(gateway_seed);
   const signer = publicKeyOf(gateway);

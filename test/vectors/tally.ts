@@ -1,4 +1,4 @@
-/** Counts checks by kind, and keeps what the failed ones said. */
+/** Counts checks by kind, and keeps the messages of failures. */
 export class Tally {
   readonly counts = new Map<string, number>();
   readonly failures: string[] = [];

@@ -91,7 +91,7 @@ export function isTrieVectors(content: object): content is TrieVectors {
 const bytes = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'));
 const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');
 
-/** Checks every root, proof, closest proof and tampered proof of a file, in memory of its own for each sequence. */
+/** Checks every root, proof, closest proof and tampered proof of a file. Each sequence has its own memory. */
 export function checkTrieVectors({ sequences }: TrieVectors, build: 'plain' | 'simd', tally: Tally): void {
   for (const sequence of sequences) {
     const kernel = new TrieKernel(optionsOf(sequence), { build });
@@ -125,7 +125,7 @@ function optionsOf(sequence: Sequence): TrieOptions {
   };
 }
 
-/** The tries before the first and after every operation. Every one of them stays valid while the next are made. */
+/** The tries before the first operation and after each. All stay valid while later ones are built. */
 function checkRoots(sequence: Sequence, kernel: TrieKernel, tally: Tally): SparseMerkleTrie[] {
   const tries = [SparseMerkleTrie.empty(kernel)];
   tally.check('empty root', sequence.name, () => assert.equal(hex(tries[0]!.root), sequence.emptyRoot));
@@ -145,7 +145,7 @@ function applied(trie: SparseMerkleTrie, { op, k, v, w }: VectorOperation): Spar
   return op === 'delete' ? trie.update([{ key, value: null }]) : trie;
 }
 
-/** Sum and count; and the same root in one go, from nothing: canonical whatever the history. */
+/** Checks the sum and count, and that building the trie in one update gives the same root. */
 function checkFinal(sequence: Sequence, last: SparseMerkleTrie, kernel: TrieKernel): void {
   if (sequence.finalSum !== undefined) assert.equal(last.sum, BigInt(sequence.finalSum));
   if (sequence.finalCount !== undefined) assert.equal(last.size, Number(sequence.finalCount));
@@ -190,7 +190,7 @@ function claimOf(vector: VectorClaim): Claim {
   };
 }
 
-/** Everything but the bytes of the sibling's encoding, which depend on history; the verifier checks its digest. */
+/** Omits the sibling's encoding, which depends on history. The verifier checks its digest. */
 function comparable(proof: Proof): object {
   return {
     sideNodes: proof.sideNodes.map(hex),
@@ -199,7 +199,7 @@ function comparable(proof: Proof): object {
   };
 }
 
-/** Made alike, verified with the same verdict, compacted alike. */
+/** The proof, its verification and its compact form must all match the vector. */
 function checkProof(vector: VectorMember, trie: SparseMerkleTrie, kernel: TrieKernel): void {
   const proof = trie.prove(bytes(vector.key));
   const published = proofOf(vector.proof, kernel);
@@ -220,7 +220,7 @@ function checkCompact(compact: CompactProof, vector: VectorCompact, proof: Proof
   assert.deepEqual(compact.sideNodes.map(hex), expected);
 }
 
-/** Made alike, and accepted under the strict rule. */
+/** The proof must match the vector, and pass the strict rule. */
 function checkClosest(vector: VectorClosest, trie: SparseMerkleTrie, kernel: TrieKernel): void {
   const proof = trie.proveClosest(bytes(vector.path));
   const published = closestOf(vector, kernel);
@@ -234,7 +234,7 @@ function checkClosest(vector: VectorClosest, trie: SparseMerkleTrie, kernel: Tri
   const compact = SparseMerkleTrie.compactClosest(proof, kernel);
   assert.deepEqual(SparseMerkleTrie.expandClosest(compact, kernel), proof);
   if (vector.quirk !== undefined) return;
-  // The published verifier hashes a hashed value again and refuses; the strict rule alone counts here.
+  // The published verifier hashes a hashed value again and rejects it, so only the strict rule is checked.
   assert.equal(SparseMerkleTrie.verifyClosest(trie.root, published, kernel), vector.strict);
   if (vector.compactDepth !== undefined) assert.equal(hex(compact.depth), vector.compactDepth);
   if (vector.compactFlippedBits !== undefined) {
@@ -250,7 +250,7 @@ const STRICTER: Record<string, string> = {
   'unrelated leaf with inner prefix (upstream panics)': 'error',
 };
 
-/** Refused in the same way, or more strictly where the published verifier is too lax. */
+/** Rejected like the vector, or more strictly where the published verifier is too lax. */
 function checkNegative(vector: VectorNegative, kernel: TrieKernel): void {
   const root = bytes(vector.root);
   const { proof, closest } = vector;
@@ -264,7 +264,7 @@ function checkNegative(vector: VectorNegative, kernel: TrieKernel): void {
   assert.equal(found, expected);
 }
 
-/** 'true', 'false' or 'error', as the file writes verdicts. */
+/** 'true', 'false' or 'error', as in the file. */
 function verdict(check: () => boolean): string {
   try {
     return String(check());

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { checkFile } from './check-file.ts';
 import { Tally } from './tally.ts';
 
-/** Times two: on both builds. */
+/** Each is doubled, because both builds are checked. */
 const EXPECTED = {
   'smt-vectors.json.gz': { root: 2114, proof: 730, 'closest proof': 408, 'tampered proof': 86 },
   'relay-mining-vectors.json.gz': { average: 600, target: 193, claim: 7, 'proof path': 5, draw: 26 },

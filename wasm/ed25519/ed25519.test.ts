@@ -33,7 +33,7 @@ test('a torsion component in the key is allowed, and OpenSSL alone would refuse 
     const jwk = { kty: 'OKP', crv: 'Ed25519', x: Buffer.from(publicKey).toString('base64url') };
     if (opensslVerify(null, message, createPublicKey({ key: jwk, format: 'jwk' }), signature)) acceptedByOpenssl++;
   }
-  // OpenSSL accepts only where the challenge is a multiple of 8: all eight by chance once in 16 million runs.
+  // OpenSSL accepts only a challenge that is a multiple of 8. All eight are once in 16 million runs.
   assert.ok(acceptedByOpenssl < 8);
 });
 

@@ -17,7 +17,7 @@ import { Ed25519Kernel, withEd25519Kernel } from './kernel.ts';
 import type { SignedMessage } from './verify-format.ts';
 
 const BUILDS = [...new Set(['plain', vectorBuild(), bestBuild()] as const)];
-/** Signatures that one call of the kernel takes. */
+/** The maximum batch size of the kernel. */
 const ITEMS_MAX = 4096;
 
 const rfcCases: Case[] = RFC_8032.map(([, publicKey, message, signature], i) => ({
@@ -31,11 +31,11 @@ const verdicts = cases.map(expected);
 
 test('the cases include both valid and invalid signatures', () => {
   const valid = verdicts.filter(Boolean).length;
-  // What is tampered with and stays valid: nothing, and zeros everywhere (a key of small order).
+  // Two tampered cases stay valid: the unchanged one, and all zeros (a small-order key).
   assert.equal(valid, RFC_8032.length + 30 + 2 + 196);
 });
 
-/** Many signatures of few keys, made once: signing takes longer than verifying. */
+/** Many signatures by few keys. They are made once, because signing is slower than verifying. */
 const many = Array.from({ length: 700 }, (_, i) =>
   signed(
     new Uint8Array(32).fill(i % 90),
@@ -43,7 +43,7 @@ const many = Array.from({ length: 700 }, (_, i) =>
   ),
 );
 
-/** Items of which some, at the places given, do not belong to their messages. */
+/** Makes the items at these indices invalid. */
 function spoiled(items: readonly SignedMessage[], places: readonly number[]): SignedMessage[] {
   return items.map((item, i) =>
     places.includes(i) ? { ...item, message: Uint8Array.from([...item.message, 1]) } : item,
@@ -93,7 +93,7 @@ for (const build of BUILDS) {
         const changed = [item.publicKey, item.message, item.signature][change?.part ?? 0] as Uint8Array;
         if (change !== null && changed.length > 0) changed[change.at % changed.length]! ^= 1 << change.bit;
         const intact = change === null || changed.length === 0;
-        // Noble is slow, and nothing but a changed signature needs it.
+        // Noble is slow, and is needed only for a changed signature.
         assert.equal(one(item), intact || expected(item));
       }),
       { numRuns: 60 },
@@ -137,7 +137,7 @@ for (const build of BUILDS) {
     const flood = Array.from({ length: ITEMS_MAX + 200 }, () => ({
       publicKey: Uint8Array.from(randomBytes(32)),
       message: new Uint8Array(1),
-      // Nobody's signature, but S is below L.
+      // An invalid signature whose S is below L.
       signature: Uint8Array.from(randomBytes(64), (byte, i) => (i === 63 ? 0 : byte)),
     }));
     const places = [0, 1, ITEMS_MAX - 1, ITEMS_MAX, flood.length - 1];
@@ -153,7 +153,7 @@ for (const build of BUILDS) {
 
   test(`${build}: keys that are restored from their remembered roots give the same results`, () => {
     const key = (i: number): Uint8Array => Uint8Array.from({ length: 32 }, (_, j) => (j < 2 ? i >> (8 * j) : 7));
-    // These push all others out of the cache of points. An R of y = 2 is no point, so nothing is verified.
+    // These evict all other cached points. An R with y = 2 is not a point, so nothing is verified.
     const signature = new Uint8Array(64).with(0, 2);
     const others = Array.from({ length: 3 * ITEMS_MAX }, (_, i) => ({ publicKey: key(i), message: key(0), signature }));
     const items = [...cases, ...many.slice(0, 90)];
@@ -187,7 +187,7 @@ for (const build of BUILDS) {
   });
 
   test(`${build}: the extreme coefficients`, () => {
-    // All ones carries through all digits; all zeros checks nothing, which is why they are random.
+    // All ones carries through every digit. All zeros would check nothing, so real coefficients are random.
     for (const byte of [255, 0x80, 1]) {
       const fixed = (length: number): Uint8Array => new Uint8Array(length).fill(byte);
       assert.deepEqual(kernel.verifyBatch(spoiled(many.slice(0, 300), [3]), fixed)[3], false);
@@ -218,7 +218,7 @@ test('a stack overflow anywhere in the kernel leaves no corrupt point behind', (
     try {
       dive();
     } catch {
-      // The deepest frame: what follows is tried from there upwards.
+      // This is the deepest frame. The code below runs at every depth as the stack unwinds.
     }
     if (tries === 400) return;
     const { publicKey, message, signature } = many[tries++] as SignedMessage;

@@ -7,7 +7,7 @@ import { L, numberOf, smallOrderCases, tamperedCases, torsionCases } from '../te
 import { verifyPlain } from './plain.ts';
 import type { SignedMessage } from './verify-format.ts';
 
-/** S·B - k·A has the bytes of the first half: the equation as it is written, with the points of another implementation. */
+/** The textbook check with another library's points: the encoding of S·B - k·A equals the first half. */
 function isPlainlyValid({ publicKey, message, signature }: SignedMessage): boolean {
   if (publicKey.length !== 32 || signature.length !== 64) return false;
   const [commitment, s] = [signature.subarray(0, 32), numberOf(signature.subarray(32))];
@@ -17,7 +17,7 @@ function isPlainlyValid({ publicKey, message, signature }: SignedMessage): boole
     const opposite = ed25519.Point.fromBytes(publicKey, true).negate();
     return equalBytes(ed25519.Point.BASE.multiplyUnsafe(s).add(opposite.multiplyUnsafe(k)).toBytes(), commitment);
   } catch {
-    // The key is no point.
+    // The key is not a point.
     return false;
   }
 }

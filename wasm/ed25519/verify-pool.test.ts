@@ -84,7 +84,7 @@ test('a full queue rejects work, and signals this in advance', async (context) =
   await assert.rejects(pool.verify(valid(1)), { code: 'VERIFY_POOL_CLOSED' });
 });
 
-/** A worker whose thread ends in the first `deaths` tasks that any of its incarnations gets. */
+/** A worker whose thread exits during the first `deaths` tasks, counted across restarts. */
 function dyingWorker(context: TestContext, deaths: number): URL {
   const folder = mkdtempSync(join(tmpdir(), 'verify-pool-'));
   context.after(() => rmSync(folder, { recursive: true }));

@@ -10,7 +10,7 @@ export interface Change {
 
 /** Sorts by path and keeps the last change of each path. */
 export function normalizeChanges(changes: Change[]): Change[] {
-  // Comparing the first four bytes as one number decides nearly always; the sort is stable, so equal paths stay in order.
+  // The first four bytes nearly always decide. The sort is stable, so equal paths stay in order.
   const keyed = changes.map((change) => ({ change, head: headOf(change.path) }));
   keyed.sort((a, b) => a.head - b.head || comparePaths(a.change.path, b.change.path));
   const last: Change[] = [];
@@ -35,8 +35,8 @@ function comparePaths(a: Uint8Array, b: Uint8Array): number {
 }
 
 /**
- * Merges sorted changes into a subtree and gives the new subtree; nodes that nothing changes are shared with the old one.
- * The result is canonical: no one-child level is ever a node of its own, so roots and proofs do not depend on history.
+ * Merges sorted changes into a subtree, and returns a new one that shares the unchanged nodes. The result is canonical:
+ * a one-child level is never a node, so roots and proofs do not depend on history.
  */
 export class Merge {
   readonly #changes: readonly Change[];

@@ -11,7 +11,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 const random = (seed: string): Uint8Array => Uint8Array.from(createHash('sha256').update(seed).digest());
 
-/** Paths that share long beginnings, so that branches skip up to 255 levels, beside arbitrary ones. */
+/** Arbitrary paths, and paths with long common prefixes, so that branches skip up to 255 levels. */
 const pathArbitrary = fc
   .record({ shared: fc.nat({ max: 255 }), rest: fc.nat({ max: 3 }), fill: fc.constantFrom(0, 0xff) })
   .map(({ shared, rest, fill }) => {
@@ -25,7 +25,7 @@ const keyArbitrary = fc.oneof(
   fc.uint8Array({ minLength: 32, maxLength: 32 }),
   fc.nat({ max: 20 }).map((n) => random(String(n))),
 );
-/** Lengths around what a leaf holds in place, around the smallest block, and longer than one chunk of blocks. */
+/** Lengths around the inline limit and the smallest block, and longer than a chunk of blocks. */
 const valueArbitrary = fc.oneof(
   fc.uint8Array({ minLength: 1, maxLength: 4 }),
   fc.constantFrom(31, 32, 33, 64, 65, 300, 5000).map((length) => new Uint8Array(length).fill(length)),
@@ -41,7 +41,7 @@ const optionsArbitrary: fc.Arbitrary<TrieOptions> = fc.record({
   pathHasher: fc.constantFrom('sha256' as const, 32, 31, 4),
 });
 interface Step {
-  /** The trie that the step goes on from: one of those that live. */
+  /** The index of the live trie that the step starts from. */
   from: number;
   how: 'update' | 'advance' | 'release';
   entries: TrieEntry[];
@@ -56,7 +56,7 @@ const stepArbitrary: fc.Arbitrary<Step> = fc.record({
   ),
 });
 
-/** A trie of the kernel and its twin. */
+/** A trie of the kernel and its reference model. */
 interface Pair {
   trie: SparseMerkleTrie;
   plain: PlainTrie;
@@ -73,7 +73,7 @@ function assertSame({ trie, plain }: Pair, entries: readonly TrieEntry[]): void 
   }
 }
 
-/** False where the memory was full: then everything is as it was. */
+/** Returns false if memory was full, in which case nothing has changed. */
 function takeStep(live: Pair[], { from, how, entries }: Step): boolean {
   const index = from % live.length;
   const { trie, plain } = live[index]!;
@@ -96,7 +96,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
   const kernelOf = (options: TrieOptions, maxBytes?: number): TrieKernel =>
     new TrieKernel(options, maxBytes === undefined ? { build } : { build, maxBytes });
 
-  /** Random steps on any of the tries that live, each compared with its twin; returns how often the memory was full. */
+  /** Runs random steps on the live tries, and compares each with its model. Returns how often memory was full. */
   const runTwins = (length: number, numRuns: number, maxBytes?: number): number => {
     const arenas = new Map<string, TrieKernel>();
     let refusals = 0;
@@ -131,14 +131,14 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
   });
 
   test(`${build}: the same holds when the memory fills up repeatedly`, () => {
-    // Room for what the host writes, for the sorting, and for four chunks of leaves, branches and blocks.
+    // Room for the input, the sort, and four chunks of leaves, branches and blocks.
     const maxBytes = kernelOf({}).usage.bytes + 262_144 + 8_192 + 4 * 65_536;
     assert.ok(runTwins(40, 30, maxBytes) > 0);
   });
 
   test(`${build}: many entries: sorted and unsorted, duplicated, packed and unpacked`, () => {
     const keys = Array.from({ length: 3000 }, (_, i) => random(`key ${i % 2900}`));
-    // Paths that agree in their first bytes, all of them in 28: the sort has to look further.
+    // Paths that share up to 28 bytes, so that the sort has to compare later words.
     const near = Array.from({ length: 300 }, (_, i) => {
       const key = new Uint8Array(32).fill(7);
       key.set(random(String(i)).subarray(0, 2), i % 2 === 0 ? 28 : 4);
@@ -248,7 +248,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
         },
       );
       assert.equal(hex(trie.root), before);
-      // What another trie gives back serves this one.
+      // Memory that another trie frees is reused.
       other.release();
       const smaller = trie.advance(Array.from({ length: 500 }, (_, j) => ({ key: random(`0 ${j}`), value: null })));
       const again = smaller.update([{ key: text('a'), value: text('b') }]);

@@ -19,7 +19,7 @@ const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 /** Names of the state tries of the Pocket V1 state hash. */
 const STATE_TRIES = ['app', 'val', 'fish', 'servicer', 'account', 'pool', 'transactions', 'params', 'flags', 'ibc'];
 
-/** A trie over paths of one or two bytes, where all shapes occur, chains and neighbours at the greatest depth included. */
+/** Tries with paths of one or two bytes have every shape, including chains and neighbours at the greatest depth. */
 const optionsArbitrary = fc.record({
   sum: fc.boolean(),
   valueHasher: fc.constantFrom('sha256' as const, 'none' as const),
@@ -41,7 +41,7 @@ interface Model {
   weight: bigint;
 }
 
-/** The definition of the root, word for word. */
+/** A literal implementation of the root's definition. */
 function definedRoot(options: TrieOptions, leaves: Model[], depth = 0): Uint8Array {
   if (leaves.length === 0) return new Uint8Array(options.sum ? 48 : 32);
   if (leaves.length === 1) {
@@ -107,7 +107,7 @@ function forgeryPasses(trie: SparseMerkleTrie, arena: TrieKernel, path: Uint8Arr
 for (const build of new Set(['plain', vectorBuild()] as const)) {
   const arenas = new Map<string, TrieKernel>();
 
-  /** One for each kind of trie: tests would else make thousands of instances. */
+  /** One for each kind of trie, or the tests would create thousands of instances. */
   const arena = (options: TrieOptions = {}): TrieKernel => {
     const name = JSON.stringify(options);
     const kernel = arenas.get(name) ?? new TrieKernel(options, { build });
@@ -170,7 +170,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
           assert.equal(verdict(present), leaf !== undefined);
           assert.equal(verdict(absent), leaf === undefined);
           assert.equal(verdict({ ...present, value: text('other') }), false);
-          // All of it again, more than four lanes of it, with a malformed one among them.
+          // Repeat them in a batch of more than four lanes, including a malformed one.
           const claims = [present, absent, { ...present, value: text('other') }, present, absent];
           const bad = { ...absent, proof: { ...proof, sideNodes: [new Uint8Array(31)] } };
           const many = [...claims.map((claim) => ({ ...claim, proof })), bad];
@@ -201,7 +201,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
           assert.equal(SparseMerkleTrie.verifyClosest(trie.root, proof, arena(options)), true);
           if (model.size === 0) return;
           assert.equal(hex(proof.closestPath), hex(definedClosest([...model.values()], path).path));
-          // Proofs of all other leaves, dressed up as the closest in the two ways that the published verifier accepts.
+          // Proofs of all other leaves, disguised as the closest in the two ways that the published verifier accepts.
           for (const other of model.values()) {
             if (hex(other.path) === hex(proof.closestPath)) continue;
             assert.equal(forgeryPasses(trie, arena(options), path, other.path), false);

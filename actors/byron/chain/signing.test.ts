@@ -10,7 +10,7 @@ import { delegateOf, genesisText, MAGIC, mainBlock } from './testing/fixtures.ts
 
 const block = decodeBlock(mainBlock({ previous: new Uint8Array(32), slot: 0n, number: 1n }).bytes) as MainBlock;
 
-/** Whether the block counts as signed with this signature: long ago, and at the tip of the chain. */
+/** Whether this signature is accepted in an old block, and in a new one at the tip. */
 function standing(signature: Uint8Array): boolean[] {
   const changed = { ...block, signature };
   return [false, true].map((isNew) => checkBlocks([changed], MAGIC, isNew)[0]?.unsigned.size === 0);

@@ -23,7 +23,7 @@ const { startTimeSeconds, certificates } = readGenesis(genesis);
 const ORIGIN = { slot: 0n, hash: new Uint8Array() };
 const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: Number.POSITIVE_INFINITY };
 const MAKER = delegateOf(3);
-/** The first slot of this maker: genesis keys take turns in the order of their names. */
+/** The first slot of this producer. Genesis keys take turns in the order of their hashes. */
 const TURN = [...certificates.keys()]
   .sort()
   .findIndex((name) => hashKey(certificates.get(name)!.delegate) === hashKey(MAKER.key));
@@ -32,7 +32,7 @@ function clockAt(slot: number): VirtualClock {
   return new VirtualClock((startTimeSeconds + slot) * 1000);
 }
 
-/** The folder of a maker of blocks, with its keys. */
+/** A block producer's directory, with its keys. */
 function makerFolder(t: TestContext): string {
   const folder = temporaryDirectory(t);
   writeFileSync(join(folder, 'key.json'), formatKeyFile(MAKER.seed, MAKER.key.subarray(32)));
@@ -41,7 +41,7 @@ function makerFolder(t: TestContext): string {
   return folder;
 }
 
-/** A maker with an empty chain, whose former life may have left its record in the folder. */
+/** A producer with an empty chain. An earlier run may have left its record in the directory. */
 class Maker {
   readonly storage: Behaviour<StorageProtocol>;
   readonly #clock: VirtualClock;
@@ -70,7 +70,7 @@ class Maker {
     return new Maker(storage, clock);
   }
 
-  /** Lets it look at so many slots. */
+  /** Runs it for this many slots. */
   async look(slots: number): Promise<void> {
     for (let i = 0; i < slots; i++) {
       assert(this.#clock.step());
@@ -78,7 +78,7 @@ class Maker {
     }
   }
 
-  /** The blocks on its chain without the first one, with their slots. */
+  /** The blocks of its chain after the first, with their slots. */
   async blocks() {
     const { blocks } = await this.storage.ask.blocksAfter({ after: ORIGIN, limit: 1_000 }, ENVELOPE);
     return blocks.slice(1).map(({ point, bytes }) => ({ slot: Number(point.slot), block: decodeBlock(bytes) }));
@@ -113,7 +113,7 @@ test('a slot is never forged twice: after a restart, without the slot record, or
   const folder = makerFolder(t);
   const clock = clockAt(TURN);
   const first = await Maker.start(t, folder, clock);
-  // With no record, the slot that has begun may be signed for already.
+  // Without a record, the current slot may already have been signed.
   await first.look(MAKERS);
   assert.deepEqual(await first.slots(), [TURN + MAKERS]);
 

@@ -147,7 +147,7 @@ test('a follower receives each block once, and is notified of the fork point', a
   assert.deepEqual(namesOf(blocks.map(({ point }) => point)), namesOf(fork.slice(0, 3)));
   assert.throws(() => reader.headersAfter({ slot: 3n, hash: genesis.hash }, 1), { code: 'BYRON_POINT_UNKNOWN' });
 
-  // It hears nothing until the chain has forgotten the branch.
+  // The follower reads nothing until the chain has forgotten the branch.
   await chain.add(bytesOf(grow(fork.at(-1)!, 2 * K)));
   assert.equal(chain.blocks.branches.get(latin1(trunk.at(-1)!.hash)), undefined);
   assert.deepEqual(reader.headersAfter(pointOf(trunk.at(-1)!), 1).rollback, rollback);

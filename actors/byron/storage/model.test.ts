@@ -23,7 +23,7 @@ import {
 
 const FEE = 200_000n;
 
-/** What happens to a node: blocks come, it dies, a file loses its end. */
+/** Blocks arrive, the node is killed, or a file is truncated. */
 type Event =
   | { readonly kind: 'grow'; readonly back: number; readonly count: number; readonly gap: number }
   | { readonly kind: 'kill' }
@@ -52,10 +52,10 @@ const event: fc.Arbitrary<Event> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('tear' as const), file: fc.nat() }) },
 );
 
-/** The rules in their plainest form: the whole chain in a list. */
+/** The reference model, which keeps the whole chain in a list. */
 class Model {
   line: Grown[] = [FIRST];
-  /** Blocks that can no longer be taken back. */
+  /** The number of blocks that can no longer be rolled back. */
   final = 0;
 
   get tip(): Grown {
@@ -81,7 +81,7 @@ function isBoundary({ bytes }: Grown): boolean {
   return bytes[1] === 0;
 }
 
-/** A payment in some blocks, so that what they spend has to come back with them. */
+/** Puts a transfer in some blocks, so that a rollback has to restore what they spent. */
 class Purses {
   readonly #purses = new Map<Grown, { transaction: Uint8Array; index: number; lovelace: bigint }>([
     [FIRST, RICH_INPUT],
@@ -132,11 +132,11 @@ async function run(folder: string, events: readonly Event[]): Promise<void> {
       model.offer(branch);
       await chain.add(bytesOf(branch));
     } else {
-      // What a killed process leaves is in its files, and its lock is free.
+      // A killed process leaves its files and releases its lock.
       if (one.kind === 'tear') tear(folder, one.file);
       chain = await openChain(folder);
       if (one.kind === 'tear') await chain.add(bytesOf(model.line));
-      // A branch as long as the one that lost its last block is now the first of equal ones.
+      // After a branch loses its last block, another branch of the same length may win the tie.
       const equal = all.get(toHex(chain.tip!.hash));
       if (one.kind === 'tear' && equal?.number === model.tip.number) model.follow(equal);
     }

@@ -17,14 +17,14 @@ import { bytesOf, FIRST, type Grown, genesis, grow, openChain, temporaryDirector
 const WRITER = fileURLToPath(new URL('testing/writer-process.js', import.meta.url));
 const TORN_BYTES = 10;
 
-/** Everything of a chain that must survive. */
+/** The parts of a chain that must survive. */
 function factsOf(chain: ChainDb): unknown {
   return JSON.parse(saveState({ genesis, state: chain.state }), (key, value) =>
     key === 'outputs' ? [...value].sort() : value,
   );
 }
 
-/** Does what a peer does that has these blocks; returns how many had to be sent. */
+/** Adds the missing blocks as a peer would, and returns their number. */
 async function fetchMissing(chain: ChainDb, line: readonly Grown[]): Promise<number> {
   const headers = line.map(({ bytes }) => {
     const { isBoundary, bytes: header } = headerOf(bytes);
@@ -45,7 +45,7 @@ function filesOf(folder: string): string[] {
 
 test('the chain recovers from any truncated file, reports it, and refetches at most one block', async (t) => {
   const folder = temporaryDirectory(t);
-  // Two epochs and a half, and some states.
+  // Two and a half epochs, with some ledger snapshots.
   const line = [FIRST, ...grow(FIRST, 25 * K)];
   const first = await openChain(folder);
   await first.add(bytesOf(line));
@@ -122,7 +122,7 @@ test('blocks are rejected with a coded error while the disk is full, and accepte
   const line = [FIRST, ...grow(FIRST, 5)];
   const chain = await openChain(folder, { blocksPerFile: 3 });
   await chain.add(bytesOf(line.slice(0, 3)));
-  // The next file is one that takes no byte.
+  // Every write to the next file fails.
   const next = join(folder, 'volatile/blocks-1.dat');
   symlinkSync('/dev/full', next);
   await assert.rejects(chain.add(bytesOf(line.slice(3))), { code: 'BYRON_DATABASE_FULL' });

@@ -15,8 +15,8 @@ const PUBLIC_KEY = '03a107bff3ce10be1d70dd18e74bc09967e4d6309ba50d5f1ddc86641255
 const RAW = toHex(seed) + PUBLIC_KEY;
 
 /**
- * Files in the formats of the two generations of earlier Pocket clients, of the key and password above. Made by a program in Go with
- * golang.org/x/crypto (scrypt, nacl/secretbox) and crypto/aes, not with this code and not by those clients.
+ * The key and password above, in the formats of two generations of earlier Pocket clients. A Go program wrote them with
+ * golang.org/x/crypto (scrypt, nacl/secretbox) and crypto/aes. Neither this code nor those clients did.
  */
 const SECOND_GENERATION =
   '{"kdf":"scrypt","salt":"63479ad69a090b258277ec8fba6f9941","hint":"a hint","ciphertext":"eDd7UldXtJRCf4kBT5fXmSjzk40U61HiU+cjp9ZScE6bLYFvTxg77MDCzfg744DAC52NzlNNFoaeBg/tjuf7xUxDOSrUJEFNA2+B4Hd3LBvBshScdIhI66kQSZoTJ7+a0E9wn5P9rp9pmPdQ9aRCrCoPNxiXAjIQzLPqZWDAfWAubTGlVRjdxeqOi9dZtMjI3y+zu6H0j10R4uuv5HPlItsb7tGmmzwX"}';

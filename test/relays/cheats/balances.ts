@@ -8,7 +8,7 @@ interface Height {
   readonly total: string;
   /** uPOKT that servicers have staked. */
   readonly staked: string;
-  /** What two pools hold beyond the stakes, and beyond the claims that they have to pay. */
+  /** The excess of two pools over their stakes and their unpaid claims. */
   readonly app_excess: string;
   readonly servicer_excess: string;
 }
@@ -19,7 +19,7 @@ export interface Balances {
   readonly accounts: ReadonlyMap<string, bigint>;
 }
 
-/** What a node says of the money at each height that it has from `first` on, by the functions that everybody may ask. */
+/** The balances at each stored height from `first`, read through the public SQL functions. */
 export async function readBalances(databaseUrl: string, first: number): Promise<Balances> {
   const sql = openSql(databaseUrl);
   try {
@@ -44,7 +44,7 @@ export async function readBalances(databaseUrl: string, first: number): Promise<
   }
 }
 
-/** Heights at which money was made, or lost otherwise than from the stakes of servicers. */
+/** The heights at which funds were created, or lost other than by slashing servicers. */
 export function findBalanceFaults({ heights }: Balances): string[] {
   return heights.flatMap((one, index) => {
     const before = heights[index - 1];
@@ -58,7 +58,7 @@ export function findBalanceFaults({ heights }: Balances): string[] {
   });
 }
 
-/** Heights at which this node has another block or another state than these. */
+/** The heights at which this node's block or state differs from the reference. */
 export function findStateFaults({ heights }: Balances, others: readonly Height[]): string[] {
   const known = new Map(others.map((one) => [one.height, one]));
   const isOther = ({ height, hash, state_hash }: Height): boolean => {

@@ -16,21 +16,21 @@ import type { LocalNetwork } from '../../support/local-network.ts';
 const SERVICE = '0002';
 const OTHER_SERVICE = '0003';
 const APPLICATION_STAKE_UPOKT = 10_000_000_000_000n;
-/** Whoever cheats can pay the fines of a thousand sessions. */
+/** A cheater can pay the penalties of a thousand sessions. */
 const SERVICER_STAKE_UPOKT = 1_000_000_000_000n;
-/** Blocks until the stakes are in one. */
+/** The blocks allowed for the stakes to be committed. */
 const STAKING_BLOCKS = 20n;
 
 /** How many keys they need. */
 export const CHEATERS = 3 + Object.keys(CHEATS).length;
 
-/** One application, a servicer that has served it, and all that only say so. Each claims and proves by itself, as nodes do. */
+/** One application, an honest servicer, and servicers with false claims. Each submits its own claims and proofs. */
 export class Cheaters {
-  /** What nodes should not have done. */
+  /** What the nodes did wrong. */
   readonly faults: string[] = [];
-  /** How often nodes refused what they must, by what it was and the code. */
+  /** The number of correct rejections, by case and code. */
   readonly refusals = new Map<string, number>();
-  /** Where the pay of each servicer goes, and nothing else; the first one is honest. */
+  /** Each servicer's output address, which receives only its rewards. The first servicer is honest. */
   readonly outputs: ReadonlyMap<TestKey, Uint8Array>;
   readonly #network: LocalNetwork;
   readonly #rules: RelayRules;
@@ -38,11 +38,11 @@ export class Cheaters {
   readonly #chain: ChainApi;
   readonly #application: TestKey;
   readonly #honest: TestKey;
-  /** Serves something else. */
+  /** Staked for another service. */
   readonly #stranger: TestKey;
   readonly #cheats: readonly TestKey[];
 
-  /** @param keys RIVALS of them, with money */
+  /** @param keys CHEATERS funded keys */
   constructor(network: LocalNetwork, rules: RelayRules, keys: readonly TestKey[]) {
     this.#network = network;
     this.#rules = rules;
@@ -60,7 +60,7 @@ export class Cheaters {
     return this.#api.close();
   }
 
-  /** uPOKT that all who cheat lose in one session. */
+  /** The uPOKT that all cheaters together lose in one session. */
   get fines(): bigint {
     return BigInt(this.#cheats.length) * missingProofFine(priceOfUnits(FALSE_UNITS, this.#rules), this.#rules);
   }
@@ -80,7 +80,7 @@ export class Cheaters {
     for (const key of this.outputs.keys()) await stake(key, ACTOR_SERVICER, SERVICE, SERVICER_STAKE_UPOKT);
   }
 
-  /** Plays the session of that height until its claims are settled. Resolves with what the honest servicer has to get, uPOKT. */
+  /** Runs the session of this height until its claims are settled. Returns the honest servicer's reward in uPOKT. */
   async play(height: number): Promise<bigint> {
     const [application, honest, stranger] = [this.#application, this.#honest, this.#stranger];
     const session = await fetchSession(this.#api, application.hex, SERVICE, BigInt(height));
@@ -123,7 +123,7 @@ export class Cheaters {
     );
   }
 
-  /** Null: a node has taken it. @param validUntilHeight of claims and proofs: within their window */
+  /** Returns null if a node accepted it. @param validUntilHeight for claims and proofs, within their window */
   async #submit(message: Message, key: TestKey, validUntilHeight: bigint) {
     const nonce = randomBytes(12).toString('hex');
     const networkId = await this.#chain.networkId();

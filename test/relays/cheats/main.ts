@@ -1,8 +1,8 @@
 /**
  * `npm run test:e2e -- cheats -- [--sessions 100]`
  *
- * Servicers that cheat in every known way, beside honest ones, on a network of real nodes. In the middle of it a node loses all it
- * has, and begins again with a snapshot. In the end all nodes must show the same money at every height: see ../README.md.
+ * Servicers cheat in every known way, beside honest ones, on a network of real nodes. Halfway, one node is wiped and
+ * restored from a snapshot. Finally all nodes must have the same balances at every height. See ../README.md.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,14 +22,14 @@ import { LocalNetwork } from '../../support/local-network.ts';
 import { findBalanceFaults, findStateFaults, readBalances } from './balances.ts';
 import { CHEATERS, Cheaters } from './cheaters.ts';
 
-/** Blocks of a session. */
+/** The length of a session in blocks. */
 const SESSION = 10;
 const GENESIS = {
   ...{ block_interval_ms: 250, empty_block_interval_ms: 250 },
   params: {
     blocks_per_session: String(SESSION),
     ...{ claim_window_close_offset: '8', proof_window_close_offset: '8' },
-    // Else one false claim in so many is paid, for the fines of the others.
+    // Otherwise some false claims would be paid, offset by the penalties for the others.
     proof_request_probability_ppm: '1000000',
     // The scripted servicers do not mine, and their large claims would lower the target.
     target_num_relays: '1000000000',
@@ -48,7 +48,7 @@ const network = new LocalNetwork(join(directory, 'net'), '--no-fisherman', '--ge
 const layout = localnetLayout(network.directory);
 const faults: string[] = [];
 
-/** The last node loses everything, and begins with what the first one had after that height. */
+/** Wipes the last node, and restores the first node's snapshot of this height. */
 async function restore(height: number): Promise<void> {
   const { number, home } = network.nodes.at(-1)!;
   const node = (action: string) => order('localnet', 'node', action, String(number), '--dir', network.directory);
@@ -62,7 +62,7 @@ async function restore(height: number): Promise<void> {
   say(`node ${number} began again after height ${height}`);
 }
 
-/** All that the network's own servicers answered is paid. */
+/** Waits until every relay of the network's own servicers is paid. */
 async function settle(answered: number): Promise<void> {
   const sum = (name: 'relays' | 'lost'): number =>
     network.nodes.reduce((total, { home }) => total + readEarnings(homeLayout(home).relays).settled[name], 0);
@@ -70,7 +70,7 @@ async function settle(answered: number): Promise<void> {
   if (sum('lost') > 0) faults.push(`${sum('lost')} relays of the network's own servicers were not paid`);
 }
 
-/** Goes on beside the rest; whoever awaits it in the end is told of a failure. */
+/** Runs in the background. A failure is reported where the result is awaited. */
 function beside<T>(work: Promise<T>): Promise<T> {
   work.catch(() => undefined);
   return work;
@@ -79,11 +79,11 @@ function beside<T>(work: Promise<T>): Promise<T> {
 async function play(rivals: Cheaters): Promise<{ first: number; earned: bigint }> {
   await rivals.stake();
   await network.until('the first relay', async () => (await network.relay()) === 200);
-  // The stakes are in blocks by then, and count from the next session on.
+  // The stakes are committed by then, and count from the next session.
   const first = (Math.ceil((await network.height(1)) / SESSION) + 2) * SESSION;
   const pay: Promise<bigint>[] = [];
   let restored: Promise<void> | undefined;
-  // The first one.
+  // One relay has been answered already.
   let answered = 1;
   for (let session = 0; session < sessions; session++) {
     const height = first + session * SESSION;
@@ -101,7 +101,7 @@ async function play(rivals: Cheaters): Promise<{ first: number; earned: bigint }
   return { first, earned };
 }
 
-/** What the databases of all nodes say of it. */
+/** Checks the databases of all nodes. */
 async function audit(
   { outputs, fines }: Cheaters,
   { first, earned }: { first: number; earned: bigint },

@@ -8,14 +8,14 @@ import type { RandomSource } from './sync.ts';
 
 const NODES = 5;
 const SLOT_MS = 500;
-/** Slots between two blows: some nodes are still catching up when the next one falls. */
+/** The slots between two faults. Some nodes are still catching up at the next one. */
 const PAUSE_SLOTS = 3;
-/** Of the home of a node, what it writes itself. */
+/** The directories that a node writes in its home. */
 const DATA = ['db', 'forge'];
 
 /**
- * One node after the other of a network is killed with SIGKILL and started again, and each time another kind of its files has lost its last ten
- * bytes. The others must go on, and in the end all have the same chain with every payment.
+ * Kills and restarts the nodes in turn, each time cutting ten bytes off another kind of file. The others must continue,
+ * and finally all must have the same chain with every transfer.
  */
 export async function runCrashTest(
   folder: string,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 const TORN_BYTES = 10;
 
-/** Files under a folder that have something to lose, of each kind the last: names that differ in numbers are of one kind. */
+/** The last non-empty file of each kind in a directory. Names that differ only in numbers are of one kind. */
 export function filesByKind(folder: string): string[] {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
   const full = names.filter((name) => {
@@ -13,7 +13,7 @@ export function filesByKind(folder: string): string[] {
   return [...new Map(full.map((name) => [name.replaceAll(/\d+/g, 'N'), name])).values()];
 }
 
-/** Cuts off the end of a file, as a disk does that lost a write. */
+/** Cuts off the end of a file, as a lost write would. */
 export function truncateFile(path: string): void {
   truncateSync(path, Math.max(0, statSync(path).size - TORN_BYTES));
 }

@@ -1,12 +1,12 @@
 import { type Reporter, runNetwork } from './network.ts';
 
-/** Of k = 10. */
+/** With k = 10. */
 const EPOCH_SLOTS = 100;
 const KILLED_AT = 1.5 * EPOCH_SLOTS;
 const BACK_AT = 2.5 * EPOCH_SLOTS;
 /** A busy machine may cost a node its slot now and then. */
 const MISSED_SHARE = 0.02;
-/** Of the node that was killed, until it has caught up. */
+/** The slots that the killed node may miss while it catches up. */
 const MISSED_BACK = 5;
 
 export interface LeaderScheduleOptions {
@@ -16,8 +16,8 @@ export interface LeaderScheduleOptions {
 }
 
 /**
- * Nodes take turns in slots of one second. The last one is killed for an epoch: its slots must stay empty, and nobody else's. All payments go
- * to the first node, and must come to the blocks of all others, too: on a line they have gone through all between.
+ * Nodes take turns in one-second slots. The last is killed for an epoch, and only its slots may stay empty. All
+ * transfers go to the first node and must appear in the blocks of every other, even in a line topology.
  */
 export async function runLeaderScheduleTest(
   folder: string,

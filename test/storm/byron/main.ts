@@ -3,7 +3,7 @@
  * `npm run test:e2e -- byron-crashes -- [--blows 50] [--seed S]`
  * `npm run test:e2e -- byron-sync -- [--blows 50] [--seed S]`
  *
- * Nodes of the Byron era under conditions that take too long for `npm test`; each trial tells in its file what must hold.
+ * Byron scenarios that are too slow for `npm test`. Each one's file says what it checks.
  */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { runLeaderScheduleTest } from './leader-schedule.ts';
 import type { Reporter } from './network.ts';
 import { runSyncTest } from './sync.ts';
 
-/** Short enough to be typed again. */
+/** Keeps seeds short enough to retype. */
 const SEEDS = 1_000_000;
 
 const { values: flags, positionals } = parseArgs({
@@ -32,7 +32,7 @@ const say: Reporter = (text) => void process.stderr.write(`${text}\n`);
 const [nodes, slots] = [Number(flags.nodes), Number(flags.slots)];
 const chance = { blows: Number(flags.blows), seed: Number(flags.seed) };
 
-/** Each returns what did not hold. */
+/** Each returns the violated guarantees. */
 const TRIALS: Readonly<Record<string, (folder: string) => Promise<string[]>>> = {
   turns: (folder) => runLeaderScheduleTest(folder, { nodes, slots, isLine: flags.line }, say),
   blows: (folder) => runCrashTest(folder, chance, say),

@@ -11,27 +11,27 @@ import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { BIN, until } from '../../support/command.ts';
 import { type BlockSummary, readStoredChain } from './stored-chain.ts';
 
-/** Time for the last payments to be in blocks on all nodes, one of which may still wait to be dialled again. */
+/** The time for the last transfers to reach all nodes, one of which may still be waiting to be redialled. */
 const SETTLE_MS = 240_000;
-/** When a slot is half over, its block is everywhere, and what is submitted waits for the next one. */
+/** Halfway through a slot, all nodes have its block, and a new transaction waits for the next. */
 const MIDDLE = 0.5;
 const AMOUNT = 1_000_000n;
 
 export type Reporter = (text: string) => void;
 
-/** What is left of a network that has stopped. */
+/** The result of a finished run. */
 export interface StoppedNetwork {
-  /** That all nodes have, up to the slot in which it was seen that they agree. */
+  /** The common chain, up to the slot in which the nodes were seen to agree. */
   readonly chain: readonly BlockSummary[];
-  /** What did not hold. */
+  /** The violated guarantees. */
   readonly broken: string[];
-  /** By the names of the genesis keys: the numbers of the nodes. */
+  /** The node number of each genesis key hash. */
   readonly makers: ReadonlyMap<string, number>;
 }
 
 /**
- * Runs nodes in a new folder for some slots. In the middle of each slot somebody is paid through the first node, and `act` is called.
- * In the end every payment must be in a block, all nodes have the same chain, and each of its blocks is by the one whose turn it was.
+ * Runs a new network for some slots. In the middle of each, it submits a transfer to the first node and calls `act`.
+ * Finally every transfer must be committed, the chains must be equal, and each block must be by its slot's leader.
  */
 export async function runNetwork(
   folder: string,
@@ -79,12 +79,12 @@ async function pay(network: ByronLocalnet, slot: number, say: Reporter): Promise
   await network.pay(wish, member).catch((error: Error) => say(`slot ${slot}: no payment: ${error.message}`));
 }
 
-/** Reads what the nodes have on their disks. */
+/** Reads the nodes' chains from disk. */
 async function examine({ members, genesis }: ByronLocalnet): Promise<StoppedNetwork> {
   const makers = new Map(members.map((member) => [genesisKeyOf(member, genesis.magic), member.node.number]));
   const chains: BlockSummary[][] = [];
   for (const { node } of members) chains.push(await readStoredChain(node.status.home, genesis));
-  // They do not stop in the same moment.
+  // The nodes stop at slightly different times.
   const end = Math.min(...chains.map((chain) => chain.at(-1)?.slot ?? 0));
   const [chain = [], ...others] = chains.map((one) => one.filter(({ slot }) => slot <= end));
   const hashes = (one: readonly BlockSummary[]): string => one.map(({ hash }) => hash).join();
@@ -107,7 +107,7 @@ function genesisKeyOf({ node }: LocalnetNode, magic: number): string {
   return hashKey(readLeaderCredentials(forge!.key_file, forge!.certificate_file, magic).genesisKey);
 }
 
-/** By the log of a node, the slots for which it made more than one block. */
+/** The slots for which a node's log shows more than one forged block. */
 function signedTwice(log: string): string[] {
   const made = new Set<number>();
   return readFileSync(log, 'utf8')

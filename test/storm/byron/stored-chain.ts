@@ -9,17 +9,17 @@ import { ChainReader } from '../../../actors/byron/storage/reader.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 
-/** A main block, as far as it is asked who made it. */
+/** A main block, reduced to its producer and transactions. */
 export interface BlockSummary {
   readonly slot: number;
   readonly hash: string;
-  /** Name of the genesis key that it was made for. */
+  /** The hash of the genesis key that it was forged for. */
   readonly genesisKey: string;
-  /** Ids of its transactions. */
+  /** The IDs of its transactions. */
   readonly transactions: readonly string[];
 }
 
-/** The chain in the home of a node that does not run. @throws what is wrong with its database */
+/** The chain in a stopped node's home. @throws if its database is damaged */
 export async function readStoredChain(home: string, genesis: Genesis): Promise<BlockSummary[]> {
   const log = pino({ level: 'silent' });
   const folder = join(home, 'db');

@@ -12,20 +12,20 @@ import { BIN, until } from '../../support/command.ts';
 import { filesByKind, truncateFile } from './files.ts';
 import type { Reporter } from './network.ts';
 
-/** Takes some seconds to fetch, and has states of the ledger beside the blocks. */
+/** Takes a few seconds to fetch, and is long enough for ledger snapshots. */
 const CHAIN_BLOCKS = 60_000;
-/** After it is up. */
+/** Counted from the end of the node's start. */
 const LONGEST_LIFE_MS = 1_000;
 
-/** What falls when: the same seed gives the same. */
+/** Decides when each fault occurs. The same seed gives the same faults. */
 export interface RandomSource {
   readonly blows: number;
   readonly seed: number;
 }
 
 /**
- * A node fetches a long chain and is killed with SIGKILL again and again. Then each kind of file in its database loses its last ten bytes.
- * It must start each time with all that it had, say what it repaired, and fetch nothing again but what was torn.
+ * A node is killed repeatedly while it fetches a long chain. Then each kind of database file loses its last ten bytes.
+ * It must always restart with all that it had, log what it repaired, and fetch again only what was truncated.
  */
 export async function runSyncTest(folder: string, { blows, seed }: RandomSource, say: Reporter): Promise<string[]> {
   const server = await startNode({ blocks: bytesOf([FIRST, ...grow(FIRST, CHAIN_BLOCKS)]) });
@@ -58,7 +58,7 @@ export async function runSyncTest(folder: string, { blows, seed }: RandomSource,
     const { repaired } = await begin(`torn ${name}`);
     const fetched = await until('the whole chain', complete);
     if (fetched > 1) broken.push(`${name} was torn, and ${fetched} blocks were fetched`);
-    // A lock only names who held it.
+    // The lock file only names its holder.
     if (repaired.length === 0 && name !== 'lock') broken.push(`${name} was torn, and the log does not say so`);
   }
   await follower.kill();
@@ -67,13 +67,13 @@ export async function runSyncTest(folder: string, { blows, seed }: RandomSource,
 }
 
 interface Life {
-  /** Number of the last block when the chain was opened. */
+  /** The number of the last block when the chain was opened. */
   readonly blocks: number;
-  /** Warnings that were given until then. */
+  /** The warnings logged until then. */
   readonly repaired: readonly string[];
 }
 
-/** A node in a process of its own, which has one peer. */
+/** A node in its own process, with one peer. */
 class Follower {
   readonly database: string;
   readonly #home: string;
@@ -112,7 +112,7 @@ class Follower {
     return this.#node.kill();
   }
 
-  /** Number of its last block, and how many blocks it has fetched since it was started. */
+  /** The number of its last block, and the blocks fetched since it started. */
   async look(): Promise<{ readonly blocks: number; readonly fetched: number }> {
     const url = readFileSync(homeLayout(this.#home).metricsAddress, 'utf8').trim();
     const text = await (await fetch(`${url}/metrics`)).text();

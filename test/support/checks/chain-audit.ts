@@ -12,7 +12,7 @@ interface BlockRow {
   readonly bodies: Uint8Array[] | null;
 }
 
-/** As a reader of a node's database, past all of its actors. @param databaseUrl as the network tells it */
+/** Connects to a node's database directly, bypassing its actors. */
 export function openSql(databaseUrl: string): postgres.Sql {
   const host = decodeURIComponent(new URL(databaseUrl).hostname);
   return postgres(databaseUrl, {
@@ -24,7 +24,7 @@ export function openSql(databaseUrl: string): postgres.Sql {
   });
 }
 
-/** Looks into a node's database for what must not be there. */
+/** Checks a node's database for inconsistencies. */
 export class ChainAudit {
   readonly #sql: postgres.Sql;
 
@@ -36,7 +36,7 @@ export class ChainAudit {
     await this.#sql.end();
   }
 
-  /** Resolves when persistence is writing a block: its transaction is open and holds rows. */
+  /** Resolves when persistence is writing a block: its transaction is open and has written rows. */
   async commitBegins(): Promise<void> {
     for (const end = performance.now() + 60_000; performance.now() < end; await sleep(1)) {
       const [row] = await this.#sql`
@@ -47,7 +47,7 @@ export class ChainAudit {
     throw new Error('no block was written within a minute');
   }
 
-  /** Proposer of the block that holds a transaction, in hex; empty while none does. */
+  /** The proposer of the block that has a transaction, in hex. Empty if it is not committed. */
   async proposerOf(transactionHash: string): Promise<string> {
     const [row] = await this.#sql<{ proposer: string }[]>`
       select b.proposer from v_transactions t join v_blocks b using (height) where t.hash = ${transactionHash}`;
@@ -61,7 +61,7 @@ export class ChainAudit {
     return row?.count ?? 0;
   }
 
-  /** Everything in which the database shows something else than whole blocks, one on the other, at one moment. */
+  /** Checks, in one snapshot of the database, that it holds only complete, linked blocks. */
   async faults(): Promise<{ height: number; faults: string[] }> {
     const { blocks, rows } = await this.#sql.begin('isolation level repeatable read read only', async (sql) => ({
       blocks: await sql<BlockRow[]>`
@@ -84,7 +84,7 @@ export class ChainAudit {
   }
 }
 
-/** What a block's rows say of each other and of the block before. */
+/** Checks a block's rows against each other and against its parent. */
 function faultsOf(block: BlockRow, index: number, blocks: readonly BlockRow[]): string[] {
   const header = decodeHeader(block.header);
   const bodies = block.bodies ?? [];

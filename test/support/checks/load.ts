@@ -10,7 +10,7 @@ import { isSettled } from '../../../cli/load/transaction-tracker.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { until } from '../command.ts';
 
-/** Sends transactions to nodes of a local network and keeps the books in this process. */
+/** A load driver for a local network that remembers every accepted transaction. */
 export function loadOn(layout: LocalnetLayout, urls: readonly string[], rate: number): LoadDriver {
   const genesis = parseGenesis(readFileSync(homeLayout(layout.home(1)).genesis, 'utf8'));
   return new LoadDriver({
@@ -23,7 +23,7 @@ export function loadOn(layout: LocalnetLayout, urls: readonly string[], rate: nu
   });
 }
 
-/** Ends the load; whatever was accepted must be committed once on every node, and the chains must be equal. */
+/** Stops the load. Every accepted transaction must be committed once on every node, and the chains must be equal. */
 export async function assertNothingLost(driver: LoadDriver, clients: readonly NodeClient[]): Promise<void> {
   driver.halt();
   await until('all is committed', () => isSettled(driver.figures()));
@@ -35,7 +35,7 @@ export async function assertNothingLost(driver: LoadDriver, clients: readonly No
   assert.ok(accepted.length > 0, 'there was a load');
 }
 
-/** These transactions are in one and the same chain on all nodes, once. @param to the last height, which all have */
+/** Asserts that all nodes have the same chain up to height `to`, with each of these transactions once. */
 export async function assertOneChain(
   clients: readonly NodeClient[],
   to: number,

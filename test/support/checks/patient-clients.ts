@@ -5,16 +5,16 @@ import { NodeClient } from '../../../cli/client/node-client.ts';
 import type { SignedTransaction, TransactionSource } from '../../../cli/load/transactions.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 
-/** What is refused for the moment is tried again after this. */
+/** The delay before a retry. */
 const PAUSE_MS = 25;
 
-/** Clients of one node's API that do what its documentation says: what may be repeated is repeated, byte for byte. */
+/** API clients that retry as the documentation says: after a retryable error, with the same bytes. */
 export class PatientClients {
-  /** Hashes of what was answered with acceptance. */
+  /** The hashes of accepted transactions. */
   readonly accepted: string[] = [];
-  /** How often what was refused in a way that may be repeated. */
+  /** The number of retryable errors, by code. */
   readonly refusals = new Map<string, number>();
-  /** Everything else. */
+  /** All other errors. */
   readonly unexpected: string[] = [];
   readonly #client: NodeClient;
   readonly #source: TransactionSource;
@@ -27,7 +27,7 @@ export class PatientClients {
     this.#running = Array.from({ length: clients }, () => [this.#submits(), this.#reads()]).flat();
   }
 
-  /** Resolves when nobody waits for an answer any more. */
+  /** Resolves when no request is in flight. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await Promise.all(this.#running);
@@ -69,7 +69,7 @@ export class PatientClients {
   }
 }
 
-/** Statuses of which the API says that the same request may be repeated. */
+/** The statuses that the API documents as retryable. */
 function isPassing(status: unknown): boolean {
   return status === 503 || status === 504;
 }

@@ -4,11 +4,11 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeRecord, SLOT_BYTES } from '../../../actors/pocket/signer/core/record.ts';
 
 /**
- * Reads a signer's safety record while it is in use, and notices two different messages signed in one place. Every
- * signature stands in the record before it leaves the signer, and stays there until the view is over.
+ * Polls a running signer's safety record for double signs. Every signature is recorded before it leaves the signer, and
+ * stays in the record until the view ends.
  */
 export class SafetyWatch {
-  /** Places with two signatures. */
+  /** The positions at which two different messages were signed. */
   readonly contradictions: string[] = [];
   readonly #file: string;
   readonly #signed = new Map<string, string>();
@@ -31,7 +31,7 @@ export class SafetyWatch {
   #look(): void {
     const bytes = readFileSync(this.#file);
     for (const slot of [bytes.subarray(0, SLOT_BYTES), bytes.subarray(SLOT_BYTES)]) {
-      // A slot that is just being written is not yet one.
+      // A slot that is being written does not decode.
       const { height, round, signed } = decodeRecord(slot)?.state ?? { height: 0n, round: 0, signed: [] };
       for (const { type, step, digest } of signed) {
         const kind = type === MESSAGE_VOTE ? 'vote' : 'proposal';

@@ -1,22 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** A scraper of one node's metrics that notices every counter, bucket, sum or count that falls. */
+/** Scrapes one node's metrics, and records every counter, bucket, sum or count that decreases. */
 export class Scraper {
-  /** What fell, with both values. */
+  /** The series that decreased, with both values. */
   readonly falls: string[] = [];
-  /** Answers so far. */
+  /** The number of successful scrapes. */
   scrapes = 0;
   readonly #url: string;
   readonly #highest = new Map<string, number>();
   #stopped = false;
   #running: Promise<void> = Promise.resolve();
 
-  /** @param url base of the metrics server */
+  /** @param url the base URL of the metrics server */
   constructor(url: string) {
     this.#url = `${url}/metrics`;
   }
 
-  /** Scrapes again and again until it is stopped. */
+  /** Scrapes repeatedly until it is stopped. */
   start(intervalMs: number): void {
     const run = async (): Promise<void> => {
       for (; !this.#stopped; await sleep(intervalMs)) await this.scrape();
@@ -29,7 +29,7 @@ export class Scraper {
     await this.#running;
   }
 
-  /** The samples of now, or null where nobody answers. */
+  /** The current samples, or null if the server does not respond. */
   async scrape(): Promise<ReadonlyMap<string, number> | null> {
     const text = await fetch(this.#url, { headers: { connection: 'close' } })
       .then((response) => (response.ok ? response.text() : null))

@@ -4,8 +4,8 @@ import type { NodeConfigInput } from '../../../config/schema.ts';
 import type { OneNode } from '../one-node.ts';
 
 /**
- * Homes of nodes that must refuse to start. They have keys and genesis of a running node, and unless told
- * otherwise a schema of their own in its database: no server has to be made for each.
+ * The home of a node that must refuse to start. It copies the keys and genesis of a running node, and by default uses
+ * its own schema in that node's database, so that no server has to be created.
  */
 export class BrokenHome {
   readonly home: string;
@@ -34,7 +34,7 @@ export class BrokenHome {
     return this;
   }
 
-  /** Replaces a file by what `change` makes of it. */
+  /** Replaces a file with the result of `change`. */
   edit(file: string, change: (text: string) => string): this {
     return this.write(file, change(readFileSync(join(this.home, file), 'utf8')));
   }

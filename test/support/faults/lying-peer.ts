@@ -14,31 +14,31 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 
 const TIMEOUT_MS = 5_000;
-/** Peers serve no more at a time. */
+/** The most blocks that a peer serves in one response. */
 const MAX_BLOCKS = 64;
-/** What it claims to have beyond what there is: so it is asked in any case. */
+/** It claims this many blocks more than exist, so that it is always asked. */
 const CLAIMED_BLOCKS = 100n;
 
 export interface LyingPeerOptions {
   readonly genesis: Genesis;
-  /** Of a validator of that genesis. */
+  /** The key of a genesis validator. */
   readonly seed: Uint8Array;
   /** Multiaddrs. */
   readonly listen: string;
   readonly peers: readonly string[];
-  /** Address of an honest validator, whose blocks it falsifies. */
+  /** The address of the honest validator whose blocks it falsifies. */
   readonly source: Uint8Array;
 }
 
 /**
- * A real libp2p peer with a real validator's certificate that claims more than there is and serves lies to whoever catches up:
- * every other time blocks with certificates that nobody signed, else those of other heights.
+ * A real libp2p peer with a validator's certificate that serves bad blocks to syncing nodes. Its responses alternate
+ * between blocks with unsigned certificates and blocks of other heights.
  */
 export class LyingPeer {
   readonly #network: Network;
   readonly #source: Uint8Array;
   #lies = 0;
-  /** The blocks that it falsifies, from the first on; null until it was first asked for anything. */
+  /** The real blocks from height 1. Null until the first request. */
   #truth: readonly StoredBlock[] | null = null;
 
   private constructor(network: Network, source: Uint8Array) {
@@ -77,7 +77,7 @@ export class LyingPeer {
     return liar;
   }
 
-  /** It has been asked, and can lie. */
+  /** True once it has fetched the real blocks. */
   get isReady(): boolean {
     return this.#truth !== null;
   }
@@ -94,7 +94,7 @@ export class LyingPeer {
     const { from, count } = body as { from: bigint; count: number };
     const isShifted = this.#lies++ % 2 === 1;
     const real = this.#blocks(isShifted ? from + 1n : from, count);
-    // Where there are no blocks, those from the first on have to do.
+    // Beyond the tip, serve the first blocks instead.
     const blocks = real.length > 0 ? real : this.#blocks(1n, count);
     return { blocks: isShifted ? blocks : blocks.map(unsigned) };
   }
@@ -104,7 +104,7 @@ export class LyingPeer {
     return this.#truth?.slice(start, start + count) ?? [];
   }
 
-  /** Before the first lie: who was lied to twice tells nothing any more. */
+  /** Runs before the first bad response, because a peer stops answering after two. */
   async #learn(): Promise<readonly StoredBlock[]> {
     const request = encodeSyncRequest({ kind: 'blocks', from: 1n, count: MAX_BLOCKS });
     const answer = decodeSyncResponse(await this.#network.request(this.#source, request, TIMEOUT_MS));

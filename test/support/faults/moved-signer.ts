@@ -5,7 +5,7 @@ import { potoroo } from '../command.ts';
 import { editConfig } from '../edit-config.ts';
 import { RunningCommand } from '../running-command.ts';
 
-/** A peer that is never there. */
+/** A peer ID that no node has. */
 export const NOBODY = '12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp';
 
 interface SignerStatus {
@@ -20,10 +20,10 @@ async function statusIn({ home }: HomeLayout): Promise<SignerStatus> {
   return JSON.parse(stdout);
 }
 
-/** The signer of a node, in a process and a home of its own. */
+/** A node's signer, moved to its own process and home. */
 export class MovedSigner {
   readonly home: HomeLayout;
-  /** The process that signs, or signed last. */
+  /** The current or last signer process. */
   process: RunningCommand;
   readonly #peerId: string;
   #port = '0';
@@ -34,17 +34,17 @@ export class MovedSigner {
     this.process = this.serve();
   }
 
-  /** Moves it out of a home whose node does not run; resolves when it listens, and the node will look for it there. */
+  /** Moves the signer out of a stopped node's home. Resolves when it listens and the node is configured to use it. */
   static async from(node: HomeLayout, folder: string): Promise<MovedSigner> {
     const home = homeLayout(folder);
     for (const name of ['config.json', 'genesis.json', 'keys']) {
       cpSync(join(node.home, name), join(home.home, name), { recursive: true });
     }
-    // A node that has never run has none.
+    // A node that has never run has no signer directory.
     if (existsSync(node.signer)) renameSync(node.signer, home.signer);
     rmSync(node.validatorKey);
     const lookAt = (remote: string): void => editConfig(node, (config) => ({ ...config, signer: { remote } }));
-    // Any address will do until the node's own name is known.
+    // Any address will do until the node's peer ID is known.
     lookAt(`/ip4/127.0.0.1/tcp/1/p2p/${NOBODY}`);
     const signer = new MovedSigner(home, (await statusIn(node)).peer_id);
     const [address, port] = await signer.process.says(/\/ip4\/127\.0\.0\.1\/tcp\/(\d+)\/p2p\/12D3KooW\w+/);
@@ -53,7 +53,7 @@ export class MovedSigner {
     return signer;
   }
 
-  /** Starts it, where it was. @param allowed the peer that it signs for: its own node, unless told otherwise */
+  /** Starts the signer on its previous port. @param allowed the peer that it signs for; by default its own node */
   serve(allowed = this.#peerId): RunningCommand {
     const listen = `127.0.0.1:${this.#port}`;
     this.process = new RunningCommand(

@@ -6,7 +6,7 @@ import { MessageSendSchema } from '../../../actors/pocket/chain/gen/message_pb.t
 import { TransactionSchema } from '../../../actors/pocket/chain/gen/transaction_pb.ts';
 import { publicKeyOf, sign } from '../../../wasm/ed25519/ed25519.ts';
 
-/** A transaction field by field, for what the encoder of the chain refuses to write. */
+/** The fields of a transaction, for building ones that the chain's encoder rejects. */
 export interface RawTransaction {
   readonly seed: Uint8Array;
   readonly from: Uint8Array;
@@ -17,11 +17,11 @@ export interface RawTransaction {
   readonly validUntilHeight: bigint;
   readonly typeUrl: string;
   readonly publicKey: Uint8Array;
-  /** Undefined: the right one. */
+  /** If undefined, the transaction is signed correctly. */
   readonly signature: Uint8Array | undefined;
 }
 
-/** A valid payment of 1 uPOKT to another address, until `change` makes it something else. */
+/** A valid transfer of 1 uPOKT, with the fields of `change` overridden. */
 export function rawTransaction(
   seed: Uint8Array,
   network: { networkId: string; validUntilHeight: bigint },
@@ -42,7 +42,7 @@ export function rawTransaction(
   };
 }
 
-/** Encodes what there is, without any check, and signs it unless it brings a signature. */
+/** Encodes without any check, and signs unless a signature is given. */
 export function encodeRaw(raw: RawTransaction): Uint8Array {
   const { publicKey } = raw;
   const signature = raw.signature ?? sign(raw.seed, signedBytesOf(raw));
@@ -52,7 +52,7 @@ export function encodeRaw(raw: RawTransaction): Uint8Array {
   );
 }
 
-/** A second signature of the same bytes by the same key: as valid as the first, and other bytes. */
+/** A different but equally valid signature of the same bytes by the same key. */
 export function otherSignature(raw: RawTransaction): Uint8Array {
   const { Point } = ed25519;
   const { scalar } = ed25519.utils.getExtendedPublicKey(raw.seed);

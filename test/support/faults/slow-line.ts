@@ -1,6 +1,6 @@
 import { connect, createServer, type Socket } from 'node:net';
 
-/** How often bytes move: a slow line seems steady to whoever waits for seconds. */
+/** Bytes are forwarded this often, which is smooth enough for timeouts of seconds. */
 const TICK_MS = 20;
 
 export interface SlowLine {
@@ -10,7 +10,7 @@ export interface SlowLine {
   stop(): Promise<void>;
 }
 
-/** A TCP proxy to a port of this machine that carries so many bytes a second in each direction, and no more. */
+/** A TCP proxy to a local port that limits the bandwidth in each direction. */
 export async function slowLine(target: number, bytesPerSecond: number): Promise<SlowLine> {
   const sockets = new Set<Socket>();
   const timers = new Set<NodeJS.Timeout>();
@@ -22,7 +22,7 @@ export async function slowLine(target: number, bytesPerSecond: number): Promise<
       const bytes = Math.min(Math.floor(credit), from.readableLength);
       const piece = bytes > 0 ? (from.read(bytes) as Buffer | null) : null;
       if (piece === null) {
-        // Without a read of nothing, no more is fetched from the system.
+        // An empty read makes the stream fetch more from the socket.
         from.read(0);
         return;
       }

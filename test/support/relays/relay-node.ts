@@ -7,7 +7,6 @@ import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { sha3_256 } from '../../../wasm/hash/hash.ts';
 
-/** A key of a test. */
 export interface TestKey {
   readonly seed: Uint8Array;
   readonly publicKey: Uint8Array;
@@ -20,10 +19,10 @@ export function testKey(number: number): TestKey {
   return { seed, publicKey, address: addressOf(publicKey) };
 }
 
-/** Where every committed transaction is: the first block that takes claims for the session of height 20. */
+/** The height of every committed transaction: the first that accepts claims for the session of height 20. */
 const CLAIM_HEIGHT = 31;
 
-/** Sessions of ten blocks, served for one more. */
+/** Sessions of ten blocks, with one block of grace. */
 const PARAMS: ReadonlyMap<string, string> = new Map([
   ...RELAY_PARAMS,
   ...Object.entries({ blocks_per_session: '10', session_grace: '1', claim_window_open_offset: '1' }),
@@ -31,19 +30,19 @@ const PARAMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * What servicer and gateway ask of a node, for a chain whose height the test says: for their own decisions, at any moment of a
- * session. With a real chain they run in test/node/relays.test.ts.
+ * A stub of the node API for servicers and gateways. The test sets the height, and so can check any moment of a
+ * session. test/node/relays.test.ts runs them with a real chain.
  */
 export class StandInNode {
   height = 25;
-  /** Since the latest block, ms. */
+  /** The age of the latest block. */
   ageMs = 0;
   stake = '1500000000000';
   /** Governance parameters. */
   params = PARAMS;
-  /** Hashes of the transactions that were submitted, hex, in their order. */
+  /** The hex hashes of submitted transactions, in order. */
   readonly submitted: string[] = [];
-  /** Those that are in blocks. The claims among them are settled: none is in the state. */
+  /** The hashes of committed transactions. Their claims count as settled, so none is in the state. */
   readonly committed = new Set<string>();
   /** Service URLs of the validators. They decide whether the network counts as public. */
   validatorUrls = ['127.0.0.1:42069'];
@@ -90,7 +89,7 @@ export class StandInNode {
     return closeHttp(this.#server);
   }
 
-  /** Of the session that begins at this height. */
+  /** The ID of the session that starts at this height. */
   sessionId(start: number, service = '0021'): Uint8Array {
     return sha3_256(Buffer.from(`${start} ${service}`));
   }
@@ -128,7 +127,7 @@ export class StandInNode {
     return this.#chainAnswer(path, body) ?? { error: true, code: 'ROUTE_NOT_FOUND', message: path };
   }
 
-  /** What a miner asks for. */
+  /** The routes that a miner uses. */
   #chainAnswer(path: string, body: string): object | undefined {
     if (path === '/v1/query/balance') return { balance: 1_000_000_000 };
     if (path === '/v1/query/claims') return { claims: [], total_pages: 1 };

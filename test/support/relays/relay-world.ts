@@ -17,11 +17,11 @@ import type { Protocol } from '../../../runtime/messaging/protocol.ts';
 import { startActor } from '../start-actor.ts';
 import { StandInNode, type TestKey, testKey } from './relay-node.ts';
 
-/** A servicer with all that it consists of, and what it has written. */
+/** A running servicer with its miner. */
 export interface TestServicer {
   readonly key: TestKey;
   readonly url: string;
-  /** Directory of the logs. */
+  /** The directory of its relay logs. */
   readonly logs: string;
   stop(): Promise<void>;
 }
@@ -37,7 +37,7 @@ export interface TestGateway {
   reload(config: GatewayInput): Promise<void>;
 }
 
-/** A node, a backend, and servicers in this thread. Everything listens on loopback, and ends with `stop`. */
+/** A stub node, backends, servicers and gateways in this thread. All listen on loopback until `stop`. */
 export class RelayWorld {
   readonly node: StandInNode;
   readonly folder = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
@@ -53,7 +53,7 @@ export class RelayWorld {
     return new RelayWorld(await StandInNode.start());
   }
 
-  /** A backend that answers as the test says. */
+  /** Starts a backend with this handler, and returns its URL. */
   async backend(answer: RequestListener): Promise<string> {
     const server: Server = createServer(answer);
     this.#ends.push(() => closeHttp(server));
@@ -108,7 +108,7 @@ export class RelayWorld {
     return (await this.startGateway(config)).url;
   }
 
-  /** @param home that of a stopped gateway, to start it again */
+  /** @param home the home of a stopped gateway, to restart it */
   async startGateway(
     config: GatewayInput = {},
     home = mkdtempSync(join(this.folder, 'gateway-')),
@@ -138,7 +138,7 @@ export class RelayWorld {
     };
   }
 
-  /** Has something stopped with the rest. */
+  /** Registers a cleanup that `stop` runs. */
   ending(end: () => Promise<unknown>): void {
     this.#ends.push(end);
   }

@@ -32,7 +32,7 @@ const genesis = readGenesis(genesisText());
 const FEE = 200_000n;
 const POOR = signer(201);
 
-/** A chain that grows by a block a slot. */
+/** A chain that grows by one block in each slot. */
 class Chain {
   readonly ledger = new Ledger(genesis);
 
@@ -61,7 +61,7 @@ class Chain {
     }
   }
 
-  /** The block is refused with this code, and nothing changed. */
+  /** Asserts that the block is rejected with this code, and that the state is unchanged. */
   refuses(code: string, made: ForgedBlock | Uint8Array): void {
     const before = saveState(this.ledger);
     const bytes = made instanceof Uint8Array ? made : made.bytes;

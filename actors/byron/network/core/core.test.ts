@@ -62,7 +62,7 @@ test('a candidate follows its peer through rollbacks', () => {
   candidate.extend(header(5));
   candidate.rollBack(at(1));
   assert.deepEqual([candidate.after, slots(candidate.headers)], [at(1), []]);
-  // What was stored meanwhile is no longer on its chain.
+  // The block that was stored meanwhile is no longer on its chain.
   candidate.stored(header(5));
   assert.deepEqual(candidate.after, at(1));
 });

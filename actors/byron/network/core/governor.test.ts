@@ -10,7 +10,7 @@ const fraction = (): number => random.fraction();
 const peer = (port: number): PeerAddress => ({ host: '127.0.0.1', port });
 const peers = (first: number, count: number): PeerAddress[] => Array.from({ length: count }, (_, i) => peer(first + i));
 
-/** Does what is decided: every dial succeeds. */
+/** Applies the governor's decisions. Every dial succeeds. */
 function settle(governor: Governor, nowMs: number): void {
   for (let actions = governor.decide(nowMs, fraction); actions.length > 0; actions = governor.decide(nowMs, fraction)) {
     for (const { do: what, peer: one } of actions) if (what === 'dial') governor.onConnected(one, nowMs);

@@ -111,7 +111,7 @@ test('a directory inside another database, or with links into one, is refused', 
   }
   assert.deepEqual(contentsOf(other), before);
 
-  // A database that is a link itself, with its chunks on another disk.
+  // A database that is itself a symlink, with its chunks on another disk.
   const [own, disk] = [temporaryDirectory(t), directoryWith(t, { 'chunks/00000.chunk': BYRON })];
   symlinkSync(join(disk, 'chunks'), join(own, 'immutable'));
   symlinkSync(own, join(disk, 'db'));

@@ -65,7 +65,7 @@ function chiSquare(observed: readonly number[], expected: readonly number[]): nu
   return observed.reduce((sum, count, i) => sum + (count - expected[i]!) ** 2 / expected[i]!, 0);
 }
 
-/** The one that leads an election of these, by outputs that are a hash of its name. */
+/** The leader of an election among these validators, with outputs derived from the election's name. */
 function electedOf(validators: readonly StakedValidator[], name: string): Candidate | undefined {
   const total = validators.reduce((sum, { stake }) => sum + stake, 0n);
   const candidates = validators.flatMap(({ address, stake }): Candidate[] => {
@@ -247,7 +247,7 @@ test('splitting a stake gains nothing', () => {
     held++;
     if (leader.address[0] === 1) whole++;
   }
-  // Half of them, to within 3.3 standard deviations (of half the root): once in a thousand.
+  // Half of them, within 3.3 standard deviations. A correct result misses that once in a thousand.
   assert.ok(Math.abs(whole - held / 2) < (3.3 * Math.sqrt(held)) / 2, `${whole} of ${held}`);
 });
 

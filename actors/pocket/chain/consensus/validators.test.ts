@@ -38,7 +38,7 @@ test('a quorum is more than two thirds of the voting power, counting duplicate v
       const ballots = validators.filter(() => chosen.next().value);
       const power = ballots.reduce((sum, one) => sum + one.power, 0n);
       assert.equal(isQuorumOf(set, [...ballots, ...ballots]), 3n * power > 2n * set.totalPower);
-      // Whoever is left cannot make a quorum without one of those that exceed the faults.
+      // Power is above the fault threshold exactly if the other validators are not a quorum.
       const others = validators.filter((one) => !ballots.includes(one));
       assert.equal(isAboveFaultThreshold(set, power), !isQuorumOf(set, others));
     }),

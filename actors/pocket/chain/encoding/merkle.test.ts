@@ -4,7 +4,7 @@ import { toHex } from './hex.ts';
 import { merklePath, merkleRoot, merkleTree, rootOfPath } from './merkle.ts';
 
 test('roots match RFC 6962', () => {
-  // Computed with the recursive definition of the RFC, by another program. Leaf i is i + 1 bytes of value i.
+  // Computed by another program from the RFC's recursive definition. Leaf i is i + 1 bytes of value i.
   const roots: Readonly<Record<number, string>> = {
     0: '00'.repeat(32),
     1: '96a296d224f285c67bee93c30f8a309157f0daa35dc5b87e410b78630a09cfc7',

@@ -129,7 +129,7 @@ test('transactions keep the limits on messages, denoms, receivers, memos and tim
     denom: `ibc/${'A'.repeat(64)}`,
   } as const;
   for (const message of [transfer, send]) assert.deepEqual(decodeTransaction(sign(message)).message, message);
-  // A decoder that ignores the type URL must not find a payment in uPOKT.
+  // A decoder that ignores the type URL must not read it as a transfer of uPOKT.
   assert.throws(() => decodeMessage('utility.MessageSend', encodeMessage(send)));
   const changes = [
     { channel: '' },

@@ -6,7 +6,7 @@ import { addressOf } from '../encoding/address.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
 import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../state/actor.ts';
 
-/** Samples for tests, of this folder and of the actors. */
+/** Test data for this directory and for the actors. */
 
 export const TEST_NETWORK = 'testnet';
 
@@ -14,7 +14,7 @@ export interface TestValidator extends Actor, Validator {
   seed: Uint8Array;
 }
 
-/** Validators with keys made of their number, by ascending address. */
+/** Validators with deterministic keys, sorted by address. */
 export function testValidators(count: number): TestValidator[] {
   const validators = Array.from({ length: count }, (_, i) => testValidator(i + 1));
   return validators.sort((a, b) => compareBytes(a.address, b.address));
@@ -53,8 +53,8 @@ export function testQc(
 }
 
 /**
- * Headers of the heights from 1 on, each the child of the one before.
- * @param deciding who decides a height
+ * A chain of headers from height 1.
+ * @param deciding the validators of each height
  */
 export function testHeaders(count: number, deciding: (height: bigint) => readonly TestValidator[]): Header[] {
   const hashOf = (height: bigint) => validatorSetHash(validatorSet(deciding(height)));
@@ -75,7 +75,7 @@ export function testHeaders(count: number, deciding: (height: bigint) => readonl
   return headers;
 }
 
-/** Text of a genesis file of these validators. */
+/** The text of a genesis file with these validators. */
 export function testGenesis(validators: readonly TestValidator[]): string {
   return JSON.stringify({
     genesis_time: '2026-01-31T12:00:00.000Z',

@@ -37,7 +37,7 @@ import { packStage, type ReadRows, type RowsRead, readRows, type StageRows } fro
 
 export const silent = pino({ level: 'silent' });
 
-/** A real server in a folder of its own. */
+/** A real server in its own directory. */
 export interface TestServer {
   readonly url: string;
   readonly embedded: EmbeddedDatabase;
@@ -60,7 +60,7 @@ export async function testServer(settings: Readonly<Record<string, string>> = {}
   };
 }
 
-/** A connection for looking at what the actor wrote, as psql would. @param schema null for the role's default */
+/** A connection for inspecting what the actor wrote. @param schema null for the role's default */
 export function connect(url: string, schema: string | null = 'potoroo'): postgres.Sql {
   return postgres(url, {
     host: decodeURIComponent(new URL(url).hostname),
@@ -82,7 +82,7 @@ export function address(index: number): Uint8Array {
   return addressOf(publicKeyOf(seedOf(index)));
 }
 
-/** Number of the only validator of `testGenesis`, as `address` takes it. */
+/** The number of the only validator of `testGenesis`, for `address`. */
 export const VALIDATOR = 99;
 
 /** One validator, and accounts 1 to `accounts` with a million each. */
@@ -130,13 +130,13 @@ export interface TestActor {
   };
   /** The requests in the form in which they travel between actors. */
   readonly packed: { [K in keyof Asks]: Ask<K> };
-  /** Heights of the events `committed`. */
+  /** The heights of the `committed` events. */
   readonly committed: bigint[];
-  /** The last event `committed`. */
+  /** The last `committed` event. */
   readonly lastEvent: () => object;
   /** The memory of its SharedTip. */
   readonly sharedTip: SharedArrayBuffer;
-  /** The errors with which it asked to be replaced. */
+  /** The errors that it passed to `context.fail`. */
   readonly failures: unknown[];
   readonly metrics: Registry;
   stop(): Promise<void>;
@@ -237,7 +237,7 @@ export async function startActor(
   return { ask, packed, committed, lastEvent: () => lastEvent, sharedTip, failures, metrics, stop };
 }
 
-/** What a block on `tip` does, for `stage`: one transaction for each entry of `payments`. */
+/** A `stage` request for a block on `tip`, with one transaction for each transfer. */
 export function draft(
   parent: Pick<Tip, 'height' | 'blockHash'>,
   options: {
@@ -248,7 +248,7 @@ export function draft(
     actors?: Actor[];
     removedActors?: ActorKey[];
     ibc?: ChangeSet['ibc'];
-    /** Besides the DAO's. */
+    /** In addition to the DAO's pool. */
     pools?: ChangeSet['pools'];
     /** Makes it a header of version 2. */
     beacon?: BeaconProof;
@@ -291,7 +291,7 @@ export function draft(
 
 export interface Payment {
   readonly to: Uint8Array;
-  /** Of `to` after it. */
+  /** The balance of `to` after the transfer. */
   readonly balance: bigint;
   readonly validUntil: bigint;
   readonly code?: number;
@@ -316,7 +316,7 @@ function receiptOf(payment: Payment, bytes: Uint8Array): ReceiptRow {
   };
 }
 
-/** The commit QC of the genesis validator. In one round or another, it proves the same and has other bytes. */
+/** The commit QC of the genesis validator. Another round gives an equivalent QC with different bytes. */
 export function qcOf(blockHash: Uint8Array, height = 1n, round = 0): Uint8Array {
   const vote = { height, round, step: STEP_COMMIT, blockHash };
   const signature = sign(seedOf(VALIDATOR), voteSignBytes({ networkId: 'test', ...vote }));

@@ -1,4 +1,4 @@
-/** Defaults that an operator's server may have for good reasons, and under which our promises would not hold. */
+/** Plausible defaults of an operator's server that would break the node's guarantees unless it overrides them. */
 export const HOSTILE_SETTINGS = {
   synchronous_commit: 'off',
   wal_writer_delay: '10s',

@@ -15,7 +15,7 @@ import type {
   SessionRequest,
 } from '../protocol.ts';
 
-/** What this actor knows of relays, without its database: for chains in the memory of a test. */
+/** The relay state of persistence without a database, for in-memory test chains. */
 export class RelaySource {
   readonly #state = new RelayState();
   readonly #rules;

@@ -1,6 +1,6 @@
 /**
- * A process that restores a snapshot, for tests that kill it: `restorer.js URL SCHEMA SNAPSHOTS SOURCE HEIGHT GENESIS`.
- * SOURCE is the snapshot directory of the node that made it; each line of the output is a step that is done.
+ * Restores a snapshot, for tests that kill it: `restorer.js URL SCHEMA SNAPSHOTS SOURCE HEIGHT GENESIS`. SOURCE is the
+ * snapshot directory of the node that made it. It prints a line after each step.
  */
 import { readFileSync } from 'node:fs';
 import { SnapshotStore } from '../io/snapshots/snapshot-store.ts';

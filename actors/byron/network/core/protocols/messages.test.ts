@@ -42,7 +42,7 @@ test('messages from third-party implementations decode and re-encode to the same
     types.add(`${number} ${message.type}`);
     if (name.includes('non-conforming')) continue;
     const written = protocol.encode(message);
-    // Lists have two forms in CBOR: both are read, and one of them is written.
+    // CBOR has two forms of lists. Both are decoded, and one is encoded.
     if (name === 'MsgSharePeers one IPv4') assert.deepEqual(decode(protocol, written), message);
     else assert.equal(toHex(written), cbor, name);
   }

@@ -54,7 +54,10 @@ const OPTIONS = {
   onProgress: () => {},
 } as const;
 
-/** The tests continue one chain. Its first 100 blocks have 3,000 transfers; a validator stakes at 10 and leaves at 20, and 76 to 82 use IBC. */
+/**
+ * The tests share one chain. Its first 100 blocks have 3,000 transfers. A validator stakes at 10 and unstakes at 20,
+ * and 76 to 82 use IBC.
+ */
 describe('a pruned chain', () => {
   let server: TestServer;
   let sql: postgres.Sql;

@@ -84,7 +84,7 @@ async function run(url: string, statement: string): Promise<number> {
   return (await rowsOf(url, statement)).length;
 }
 
-/** What initdb gives a cluster, and its copies have too. */
+/** The system identifier that initdb gives a cluster. Its copies share it. */
 async function identifierOf(url: string): Promise<unknown> {
   return (await rowsOf(url, 'select system_identifier from pg_control_system()'))[0]!.system_identifier;
 }
@@ -195,7 +195,7 @@ it('stops when its node is killed', { skip: hasSetpriv ? false : 'no setpriv her
 
 it('stops a server that outlived its node, and continues with its data', async () => {
   const at = place();
-  // Where nothing is found there is no setpriv, as on macOS.
+  // This PATH has no setpriv, as on macOS.
   const { owner, report } = await own(at, { env: { PATH: '/nowhere' } });
   await run(report.url, 'create table kept (id int)');
   owner.kill('SIGKILL');

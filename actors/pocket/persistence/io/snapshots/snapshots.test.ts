@@ -475,7 +475,7 @@ describe('snapshots', () => {
     const { actor } = await start({ schema: 'placeless', snapshots });
     await grow(actor, HEIGHT + 2n);
     assert.deepEqual(await actor.ask.snapshots({}), { heights: [], earliest: 1n });
-    // The place itself, and the snapshot of height 4.
+    // One failure for the directory itself, and one for the snapshot of height 4.
     await shows(actor, /snapshot_failures_total 2/);
     await grow(actor, 8n);
   });
