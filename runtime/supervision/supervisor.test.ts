@@ -74,18 +74,14 @@ async function start(
   return { supervisor, caller: context!.peer(callerProtocol), context: context! };
 }
 
-/** Repeats a request until the response is the wanted one. It fails while an actor restarts. */
+/** Repeats a request until the response is the wanted one. It polls often, because a backoff lasts only a moment. */
 async function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> {
-  for (const end = performance.now() + 30_000; performance.now() < end; ) {
-    try {
-      const answer = await ask();
-      if (wanted(answer)) return answer;
-    } catch {
-      // the actor is being replaced
-    }
-    await new Promise((resolve) => setTimeout(resolve, 20));
+  for (const end = performance.now() + 30_000; performance.now() < end; await pause(20)) {
+    // The request fails while the actor restarts.
+    const answer = await ask().catch(() => undefined);
+    if (answer !== undefined && wanted(answer)) return answer;
   }
-  throw new Error('the wanted answer did not come');
+  throw new Error('the wanted response did not come');
 }
 
 /** Resolves when a thread that was told to block has stopped its heartbeat. */

@@ -211,9 +211,9 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     await sleep(WATCH_MS);
     assert.deepEqual(await heights(), stand);
     (await said()).forEach((count, index) => {
-      assert.ok(count > before[index]!, 'who is left goes on speaking');
+      assert.ok(count > before[index]!, 'the remaining nodes keep sending messages');
     });
-    await eventually(network, 'it misses the quorum, and nothing else', async () => {
+    await eventually(network, 'the only problem is the missing quorum', async () => {
       assert.deepEqual((await health(1)).reasons, ['validators: NO_QUORUM']);
     });
     await Promise.all([order('start', 3), order('start', 4)]);
@@ -254,7 +254,7 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     try {
       const began = performance.now();
       // A cached response may be served once more.
-      await eventually(network, 'the node says so', async () => {
+      await eventually(network, 'the node reports it', async () => {
         const { ready, reasons } = await health(2);
         assert.match(reasons.join(), /database: DATABASE_UNAVAILABLE/);
         assert.equal(ready, false);
@@ -333,7 +333,7 @@ describe('shutdown', { timeout: LIMIT_MS }, () => {
     const { hash: traced, height } = await done('account', 'send', sender, friend, '2');
     await network.reaches(height);
     // Spans are collected from each thread once a second, so they do not all appear together.
-    await eventually(network, 'the trace of the payment is whole', async () => {
+    await eventually(network, 'the trace of the transfer is complete', async () => {
       const { spans } = (await trace(traced)).answer as { spans: Span[] };
       const work = spans.map(({ actor, name }) => `${actor} ${name}`).join('\n');
       assert.match(work, /^consensus height$/m);

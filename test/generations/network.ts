@@ -14,7 +14,7 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { loadNodeKey } from '../../runtime/libp2p/node-key.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { signerFromKey } from '../../sdk/client.ts';
-import { BIN, until } from '../support/command.ts';
+import { BIN, type Poll, retryUntil } from '../support/command.ts';
 import { DelayedLink } from './link.ts';
 import { Member } from './member.ts';
 import type { Size } from './sizes.ts';
@@ -133,21 +133,9 @@ export class Network {
   }
 
   /** Polls until there is a result. A failed request is repeated, and the last failure is reported at the limit. */
-  async until<T>(what: string, poll: () => Promise<T | false | undefined> | T | false): Promise<T> {
-    let cause: unknown;
-    const patient = async (): Promise<T | false | undefined> => {
-      cause = undefined;
-      try {
-        const found = await poll();
-        if (found !== false && found !== undefined) return found;
-      } catch (error) {
-        cause = error;
-      }
-      return sleep(PAUSE_MS, false);
-    };
-    return until(what, patient, LIMIT_MS).catch((error: Error) => {
-      throw new Error(error.message, { cause });
-    });
+  until<T>(what: string, poll: Poll<T>): Promise<T> {
+    let polls = 0;
+    return retryUntil(what, poll, LIMIT_MS, () => polls++ > 0 && sleep(PAUSE_MS));
   }
 
   async stop(): Promise<void> {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -10,6 +9,7 @@ import { cardanoCliKey } from '../../actors/byron/forge/testing/cardano-cli-key.
 import { temporaryDirectory } from '../../actors/byron/storage/testing/chains.ts';
 import { BIN, until } from '../support/command.ts';
 import { commandLines } from '../support/pages.ts';
+import { RunningProcess } from '../support/running-command.ts';
 
 const CONFIGURATION = `ByronGenesisFile: genesis.json
 Protocol: RealPBFT
@@ -33,20 +33,11 @@ it("a Byron node forges with cardano-node's files and flags, as the manual shows
   };
   for (const [name, content] of Object.entries(files)) writeFileSync(join(directory, name), content);
   const command = commandLines('docs/byron/cardano-node.md').find((line) => line.includes('--signing-key'))!;
-  const node = spawn(process.execPath, [BIN, ...command.split(/\s+/).slice(1), '--port', '0'], { cwd: directory });
-  const exit = once(node, 'exit');
-  let log = '';
-  node.stderr.on('data', (text) => {
-    log += text;
-  });
-  const logged = (text: string, times = 1) =>
-    until(text, async () => {
-      assert.equal(node.exitCode, null, log);
-      return log.split(text).length > times;
-    });
+  const parameters = [BIN, ...command.split(/\s+/).slice(1), '--port', '0'];
+  const node = new RunningProcess([process.execPath, ...parameters], { cwd: directory });
   try {
-    await logged('"forged a block"');
-    await logged('"trace":"ChainDB"');
+    await node.says(/"forged a block"/);
+    await node.says(/"trace":"ChainDB"/);
     const nodeFile = join(directory, 'db.potoroo/run/node.json');
     await until('the addresses', async () => existsSync(nodeFile));
     const { address, metrics_url, ekg_url } = JSON.parse(readFileSync(nodeFile, 'utf8'));
@@ -64,16 +55,15 @@ it("a Byron node forges with cardano-node's files and flags, as the manual shows
 
     // An invalid topology is not applied, and a valid one keeps the port that was picked.
     writeFileSync(join(directory, 'topology.json'), '{"peers": []}');
-    node.kill('SIGHUP');
-    await logged('none of the keys');
+    node.child.kill('SIGHUP');
+    await node.says(/none of the keys/);
     writeFileSync(join(directory, 'topology.json'), '{}');
-    node.kill('SIGHUP');
-    await logged(`"address":"${address}"`, 2);
+    node.child.kill('SIGHUP');
+    await node.says(new RegExp(`("address":"${address}".*){2}`, 's'));
     const socket = connect(Number(address.split(':')[1]), '127.0.0.1');
     await once(socket, 'connect');
     socket.destroy();
   } finally {
-    node.kill('SIGINT');
-    await exit;
+    await node.end('SIGINT');
   }
 });

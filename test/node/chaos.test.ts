@@ -1,16 +1,14 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { CHAOS_ACTORS } from '../../cli/commands/localnet/chaos/plan.ts';
 import type { LocalnetReport } from '../../cli/commands/localnet/report.ts';
+import { potorooWithin } from '../support/command.ts';
 
 /** A real node under load. Chaos kills every actor, uses every fault, and sends the node every signal. */
 
-const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
 /** This plan has only one endless loop, as each costs a watchdog timeout. Set the variable for other plans. */
 const SEED = process.env.POTOROO_CHAOS_SEED ?? '673';
 /** It takes a minute; a loaded machine of two cores needs several times as long. */
@@ -22,15 +20,7 @@ before(() => {
 });
 after(() => rmSync(directory, { recursive: true, force: true }));
 
-function potoroo(...parameters: string[]): Promise<{ code: number | null; stdout: string; stderr: string }> {
-  return new Promise((resolve) => {
-    const child = execFile(
-      process.execPath,
-      [BIN, ...parameters, '--dir', directory, '--json'],
-      (_error, stdout, stderr) => resolve({ code: child.exitCode, stdout, stderr }),
-    );
-  });
-}
+const potoroo = (...parameters: string[]) => potorooWithin(TIMEOUT_MS, [...parameters, '--dir', directory, '--json']);
 
 it('loses nothing whatever is killed, and reports why each actor crashed', { timeout: TIMEOUT_MS }, async () => {
   const run = ['--validators', '1', '--no-relays', '--blocks', '5', '--load', '20', '--chaos', 'all', '--seed', SEED];

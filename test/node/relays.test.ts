@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readHistory } from '../../actors/pocket/fisherman/io/history-file.ts';
@@ -18,6 +16,7 @@ import { Client, signerFromKey } from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { PATH_WITH_POTOROO, shellBlocks } from '../support/pages.ts';
+import { RunningProcess } from '../support/running-command.ts';
 
 const SESSION = 20;
 /**
@@ -118,14 +117,8 @@ describe('relays on a real chain', () => {
         .replaceAll(/\b8900\b/g, `${servicerPort}`)
         .replaceAll(/\b8800\b/g, `${gatewayPort}`);
       const env = { ...process.env, HOME: folder, PATH: PATH_WITH_POTOROO };
-      const child = spawn('sh', ['-ec', script], { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'] });
-      const shell = { child, stderr: '' };
-      child.stderr.on('data', (chunk) => (shell.stderr += chunk));
-      const exited = once(child, 'exit');
-      t.after(async () => {
-        child.kill();
-        await exited;
-      });
+      const shell = new RunningProcess(['sh', '-ec', script], { cwd: folder, env });
+      t.after(() => shell.end());
       return shell;
     });
     const url = `http://127.0.0.1:${gatewayPort}/v1/0021/v1/query/height`;
@@ -134,17 +127,14 @@ describe('relays on a real chain', () => {
         async (response) => /"height"/.test(await response.text()),
         () => false,
       );
-    const findExited = () => shells.find(({ child }) => child.exitCode !== null);
-    await network.until('a relay through the new gateway', async () => findExited() !== undefined || isServed());
-    assert.equal(findExited()?.stderr, undefined);
+    await network.until('a relay through the new gateway', () => shells.some((one) => one.hasExited) || isServed());
+    for (const shell of shells) shell.assertRunning();
     const gatewayShell = shells[1]!;
     const file = join(folder, 'gateway', 'config.json');
     const { gateway } = JSON.parse(readFileSync(file, 'utf8'));
     writeFileSync(file, JSON.stringify({ gateway: { ...gateway, cors_origins: 5 } }));
     gatewayShell.child.kill('SIGHUP');
-    await network.until('the reason in the log', () =>
-      /gateway.cors_origins is 5.*keeping the previous/.test(gatewayShell.stderr),
-    );
+    await gatewayShell.says(/gateway.cors_origins is 5.*keeping the previous/);
     assert.ok(await isServed());
     writeFileSync(file, JSON.stringify({ gateway: { ...gateway, applications: [] } }));
     gatewayShell.child.kill('SIGHUP');
@@ -169,16 +159,12 @@ describe('relays on a real chain', () => {
     };
     const env = { ...process.env, ...variables, HOME: folder, PATH: PATH_WITH_POTOROO };
     const script = readRecipe('fisherman.md').commands;
-    const child = spawn('sh', ['-ec', script], { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'] });
-    const stderr = text(child.stderr);
-    t.after(async () => {
-      child.kill();
-      await stderr;
-    });
+    const shell = new RunningProcess(['sh', '-ec', script], { cwd: folder, env });
+    t.after(() => shell.end());
     const { reports } = homeLayout(join(folder, 'fisherman'));
     const hasSamples = (): boolean => readHistory(reports).open.some(({ correct }) => correct > 0);
-    await network.until('samples of the new fisherman', () => child.exitCode !== null || hasSamples());
-    if (child.exitCode !== null) assert.fail(await stderr);
+    await network.until('samples of the new fisherman', () => shell.hasExited || hasSamples());
+    shell.assertRunning();
     const metrics = readFileSync(join(reports, '../run/fisherman-metrics.url'), 'utf8').trim();
     assert.equal((await fetch(`${metrics}/health?ready`)).status, 200);
   });

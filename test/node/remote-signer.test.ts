@@ -88,7 +88,7 @@ describe('a validator with a remote signer', () => {
     signer.serve();
     await commits(3);
     await saysOfSigner(/^$/);
-    assert.equal(await validator.end('SIGTERM'), 0, 'the node stops in order');
+    assert.equal(await validator.end('SIGTERM'), 0, 'the node shuts down gracefully');
     const { verdict, height: signed } = await signer.status();
     assert.equal(verdict, 'ready');
     assert.ok(signed > stopped);
@@ -115,7 +115,7 @@ describe('a validator with a remote signer', () => {
   });
 
   it('is refused by a signer that does not allow it, until it does', async () => {
-    assert.equal(await signer.process.end('SIGINT'), 0, 'Ctrl-C ends it in order');
+    assert.equal(await signer.process.end('SIGINT'), 0, 'Ctrl-C shuts it down gracefully');
     await signer.serve(NOBODY).says(/refused a node that is not listed in --allow/);
     const before = await height();
     await sleep(2_000);

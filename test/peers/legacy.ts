@@ -1,7 +1,6 @@
 /** Runs proxies and a node as real processes against python-cardano, with mainnet blocks. See README.md. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +11,7 @@ import { toHex } from '../../wasm/bytes.ts';
 import { order, potoroo, until } from '../support/command.ts';
 import { ROOT } from '../support/pages.ts';
 import { CACHE } from '../support/programs.ts';
-import { RunningCommand } from '../support/running-command.ts';
+import { RunningCommand, RunningProcess } from '../support/running-command.ts';
 
 const MAGIC = 764_824_073;
 const PEER = join(ROOT, 'test', 'peers', 'python-cardano', 'peer.py');
@@ -49,17 +48,11 @@ const local = (port: number): string => `127.0.0.1:${port}`;
 
 /** Starts peer.py, and waits until it prints `ready`. */
 async function startPython(command: string, port: number, ready: string, ...more: string[]) {
-  const child = spawn(python, ['-u', PEER, command, `${port}`, `${MAGIC}`, ...more], { stdio: 'pipe' });
-  const closed = once(child, 'close');
-  const kill = () => child.kill('SIGKILL') && closed;
+  const peer = new RunningProcess([python, '-u', PEER, command, `${port}`, `${MAGIC}`, ...more], { stdio: 'pipe' });
+  const kill = () => peer.end('SIGKILL');
   cleanups.push(kill);
-  let output = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (chunk) => {
-      output += chunk;
-    });
-  const lines = (word: string): string[] => output.split('\n').filter((line) => line.startsWith(word));
-  await until(ready, () => lines(ready).length > 0).catch(() => assert.fail(output));
+  const lines = (word: string): string[] => peer.output.split('\n').filter((line) => line.startsWith(word));
+  await until(ready, () => lines(ready).length > 0).catch(() => assert.fail(peer.output));
   return { kill, lines };
 }
 

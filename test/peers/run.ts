@@ -1,18 +1,18 @@
 /** The scenario `peers`: a Byron node with third-party programs. See README.md. */
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { record } from '../../actors/byron/chain/cbor-writer.ts';
 import { addressOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../actors/byron/chain/testing/fixtures.ts';
 import { bytesOf, FIRST, type Grown, grow } from '../../actors/byron/storage/testing/chains.ts';
 import { startNode } from '../../actors/byron/testing/node.ts';
 import { toHex } from '../../wasm/bytes.ts';
+import { until } from '../support/command.ts';
 import { CACHE } from '../support/programs.ts';
+import { RunningProcess } from '../support/running-command.ts';
 
 const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), 'peers-'));
@@ -70,28 +70,20 @@ async function asServer(program: string): Promise<void> {
   const story = join(folder, 'story');
   writeFileSync(story, [...chain.map(withBlock), line(chain[280]!), ...branch.map(withBlock)].join('\n'));
   const port = 3_999;
-  const server = spawn(program, ['serve', `127.0.0.1:${port}`, String(MAGIC), story], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
+  const server = new RunningProcess([program, 'serve', `127.0.0.1:${port}`, String(MAGIC), story]);
   try {
-    for await (const line of createInterface(server.stdout)) if (line === 'listening') break;
+    await server.says(/^listening$/m);
     const node = await startNode({ peers: [port] });
     const tip = async (): Promise<string> => toHex((await node.storage.ask('tips', {})).tip.point.hash);
-    for (let tries = 0; (await tip()) !== toHex(branch.at(-1)!.hash); tries++) {
-      assert(tries < 300, 'the chain of the program was not fetched');
-      await sleep(100);
-    }
+    await until('the chain of the program', async () => (await tip()) === toHex(branch.at(-1)!.hash));
     await node.stop();
     const stranger = await startNode({ peers: [port], genesis: genesisText(MAGIC + 1) });
     const refused = () => stranger.counted('potoroo_byron_network_ended_total', { with: 'node' });
-    for (let tries = 0; (await refused()) === 0; tries++) {
-      assert(tries < 300, 'the program did not refuse another network');
-      await sleep(100);
-    }
+    await until('the refusal of another network', async () => (await refused()) > 0);
     assert.equal((await stranger.storage.ask('tips', {})).tip.blockNumber, 0n);
     await stranger.stop();
   } finally {
-    server.kill();
+    await server.end();
   }
 }
 

@@ -1,8 +1,6 @@
 /** `npm run test:e2e -- relay-compatibility -- PATH`: gateways and servicers with those of an earlier release. See README.md. */
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -12,7 +10,8 @@ import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
-import { BIN, until } from '../support/command.ts';
+import { BIN, type Poll, retryUntil } from '../support/command.ts';
+import { RunningProcess } from '../support/running-command.ts';
 
 const LIMIT_MS = 90_000;
 const BODIES = new Map([
@@ -35,10 +34,9 @@ const backendUrl = await listenHttp(backend, { host: '127.0.0.1', port: 0, addre
 /** Runs a local network with its servicers from one program, and a gateway for it from the other. */
 async function run(networkBin: string, gatewayBin: string): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'potoroo-compatibility-'));
-  const children: ChildProcess[] = [];
-  const start = (...parameters: string[]) => children.unshift(spawn(process.execPath, parameters, { stdio: 'ignore' }));
-  const attempt = <T>(what: string, look: () => Promise<T | false | undefined>) =>
-    until(what, () => look().catch(() => undefined), LIMIT_MS);
+  const children: RunningProcess[] = [];
+  const start = (...parameters: string[]) => children.unshift(new RunningProcess([process.execPath, ...parameters]));
+  const attempt = <T>(what: string, poll: Poll<T>) => retryUntil(what, poll, LIMIT_MS);
   try {
     const directory = join(folder, 'net');
     start(networkBin, 'localnet', '--validators', '1', '--dir', directory, '--service', `0021=${backendUrl}`);
@@ -69,7 +67,7 @@ async function run(networkBin: string, gatewayBin: string): Promise<void> {
     );
     console.log(`${answered} relays were answered and settled`);
   } finally {
-    for (const child of children) if (child.kill()) await once(child, 'exit');
+    for (const child of children) await child.end();
     rmSync(folder, { recursive: true, force: true });
   }
 }

@@ -4,9 +4,7 @@
  * One of three servicers gives wrong answers. Checks that its report card and its pay fall, and that those of the others do not,
  * while the fisherman's process is killed in every session. See README.md.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { cpSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +16,7 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { BIN, potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
+import { RunningProcess } from '../support/running-command.ts';
 
 const SERVICE = '0021';
 const SESSION_BLOCKS = 14;
@@ -92,19 +91,7 @@ function rearrange(): void {
   }
 }
 
-function startFisherman(): () => Promise<unknown> {
-  const log = openSync(join(directory, 'fisherman.log'), 'a');
-  const child = spawn(process.execPath, [BIN, 'fisherman', 'start', '--home', home.home], {
-    stdio: ['ignore', log, log],
-  });
-  const exited = once(child, 'exit');
-  return () => {
-    child.kill('SIGKILL');
-    return exited;
-  };
-}
-
-let kill = async (): Promise<unknown> => undefined;
+let sampler: RunningProcess | undefined;
 
 /** Returns the checks that failed. */
 async function run(): Promise<string[]> {
@@ -120,8 +107,9 @@ async function run(): Promise<string[]> {
     );
   const stake = await readStake();
   for (let kills = 0; kills <= KILLS; kills++) {
-    await kill();
-    kill = startFisherman();
+    await sampler?.end('SIGKILL');
+    const command = [process.execPath, BIN, 'fisherman', 'start', '--home', home.home];
+    sampler = new RunningProcess(command, { log: join(directory, 'fisherman.log') });
     await network.reaches((await network.height(1)) + SESSION_BLOCKS + 3);
   }
   // The claims of the built-in service, which node 1 sampled at first, must be settled before the pay is measured.
@@ -151,7 +139,7 @@ let failed: string[];
 try {
   failed = await run();
 } finally {
-  await Promise.all([kill(), network.end(), closeHttp(backend)]);
+  await Promise.all([sampler?.end('SIGKILL'), network.end(), closeHttp(backend)]);
 }
 for (const name of failed) say(`failed: ${name}`);
 if (failed.length === 0) rmSync(directory, { recursive: true });

@@ -1,7 +1,6 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type RunningNode, startNode } from '../../actors/nodes/pocket.ts';
 import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
@@ -18,9 +17,8 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
 import type { Fault } from '../../runtime/supervision/child-spec.ts';
 import { assertOneChain, loadOn } from './checks/load.ts';
+import { type Poll, retryUntil } from './command.ts';
 
-/** On a loaded two-core machine, five seconds of work can take tens of seconds. */
-const LIMIT_MS = 60_000;
 /** The entries of a home that `wipeHome` keeps. */
 const KEPT = new Set(['config.json', 'genesis.json', 'keys', 'signer']);
 
@@ -117,21 +115,14 @@ export class InProcessNetwork {
   }
 
   /** Polls a condition, and retries if it throws. */
-  async until(what: string, look: () => Promise<boolean> | boolean): Promise<void> {
-    let failure = '';
-    const found = async (): Promise<boolean> => look();
-    for (const end = performance.now() + LIMIT_MS; performance.now() < end; await sleep(50)) {
-      try {
-        if (await found()) return;
-      } catch (error) {
-        failure = String(error);
-      }
-    }
-    const states = await Promise.all(this.clients.map((client) => client.get('/v1/consensus/state').catch(String)));
-    const actors = this.victim
-      .status()
-      .map(({ name, phase, lastDeath }) => `${name} ${phase} ${lastDeath?.code ?? ''}`);
-    throw new Error(`not within ${LIMIT_MS} ms: ${[what, failure, ...states, ...actors].join('\n')}`);
+  async until(what: string, poll: Poll<true>): Promise<void> {
+    await retryUntil(what, poll).catch(async (error: Error) => {
+      const states = await Promise.all(this.clients.map((client) => client.get('/v1/consensus/state').catch(String)));
+      const actors = this.victim
+        .status()
+        .map(({ name, phase, lastDeath }) => `${name} ${phase} ${lastDeath?.code ?? ''}`);
+      throw new Error([error.message, ...states, ...actors].join('\n'));
+    });
   }
 
   /** Resolves when these nodes have committed the height. */

@@ -1,9 +1,8 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { type LocalnetStatus, localnetLayout, type NodeStatus, readStatus } from '../../cli/commands/localnet/files.ts';
 import { exampleCall } from '../../cli/commands/localnet/setup/relays.ts';
-import { BIN, until } from './command.ts';
+import { type Poll, retryUntil } from './command.ts';
+import { RunningCommand } from './running-command.ts';
 
 /** Generous, because one machine runs all the nodes. */
 const LIMIT_MS = 90_000;
@@ -12,27 +11,12 @@ const LIMIT_MS = 90_000;
 const QUICK = { block_interval_ms: 250, empty_block_interval_ms: 500 };
 
 /** A `potoroo localnet` process, observed from outside. */
-export class LocalNetwork {
+export class LocalNetwork extends RunningCommand {
   readonly directory: string;
-  /** Settles with the exit code when the command has ended. */
-  readonly exit: Promise<number | null>;
-  readonly #process: ChildProcess;
-  #output = '';
-  #stdout = '';
 
   constructor(directory: string, ...options: string[]) {
+    super('localnet', '--dir', directory, ...options);
     this.directory = directory;
-    this.#process = spawn(process.execPath, [BIN, 'localnet', '--dir', directory, ...options], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    this.exit = once(this.#process, 'close').then(([code]) => code as number | null);
-    this.#process.stdout?.on('data', (chunk) => {
-      this.#stdout += chunk;
-      this.#output += chunk;
-    });
-    this.#process.stderr?.on('data', (chunk) => {
-      this.#output += chunk;
-    });
   }
 
   /** A new network with quick blocks. */
@@ -49,15 +33,6 @@ export class LocalNetwork {
     return network;
   }
 
-  /** All that the command has written. */
-  get output(): string {
-    return this.#output;
-  }
-
-  get stdout(): string {
-    return this.#stdout;
-  }
-
   get status(): LocalnetStatus {
     return readStatus(localnetLayout(this.directory));
   }
@@ -71,26 +46,11 @@ export class LocalNetwork {
     return this.nodes[number - 1]!;
   }
 
-  /** As `until`; whoever does not answer yet is asked again. @throws once the command has ended */
-  async until<T>(what: string, look: () => T | false | undefined | Promise<T | false | undefined>): Promise<T> {
-    let lastFailure = '';
-    const patient = async (): Promise<T | false | undefined> => {
-      const { exitCode, signalCode } = this.#process;
-      if (exitCode !== null || signalCode !== null) throw new Error(`the network ended (${exitCode ?? signalCode})`);
-      try {
-        const found = await look();
-        lastFailure = '';
-        return found;
-      } catch (error) {
-        lastFailure = `the last look: ${error}\n`;
-        return undefined;
-      }
-    };
-    try {
-      return await until(what, patient, LIMIT_MS);
-    } catch (error) {
-      throw new Error(`${what}: ${error}\n${lastFailure}${this.#output}`);
-    }
+  /** Like `retryUntil`, but gives up if the network exits, and reports its output. */
+  until<T>(what: string, poll: Poll<T>): Promise<T> {
+    return retryUntil(what, poll, LIMIT_MS, () => this.assertRunning()).catch((error: Error) => {
+      throw new Error(`${what}: ${error.message}\n${this.hasExited ? '' : this.output}`);
+    });
   }
 
   allRunning(): Promise<readonly NodeStatus[]> {
@@ -125,11 +85,5 @@ export class LocalNetwork {
       const heights = await Promise.all(asked.map((number) => this.#askHeight(number)));
       return Math.min(...heights) >= goal;
     });
-  }
-
-  /** Tells it to end; resolves with the exit code. */
-  end(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
-    this.#process.kill(signal);
-    return this.exit;
   }
 }

@@ -1,40 +1,57 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { closeSync, openSync } from 'node:fs';
 import { BIN, until } from './command.ts';
 
-/** A process of the command line, with what it has written. */
-export class RunningCommand {
-  readonly #process: ChildProcess;
-  readonly #ended: Promise<number | null>;
+/** A child process and its output. */
+export class RunningProcess {
+  /** Resolves with the exit code, or null after a signal. */
+  readonly exit: Promise<number | null>;
+  readonly child: ChildProcess;
+  /** Standard output and standard error, interleaved. */
   output = '';
   stdout = '';
 
-  constructor(...parameters: string[]) {
-    this.#process = spawn(process.execPath, [BIN, ...parameters], { stdio: ['ignore', 'pipe', 'pipe'] });
-    this.#ended = once(this.#process, 'close').then(([code]) => code as number | null);
-    this.#process.stdout?.on('data', (chunk) => {
-      this.stdout += chunk;
-    });
-    for (const stream of [this.#process.stdout, this.#process.stderr]) {
-      stream?.on('data', (chunk) => {
-        this.output += chunk;
-      });
-    }
+  /** @param log a file that gets the output instead of `output` */
+  constructor([program, ...parameters]: readonly string[], { log, ...options }: SpawnOptions & { log?: string } = {}) {
+    const sink = log === undefined ? 'pipe' : openSync(log, 'a');
+    this.child = spawn(program!, parameters, { stdio: ['ignore', sink, sink], ...options });
+    if (sink !== 'pipe') closeSync(sink);
+    this.exit = once(this.child, 'close').then(([code]) => code as number | null);
+    this.child.stdout?.on('data', (chunk) => (this.stdout += chunk));
+    for (const stream of [this.child.stdout, this.child.stderr]) stream?.on('data', (chunk) => (this.output += chunk));
   }
 
   get pid(): number {
-    return this.#process.pid!;
+    return this.child.pid!;
   }
 
+  get hasExited(): boolean {
+    return (this.child.exitCode ?? this.child.signalCode) !== null;
+  }
+
+  assertRunning(): void {
+    const { spawnargs, exitCode, signalCode } = this.child;
+    if (this.hasExited) throw new Error(`${spawnargs.join(' ')} exited (${exitCode ?? signalCode}):\n${this.output}`);
+  }
+
+  /** @throws if the process exits first */
   says(pattern: RegExp): Promise<RegExpExecArray> {
     return until(`${pattern}`, () => {
-      if (this.#process.exitCode !== null) throw new Error(`it ended: ${this.output}`);
+      this.assertRunning();
       return pattern.exec(this.output) ?? undefined;
     });
   }
 
-  end(signal: NodeJS.Signals): Promise<number | null> {
-    this.#process.kill(signal);
-    return this.#ended;
+  end(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
+    this.child.kill(signal);
+    return this.exit;
+  }
+}
+
+/** A running `potoroo` command. */
+export class RunningCommand extends RunningProcess {
+  constructor(...parameters: string[]) {
+    super([process.execPath, BIN, ...parameters]);
   }
 }

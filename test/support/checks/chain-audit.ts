@@ -71,7 +71,7 @@ export class ChainAudit {
         select 'rows of height ' || height || ', which has no block' as fault from
           (select last_height as height from index_segment where state = 'ready' union select height from pool) r
           where height > (select max(height) from block)
-        union all select 'money made or lost at height ' || height from (
+        union all select 'funds created or lost at height ' || height from (
           select height, amount - coalesce(lag(amount) over (partition by address order by height), 0) as change
           from (select b.*, a.address from v_accounts a, balances_of(a.address) b) history
           union all
