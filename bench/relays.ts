@@ -1,4 +1,4 @@
-/** Measures the CPU time per relay on each transport, compared with a plain HTTP proxy in front of the same backend, and profiles it. */
+/** Measures and profiles the CPU time per relay on each transport, against a plain HTTP proxy to the same backend. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -82,7 +82,7 @@ async function measure(
   };
 }
 
-/** The workloads take turns, so that a change in the machine's speed affects all of them. Round 0 only warms up the code. */
+/** The workloads take turns, so a change in the machine's speed affects them all. Round 0 only warms up the code. */
 async function measureAll(deployment: Deployment): Promise<Figures[]> {
   const runs = WORKLOADS.map((): Figures[] => []);
   for (let turn = 0; turn <= rounds; turn++) {

@@ -61,7 +61,7 @@ export function isTrap(error: unknown): boolean {
 /** The code of a trap. */
 export const KERNEL_TRAP = 'KERNEL_TRAP';
 
-/** V8 reports a failed reservation of WebAssembly memory as a plain RangeError, in any thread and also inside `fetch`. */
+/** V8 reports a failed reservation of WebAssembly memory as a plain RangeError, in any thread and inside `fetch`. */
 function isWasmReservationFailure(error: unknown): boolean {
   return (
     error instanceof RangeError && /^WebAssembly\..*(?:Out of memory|could not allocate memory)/.test(error.message)

@@ -11,7 +11,7 @@ export interface Random {
 /** The system's cryptographic source. */
 export const systemRandom: Random = {
   bytes: (size) => randomBytes(size),
-  // 47 bits are all a fraction needs and fit a double exactly. `randomInt` draws from a cache, and `randomBytes` does not.
+  // 47 bits are all a fraction needs and fit a double exactly. `randomInt` draws from a cache, unlike `randomBytes`.
   fraction: () => randomInt(2 ** 47) / 2 ** 47,
 };
 

@@ -10,7 +10,7 @@ interface Bucket {
   atMs: number;
 }
 
-/** A token bucket per key. When the map is full, the least recently used key is evicted and so gets a full bucket again. */
+/** A token bucket per key. At the limit, the least recently used key is evicted, which refills its bucket. */
 export class RateLimiter {
   readonly #rate: Rate;
   readonly #buckets: BoundedMap<string, Bucket>;

@@ -118,14 +118,14 @@ export function shareKernels(): void {
 }
 
 /**
- * V8 reserves 10 GB of address space for each kernel instance. A node has about six, and needs room for more when it serves relays
- * or restarts an actor.
+ * V8 reserves 10 GB of address space for each kernel instance. A node has about six, and needs room for more when it
+ * serves relays or restarts an actor.
  */
 const MIN_ADDRESS_SPACE_GB = 128;
 
 /**
- * Kernels are instantiated on first use, so under a tight limit a node could start and fail much later, or abort while it starts a
- * thread. @throws CodedError ADDRESS_SPACE_LIMIT
+ * Kernels are instantiated on first use, so under a tight limit a node could start and fail much later, or abort while
+ * it starts a thread. @throws CodedError ADDRESS_SPACE_LIMIT
  */
 function requireAddressSpace(): void {
   let limits: string;

@@ -10,7 +10,8 @@ const MAX_LOAD = 0.75;
 /**
  * A hash table of fixed-size byte keys that allocates no object per key. It gives each key an entry number below
  * `capacity`, and the caller keeps its values in typed arrays at that number (see `fitted`). A key keeps its number
- * until it is deleted; the number is then reused. Without deletions, entries are numbered 0, 1, 2 in order of insertion.
+ * until it is deleted; the number is then reused. Without deletions, entries are numbered 0, 1, 2 in order of
+ * insertion.
  *
  * Keys are passed as a buffer and an offset. Users choose addresses, so keys are hashed with HalfSipHash-1-3 under a
  * random seed. The seed affects only speed: entry numbers do not depend on it.

@@ -13,8 +13,8 @@ const SHUTDOWN_MS = 2_500;
 const REST_MS = 30_000;
 
 /**
- * Young-generation size of the actors that need less than the default. A thread eventually fills its young generation, and
- * only then frees the frames that it has read.
+ * Young-generation size of the actors that need less than the default. A thread eventually fills its young generation,
+ * and only then frees the frames that it has read.
  */
 const YOUNG_HEAP_MB: Readonly<Record<string, number>> = {
   signer: 3,
@@ -28,15 +28,15 @@ const YOUNG_HEAP_MB: Readonly<Record<string, number>> = {
   checkpointer: 3,
 };
 
-/** A thread's heap limit is fixed when it starts, and governance can raise max_state_bytes at any time. A limit costs no memory. */
+/** A heap limit is fixed at a thread's start, and governance can raise max_state_bytes. A limit costs no memory. */
 const STATE_HEAP_MB = Math.floor(Math.min(LARGEST_STATE_BYTES, containerMemoryBytes() / 2) / 2 ** 20);
 
-/** The memory limit of this process's container or service. A heap that may outgrow it gets the whole process killed. */
+/** The memory limit of this process's container or service. A heap that outgrows it gets the process killed. */
 function containerMemoryBytes(): number {
   return process.constrainedMemory() || Number.POSITIVE_INFINITY;
 }
 
-/** @param folder the actor's directory under `actors/` @param dependents the actors whose state derives from this one */
+/** @param folder the actor's directory under `actors/` @param dependents those whose state derives from this one */
 export function childSpec(
   { stall_timeout_ms, max_heap_mb, max_external_mb }: NodeConfig['supervision'],
   folder: string,

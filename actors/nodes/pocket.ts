@@ -60,7 +60,7 @@ export interface RunningNode {
   kill(actor: string, by?: Fault): Promise<void>;
   /** Gracefully restarts one actor and its dependents. Resolves when it is ready. @throws ACTOR_UNKNOWN */
   restart(actor: string): Promise<void>;
-  /** Applies the settings that can change at run time (log level, peers, gateway and servicer), and reopens the log file. */
+  /** Applies the reloadable settings (log level, peers, gateway and servicer), and reopens the log file. */
   reload(config: NodeConfig): Promise<void>;
   /** Stops the actors in reverse order, then the embedded database. */
   stop(): Promise<void>;
@@ -137,7 +137,8 @@ function reloader(supervisor: Supervisor, options: NodeOptions, genesis: Genesis
 }
 
 /**
- * The signer restarts unattended, so an encrypted key needs a password file. This is checked before the database is created.
+ * The signer restarts unattended, so an encrypted key needs a password file. This is checked before the database is
+ * created.
  * @throws KEY_PASSWORD_MISSING, KEY_FILE_*
  */
 async function checkKey({ key_file: path, password_file }: NodeConfig['signer']): Promise<void> {
@@ -157,8 +158,8 @@ export interface DerivedConfig {
 }
 
 /**
- * The supervision tree, in start order. An actor whose state derives from another is that actor's dependent. A failing API
- * or metrics server must not stop a validator, so these have their own groups, which back off and retry.
+ * The supervision tree, in start order. An actor whose state derives from another is that actor's dependent. A failing
+ * API or metrics server must not stop a validator, so these have their own groups, which back off and retry.
  */
 export function supervisionGroups(
   { config, home, version }: NodeOptions,

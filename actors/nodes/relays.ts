@@ -18,8 +18,8 @@ import { createRoleReloader } from './relay-reload.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
 /**
- * With a small young generation, relays in progress survive garbage collections and are copied one by one. With a thousand
- * relays in progress, this size saves a tenth of a servicer's CPU time.
+ * With a small young generation, relays in progress survive garbage collections and are copied one by one. With a
+ * thousand relays in progress, this size saves a tenth of a servicer's CPU time.
  */
 const YOUNG_HEAP_MB = 96;
 

@@ -55,7 +55,7 @@ export interface CatchUpRow extends Sync {
 
 const stateSchema = z.object({ sync: z.object({ snapshot: z.number().nullable() }) });
 
-/** Builds a chain on each system, and lets its last validator sync it from nothing. Each row is the median of the runs. */
+/** Builds a chain on each system, and lets its last validator sync it from genesis. Each row is the median run. */
 export async function compareCatchUp(systems: ReadonlyMap<string, System>, plan: CatchUpPlan): Promise<CatchUpRow[]> {
   const { workload, snapshots } = plan;
   const config = {

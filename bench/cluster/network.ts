@@ -48,7 +48,7 @@ export interface Network {
   readonly signer: Pick<LoadOptions, 'seed' | 'networkId' | 'txWindowBlocks'>;
 }
 
-/** Starts a new chain, calls `use` once every validator has a block, and removes the network afterwards or on a signal. */
+/** Starts a new chain, calls `use` once every validator has a block, and removes it afterwards or on a signal. */
 export async function withNetwork<T>(plan: NetworkPlan, use: (network: Network) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
   // Under root the databases run as another user. If that user cannot enter the directory, they are stored outside it.

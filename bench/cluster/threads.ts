@@ -37,7 +37,7 @@ export function sumByName(entries: readonly (readonly [string, number])[]): Reco
   return Object.fromEntries([...sums].filter(([, sum]) => sum > 0).sort(([, a], [, b]) => b - a));
 }
 
-/** Actors name their threads. In Node.js 20, V8 and libuv helpers have the process name, so they are numbered by age. */
+/** Actors name their threads. In Node.js 20, V8 and libuv helpers have the process name, so are numbered by age. */
 function threadsOf(pid: number): Thread[] {
   const ids = unlessExited(() => readdirSync(`/proc/${pid}/task`).map(Number), []).sort((a, b) => a - b);
   const read = (id: number, file: string): string =>

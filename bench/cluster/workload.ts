@@ -38,9 +38,9 @@ function signTransfer(index: number, sender: number, from: Uint8Array, to: Uint8
 }
 
 /**
- * Accounts and presigned transfers. The accounts send in turn, each time to a random one. Everything is in one buffer, so
- * that the load generator's garbage collector takes no CPU time from the nodes: the addresses, then each transfer's hash
- * and bytes.
+ * Accounts and presigned transfers. The accounts send in turn, each time to a random one. Everything is in one buffer,
+ * so that the load generator's garbage collector takes no CPU time from the nodes: the addresses, then each transfer's
+ * hash and bytes.
  */
 export class Workload {
   readonly accounts: number;

@@ -32,7 +32,8 @@ const PLAIN = fileURLToPath(new URL('./plain.js', import.meta.url));
 
 /**
  * Runs a backend, a plain proxy, and the real servicer and gateway commands, each as a process of its own.
- * @param profiles if set, the servicer and the gateway leave CPU profiles in its subdirectories of those names when they exit
+ * @param profiles if set, the servicer and the gateway leave CPU profiles in its subdirectories of those names when
+ * they exit
  */
 export async function withDeployment<T>(use: (deployment: Deployment) => Promise<T>, profiles?: string): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));

@@ -1,6 +1,6 @@
 /**
- * The baseline for relays, run as separate processes. Without a parameter it is a backend that returns fixed results, and with a URL
- * a proxy that only forwards calls. Each prints its URL once it is listening.
+ * The baseline for relays, run as separate processes. Without a parameter it is a backend that returns fixed results,
+ * and with a URL a proxy that only forwards calls. Each prints its URL once it is listening.
  */
 
 import { HttpClient } from '../../runtime/http/client.ts';

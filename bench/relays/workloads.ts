@@ -35,7 +35,7 @@ export interface Workload {
   prepare(deployment: Deployment, count: number): Load;
 }
 
-/** The same client calls, sent to the backend itself, through the plain proxy, and through the gateway and the servicer. */
+/** The same client calls, sent directly, through the plain proxy, and through the gateway and the servicer. */
 export interface Comparison extends Readonly<Record<'backend' | 'proxy' | 'gateway', Workload>> {
   readonly name: string;
 }

@@ -1,4 +1,4 @@
-/** Fills the database of a home with accounts, in a process of its own. Blocks are staged directly, because transfers would take an hour. */
+/** A process that fills a home's database with accounts. It stages blocks directly, as transfers would take an hour. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { proveBeacon } from '../../actors/pocket/chain/blocks/beacon.ts';

@@ -96,7 +96,7 @@ async function writeHome(home: string, genesis: string, ports: NodePorts, peers:
   await createKey(homeLayout(home).keys, { name: 'validator', seed, unencrypted: true });
 }
 
-/** The staged blocks carry votes that the signer has not recorded, so it would stop signing. A first start creates its record. */
+/** The signer would stop at staged votes that it has not recorded. A first start creates its record. */
 async function acceptStagedVotes(home: string): Promise<void> {
   const node = new RunningCommand('start', '--home', home);
   await node.says(/: rpc http/);

@@ -46,7 +46,7 @@ function cpuUs(work: () => unknown): number {
   return Math.min(...Array.from({ length: SAMPLES }, sample));
 }
 
-/** Commits the message. Its CPU time is that of decoding, verifying and executing a block with it, less that of an empty block. */
+/** Commits the message. Its CPU time is that of decoding, verifying and executing its block, less an empty block's. */
 function measure(name: string, chain: ServiceChain | IbcChain, message: Message): MessageCost {
   const signed = chain.signed(message);
   const { publicKey, signature } = signed.transaction;

@@ -1,4 +1,4 @@
-/** One node's utility and persistence actors in a fresh process, so that nothing else counts as their CPU time or memory. */
+/** One node's utility and persistence actors in a fresh process, to isolate their CPU time and memory. */
 import { once } from 'node:events';
 import { splitBlock, splitBody } from '../../actors/pocket/chain/blocks/body.ts';
 import { splitByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
@@ -51,7 +51,7 @@ async function hashMs({ persistence }: RealLedger): Promise<number> {
   return 1_000 * values.find((value) => 'metricName' in value && String(value.metricName).endsWith('_sum'))!.value;
 }
 
-/** Admits and commits each list of transfers. A proposer that is slow or has just started makes several blocks of one. */
+/** Admits and commits each list of transfers. A slow or just started proposer makes several blocks of one. */
 async function runBlocks(
   ledger: RealLedger,
   lists: readonly Uint8Array[],

@@ -27,8 +27,8 @@ export interface Hosts {
 
 /**
  * Creates one host for each validator, and removes them afterwards. A host is the network namespace of a `wirefilter`,
- * which connects the host's TAP device to a common switch. The namespaces have no names, so the kernel removes them with
- * their processes. The benchmark reaches each host over a second link, without delay.
+ * which connects the host's TAP device to a common switch. The namespaces have no names, so the kernel removes them
+ * with their processes. The benchmark reaches each host over a second link, without delay.
  */
 export async function withHosts<T>(links: Links, use: (hosts: Hosts) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-wan-'));
@@ -55,7 +55,7 @@ export async function withHosts<T>(links: Links, use: (hosts: Hosts) => Promise<
   }
 }
 
-/** A round trip crosses four links, so each adds a quarter. The buffer also holds the packets that are being delayed. */
+/** A round trip crosses four links, so each adds a quarter. The buffer also holds the delayed packets. */
 function filterOptions({ rttMs, megabits }: Links): string[] {
   const delay = ['-d', `${rttMs / 4}`];
   if (megabits === undefined) return delay;

@@ -10,10 +10,10 @@ import { writeFileAtomically } from '../files/atomic-write.ts';
 const SUM_BYTES = 4;
 
 /**
- * Runs an actor's bundled script, using V8's code cache from an earlier thread or process. Compiling takes a fifth of a node's
- * start-up time. V8 rejects a cache that was made by another version or with other flags.
- * @param url the script: ASCII text without import(). It can use `require`, `moduleUrl` (its own URL) and `keepCode`, which it
- * calls once the actor has started.
+ * Runs an actor's bundled script, using V8's code cache from an earlier thread or process. Compiling takes a fifth of a
+ * node's start-up time. V8 rejects a cache that was made by another version or with other flags.
+ * @param url the script: ASCII text without import(). It can use `require`, `moduleUrl` (its own URL) and `keepCode`,
+ * which it calls once the actor has started.
  */
 export function runCompiled(url: URL): void {
   const file = fileURLToPath(url);

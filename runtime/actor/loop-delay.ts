@@ -10,7 +10,8 @@ const SAMPLING_MS = 60_000;
 
 /**
  * The event loop delay of a thread, measured by how late its timers fire. A healthy thread has only the samples of its
- * heartbeat, which cost no wake-up. These would miss most pauses of under a second, so a late one starts a faster timer.
+ * heartbeat, which cost no wake-up. These would miss most pauses of under a second, so a late one starts a faster
+ * timer.
  */
 export class LoopDelay {
   /** In µs. */

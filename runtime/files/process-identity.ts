@@ -10,7 +10,7 @@ export interface ProcessIdentity {
   readonly pid: number;
   /** The start time in clock ticks since boot, or empty if the system does not report it. */
   readonly started: string;
-  /** Start date as `ps` prints it; only on macOS, which has no /proc. Version 0.1.0 expects `started` to be empty there. */
+  /** On macOS, which has no /proc: the start date from `ps`. Version 0.1.0 expects `started` to be empty there. */
   readonly startDate?: string;
   /** Identity of the boot, or empty. */
   readonly boot: string;

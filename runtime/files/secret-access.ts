@@ -26,7 +26,7 @@ export function classifySecretAccess(file: Permissions, directory: Permissions, 
   const isVolumeGroup = (directory.mode & SETGID) !== 0 && directory.gid === file.gid;
   if (isVolumeGroup && file.uid === uid) return 'restrict';
   if (file.uid !== ROOT) return 'refuse';
-  // Root provided the file. A Kubernetes Secret has mode 0440, and stat reports the ACL of a systemd credential that way.
+  // Root provided the file. A Kubernetes Secret has mode 0440, and stat reports a systemd credential's ACL that way.
   const isProvided = (file.mode & GROUP) === GROUP_READ && (uid !== ROOT || (file.mode & OWNER_WRITE) === 0);
   return isVolumeGroup || isProvided ? 'accept' : 'refuse';
 }

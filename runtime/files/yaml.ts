@@ -3,8 +3,8 @@ import { CodedError } from '../errors.ts';
 import { lineOf, type ParsedText, parseJson, type Source } from './text.ts';
 
 /**
- * Parses JSON or YAML that a user wrote. Text that starts with a brace or bracket is JSON, unless the file's name ends in
- * `.yaml` or `.yml`. Duplicate keys are rejected.
+ * Parses JSON or YAML that a user wrote. Text that starts with a brace or bracket is JSON, unless the file's name ends
+ * in `.yaml` or `.yml`. Duplicate keys are rejected.
  * @throws CodedError with the code of the source. Its message gives the file, line, column and cause.
  */
 export function parseJsonOrYaml(text: string, source: Source): ParsedText {

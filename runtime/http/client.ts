@@ -18,7 +18,7 @@ export interface HttpCall {
   readonly signal?: CancelSignal | undefined;
   /** Replaces the client's limit for this response. */
   readonly maxBytes?: number;
-  /** If it returns true, the call resolves at once with a `stream`, to which neither the timeout nor the size limit applies. */
+  /** If it returns true, the call resolves at once with a `stream`, which has no timeout or size limit. */
   readonly isStream?: ((status: number, headers: IncomingHttpHeaders) => boolean) | undefined;
 }
 
@@ -57,8 +57,9 @@ export class HttpClient {
   }
 
   /**
-   * @throws HTTP_UNREACHABLE or HTTP_ADDRESS_BLOCKED if no part of the request was sent; HTTP_TIMEOUT, HTTP_TOO_LARGE or HTTP_BROKEN if it
-   * may have been; HTTP_ABORTED, whose `data.isSent` tells. `data.cause` is the code of the underlying error, such as ECONNREFUSED.
+   * @throws HTTP_UNREACHABLE or HTTP_ADDRESS_BLOCKED if no part of the request was sent; HTTP_TIMEOUT, HTTP_TOO_LARGE
+   * or HTTP_BROKEN if it may have been; HTTP_ABORTED, whose `data.isSent` tells. `data.cause` is the code of the
+   * underlying error, such as ECONNREFUSED.
    */
   call(call: HttpCall): Promise<HttpCallResult> {
     const { method, path, headers, body, signal, maxBytes = this.#maxBytes } = call;

@@ -20,9 +20,9 @@ export interface ConnectOptions {
 }
 
 /**
- * An undici connector for one server, which uses the environment's proxy. With a guard, the socket or the proxy connects to exactly
- * the addresses that were checked, so a DNS record that changes after the check (DNS rebinding) gains nothing. Blocked connections
- * fail with HTTP_ADDRESS_BLOCKED.
+ * An undici connector for one server, which uses the environment's proxy. With a guard, the socket or the proxy
+ * connects to exactly the addresses that were checked, so a DNS record that changes after the check (DNS rebinding)
+ * gains nothing. Blocked connections fail with HTTP_ADDRESS_BLOCKED.
  */
 export function createConnector(url: URL, { guard, ca }: ConnectOptions): buildConnector.connector {
   const allowed = guard && (() => allowedAddresses(url, guard));

@@ -46,8 +46,9 @@ export const CHANNEL_OPTIONS = {
 };
 
 /**
- * Carries the binary frames of many independent exchanges over one WebSocket. Small frames are written at once. Sources take turns
- * and are read only as fast as the socket accepts their frames, so that no exchange waits behind a large one.
+ * Carries the binary frames of many independent exchanges over one WebSocket. Small frames are written at once. Sources
+ * take turns and are read only as fast as the socket accepts their frames, so that no exchange waits behind a large
+ * one.
  */
 export class FrameChannel {
   readonly #webSocket: WebSocket;

@@ -19,8 +19,8 @@ const AZURE_HOST_AGENT = '168.63.129.16';
 const WITH_PORT = /^(?:([0-9.]+)|\[([0-9A-Fa-f:.]+)\]):([0-9]{1,5})$/;
 
 /**
- * True for a globally routable unicast address. False for loopback, private, link-local, carrier-grade NAT, unspecified, multicast
- * and reserved addresses, for 6to4 and Teredo tunnels, and for text that is not an address.
+ * True for a globally routable unicast address. False for loopback, private, link-local, carrier-grade NAT,
+ * unspecified, multicast and reserved addresses, for 6to4 and Teredo tunnels, and for text that is not an address.
  */
 export function isPublicAddress(text: string): boolean {
   const address = parseAddress(text);

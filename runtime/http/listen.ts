@@ -100,7 +100,7 @@ function bind(server: Server, host: string, port: number): Promise<void> {
 /** How often a draining server closes the connections that have become idle. */
 const IDLE_CHECK_MS = 100;
 
-/** Stops accepting connections, waits for the requests in progress for up to `timeoutMs`, and then closes what is left. */
+/** Stops accepting connections, waits up to `timeoutMs` for the requests in progress, and then closes the rest. */
 export async function drainHttp(server: HttpServer, timeoutMs: number): Promise<void> {
   if (!server.listening) return;
   const closeIdle = setInterval(() => server.closeIdleConnections(), IDLE_CHECK_MS);

@@ -10,8 +10,8 @@ import { UnsentResponses } from './unsent-responses.ts';
 import { isWebSocketHandshake } from './upgrades.ts';
 
 /**
- * The HTTP server of servicers and gateways. It uses node:http without a framework, because every relay pays for the overhead.
- * Request bodies are buffered completely, within a limit for each body and a limit for all of them.
+ * The HTTP server of servicers and gateways. It uses node:http without a framework, because every relay pays for the
+ * overhead. Request bodies are buffered completely, within a limit for each body and a limit for all of them.
  */
 
 export interface ServerLimits {
@@ -32,9 +32,9 @@ export interface ServerReply {
 
 /** What a handler may need beyond the request. */
 export interface Exchange {
-  /** Aborts when the client disconnects. It lives as long as the connection, so listeners must be removed after the request. */
+  /** Aborts when the client disconnects. It lives as long as the connection, so remove listeners after the request. */
   readonly signal: AbortSignal;
-  /** Counts further bytes as part of the request body, such as those of decompression. @throws BODY_TOO_LARGE, SERVER_FULL */
+  /** Adds bytes, such as decompressed ones, to the size of the request body. @throws BODY_TOO_LARGE, SERVER_FULL */
   reserve(bytes: number): void;
 }
 
@@ -67,7 +67,7 @@ const DISCONNECTED = new CodedError('HTTP_BROKEN', 'The client has disconnected.
 
 export function createRelayServer(limits: ServerLimits, handler: Handler, log: Logger, timeouts = TIMEOUTS): Server {
   const unsent = new UnsentResponses(limits.max_buffered_bytes, timeouts.sendMs);
-  /** The number of requests in progress on each connection. They share one signal, because a signal is expensive to create. */
+  /** The number of requests in progress on each connection. They share one signal, as signals are costly to create. */
   const pipelines = new WeakMap<Socket, { size: number; readonly signal: AbortSignal }>();
   let bufferedBytes = 0;
   let inProgress = 0;

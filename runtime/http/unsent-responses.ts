@@ -17,7 +17,7 @@ export class UnsentResponses {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Call after `response.end()`. Over the memory limit, the clients that have been reading longest are disconnected. */
+  /** Call after `response.end()`. Over the memory limit, the clients that have read longest are disconnected. */
   track(response: ServerResponse, bytes: number): void {
     if (response.writableFinished) return;
     for (const disconnect of this.#disconnects) {

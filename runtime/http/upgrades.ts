@@ -23,9 +23,9 @@ export function onUpgrade(
 }
 
 /**
- * Serves a request over HTTP/1.1 that offers another protocol, as Java's client does with HTTP/2. Only Node versions without
- * `shouldUpgradeCallback` (before 22.21 and 24.9) get here. They stop parsing after the headers, so the request is put back on
- * the socket without the offer.
+ * Serves a request over HTTP/1.1 that offers another protocol, as Java's client does with HTTP/2. Only Node versions
+ * without `shouldUpgradeCallback` (before 22.21 and 24.9) get here. They stop parsing after the headers, so the request
+ * is put back on the socket without the offer.
  */
 function serveAnyway(server: Server, request: IncomingMessage, socket: Socket, head: Buffer): void {
   const { method, url, httpVersion, rawHeaders } = request;

@@ -10,8 +10,8 @@ interface NoiseConnection {
 const MAX_FRAME_BYTES = 65_535;
 
 /**
- * Noise without exceptions on the fast path. The stock decoder detects the end of its buffer by catching an exception after
- * every frame, which costs 16 µs per message.
+ * Noise without exceptions on the fast path. The stock decoder detects the end of its buffer by catching an exception
+ * after every frame, which costs 16 µs per message.
  */
 export function createEncrypter(): ReturnType<typeof noise> {
   const make = noise();

@@ -1,8 +1,8 @@
 import { CodedError } from '../errors.ts';
 
 /**
- * A frame is a 4-byte big-endian length (of the rest), a type byte and the payload. The stream may deliver it in any number
- * of chunks.
+ * A frame is a 4-byte big-endian length (of the rest), a type byte and the payload. The stream may deliver it in any
+ * number of chunks.
  */
 export const FRAME_HEADER_BYTES = 5;
 const LENGTH_BYTES = 4;
@@ -29,8 +29,8 @@ export function encodeFrame(kind: number, payload: Uint8Array): Uint8Array {
 }
 
 /**
- * Reassembles frames from stream chunks. Beyond the initial buffer it holds at most twice the bytes received: an announced
- * length alone allocates nothing.
+ * Reassembles frames from stream chunks. Beyond the initial buffer it holds at most twice the bytes received: an
+ * announced length alone allocates nothing.
  */
 export class FrameReader {
   /** Largest accepted payload. Keep it small until the peer is authenticated. */
@@ -48,8 +48,8 @@ export class FrameReader {
   }
 
   /**
-   * Takes a chunk and passes each completed frame to `handle` in turn, so a change of `maxPayloadBytes` applies to the next
-   * frame. Payloads may be views of the chunk.
+   * Takes a chunk and passes each completed frame to `handle` in turn, so a change of `maxPayloadBytes` applies to the
+   * next frame. Payloads may be views of the chunk.
    * @throws FRAME_TOO_LARGE, FRAME_MALFORMED, or whatever `handle` throws. The reader is unusable afterwards
    */
   push(piece: Uint8Array, handle: (frame: Frame) => void): void {

@@ -5,8 +5,8 @@ import { hasCode } from '../errors.ts';
 import { type Frame, FrameReader } from './frame.ts';
 
 /**
- * A partial frame must complete, or grow by MIN_PROGRESS_BYTES, within this time. Otherwise the peer is stalling. A 2 Mbit/s
- * link shared by a dozen peers is fast enough.
+ * A partial frame must complete, or grow by MIN_PROGRESS_BYTES, within this time. Otherwise the peer is stalling. A 2
+ * Mbit/s link shared by a dozen peers is fast enough.
  */
 const FRAME_TIMEOUT_MS = 20_000;
 const MIN_PROGRESS_BYTES = 256 * 1024;

@@ -21,9 +21,9 @@ const ESTABLISHED = 3;
 
 /**
  * Yamux with two patches. First, a receive window is updated, and may grow, only after half of it is used. Stock yamux
- * measures throughput between consecutive messages, so a few votes grow the window to 16 MB and everything else then queues
- * behind a block. Second, send errors are ignored. Yamux announces a new stream in a microtask, where an error from a
- * closing connection cannot be caught; the streams see the close anyway.
+ * measures throughput between consecutive messages, so a few votes grow the window to 16 MB and everything else then
+ * queues behind a block. Second, send errors are ignored. Yamux announces a new stream in a microtask, where an error
+ * from a closing connection cannot be caught; the streams see the close anyway.
  * @param maxStreams per connection and direction
  */
 export function createMuxer(maxStreams: number): () => StreamMuxerFactory {

@@ -1,8 +1,8 @@
 import type { Clock } from '../clock.ts';
 
 /**
- * The pending requests of a link, with one timer for all their deadlines. Nearly every request is answered in time, so the
- * timer is not cancelled with it: when it fires, it is set again for the earliest request that is still pending.
+ * The pending requests of a link, with one timer for all their deadlines. Nearly every request is answered in time, so
+ * the timer is not cancelled with it: when it fires, it is set again for the earliest request that is still pending.
  */
 export class Deadlines<T extends { readonly deadlineMs: number }> {
   readonly #clock: Clock;

@@ -18,8 +18,9 @@ export interface ConnectionOptions<Types extends TypeMap> {
 }
 
 /**
- * One socket with a postgres.js client of its own. It never reconnects: postgres.js would resume without the session's settings and
- * possibly on another server, and it loses a statement that is sent between a connection's error and its close.
+ * One socket with a postgres.js client of its own. It never reconnects: postgres.js would resume without the session's
+ * settings and possibly on another server, and it loses a statement that is sent between a connection's error and its
+ * close.
  */
 export class Connection<Types extends TypeMap> {
   readonly sql: Client<Types>;

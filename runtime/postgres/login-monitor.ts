@@ -16,7 +16,8 @@ const MAX_MESSAGE_BYTES = 65_536;
 
 /**
  * Reads the server's messages alongside postgres.js while a connection is being set up. postgres.js cannot restrict the
- * authentication method, hangs on methods it does not know, and drops an error that a pooler sends just before it disconnects.
+ * authentication method, hangs on methods it does not know, and drops an error that a pooler sends just before it
+ * disconnects.
  * @param allowedMethods from `require_auth`; null for any
  * @param fail must destroy the socket at once, so that no password is sent
  * @returns stops the monitor

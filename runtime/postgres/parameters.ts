@@ -84,7 +84,8 @@ export function isKeyword(name: string): boolean {
 }
 
 /**
- * Adds defaults from the `PG*` environment variables and rejects what the client cannot honour. An empty value counts as unset.
+ * Adds defaults from the `PG*` environment variables and rejects what the client cannot honour. An empty value counts
+ * as unset.
  * @throws DATABASE_URL_INVALID
  */
 export function resolveParameters(url: Parameters, environment: NodeJS.ProcessEnv): Parameters {
@@ -109,8 +110,8 @@ export function resolveParameters(url: Parameters, environment: NodeJS.ProcessEn
 }
 
 /**
- * Removes libpq's variables from the environment of this thread and of the threads it starts later. Call it before using the
- * embedded server: the variables describe some other server.
+ * Removes libpq's variables from the environment of this thread and of the threads it starts later. Call it before
+ * using the embedded server: the variables describe some other server.
  */
 export function clearLibpqEnvironment(): void {
   for (const { variable } of Object.values(KEYWORDS)) if (variable !== undefined) delete process.env[variable];

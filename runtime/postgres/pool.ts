@@ -103,7 +103,7 @@ export class Pool<Types extends TypeMap> {
     return slot;
   }
 
-  /** Tries the hosts in turn. The URL is parsed again each time, so rotated certificates and password files take effect. */
+  /** Tries the hosts in turn. The URL is parsed each time, so rotated certificates and password files take effect. */
   async #connect(): Promise<Connection<Types>> {
     const server = parseTarget(this.#options);
     const { signal } = this.#closing;

@@ -5,7 +5,8 @@ const ITERATIONS = 4_096;
 const SALT_BYTES = 16;
 
 /**
- * The form in which PostgreSQL stores a password (RFC 5802). Sending it instead keeps the password out of the server's logs.
+ * The form in which PostgreSQL stores a password (RFC 5802). Sending it instead keeps the password out of the server's
+ * logs.
  * @param password ASCII, which needs no SASLprep
  */
 export function scramVerifier(password: string): string {

@@ -15,9 +15,9 @@ const SETTINGS = {
 } as const;
 
 /**
- * The writer finds all rows by key, with statements that are planned once. Otherwise the server replans every journal write, which
- * takes twice as long as running it. A plan made while a table was small (a new chain, or after a snapshot) would scan the whole table
- * for every transfer.
+ * The writer finds all rows by key, with statements that are planned once. Otherwise the server replans every journal
+ * write, which takes twice as long as running it. A plan made while a table was small (a new chain, or after a
+ * snapshot) would scan the whole table for every transfer.
  */
 const INDEX_PLANS = { plan_cache_mode: 'force_generic_plan', enable_seqscan: 'off' } as const;
 
@@ -35,7 +35,7 @@ export function searchPath(schema: string): string {
   return `"${schema}"`;
 }
 
-/** The statement that configures a session. It runs after the login, because poolers reject or drop settings sent with it. */
+/** The statement that configures a session. It runs after the login, as poolers reject or drop settings in a login. */
 export function sessionSetupSql({ schema, isReadOnly, statementTimeoutMs }: SessionOptions): string {
   const settings = {
     ...SETTINGS,
@@ -46,7 +46,7 @@ export function sessionSetupSql({ schema, isReadOnly, statementTimeoutMs }: Sess
     idle_in_transaction_session_timeout: String(statementTimeoutMs),
   };
   const calls = Object.entries(settings).map(([name, value]) => `set_config('${name}', ${quote(value)}, false)`);
-  // A reply must mean that the commit is on disk. The stronger remote_apply is kept. transaction_timeout exists from version 17.
+  // A reply must mean that the commit is on disk. The stronger remote_apply is kept. transaction_timeout needs 17+.
   return `select ${calls.join(', ')},
     case when current_setting('synchronous_commit') <> 'remote_apply' then set_config('synchronous_commit', 'on', false) end,
     case when current_setting('transaction_timeout', true) is not null then set_config('transaction_timeout', '0', false) end`;

@@ -54,7 +54,7 @@ export function parseDatabaseUrl(url: string, environment: NodeJS.ProcessEnv = p
   return toTarget(resolveParameters(splitUrl(url), environment));
 }
 
-/** Parses `database.read_url`. Each of its hosts is used, whether it is a standby or not. @throws DATABASE_URL_INVALID */
+/** Parses `database.read_url`. Each of its hosts is used, standby or not. @throws DATABASE_URL_INVALID */
 export function parseReadUrl(url: string): DatabaseTarget {
   try {
     const parameters = new Map([...splitUrl(url), ['target_session_attrs', 'any']]);

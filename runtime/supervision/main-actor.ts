@@ -14,7 +14,7 @@ import type { Child } from './child.ts';
 import type { ActorStatus } from './child-spec.ts';
 import type { ConnectionEnd } from './connections.ts';
 
-/** The main thread's role as an actor: which actors it calls and listens to, and a callback for when it can call them. */
+/** The main thread as an actor: which actors it calls and listens to, and a callback for when it can call them. */
 export interface MainPart extends Pick<Behaviour<Protocol>, 'on' | 'rebound'> {
   readonly uses: readonly Protocol[];
   readonly listens?: readonly Protocol[];

@@ -5,7 +5,7 @@ import type { ThreadLimits } from './child-spec.ts';
 /** The longest interval of heartbeats and watchdog checks. Each one wakes a thread. */
 export const WATCH_MS = 1_000;
 
-/** The interval for a thread with these limits. The timers drift, so one check without a heartbeat must not be a stall. */
+/** The interval for a thread with these limits. The timers drift, so one missed heartbeat must not be a stall. */
 export function watchIntervalMs({ stallMs }: ThreadLimits): number {
   return Math.min(WATCH_MS, stallMs / 4);
 }

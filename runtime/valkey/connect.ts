@@ -20,8 +20,8 @@ export interface Connection {
 }
 
 /**
- * Connects to the server at an address, or to its cluster. The client never reconnects, queues or resends: a command fails at once,
- * and is executed at most once.
+ * Connects to the server at an address, or to its cluster. The client never reconnects, queues or resends: a command
+ * fails at once, and is executed at most once.
  */
 export async function connect(location: ValkeyLocation, address: ValkeyAddress): Promise<Connection> {
   const { Redis, Cluster } = await import('iovalkey');

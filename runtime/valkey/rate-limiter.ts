@@ -24,8 +24,8 @@ export class SharedRateLimiter {
   }
 
   /**
-   * Takes `cost` tokens. Returns 0 if they were taken, and otherwise the milliseconds until they can be. A cost above `burst` is taken
-   * from a full bucket, and leaves a debt.
+   * Takes `cost` tokens. Returns 0 if they were taken, and otherwise the milliseconds until they can be. A cost above
+   * `burst` is taken from a full bucket, and leaves a debt.
    * @param name only its hash is stored, so it may be an API key
    * @throws VALKEY_UNAVAILABLE, VALKEY_FULL
    */

@@ -25,7 +25,7 @@ export interface ValkeyLocation {
   readonly prefix: string;
 }
 
-/** Parses `valkey[s]://[user][:password@]host[:port][,host…][/database][?ca_file=…&prefix=…]`. Null if the text is invalid. */
+/** Parses `valkey[s]://[user][:password@]host[:port][,host…][/database][?ca_file=…&prefix=…]`. Null if invalid. */
 export function parseValkeyUrl(text: string): ValkeyLocation | null {
   const [, tls, username = '', password = '', hosts, database, query] = PARTS.exec(text) ?? [];
   if (hosts === undefined) return null;

@@ -25,14 +25,14 @@ export function defineScript(body: string, { runsWhenFull = false } = {}): Scrip
 /** A server refuses this if it is full or a replica. */
 const CHECK = defineScript('return 1');
 
-/** A connection to a Valkey or Redis server or cluster. It reconnects by itself, and logs each outage and recovery once. */
+/** A connection to a Valkey or Redis server or cluster. It reconnects, and logs each outage and recovery once. */
 export class Valkey {
   readonly #location: ValkeyLocation;
   readonly #log: Logger;
   readonly #isCache: boolean;
   #connection: Connection | undefined;
   #problem: ValkeyErrorCode | null = null;
-  /** In a cluster the check reaches only one node, so a problem ends only after an interval in which no command has failed. */
+  /** In a cluster the check reaches only one node, so a problem ends only after an interval with no failed command. */
   #hasFailedSinceCheck = false;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;

@@ -27,7 +27,7 @@ import { MovedSigner } from '../support/faults/moved-signer.ts';
 import { wipeHome } from '../support/in-process-network.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
-/** The scenario `checkpoints`: four real validators, from the activation of the feature `ibc` until it is turned off again. */
+/** The scenario `checkpoints`: four real validators, from turning the feature `ibc` on until turning it off. */
 
 const ALL = [1, 2, 3, 4];
 const WINDOW = 64;
@@ -95,7 +95,7 @@ async function follow(node: number, heights: number[]): Promise<void> {
   }
 }
 
-/** Waits until the nodes have these checkpoints by themselves. It reads their databases, because a request would prompt them. */
+/** Waits until the nodes have these checkpoints by themselves. It reads their databases, as a request prompts them. */
 async function stored(nodes: number[], from: number, to = from): Promise<void> {
   for (const node of nodes) {
     const sql = openSql(network.node(node).psql_url!);
@@ -202,7 +202,7 @@ describe('checkpoints on four validators', () => {
       return (await network.height(1)) > change + WINDOW;
     });
     await stored(ALL, change);
-    // All three remaining validators must sign, so the remote signer does. The height after the change is signed on request.
+    // The three validators left must all sign, even the remote one. The height after the change is signed on request.
     await follow(2, [first, change, change + 1, await network.height(2)]);
   });
 

@@ -10,7 +10,7 @@ import { InProcessNetwork } from '../support/in-process-network.ts';
 const LOAD_TPS = 20;
 const RESTORED = 4;
 
-/** A validator with the embedded server loses its database, and then its safety record too. The tests share one backup. */
+/** A validator with the embedded server loses its database, and then its safety record. The tests share one backup. */
 describe('a backup taken under load', () => {
   let network: InProcessNetwork;
   let home: string;

@@ -15,7 +15,7 @@ import { potorooWithin, until } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { RunningCommand } from '../support/running-command.ts';
 
-/** Fills the volume of a node with the embedded server. The volume is a tmpfs that only this process and its children see. */
+/** Fills the volume of a node with the embedded server. It is a tmpfs that only this process and its children see. */
 
 const MIB = 2 ** 20;
 const VOLUME_MIB = 500;

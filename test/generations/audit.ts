@@ -3,7 +3,7 @@ import type { BlockHashes } from '../../cli/client/block-hashes.ts';
 import type { Member } from './member.ts';
 import type { Network } from './network.ts';
 
-/** Checks that the archive has every block, and that each node that ever ran had the same blocks and states. Returns the archive's chain. */
+/** Returns the archive's chain. It must be complete, and match the blocks and states of every node that ever ran. */
 export async function assertOneHistory(network: Network, archive: Member): Promise<BlockHashes[]> {
   await network.reach(await network.topHeight());
   const chains = new Map(network.retiredChains);

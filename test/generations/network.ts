@@ -52,7 +52,7 @@ export class Network {
     return [...this.#exits, ...directories.flatMap((one) => readdirSync(one).map((name) => join(one, name)))];
   }
 
-  /** Takes over the next home of the local network, and puts a link in front of its node. It does not start the node. */
+  /** Takes over the next home of the local network, and puts a link in front of its node. The node stays stopped. */
   async adopt(name: string, ports: NodePorts, script = BIN): Promise<Member> {
     const number = this.members.length + 1;
     const home = homeLayout(this.layout.home(number));

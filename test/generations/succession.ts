@@ -42,8 +42,8 @@ export async function replaceGeneration(
 }
 
 /**
- * Starts a node that reaches only those of the peers that lack the first blocks, and that nobody can dial. On so short a chain,
- * block sync from an archive could otherwise overtake the snapshot.
+ * Starts a node that reaches only those of the peers that lack the first blocks, and that nobody can dial. On so short
+ * a chain, block sync from an archive could otherwise overtake the snapshot.
  */
 export async function joinFromSnapshot(network: Network, member: Member, peers: readonly Member[]): Promise<void> {
   const seeds = await network.until('a peer without the first blocks', async () => {

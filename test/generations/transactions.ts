@@ -11,7 +11,7 @@ import type { Network } from './network.ts';
 const STAKE_UPOKT = 15_000_000_000n;
 const FEES_UPOKT = 1_000_000n;
 
-/** Sends everything through one entry node at a time: a steady load of transfers, and the changes of the validator set. */
+/** Sends everything through one entry node at a time: a steady load of transfers, and validator set changes. */
 export class Transactions {
   readonly #network: Network;
   /** The last one is running. */

@@ -19,7 +19,7 @@ async function blocksAbove(witness: Member, height: number): Promise<BlockLine[]
   return blocks.filter((block) => block.height > height).sort((a, b) => a.height - b.height);
 }
 
-/** Waits for a new block by this validator, which proves that it exchanges messages with a quorum in both directions. */
+/** Waits for a new block by this validator, which proves that it exchanges messages with a quorum both ways. */
 export async function awaitProposal(network: Network, validator: Member): Promise<void> {
   const from = await network.topHeight();
   await network.until(`a block proposed by ${validator.name}`, async () =>

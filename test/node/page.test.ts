@@ -110,7 +110,7 @@ describe('the web page in a browser', { skip }, () => {
     process.kill(pid!, 'SIGHUP');
   }
 
-  /** Checks that the open Relays view fits the screen, and that it, its route and `status` reveal nothing. Returns the output of `status`. */
+  /** Checks that the Relays view fits, and that it, its route and `status` leak nothing. Returns `status` output. */
   async function checkRelayReports(node: number, secrets: readonly string[]): Promise<string> {
     const { home, rpc_url } = network.node(node);
     assert.deepEqual(await findCutContent(page), []);

@@ -20,8 +20,8 @@ import { RunningProcess } from '../support/running-command.ts';
 
 const SESSION = 20;
 /**
- * The longest windows that these sessions allow. After a restart, a busy machine makes up to a dozen blocks before the miner
- * has submitted its claims, and the default windows of a local network have five.
+ * The longest windows that these sessions allow. After a restart, a busy machine makes up to a dozen blocks before the
+ * miner has submitted its claims, and the default windows of a local network have five.
  */
 const PARAMS = {
   blocks_per_session: `${SESSION}`,

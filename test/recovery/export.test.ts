@@ -42,8 +42,8 @@ const OLD_GENESIS = ibcGenesis('a-1', {
   params: { ...SHORT_SESSIONS, acl_owner: toHex(OWNERS) },
 });
 
-// Each side has received one packet of the other, and seen no acknowledgement. One more packet of `a` is never received.
-// The two packets of `a` use up a rate limit.
+// Each side has received one packet of the other, and seen no acknowledgement. One more packet of `a` is never
+// received. The two packets of `a` use up a rate limit.
 const old = new IbcChain(OLD_GENESIS);
 const [a, b] = withChannel(withConnection(withClients(old)));
 const message = a.rateLimitOf({ maxOutflow: 107n, signer: OWNERS });

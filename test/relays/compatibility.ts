@@ -1,4 +1,4 @@
-/** `npm run test:e2e -- relay-compatibility -- PATH`: gateways and servicers with those of an earlier release. See README.md. */
+/** `npm run test:e2e -- relay-compatibility -- PATH`: relays to and from an earlier release. See README.md. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

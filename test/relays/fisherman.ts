@@ -1,8 +1,8 @@
 /**
  * `npm run test:e2e -- fisherman`
  *
- * One of three servicers gives wrong answers. Checks that its report card and its pay fall, and that those of the others do not,
- * while the fisherman's process is killed in every session. See README.md.
+ * One of three servicers gives wrong answers. Checks that its report card and its pay fall, and that those of the
+ * others do not, while the fisherman's process is killed in every session. See README.md.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -1,8 +1,8 @@
 /**
  * `npm run test:e2e -- mining -- [--sessions 50] [--relays 1000]`
  *
- * Sends ten times `target_num_relays` per session through a local network, and checks that about a tenth are logged while all
- * are paid for. See README.md.
+ * Sends ten times `target_num_relays` per session through a local network, and checks that about a tenth are logged
+ * while all are paid for. See README.md.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -1,4 +1,4 @@
-/** Checks that clients of a gateway do not notice a bad servicer, and that their filters lose no event. See README.md. */
+/** Checks that clients of a gateway do not notice a bad servicer, and their filters lose no event. See README.md. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -16,7 +16,7 @@ import { BIN, order, potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { ManagedProcess } from './managed-process.ts';
 
-/** Two relayers of one servicer on Valkey, under load: the one that claims is killed, and then Valkey. See README.md. */
+/** Two relayers of one servicer on Valkey, under load: the claiming one is killed, and then Valkey. See README.md. */
 
 const SERVICE = '0021';
 const CLIENTS = 4;

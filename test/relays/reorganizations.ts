@@ -1,7 +1,8 @@
 /**
  * `npm run test:e2e -- reorganizations -- [--steps 60] [--seed S]`
  *
- * Three anvil nodes build the same chain, each with its own lag and faults. viem follows it through two gateways: see README.md.
+ * Three anvil nodes build the same chain, each with its own lag and faults. viem follows it through two gateways: see
+ * README.md.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** `npm run test:e2e -- subscriptions -- [--sessions 10]`: subscriptions and a stream across session changes. See README.md. */
+/** `npm run test:e2e -- subscriptions -- [--sessions 10]`: long connections across sessions. See README.md. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -49,7 +49,7 @@ const skip = process.getuid?.() !== 0 ? 'needs root' : missing.length > 0 && `ne
 /** Runs an image's entry point. @param volumes directories of this machine, by their mount point */
 type RunImage = (args: readonly string[], volumes?: Readonly<Record<string, string>>) => string;
 
-/** Unpacks an image. It runs as its user, with a read-only root and no files of this machine but /dev, /proc and its volumes. */
+/** Unpacks an image. It runs as its user, with a read-only root and no host files but /dev, /proc and its volumes. */
 function unpackImage(repository: string): RunImage {
   const archive = join(RELEASE, `${repository}-${SUFFIX}.oci.tar`);
   assert.match(execFileSync('crane', ['validate', '--tarball', archive], OPTIONS), /PASS/);

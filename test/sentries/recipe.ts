@@ -1,4 +1,4 @@
-/** Follows docs/operate/sentries.md on real nodes. Both validators are needed, so every block shows that the hidden one votes. */
+/** Follows docs/operate/sentries.md on real nodes. Both validators are needed, so the hidden one must vote. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -19,7 +19,7 @@ test('no lookup reads twice as much on a chain that is ten times as long', async
   const extendAndAsk = async (blocks: number): Promise<Map<string, QueryCost>> => {
     let actor = await start();
     await chain.extend(actor, blocks, TRANSACTIONS).finally(actor.stop);
-    // The number of index segments rises with each commit and falls with each merge. A start merges those of the last commits.
+    // The number of index segments rises with commits and falls with merges. A start merges those of the last commits.
     actor = await start();
     const isMerged = async () =>
       (await sql`select from index_segment where state = 'ready' and level = 0`).length === 0;

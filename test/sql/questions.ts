@@ -3,7 +3,7 @@ import { type SyntheticChain, timeOf } from './synthetic-chain.ts';
 
 const NOBODY = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
-/** Lookups as a user or a dashboard tool would write them. The size of each answer does not depend on the length of the chain. */
+/** Lookups as a user or a dashboard tool would write them. No result's size depends on the chain's length. */
 export async function obviousQuestions(
   sql: postgres.Sql,
   { busy, quiet }: SyntheticChain,

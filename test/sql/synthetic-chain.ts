@@ -29,8 +29,8 @@ interface Account {
 }
 
 /**
- * Blocks for the persistence actor, without the cost of signing and executing them. Their signatures are invalid, but the balances
- * are those that the ledger would compute. Every block also pays for relays.
+ * Blocks for the persistence actor, without the cost of signing and executing them. Their signatures are invalid, but
+ * the balances are those that the ledger would compute. Every block also pays for relays.
  */
 export class SyntheticChain {
   readonly genesis: string;

@@ -1,9 +1,9 @@
 /**
  * `npm run test:e2e -- storm -- [--blows 40] [--seed S] [--load 20] [--own]`
  *
- * A crash test of the database. Four nodes run under load while nodes and PostgreSQL servers are killed with SIGKILL, and blocks are
- * rolled back and pruned. It passes if every accepted transaction is committed once, all chains agree, no key signed twice, and
- * `potoroo db check` finds no damage.
+ * A crash test of the database. Four nodes run under load while nodes and PostgreSQL servers are killed with SIGKILL,
+ * and blocks are rolled back and pruned. It passes if every accepted transaction is committed once, all chains agree,
+ * no key signed twice, and `potoroo db check` finds no damage.
  *
  * With `--own`, all nodes share one external server that has unfavourable default settings.
  */
@@ -119,7 +119,7 @@ async function runCrashTest(directory: string, own: TestServer | null): Promise<
     for (const [index, fault] of planFaults(Number(flags.seed), Number(flags.blows), NODES).entries()) {
       await sleep(fault.afterMs);
       report(`${index + 1}: ${describeFault(fault)}`);
-      // Other nodes must have the blocks that are rolled back, and pruning needs a running node. The other faults may overlap.
+      // Other nodes must have the blocks that are rolled back, and pruning needs a running node. Others may overlap.
       if (fault.kind === 'rollback' || fault.kind === 'prune') await waitForRecovery(network);
       await injectFault(network, own, fault);
     }

@@ -8,8 +8,8 @@ interface At {
 }
 
 /**
- * A fault: the node or its database server is killed, its latest blocks are rolled back, or `db prune` runs beside it while it, its
- * server or the command is killed.
+ * A fault: the node or its database server is killed, its latest blocks are rolled back, or `db prune` runs beside it
+ * while it, its server or the command is killed.
  */
 export type PlannedFault =
   | ({ readonly kind: 'node' | 'server' } & At)

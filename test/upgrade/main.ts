@@ -59,7 +59,7 @@ function editConfigs(entries: NodeConfigInput): void {
   }
 }
 
-/** Lets the earlier release write the first blocks, and configures the switch from version 1. `owner` is a key's address or file. */
+/** Has the earlier release write blocks, and configures the switch from version 1. `owner` is an address or a file. */
 async function writeOlderChain(): Promise<{ owner: string; version: number }> {
   const quick = join(folder, 'quick.json');
   writeFileSync(quick, JSON.stringify({ block_interval_ms: 250, empty_block_interval_ms: 500 }));

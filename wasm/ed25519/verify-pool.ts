@@ -6,13 +6,13 @@ import { concatBytes, type Slices } from '../slices.ts';
 import { packedOffsets } from './verify-format.ts';
 import type { PoolTask } from './verify-worker.ts';
 
-/** Work is split evenly among the threads, within these limits. A signature costs a third more in tasks of 64 than of 256. */
+/** Threads share the work evenly, within these limits. A signature costs a third more in tasks of 64 than of 256. */
 const TASK_SIGNATURES_MIN = 64;
 const TASK_HASHES_MIN = 256;
 /** About 40 ms of signatures, which is cheap to repeat after a crash. */
 const TASK_ITEMS_MAX = 2_048;
 
-/** Maximum pending signatures and hashes: the two hashes of each transaction in the largest block, and as much again. */
+/** Maximum pending signatures and hashes: two hashes for each transaction in the largest block, and as much again. */
 const PENDING_ITEMS_MAX = 40_000;
 /** Maximum size of the pending work. It matters only for large messages. */
 const PENDING_BYTES_MAX = 32 * 1024 * 1024;

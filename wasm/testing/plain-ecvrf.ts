@@ -7,8 +7,8 @@ import { VRF_PROOF_BYTES } from '../ed25519/vrf-kernel.ts';
 import { sha512 } from '../hash/hash.ts';
 
 /**
- * ECVRF-EDWARDS25519-SHA512-ELL2 on @noble/curves, the reference for the kernel. Chains were validated with this code, so
- * the kernel must give the same result for every input.
+ * ECVRF-EDWARDS25519-SHA512-ELL2 on @noble/curves, the reference for the kernel. Chains were validated with this code,
+ * so the kernel must give the same result for every input.
  */
 
 /** The suite identifier, which is included in every hash. */

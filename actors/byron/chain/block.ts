@@ -130,7 +130,7 @@ export function headerHashInput(isBoundary: boolean, header: Uint8Array): Uint8A
   return join(isBoundary ? BOUNDARY_HEAD : MAIN_HEAD, header);
 }
 
-/** Decodes a stored block: [kind, block], with kind 0 for boundary and 1 for main. @throws CodedError BYRON_MALFORMED */
+/** Decodes a stored block: [kind, block], kind 0 for boundary and 1 for main. @throws CodedError BYRON_MALFORMED */
 export function decodeBlock(bytes: Uint8Array): Block {
   const reader = new CborReader(bytes);
   const isMain = readKind(reader) === 1;

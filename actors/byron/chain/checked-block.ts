@@ -26,8 +26,8 @@ const NONE = new Uint8Array();
 
 /**
  * Computes the hashes and verifies the signatures of many blocks in batches, four times faster than one by one.
- * @param isNew false verifies by ZIP-215 (wasm/ed25519/ed25519.ts), which suits historical blocks; true verifies one by one, by the
- * Haskell node's rule
+ * @param isNew false verifies by ZIP-215 (wasm/ed25519/ed25519.ts), which suits historical blocks; true verifies one by
+ * one, by the Haskell node's rule
  */
 export function checkBlocks(blocks: readonly Block[], magic: number, isNew = false): CheckedBlock[] {
   const batch = new HashBatch();

@@ -77,8 +77,8 @@ export function makeBlock(parts: BlockParts, sign: (message: Uint8Array) => Uint
 }
 
 /**
- * Creates an epoch boundary block without a leader list. That of epoch 0 starts a private network and is identical on all
- * nodes.
+ * Creates an epoch boundary block without a leader list. That of epoch 0 starts a private network and is identical on
+ * all nodes.
  * @param number the previous block's number
  */
 export function makeBoundaryBlock(magic: number, previous: Uint8Array, epoch: bigint, number: bigint): ForgedBlock {

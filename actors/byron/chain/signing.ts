@@ -67,8 +67,8 @@ function signed(key: Uint8Array, message: Uint8Array, signature: Uint8Array): Si
 }
 
 /**
- * Cardano nodes reduce a signature's scalar modulo the order if it has fewer than 254 bits. Other implementations, including
- * our kernels, reject a scalar that is not below the order. Only a deliberately crafted signature has one.
+ * Cardano nodes reduce a signature's scalar modulo the order if it has fewer than 254 bits. Other implementations,
+ * including our kernels, reject a scalar that is not below the order. Only a deliberately crafted signature has one.
  */
 function reduced(signature: Uint8Array): Uint8Array {
   // A genesis file may contain a shorter signature.

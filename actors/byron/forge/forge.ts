@@ -122,7 +122,7 @@ export class Forge {
     }
   }
 
-  /** Requests the block template. On an empty private chain, it first adds the boundary block that every node creates. */
+  /** Requests the block template. On an empty private chain, first adds the boundary block that all nodes create. */
   async #prospect(slot: bigint): Promise<BlockTemplate> {
     const { storage } = this.#environment;
     const { magic, hash } = this.#genesis;

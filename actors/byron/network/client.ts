@@ -38,8 +38,8 @@ export interface FollowOptions {
 }
 
 /**
- * Follows a local node's chain for as long as it is iterated. Each event continues from the previous one, across forks and
- * node restarts.
+ * Follows a local node's chain for as long as it is iterated. Each event continues from the previous one, across forks
+ * and node restarts.
  * @throws PEER_REFUSED, BYRON_MALFORMED, or the error of the first connection attempt
  */
 export async function* followChain({ socket, magic, k, from }: FollowOptions): AsyncGenerator<ChainEvent, never> {

@@ -12,8 +12,8 @@ export interface PeerAddress {
 }
 
 /**
- * Identifies a peer in tables. Cardano nodes dial from the port they listen on, so an inbound and an outbound connection can
- * have the same remote address.
+ * Identifies a peer in tables. Cardano nodes dial from the port they listen on, so an inbound and an outbound
+ * connection can have the same remote address.
  */
 export function idOf(peer: PeerAddress): string {
   return peer.inboundId === undefined ? formatAddress(peer) : `${formatAddress(peer)}#${peer.inboundId}`;

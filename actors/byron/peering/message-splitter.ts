@@ -106,7 +106,7 @@ export class MessageSplitter {
     if (this.#end + length <= this.#bytes.length) return;
     const waiting = this.#bytes.subarray(this.#start, this.#end);
     const needed = waiting.length + length;
-    // Keep at least half of the buffer free, or every chunk would move all pending data. Shrink it after a large message.
+    // Keep at least half of the buffer free, or every chunk would move all pending data. Shrink after a large message.
     const fits = needed * 2 <= this.#bytes.length && this.#bytes.length <= KEPT_BYTES;
     const target = fits ? this.#bytes : new Uint8Array(Math.max(FIRST_BYTES, needed * 2));
     target.set(waiting);

@@ -21,8 +21,8 @@ const HEIRS_KEPT = 1_024;
 const BRANCH_BLOCKS_MIN = 1_000;
 const BRANCH_BLOCKS_PER_K = 5;
 /**
- * The limit that applies to a boundary block that no signed block confirms. Anyone can make one, so they must not use up
- * the room of signed blocks.
+ * The limit that applies to a boundary block that no signed block confirms. Anyone can make one, so they must not use
+ * up the room of signed blocks.
  */
 const UNCONFIRMED_BLOCKS_MAX = 64;
 
@@ -166,8 +166,8 @@ export class BlockPrecheck {
   }
 
   /**
-   * Checks that the signer is a plausible delegate. The ledger checks this only once the branch is selected, and until then
-   * anyone could fill the disk.
+   * Checks that the signer is a plausible delegate. The ledger checks this only once the branch is selected, and until
+   * then anyone could fill the disk.
    */
   #checkMaker({ delegate }: Header, makers: ReadonlySet<string>): void {
     if (delegate === undefined) return;

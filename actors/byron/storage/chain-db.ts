@@ -30,7 +30,7 @@ import { asTip } from './reader.ts';
 const BATCH = 512;
 /** Minimum number of immutable blocks between ledger snapshots. Replaying them takes a tenth of a second. */
 const SNAPSHOT_BLOCKS = 2_000;
-/** Minimum time between snapshots, as a multiple of the last one's duration, so that large ones do not slow the node. */
+/** Minimum time between snapshots, as a multiple of the last one's duration, so large ones do not slow the node. */
 const SNAPSHOT_REST = 20;
 const PROGRESS_MS = 5_000;
 /** Rolled-back blocks whose hashes are kept: more than the largest rollback on mainnet. */
@@ -145,7 +145,7 @@ export class ChainDb {
     return this.#ledger.state;
   }
 
-  /** The tip and update state after the immutable tip or a later block of the selected chain. Undefined for any other point. */
+  /** The tip and update state after the immutable tip or a later block of the selected chain. Otherwise undefined. */
   stateAt({ slot, hash }: Point): Pick<LedgerState, 'tip' | 'updates'> | undefined {
     const index = this.blocks.fragment.indexOf(latin1(hash)) ?? -1;
     const state = this.#undos[index + 1]?.before ?? this.#ledger.state;
@@ -272,7 +272,7 @@ export class ChainDb {
     return undefined;
   }
 
-  /** Rolls back to the intersection and applies the path. After an invalid block, the better of the two chains is kept. */
+  /** Rolls back to the intersection and applies the path. After an invalid block, the better chain is kept. */
   async #follow(path: readonly VolatileBlock[], known: Known): Promise<Invalid | undefined> {
     const { fragment, branches, volatile } = this.blocks;
     const former = this.tip;

@@ -20,8 +20,8 @@ export interface ChainState {
   readonly branches: BlockTree;
   readonly volatile: VolatileDb;
   /**
-   * The fork points of rolled-back blocks. A follower may still be on such a block after it is garbage-collected, because
-   * the chain can grow by k blocks in an instant.
+   * The fork points of rolled-back blocks. A follower may still be on such a block after it is garbage-collected,
+   * because the chain can grow by k blocks in an instant.
    */
   readonly forks: LruMap<string, Point>;
 }

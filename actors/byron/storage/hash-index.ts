@@ -6,15 +6,16 @@ import { hashOf } from './core/stored-block.ts';
 import type { Point } from './protocol.ts';
 
 /**
- * Epochs that one search reads in vain because a prefix matched. With 30 unknown hashes on mainnet, chance gives this many
- * once in 30 million searches. A peer that alters the ends of real hashes could otherwise have every index read each time.
+ * Epochs that one search reads in vain because a prefix matched. With 30 unknown hashes on mainnet, chance gives this
+ * many once in 30 million searches. A peer that alters the ends of real hashes could otherwise have every index read
+ * each time.
  */
 const FALSE_MATCHES_MAX = 4;
 
 /**
- * Finds blocks of the selected chain by hash alone, as the legacy protocol names them. It keeps 4 bytes for each immutable
- * block (18 MB for mainnet's Byron era) to tell which epoch's index to read. These are loaded on first use, so a node that
- * is not a proxy keeps nothing.
+ * Finds blocks of the selected chain by hash alone, as the legacy protocol names them. It keeps 4 bytes for each
+ * immutable block (18 MB for mainnet's Byron era) to tell which epoch's index to read. These are loaded on first use,
+ * so a node that is not a proxy keeps nothing.
  */
 export class HashIndex {
   readonly #blocks: ChainState;

@@ -47,15 +47,15 @@ export interface SubmitResult {
   id: Uint8Array;
   code: string;
   message: string;
-  /** The complete CBOR rejection reason, [[0, …]], as local-tx-submission sends it after tag 2. Empty if there is none. */
+  /** The complete CBOR rejection reason, [[0, …]], as local-tx-submission sends it after tag 2. Empty if none. */
   reason: Uint8Array;
 }
 
 /** The template of the block for a slot. */
 export interface BlockTemplate {
   /**
-   * `leader` if the delegate may forge. Otherwise the reason: `not_leader`; `empty` (no block to extend yet); `late` (the
-   * chain is past the slot); `window` (its genesis key reached the signature threshold).
+   * `leader` if the delegate may forge. Otherwise the reason: `not_leader`; `empty` (no block to extend yet); `late`
+   * (the chain is past the slot); `window` (its genesis key reached the signature threshold).
    */
   standing: string;
   previous: Uint8Array;
@@ -80,8 +80,9 @@ export interface Rejection {
 
 /**
  * Stores the chain, runs chain selection and holds the mempool. Chain queries are stateless: a follower keeps only its
- * current point. An unknown point fails with BYRON_POINT_UNKNOWN, and the caller must find a new intersection. Responses are
- * limited to about 2 MB (a single block may be larger), so fewer than `limit` results do not imply the end of the chain.
+ * current point. An unknown point fails with BYRON_POINT_UNKNOWN, and the caller must find a new intersection.
+ * Responses are limited to about 2 MB (a single block may be larger), so fewer than `limit` results do not imply the
+ * end of the chain.
  */
 export const storageProtocol = defineProtocol('storage', {
   ask: {
@@ -93,8 +94,8 @@ export const storageProtocol = defineProtocol('storage', {
       ['point', 'tip'],
     ),
     /**
-     * The newest of these blocks that is on the selected chain, or null. Hashes have 32 bytes. The first search for an old or
-     * unknown block reads the index of every later epoch.
+     * The newest of these blocks that is on the selected chain, or null. Hashes have 32 bytes. The first search for an
+     * old or unknown block reads the index of every later epoch.
      */
     locate: question<{ hashes: Uint8Array[] }, { point: Point | null }>('bulk', 60_000, ['hashes'], ['point']),
     /** The tip and the immutable tip. */
@@ -110,13 +111,13 @@ export const storageProtocol = defineProtocol('storage', {
       ['view', 'isTooOld'],
     ),
     /**
-     * Points on the selected chain, newest first: 0, 1, 2, 3, 5, 8, 13 … blocks below the tip, then the immutable tip or the
-     * origin.
+     * Points on the selected chain, newest first: 0, 1, 2, 3, 5, 8, 13 … blocks below the tip, then the immutable tip
+     * or the origin.
      */
     checkpoints: question<object, { points: Point[] }>('sync', 5_000, [], ['points']),
     /**
-     * The headers after `after` on the selected chain. If `after` was rolled back, `rollback` is the intersection and the
-     * list continues from there.
+     * The headers after `after` on the selected chain. If `after` was rolled back, `rollback` is the intersection and
+     * the list continues from there.
      * @throws BYRON_POINT_UNKNOWN
      */
     headersAfter: question<
@@ -131,18 +132,18 @@ export const storageProtocol = defineProtocol('storage', {
       ['rollback', 'blocks', 'tip'],
     ),
     /**
-     * The blocks between two points, inclusive, on any fork. `blocks` is null if there is no such range, and `isEnd` is true
-     * if the last one is `to`. To page, pass the last returned point as `after`; start with null.
+     * The blocks between two points, inclusive, on any fork. `blocks` is null if there is no such range, and `isEnd` is
+     * true if the last one is `to`. To page, pass the last returned point as `after`; start with null.
      */
     range: question<
       { from: Point; to: Point; after: Point | null; limit: number },
       { blocks: StoredBlock[] | null; isEnd: boolean }
     >('sync', 10_000, ['from', 'to', 'after', 'limit'], ['blocks', 'isEnd']),
     /**
-     * Validates headers that extend the stored block `after`, on any fork. Signatures are left to `add`. `wanted` has one
-     * flag per header up to the rejected one: true if its body is missing. `earlyMs` is the time until the last header's
-     * slot begins; hold it back until then. Headers beyond the allowed clock skew are rejected. Add the bodies before
-     * offering the next headers.
+     * Validates headers that extend the stored block `after`, on any fork. Signatures are left to `add`. `wanted` has
+     * one flag per header up to the rejected one: true if its body is missing. `earlyMs` is the time until the last
+     * header's slot begins; hold it back until then. Headers beyond the allowed clock skew are rejected. Add the bodies
+     * before offering the next headers.
      * @throws BYRON_POINT_UNKNOWN
      */
     wanted: question<
@@ -151,8 +152,8 @@ export const storageProtocol = defineProtocol('storage', {
     >('sync', 10_000, ['after', 'headers'], ['wanted', 'earlyMs', 'refused']),
     /**
      * Adds blocks ([kind, block], parents first) and runs chain selection. Known blocks are skipped, and those before a
-     * rejected one are kept. `added` counts the new ones. Send 1 to 8 MB at a time while syncing, because signatures are
-     * verified in batches, and single blocks at the tip.
+     * rejected one are kept. `added` counts the new ones. Send 1 to 8 MB at a time while syncing, because signatures
+     * are verified in batches, and single blocks at the tip.
      */
     add: question<{ blocks: Uint8Array[] }, { tip: Tip; added: number; refused: Rejection | null }>(
       'consensus',

@@ -17,7 +17,7 @@ import { userHexSchema } from '../chain/encoding/schemas.ts';
 /** How a new key file protects its seed. Unencrypted keys are meant for test networks. */
 export type Protection = { readonly password: string } | { readonly unencrypted: true };
 
-/** 128 MiB and about half a second per guess (OWASP's first choice for scrypt). Part of version 1: never read from a file. */
+/** 128 MiB and about 0.5 s per guess (OWASP's first choice for scrypt). Part of version 1: never read from a file. */
 const SCRYPT: ScryptOptions = { N: 2 ** 17, r: 8, p: 1, maxmem: 256 * 1024 * 1024 };
 const KEY_BYTES = 32;
 const SALT_BYTES = 16;

@@ -113,7 +113,7 @@ export async function listKeys(directory: string): Promise<KeyListing> {
   return { keys, broken };
 }
 
-/** What one key file shows without a password. @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS, KEY_FILE_INVALID */
+/** A key file's unencrypted fields. @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS, KEY_FILE_INVALID */
 export async function readKeyInfo(path: string): Promise<KeyInfo> {
   return infoOf(await readKeyFile(path), path, basename(path));
 }

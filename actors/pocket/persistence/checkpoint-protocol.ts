@@ -2,27 +2,27 @@ import { question } from '../../../runtime/messaging/protocol.ts';
 
 /** The requests of `persistenceProtocol` that concern IBC checkpoints. */
 export const CHECKPOINT_REQUESTS = {
-  /** The complete checkpoint of a height, or the newest one for height 0, as CometBFT's SignedHeader. Null if it is not stored. */
+  /** The complete checkpoint of a height, or the newest one for height 0, as CometBFT's SignedHeader. May be null. */
   checkpoint: question<{ height: bigint }, { height: bigint; signedHeader: Uint8Array | null }>(
     'sync',
     10_000,
     ['height'],
     ['height', 'signedHeader'],
   ),
-  /** Stores a checkpoint that the caller has verified. `sets` are its validator sets, unless the caller has sent them before. */
+  /** Stores a checkpoint that the caller has verified. `sets` are its validator sets, unless already sent. */
   saveCheckpoint: question<{ signedHeader: Uint8Array; sets: Uint8Array[] }, object>(
     'bulk',
     10_000,
     ['signedHeader', 'sets'],
     [],
   ),
-  /** The heights that have checkpoints: `first` is where the feature `ibc` was last turned on, or null while it is off. */
+  /** The heights that have checkpoints: `first` is where `ibc` was last turned on, or null while it is off. */
   checkpointRange: question<object, { first: bigint | null; tip: bigint }>('sync', 10_000, [], ['first', 'tip']),
   /** CometBFT's ValidatorSet of a height. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
   checkpointSet: question<{ height: bigint }, { validators: Uint8Array }>('sync', 10_000, ['height'], ['validators']),
   /** The canonical validator set of a height. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
   voters: question<{ height: bigint }, { voters: Uint8Array }>('sync', 10_000, ['height'], ['voters']),
-  /** A page of the heights that change the validator set and lack their checkpoint. `next` is where to continue, or null. */
+  /** A page of the heights that change the validator set and lack their checkpoint. Continue at `next`, if set. */
   missedChanges: question<{ from: bigint }, { heights: bigint[]; next: bigint | null }>(
     'bulk',
     10_000,

@@ -44,7 +44,7 @@ export class LiveChain {
     };
   }
 
-  /** Replaces the chain with the result of `restore`. Until then, reads use the old chain. @throws SNAPSHOT_RESTORING */
+  /** Replaces the chain with the result of `restore`. Until then, reads use the old one. @throws SNAPSHOT_RESTORING */
   async replace(restore: () => Promise<ChainState>): Promise<void> {
     this.requireNotRestoring();
     this.#isRestoring = true;

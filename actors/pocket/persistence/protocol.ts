@@ -78,7 +78,7 @@ export interface RelayRequest {
 }
 
 export interface RelayStateReply {
-  /** The requested actors, plus those that finish unstaking, have been paused too long, or have claims or reports due. */
+  /** The requested actors, plus those that finish unstaking, were paused too long, or have claims or reports due. */
   actors: Actor[];
   /** The number of actors of each type. */
   staked: { type: number; count: number }[];
@@ -94,7 +94,7 @@ export interface RelayStateReply {
   reports: Report[];
   /** For each requested report, true if both its fisherman and its servicer are in its session. */
   reportSeats: boolean[];
-  /** The requested services and those of the claims. If the block starts a session, also those that it must retarget. */
+  /** The requested services and those of the claims. If the block starts a session, also those that it retargets. */
   services: Service[];
   /** The number of services in the state. */
   serviceCount: number;
@@ -177,8 +177,8 @@ export interface Tip {
   /** Canonical bytes of the commit QC; null for genesis. */
   commitQc: Uint8Array | null;
   /**
-   * The validators that decided this block; for genesis, those of height 1. Service URLs are missing if the block came from a
-   * snapshot.
+   * The validators that decided this block; for genesis, those of height 1. Service URLs are missing if the block came
+   * from a snapshot.
    */
   voters: Validator[];
   /** The validators of the next height. A change to the set takes effect in the block after it. */
@@ -188,8 +188,8 @@ export interface Tip {
   /** True if the feature `ibc` is on in the next block. */
   hasIbc?: boolean | undefined;
   /**
-   * The consecutive blocks that each of `validators` has missed, in the same order. Present from protocol version 4, where it
-   * determines the leaders and headers can carry late votes.
+   * The consecutive blocks that each of `validators` has missed, in the same order. Present from protocol version 4,
+   * where it determines the leaders and headers can carry late votes.
    */
   missedBlocks?: number[] | undefined;
 }
@@ -230,8 +230,8 @@ export interface ChangeGap {
 }
 
 /**
- * Every request is safe to retry. Repeating a `commit` returns the same reply. There are no one-way messages, so nothing is lost
- * silently.
+ * Every request is safe to retry. Repeating a `commit` returns the same reply. There are no one-way messages, so
+ * nothing is lost silently.
  */
 export const persistenceProtocol = defineProtocol('persistence', {
   ask: {
@@ -255,8 +255,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ],
     ),
     /**
-     * The state at the tip (`at` is null) or a staged block: balances, pools, and which replay keys are in the window. `accounts` holds
-     * concatenated addresses, which may repeat.
+     * The state at the tip (`at` is null) or a staged block: balances, pools, and which replay keys are in the window.
+     * `accounts` holds concatenated addresses, which may repeat.
      * @throws PARENT_UNKNOWN
      */
     read: question<
@@ -282,7 +282,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['height', 'timestamp_ms', 'stateHash', 'stateBytes', 'amounts', 'stored', 'pools', 'replayed'],
     ),
     /**
-     * All validators at the tip (`at` is null) or a staged block, in address order, and the addresses of those that decide that block.
+     * All validators at the tip (`at` is null) or a staged block, in address order, and the addresses of those that
+     * decide that block.
      * @throws PARENT_UNKNOWN
      */
     validators: question<{ at: Uint8Array | null }, { actors: Actor[]; voters: Uint8Array[] }>(
@@ -292,8 +293,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['actors', 'voters'],
     ),
     /**
-     * The parameters and protocol state at the tip (`at` is null) or a staged block, with that block's height and `state_bytes`. `paramsAt` in
-     * chain/governance gives those in force in the block after it.
+     * The parameters and protocol state at the tip (`at` is null) or a staged block, with that block's height and
+     * `state_bytes`. `paramsAt` in chain/governance gives those in force in the block after it.
      * @throws PARENT_UNKNOWN
      */
     params: question<{ at: Uint8Array | null }, { height: bigint; params: [string, string][]; stateBytes: number }>(
@@ -360,8 +361,9 @@ export const persistenceProtocol = defineProtocol('persistence', {
       FishermanSessions
     >('sync', 5_000, ['fisherman', 'height', 'offset', 'limit'], ['height', 'blocks', 'total', 'sessions']),
     /**
-     * Stages an executed block on its parent, durably unless it is already decided. If the state hash in `header` is empty (this node
-     * proposes), the state hashes are filled in. Otherwise they are verified. The caller has checked the body root.
+     * Stages an executed block on its parent, durably unless it is already decided. If the state hash in `header` is
+     * empty (this node proposes), the state hashes are filled in. Otherwise they are verified. The caller has checked
+     * the body root.
      * @throws PARENT_UNKNOWN, STATE_HASH_MISMATCH, SNAPSHOT_RESTORING
      */
     stage: question<
@@ -377,8 +379,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       { header: Uint8Array; blockHash: Uint8Array }
     >('consensus', 10_000, ['header', 'body', 'receipts', 'balances', 'changes', 'isDecided'], ['header', 'blockHash']),
     /**
-     * Commits a staged block and its staged ancestors in one database transaction, and drops the other branches. Replies with the
-     * validators of the next height.
+     * Commits a staged block and its staged ancestors in one database transaction, and drops the other branches.
+     * Replies with the validators of the next height.
      * @throws BLOCK_NOT_STAGED (execute it again), COMMIT_CONFLICT, DATABASE_DIVERGED, SNAPSHOT_RESTORING
      */
     commit: question<{ blockHash: Uint8Array; commitQc: Uint8Array }, Pick<Tip, 'height'> & NextHeight>(
@@ -390,8 +392,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
     /** A staged or committed block by hash; null if unknown. */
     block: question<{ blockHash: Uint8Array }, { block: Uint8Array | null }>('sync', 10_000, ['blockHash'], ['block']),
     /**
-     * At most `count` committed blocks, and about `maxBytes`, starting at `from`. Empty above the tip and below the first stored block
-     * (see `snapshots`). Genesis has no QC and is not served.
+     * At most `count` committed blocks, and about `maxBytes`, starting at `from`. Empty above the tip and below the
+     * first stored block (see `snapshots`). Genesis has no QC and is not served.
      */
     blocks: question<{ from: bigint; count: number; maxBytes: number }, { blocks: StoredBlock[] }>(
       'sync',
@@ -410,8 +412,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['header', 'commitQc', 'validators', 'value', 'proof'],
     ),
     /**
-     * ICS-23 proofs for keys of the trie `ibc` in a committed state, in the order of the keys. Height 0 means the tip. A proof is an
-     * encoded MerkleProof, and shows absence if the value is null.
+     * ICS-23 proofs for keys of the trie `ibc` in a committed state, in the order of the keys. Height 0 means the tip.
+     * A proof is an encoded MerkleProof, and shows absence if the value is null.
      * @throws PROOF_PRUNED {oldest}, BLOCK_NOT_FOUND, IBC_STATE_EMPTY
      */
     proveIbc: question<
@@ -419,9 +421,9 @@ export const persistenceProtocol = defineProtocol('persistence', {
       { height: bigint; proofs: { value: Uint8Array | null; proof: Uint8Array }[] }
     >('sync', 10_000, ['height', 'keys'], ['height', 'proofs']),
     /**
-     * At most `count` committed headers, and about 4 MB, for light clients. Empty above the tip and below the first stored header.
-     * Below it, a `count` above 1 gets the next header that was kept: a validator set change, or the first stored one.
-     * From CHANGES_OFFSET + h, the reply has the validator set changes from height h on.
+     * At most `count` committed headers, and about 4 MB, for light clients. Empty above the tip and below the first
+     * stored header. Below it, a `count` above 1 gets the next header that was kept: a validator set change, or the
+     * first stored one. From CHANGES_OFFSET + h, the reply has the validator set changes from height h on.
      */
     headers: question<{ from: bigint; count: number }, { headers: StoredHeader[] }>(
       'sync',
@@ -440,7 +442,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
     /** The first gap in those changes, or null. */
     changeGap: question<object, { gap: ChangeGap | null }>('sync', 60_000, [], ['gap']),
     /**
-     * Verifies a peer's changes, and stores those that continue the record into a gap. Replies with the first gap that is left.
+     * Verifies a peer's changes, and stores those that continue the record into a gap. Replies with the first gap that
+     * is left.
      * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_* if a change is false. None is stored then
      */
     fillChangeGap: question<{ gap: ChangeGap; changes: StoredHeader[] }, { gap: ChangeGap | null }>(
@@ -458,7 +461,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ),
     /** The heights of the local snapshots in ascending order, and the first height that `blocks` serves. */
     snapshots: question<object, { heights: bigint[]; earliest: bigint }>('sync', 10_000, [], ['heights', 'earliest']),
-    /** The canonical manifest (chain/state/snapshots/snapshot.ts) of the snapshot at a height; null if there is none. */
+    /** The canonical manifest (chain/state/snapshots/snapshot.ts) of the snapshot at a height, or null. */
     manifest: question<{ height: bigint }, { manifest: Uint8Array | null }>('sync', 10_000, ['height'], ['manifest']),
     /** One chunk of that snapshot, by its index in the manifest. */
     chunk: question<{ height: bigint; index: number }, { chunk: Uint8Array | null }>(
@@ -468,8 +471,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['chunk'],
     ),
     /**
-     * Keeps validator set changes that the caller has verified on its way to a snapshot, in place of any above `after`. `restoreEnd`
-     * adds them to the chain.
+     * Keeps validator set changes that the caller has verified on its way to a snapshot, in place of any above `after`.
+     * `restoreEnd` adds them to the chain.
      */
     restoreChanges: question<{ after: bigint; changes: StoredHeader[] }, object>(
       'sync',
@@ -478,18 +481,20 @@ export const persistenceProtocol = defineProtocol('persistence', {
       [],
     ),
     /**
-     * Starts or resumes a snapshot restore and lists the missing chunks. The caller has verified the manifest's header and QC. The
-     * chunks are checked later against that header's state hash.
-     * @throws SNAPSHOT_FORBIDDEN, SNAPSHOT_NOT_NEEDED, SNAPSHOT_WRONG_NETWORK; SNAPSHOT_*, HEADER_*, QC_*, VALIDATORS_* for a malformed manifest
+     * Starts or resumes a snapshot restore and lists the missing chunks. The caller has verified the manifest's header
+     * and QC. The chunks are checked later against that header's state hash.
+     * @throws SNAPSHOT_FORBIDDEN, SNAPSHOT_NOT_NEEDED, SNAPSHOT_WRONG_NETWORK; SNAPSHOT_*, HEADER_*, QC_*, VALIDATORS_*
+     * for a malformed manifest
      */
     restoreBegin: question<{ manifest: Uint8Array }, { missing: number[] }>('sync', 60_000, ['manifest'], ['missing']),
     /** Stores one chunk durably. @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_CHUNK_MISMATCH (try another peer) */
     restoreChunk: question<{ index: number; chunk: Uint8Array }, object>('sync', 60_000, ['index', 'chunk'], []),
     /**
-     * Replaces the chain with the snapshot in one database transaction and emits `committed`. Meanwhile `stage` and `commit` fail with
-     * SNAPSHOT_RESTORING. After a failure, request the tip; if it is unchanged, start again.
-     * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE (`restoreBegin` lists what is missing), SNAPSHOT_NOT_NEEDED, SNAPSHOT_RESTORING;
-     * SNAPSHOT_FORBIDDEN, SNAPSHOT_INVALID and STATE_HASH_MISMATCH, after which the snapshot is dropped
+     * Replaces the chain with the snapshot in one database transaction and emits `committed`. Meanwhile `stage` and
+     * `commit` fail with SNAPSHOT_RESTORING. After a failure, request the tip; if it is unchanged, start again.
+     * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE (`restoreBegin` lists what is missing), SNAPSHOT_NOT_NEEDED,
+     * SNAPSHOT_RESTORING; SNAPSHOT_FORBIDDEN, SNAPSHOT_INVALID and STATE_HASH_MISMATCH, after which the snapshot is
+     * dropped
      */
     restoreEnd: question<object, Tip>(
       'sync',
@@ -510,8 +515,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ],
     ),
     /**
-     * A page of the transactions that a rollback or an earlier release left for utility's journal, oldest first. Pass `last` as
-     * `after` for the next page.
+     * A page of the transactions that a rollback or an earlier release left for utility's journal, oldest first. Pass
+     * `last` as `after` for the next page.
      */
     journaled: question<{ after: bigint; limit: number }, { transactions: Uint8Array[]; last: bigint }>(
       'bulk',
@@ -524,11 +529,12 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ...CHECKPOINT_REQUESTS,
   },
   emit: {
-    /** The new tip and its QC, in canonical bytes. It is sent only while the feature `ibc` is on, and may skip heights. */
+    /** The new tip and its QC, in canonical bytes. Sent only while the feature `ibc` is on, and may skip heights. */
     decided: message<{ header: Uint8Array; commitQc: Uint8Array }>('sync', ['header', 'commitQc']),
     /**
-     * A block is durable. Heights may be skipped, after a snapshot restore or lost events. `hashes` and `replayKeys` list the block's
-     * transactions, and `balances` its balance changes. `validators` is the set of the next height, or null if it is unchanged.
+     * A block is durable. Heights may be skipped, after a snapshot restore or lost events. `hashes` and `replayKeys`
+     * list the block's transactions, and `balances` its balance changes. `validators` is the set of the next height, or
+     * null if it is unchanged.
      */
     committed: message<{
       height: bigint;

@@ -37,7 +37,7 @@ export async function openTunnel(proxy: URL, target: URL, { address, ca }: Tunne
   }
 }
 
-/** An agent for `node:http` and `ws` that connects to `target` through its proxy, if it has one. @throws PROXY_INVALID */
+/** An agent for `node:http` and `ws` that connects to `target` through its proxy, if any. @throws PROXY_INVALID */
 export function createAgent(target: URL, options: http.AgentOptions & Pick<TunnelOptions, 'ca'> = {}): http.Agent {
   const agent = new (isSecure(target) ? https : http).Agent(options);
   const proxy = proxyFor(target);

@@ -30,7 +30,7 @@ export class BackendUrl {
     return `Basic ${btoa(unescapeBytes(`${username}:${password}`))}`;
   }
 
-  /** The request target for a relay's path. The configured query comes first, and the client cannot repeat its parameters. */
+  /** The request target for a relay's path. The configured query comes first, and clients cannot repeat its keys. */
   toTarget(relayPath: string): string {
     const [path, clientQuery] = splitAtQuery(relayPath);
     // A server that parses `//host/path` as a URL would take the first segment for the host.
@@ -42,8 +42,8 @@ export class BackendUrl {
   }
 
   /**
-   * Rewrites a link in a response for the client: to a path from the service's root if it leads into the backend, and unchanged if it
-   * leads to a public site. Null if the client cannot follow it.
+   * Rewrites a link in a response for the client: to a path from the service's root if it leads into the backend, and
+   * unchanged if it leads to a public site. Null if the client cannot follow it.
    * @param relayPath the request that the response answers
    */
   toClientLink(link: string, relayPath: string): string | null {

@@ -1,5 +1,5 @@
 const MASK = '*';
-/** A secret of this length is masked even inside a longer word. A shorter one must stand alone: `10.0.0.5` is not in `10.0.0.55`. */
+/** A secret this long is masked even inside a word. A shorter one must stand alone: `10.0.0.5` isn't in `10.0.0.55`. */
 const UNMISTAKABLE_LENGTH = 16;
 const WORD_CHARACTER = /[0-9A-Za-z]/;
 /** The character before a secret may be the end of an escape, such as `%3D` or `\n`. */
@@ -13,7 +13,7 @@ const EMPTY = new Uint8Array();
 export class Redactor {
   readonly #secrets: readonly Buffer[];
   readonly #texts: readonly string[];
-  /** One byte of each secret. The search ends at its last occurrence, which is many times faster to find than a text. */
+  /** One byte of each secret. The search ends at its last occurrence, which is much faster to find than a text. */
   readonly #markers: readonly number[];
 
   /** @param secrets with one character per byte */
@@ -46,8 +46,8 @@ export class Redactor {
   }
 
   /**
-   * Masks a stream, in which a secret may span chunks. Returns a function that takes each chunk, and null at the end. It holds back only
-   * bytes that could begin a secret, so an event that ends with a newline is never delayed.
+   * Masks a stream, in which a secret may span chunks. Returns a function that takes each chunk, and null at the end.
+   * It holds back only bytes that could begin a secret, so an event that ends with a newline is never delayed.
    */
   stream(): (chunk: Uint8Array | null) => Uint8Array {
     let held: Uint8Array = EMPTY;

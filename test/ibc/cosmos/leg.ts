@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { CosmosTransfer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
 import { ownToken, type Route, reverse, type Token, voucherFor } from './link.ts';
 
-/** A timeout that has passed before a relayer starts. The sending chain compares it only with its client's last update. */
+/** A timeout that has passed before a relayer starts. The sender compares it only with its client's last update. */
 export const SHORT_TIMEOUT_MS = 1_000;
 
 /** A token on a route: `sent` leaves the sender, and `received` reaches the receiver. */

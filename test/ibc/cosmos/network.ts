@@ -11,7 +11,7 @@ import type { Actor } from '../../../sdk/client/queries/types.ts';
 import { BIN, until } from '../../support/command.ts';
 import { cli, PATIENCE_MS } from './cli.ts';
 
-/** Validator 1 gets most of the stake and later unstakes. It signs false checkpoints with 2. Validator 3 stays honest. */
+/** Validator 1 gets most of the stake and later unstakes. It signs false checkpoints with 2. Validator 3 is honest. */
 const VALIDATORS = 3;
 /** Unstaking takes two weeks. */
 const GENESIS = { vote_weight: 'stake', params: { validator_unstaking_blocks: '2419200' } };

@@ -12,7 +12,7 @@ import { cosmosUser, potorooUser } from './users.ts';
 /** The major versions of ibc-go. */
 const VERSIONS = [8, 10] as const;
 
-/** One Cosmos chain and its connection to Potoroo. Each has its own Potoroo user, so that both can be tested at once. */
+/** One Cosmos chain and its connection to Potoroo. Each has its own Potoroo user, so both can be tested at once. */
 export interface Pair {
   readonly name: string;
   readonly potoroo: Party;

@@ -134,7 +134,7 @@ async function assertTotals({ potoroo, cosmos }: Direct, [there, back]: readonly
   assert.deepEqual(totals.map(Number), Array(4).fill(expected));
 }
 
-/** Delegates so much to another validator that the old one has too little power to vouch for it. Returns a height after the change. */
+/** Gives another validator so much power that the old one cannot vouch for it. Returns a height after the change. */
 async function replaceValidator({ chain, address }: CosmosPeer): Promise<bigint> {
   const proposer = async (): Promise<string> => toHex((await chain.latestHeader()).header.proposerAddress);
   const before = await proposer();

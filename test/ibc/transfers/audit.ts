@@ -63,7 +63,7 @@ export function expectedBalances(initial: Balances, transfers: readonly SettledT
   return balances;
 }
 
-/** Checks on every node that the side's escrow, its pool, the other side's supply and its users' vouchers are one amount. */
+/** Checks on every node that the side's escrow, its pool, the other side's supply and its users' vouchers agree. */
 export async function auditEscrow(users: UsersBySide, side: Side, balances: Balances): Promise<bigint> {
   const held = balances[opposite(side)].reduce((sum, own) => sum + (own.get(VOUCHER) ?? 0n), 0n);
   for (const node of users[side].nodes) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { LocalNetwork } from '../../support/local-network.ts';
 
-/** Interrupts `localnet --ibc` during the handshake. The next run must complete it, and the one after that must reuse the link. */
+/** Interrupts `localnet --ibc` during the handshake. The next run must complete it, and the third reuse the link. */
 export async function interruptAndResume(directory: string): Promise<void> {
   const first = new LocalNetwork(directory, '--ibc');
   try {

@@ -72,7 +72,7 @@ export interface SentTransfer extends Transfer {
   readonly attempts: number;
 }
 
-/** Repeats a transfer until it is a packet. An attempt may expire, or be committed after its timeout, but never be lost track of. */
+/** Repeats a transfer until it is a packet. An attempt may expire or be committed late, but its outcome is known. */
 export async function send(users: UsersBySide, transfer: Transfer): Promise<SentTransfer> {
   let fees = 0n;
   for (let attempts = 1; attempts <= MAX_ATTEMPTS; attempts++) {

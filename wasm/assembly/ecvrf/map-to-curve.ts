@@ -96,7 +96,7 @@ function setBigEndian192(pair: usize, bytes: usize): void {
   setBoth(pair, HALF);
 }
 
-/** Elligator 2: x is -J / (1 + 2 R^2) if that is on the curve y^2 = x^3 + J x^2 + x, and 2 R^2 times as much otherwise. */
+/** Elligator 2: x is -J / (1 + 2 R^2) if that is on the curve y^2 = x^3 + J x^2 + x, else 2 R^2 times that. */
 function mapToMontgomery(): void {
   square(T, R, 1);
   add(T, T, T);

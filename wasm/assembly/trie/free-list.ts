@@ -1,8 +1,9 @@
 /**
- * A list of free records. One free record in fifteen lists fourteen others, so taking a record rarely waits for memory. With
- * a link in every record, each would be a cache miss that depends on the one before.
+ * A list of free records. One free record in fifteen lists fourteen others, so taking a record rarely waits for memory.
+ * With a link in every record, each would be a cache miss that depends on the one before.
  *
- * A list is the address of a word that holds its first page, or 0. A page: 0 next page u32 · 4 count u32 · 8 addresses u32.
+ * A list is the address of a word that holds its first page, or 0. A page: 0 next page u32 · 4 count u32 · 8 addresses
+ * u32.
  */
 const PAGE_RECORDS: u32 = 14;
 

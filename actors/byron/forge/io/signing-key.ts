@@ -19,8 +19,8 @@ export function keyFromSeed(seed: Uint8Array, chainCode: Uint8Array): SigningKey
 }
 
 /**
- * A BIP32-Ed25519 key. Its secret is already expanded to a scalar and a nonce prefix, and has no seed that `node:crypto`
- * could import. Signing is RFC 8032 without the expansion. Returns undefined if the scalar is zero.
+ * A BIP32-Ed25519 key. Its secret is already expanded to a scalar and a nonce prefix, and has no seed that
+ * `node:crypto` could import. Signing is RFC 8032 without the expansion. Returns undefined if the scalar is zero.
  */
 export function keyFromExtended(secret: Uint8Array, chainCode: Uint8Array): SigningKey | undefined {
   const scalar = scalars.create(bytesToNumberLE(secret.subarray(0, ED25519_BYTES)));

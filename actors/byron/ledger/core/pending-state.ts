@@ -20,7 +20,7 @@ interface Beginning {
   readonly outputs: UtxoDiff;
 }
 
-/** The changes of a block that is being applied or assembled. The ledger itself is not modified. Each addition is atomic. */
+/** The changes of a block that is being applied or assembled. The ledger is unchanged. Each addition is atomic. */
 export class PendingState {
   readonly slot: bigint;
   readonly outputs: UtxoDiff;

@@ -1,10 +1,10 @@
 /**
- * The PBFT signature threshold: the fraction of the last k blocks that one genesis key may sign. Networks with few keys need
- * more.
+ * The PBFT signature threshold: the fraction of the last k blocks that one genesis key may sign. Networks with few keys
+ * need more.
  */
 export const SIGNATURE_THRESHOLD = 0.22;
 
-/** A ring buffer of the signers of the last k blocks. The threshold is always a fraction of k, even on a shorter chain. */
+/** A ring buffer of the signers of the last k blocks. The threshold is a fraction of k, even on a shorter chain. */
 export class SignatureWindow {
   readonly #k: number;
   readonly #last: string[];

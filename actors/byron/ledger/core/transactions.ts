@@ -19,8 +19,8 @@ interface Rules {
 }
 
 /**
- * Spends a transaction's inputs and adds its outputs. The order of the checks determines the reported error, and matches
- * Byron-era nodes.
+ * Spends a transaction's inputs and adds its outputs. The order of the checks determines the reported error, and
+ * matches Byron-era nodes.
  */
 export function applyTransaction(outputs: UtxoDiff, transaction: Transaction, id: Uint8Array, rules: Rules): void {
   const name = toHex(id);
@@ -43,8 +43,8 @@ export function applyTransaction(outputs: UtxoDiff, transaction: Transaction, id
 }
 
 /**
- * Reapplies a transaction that was valid under the same parameters, so only its inputs need checking. Returns false, and
- * changes nothing, if one is spent.
+ * Reapplies a transaction that was valid under the same parameters, so only its inputs need checking. Returns false,
+ * and changes nothing, if one is spent.
  */
 export function reapplyTransaction(outputs: UtxoDiff, transaction: Transaction, id: Uint8Array): boolean {
   const keys = transaction.inputs.map(({ transaction: from, index }) => utxoKey(from, index));

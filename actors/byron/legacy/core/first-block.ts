@@ -13,8 +13,9 @@ const PUBLIC_NETWORKS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The hash of a network's first boundary block. Old nodes compute that block themselves and never stream it, so an empty
- * node must request it by hash. Other networks are assumed to have started under PBFT, with an empty list of leaders.
+ * The hash of a network's first boundary block. Old nodes compute that block themselves and never stream it, so an
+ * empty node must request it by hash. Other networks are assumed to have started under PBFT, with an empty list of
+ * leaders.
  */
 export function firstBlockHash({ hash, magic }: Genesis): Uint8Array {
   const known = PUBLIC_NETWORKS[toHex(hash)];

@@ -27,7 +27,7 @@ export function readU32(bytes: Uint8Array, at: number): number {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length).getUint32(at);
 }
 
-/** Splits a socket's bytes into frames. Data is passed on in pieces as it arrives, so only a frame's header is buffered. */
+/** Splits a socket's bytes into frames. Data is forwarded as it arrives, so only a frame's header is buffered. */
 export class FrameDecoder {
   readonly #header = new Uint8Array(8);
   #headerBytes = 0;

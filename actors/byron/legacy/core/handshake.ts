@@ -22,8 +22,8 @@ const REFUSALS: Readonly<Record<number, string>> = {
 };
 
 /**
- * The first bytes of an outbound connection. The own address is empty, as for a node behind NAT, so the peer answers on this
- * socket and two connection attempts cannot cross.
+ * The first bytes of an outbound connection. The own address is empty, as for a node behind NAT, so the peer answers on
+ * this socket and two connection attempts cannot cross.
  */
 export const CONNECT_REQUEST = join(u32(VERSION), u32(8), u32(ENDPOINT), u32(0));
 
@@ -43,7 +43,7 @@ export function readConnectReply(received: Uint8Array): HandshakeResult | undefi
   return { reply, refusal: new CodedError('PEER_REFUSED', `the peer refused the connection: ${reason}`) };
 }
 
-/** Answers a peer's request. Returns `undefined` while it is incomplete. @param source the socket's remote IP address */
+/** Answers a peer's request. `undefined` while it is incomplete. @param source the socket's remote IP address */
 export function answerConnectRequest(received: Uint8Array, source: string): HandshakeResult | undefined {
   if (received.length < 8) return undefined;
   if (readU32(received, 0) !== VERSION) return refuse(UNSUPPORTED_VERSION, u32(VERSION));

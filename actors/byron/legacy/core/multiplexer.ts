@@ -18,7 +18,7 @@ const GREETING_BYTES = 9;
 /** A message code is a 16-bit number. */
 const CODE_BYTES = 3;
 
-/** The state of a conversation: a pair of light connections, one in each direction. Only the multiplexer modifies it. */
+/** The state of a conversation: two light connections, one in each direction. Only the multiplexer modifies it. */
 export interface ConversationState {
   /** This side's light connection. */
   readonly id: number;
@@ -47,8 +47,9 @@ export interface MultiplexerOptions {
 }
 
 /**
- * Runs the conversations of one socket, after the handshake. It takes received bytes and collects the bytes to send. The peer
- * data, the greeting, the code and each message are written as one frame each, because some peers depend on that.
+ * Runs the conversations of one socket, after the handshake. It takes received bytes and collects the bytes to send.
+ * The peer data, the greeting, the code and each message are written as one frame each, because some peers depend on
+ * that.
  */
 export class Multiplexer {
   /** The conversations that the peer answers. Unknown until it has opened a light connection. */

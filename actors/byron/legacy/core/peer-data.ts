@@ -17,8 +17,8 @@ const BLOCK_VERSION = [0, 2, 0];
 
 /**
  * The supported conversations, by ascending code. The opener sends messages of type `code`, of at most `sendBytes`, and
- * receives those of type `replyCode`, of at most `replyBytes`. Old nodes send no update, SSC or delegation messages to a peer
- * that does not list them.
+ * receives those of type `replyCode`, of at most `replyBytes`. Old nodes send no update, SSC or delegation messages to
+ * a peer that does not list them.
  */
 export const CONVERSATIONS = {
   getHeaders: { code: 4, replyCode: 5, sendBytes: REQUEST_BYTES, replyBytes: BLOCK_MESSAGE_BYTES },

@@ -102,8 +102,8 @@ export class Connection {
   }
 
   /**
-   * Runs a task that loads and sends a large response, after the peer has read the previous one. However many conversations
-   * a peer opens, only one such response is in memory.
+   * Runs a task that loads and sends a large response, after the peer has read the previous one. However many
+   * conversations a peer opens, only one such response is in memory.
    * @throws PEER_TIMEOUT, or the reason why the connection closed
    */
   whenWritable<T>(respond: () => Promise<T>): Promise<T> {

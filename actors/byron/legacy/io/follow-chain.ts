@@ -29,7 +29,7 @@ export class ChainFollower {
     this.#context = context;
   }
 
-  /** True if a chain that ends in this header is longer than the selected one. A boundary block has its parent's number. */
+  /** True if the chain up to this header is longer than the selected one. A boundary block has its parent's number. */
   async isAhead({ number, isBoundary, epoch }: Header): Promise<boolean> {
     const { tip } = await this.#context.storage.ask('tips', {});
     if (tip.point.hash.length === 0 || number > tip.blockNumber) return true;
@@ -79,7 +79,7 @@ export class ChainFollower {
     return first;
   }
 
-  /** Returns the number of blocks received, or `undefined` if the peer cannot stream. @param checkpoints newest first */
+  /** The number of blocks received, or `undefined` if the peer cannot stream. @param checkpoints newest first */
   #stream(checkpoints: readonly Uint8Array[], to: Uint8Array): Promise<number | undefined> {
     return this.#connection.converse('stream', (conversation) => {
       conversation.send(streamMessage, { type: 'start', checkpoints: checkpoints.toReversed(), to, window: WINDOW });

@@ -28,8 +28,8 @@ export class Candidate {
   rollBack(point: Point): void {
     const kept = this.#headers.findIndex((header) => isSamePoint(header.point, point));
     this.#headers = this.#headers.slice(0, kept + 1);
-    // The point precedes all missing blocks: either everything up to it is stored, or the peer's initial intersection was on
-    // another chain.
+    // The point precedes all missing blocks: either everything up to it is stored, or the peer's initial intersection
+    // was on another chain.
     if (kept < 0) this.#after = point;
   }
 

@@ -7,7 +7,7 @@ interface Queue {
   bytes: number;
 }
 
-/** The egress queue. Mini-protocols send one frame each in round-robin order, so a long response does not block the others. */
+/** Mini-protocols send one frame each in round-robin order, so a long response does not block the others. */
 export class EgressQueue {
   /** The non-empty queues, in round-robin order. */
   readonly #queues = new Map<string, Queue>();

@@ -18,8 +18,8 @@ export interface LocalRootGroup {
 }
 
 /**
- * cold: not connected. dialling: connecting. warm: connected, with keep-alive. hot: also running chain-sync, block-fetch and
- * tx-submission.
+ * cold: not connected. dialling: connecting. warm: connected, with keep-alive. hot: also running chain-sync,
+ * block-fetch and tx-submission.
  */
 export type PeerStatus = 'cold' | 'dialling' | 'warm' | 'hot';
 

@@ -6,8 +6,8 @@ import type { PeerEncoding, TxEncoding } from './protocols/transaction-encoding.
 const PEERS_KEPT = 1_000;
 
 /**
- * Remembers the transaction encoding of each peer between connections. A peer that only requests transactions never shows
- * its encoding, and closes the connection if it is offered the other one.
+ * Remembers the transaction encoding of each peer between connections. A peer that only requests transactions never
+ * shows its encoding, and closes the connection if it is offered the other one.
  */
 export class PeerEncodings {
   readonly #forms = new LruMap<string, TxEncoding>(PEERS_KEPT);

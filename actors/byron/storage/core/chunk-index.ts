@@ -40,8 +40,8 @@ export class ChunkIndex {
   }
 
   /**
-   * Reads a secondary index, or returns `undefined` if it is corrupt. The chunk file tells whether it starts with a boundary
-   * block.
+   * Reads a secondary index, or returns `undefined` if it is corrupt. The chunk file tells whether it starts with a
+   * boundary block.
    */
   static read(epoch: bigint, slots: number, secondary: Uint8Array, hasBoundary: boolean): ChunkIndex | undefined {
     if (secondary.length % ENTRY_BYTES !== 0) return undefined;
@@ -114,8 +114,8 @@ export class ChunkIndex {
   }
 
   /**
-   * Encodes the primary index of a finished epoch: a version, then the secondary index offset for each slot. The boundary
-   * block has its own slot before the others.
+   * Encodes the primary index of a finished epoch: a version, then the secondary index offset for each slot. The
+   * boundary block has its own slot before the others.
    */
   primary(): Uint8Array {
     const table = Buffer.alloc(1 + OFFSET_BYTES * (this.slots + 2));

@@ -24,7 +24,7 @@ export class HashPrefixes {
   }
 }
 
-/** The position of the newest of these blocks in an epoch, or -1. It reads the index once, however many hashes there are. */
+/** The position of the newest of these blocks in an epoch, or -1. It reads the index only once. */
 export function newestPosition(index: ChunkIndex, hashes: readonly Uint8Array[]): number {
   const entries = index.secondary();
   const prefixes = new Set(hashes.map((hash) => prefixAt(hash, 0)));

@@ -3,8 +3,8 @@ import { SignatureWindow } from '../../ledger/core/signature-window.ts';
 import type { UtxoEntry, UtxoUndo } from '../../ledger/core/utxo.ts';
 
 /**
- * A view of a past ledger state that can be read incrementally while the ledger advances. It overlays the current UTxO set
- * with the old values of the outputs that have changed.
+ * A view of a past ledger state that can be read incrementally while the ledger advances. It overlays the current UTxO
+ * set with the old values of the outputs that have changed.
  */
 export class PastLedgerView {
   /** The state without its UTxO set. */

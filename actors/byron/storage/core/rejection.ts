@@ -18,7 +18,7 @@ interface Circumstances {
   readonly epoch: bigint;
 }
 
-/** Encodes a rejection in the format that Cardano nodes send to wallets, which may parse it. @param error the ledger's error */
+/** Encodes a rejection as Cardano nodes send it to wallets, which may parse it. @param error the ledger's error */
 export function encodeRejectReason(item: Item, error: CodedError, at: Circumstances): Uint8Array {
   return record(record(uint(0), record(uint(item.kind), reasonOf(item, error, at))));
 }

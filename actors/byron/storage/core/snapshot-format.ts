@@ -5,9 +5,9 @@ import { loadState, saveState } from '../../ledger/core/state-json.ts';
 import type { UtxoEntry } from '../../ledger/core/utxo.ts';
 
 /**
- * The snapshot format: a marker, the format version, and the length-prefixed JSON of the state without its UTxO set. Then
- * each output as transaction id, index u16, lovelace u64, address length u16 and address. Last, the CRC-32 of all preceding
- * bytes.
+ * The snapshot format: a marker, the format version, and the length-prefixed JSON of the state without its UTxO set.
+ * Then each output as transaction id, index u16, lovelace u64, address length u16 and address. Last, the CRC-32 of all
+ * preceding bytes.
  */
 const MARK = Buffer.from('potoroo byron ledger');
 const VERSION = 1;

@@ -43,9 +43,9 @@ export class Chunk {
   }
 
   /**
-   * Opens and checks a chunk: always its last block, because files tear at the end, and every block if `isThorough`. The
-   * index on disk may still differ (see `writeIndex`). `damagedBytes` is the amount truncated from the first corrupt block
-   * on.
+   * Opens and checks a chunk: always its last block, because files tear at the end, and every block if `isThorough`.
+   * The index on disk may still differ (see `writeIndex`). `damagedBytes` is the amount truncated from the first
+   * corrupt block on.
    */
   static open(path: string, { epoch, slots, isThorough, adopt }: ChunkOptions): { chunk: Chunk; damagedBytes: number } {
     const blocks = AppendOnlyFile.open(`${path}.chunk`);
@@ -126,7 +126,7 @@ export class Chunk {
     for (const file of [this.#blocks, this.#secondary, this.#primary]) file.close();
   }
 
-  /** Rewrites the index files that do not match the blocks. Returns true if any did not. @param isOver another epoch follows */
+  /** Rewrites index files that do not match the blocks. True if any did not. @param isOver another epoch follows */
   writeIndex(isOver: boolean): boolean {
     const whole = this.index.primary();
     const primary = isOver ? whole : whole.subarray(0, this.index.openPrimaryBytes);
@@ -166,8 +166,8 @@ function firstDamaged(blocks: AppendOnlyFile, index: ChunkIndex): number | undef
 }
 
 /**
- * Scans the file from the last indexed block, or from the start without an index, because more blocks may follow. Truncates
- * corrupt data and returns its size.
+ * Scans the file from the last indexed block, or from the start without an index, because more blocks may follow.
+ * Truncates corrupt data and returns its size.
  */
 function readEnd(blocks: AppendOnlyFile, index: ChunkIndex): number {
   const { length } = blocks;

@@ -75,8 +75,8 @@ async function lock(path: string): Promise<() => void> {
 }
 
 /**
- * cardano-node holds `lock`, an empty file, with flock(2) and leaves it behind when it stops. Node.js cannot test such a
- * lock, so a file that this program did not write is never replaced.
+ * cardano-node holds `lock`, an empty file, with flock(2) and leaves it behind when it stops. Node.js cannot test such
+ * a lock, so a file that this program did not write is never replaced.
  */
 function refuseForeignLock(path: string): void {
   const file = join(path, 'lock');

@@ -13,8 +13,8 @@ const NAME = /^(\d{5,})\.chunk$/;
 /** Older chunks kept open for peers that fetch history. Each peer reads one or two at a time. */
 const CHUNKS_OPEN = 16;
 /**
- * Epochs after a corrupt one that are kept until the gap is fetched. Each takes a few megabytes of memory meanwhile. Later
- * epochs are fetched again.
+ * Epochs after a corrupt one that are kept until the gap is fetched. Each takes a few megabytes of memory meanwhile.
+ * Later epochs are fetched again.
  */
 const EPOCHS_KEPT = 30;
 

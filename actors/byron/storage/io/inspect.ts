@@ -49,7 +49,7 @@ export function inspectDatabase(path: string, genesis: Genesis): void {
     throw foreign(path, 'has chunks but not immutable/00000.chunk. Copy all chunks from the first one on.');
 }
 
-/** The lock of this directory does not cover a database that it lies in or links to, and a node may be running on that one. */
+/** This directory's lock does not cover a database that it lies in or links to, where a node may be running. */
 function refuseSharedFiles(path: string): void {
   if (!existsSync(path)) return;
   if (filesOf(path, CHUNK).length + filesOf(path, VOLATILE_FILE).length > 0)

@@ -42,8 +42,8 @@ export function beaconOf(header: Header): Uint8Array {
 }
 
 /**
- * True if the header needs no proof, or has a valid one by its proposer. A block that is proposed again in a later round
- * keeps its header, so the proposer is not always the leader of the deciding round.
+ * True if the header needs no proof, or has a valid one by its proposer. A block that is proposed again in a later
+ * round keeps its header, so the proposer is not always the leader of the deciding round.
  * @param validators the validators of the header's height
  */
 export function hasValidBeaconProof(header: Header, validators: ValidatorKeys): boolean {

@@ -4,8 +4,8 @@ import { MAX_QC_BYTES } from '../encoding/sizes.ts';
 import { HeaderCertificatesSchema } from '../gen/block_pb.ts';
 
 /**
- * Late votes share header field 6 with the parent's QC. Light clients and remote signers reject a header with an unknown
- * field, but they only hash this one, so those that predate late votes still verify every header.
+ * Late votes share header field 6 with the parent's QC. Light clients and remote signers reject a header with an
+ * unknown field, but they only hash this one, so those that predate late votes still verify every header.
  */
 
 export interface HeaderCertificates {

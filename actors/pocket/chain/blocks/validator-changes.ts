@@ -4,8 +4,9 @@ import { equalBytes } from '../encoding/hex.ts';
 import type { Header } from './block.ts';
 
 /**
- * A `headers` request from this height plus h asks for the headers from h on that change the validator set. A release that does not
- * know it answers with no header, as for any height above its tip, whereas it would penalize a new kind of request.
+ * A `headers` request from this height plus h asks for the headers from h on that change the validator set. A release
+ * that does not know it answers with no header, as for any height above its tip, whereas it would penalize a new kind
+ * of request.
  */
 export const CHANGES_OFFSET = 2n ** 63n;
 
@@ -13,7 +14,7 @@ export function changesValidators({ valSetHash, nextValSetHash }: Header): boole
   return !equalBytes(valSetHash, nextValSetHash);
 }
 
-/** Decodes the set that came with a header, and checks that the header names it as the next. @throws VALIDATORS_*, LIGHT_VALIDATORS_UNKNOWN */
+/** Decodes a set, which the header must name as its next. @throws VALIDATORS_*, LIGHT_VALIDATORS_UNKNOWN */
 export function decodeNextValidators({ height, nextValSetHash }: Header, bytes: Uint8Array): ValidatorSet {
   const set = decodeValidatorSet(bytes);
   if (equalBytes(validatorSetHash(set), nextValSetHash)) return set;

@@ -14,14 +14,14 @@ export const ABSENT_AFTER_BLOCKS = 10;
 export const FIRST_OPEN_ROUND = 4;
 
 /**
- * 2^64 times the fractional part of the square root of 2. Substitutes are chosen with another irrational step than turns,
- * or the turns of an absent validator would all go to its neighbours on the ring.
+ * 2^64 times the fractional part of the square root of 2. Substitutes are chosen with another irrational step than
+ * turns, or the turns of an absent validator would all go to its neighbours on the ring.
  */
 const SUBSTITUTE_STEP = 0x6a09_e667_f3bc_c908n;
 
 /**
- * The leader of a view. Validators take turns in proportion to their power, and in strict rotation if all have the same.
- * The turns of absent validators are shared among the others, who keep their own. Proposers that leave out votes
+ * The leader of a view. Validators take turns in proportion to their power, and in strict rotation if all have the
+ * same. The turns of absent validators are shared among the others, who keep their own. Proposers that leave out votes
  * therefore cannot postpone the next turn of an honest validator that they had to include.
  * @param absent hex addresses
  */

@@ -159,7 +159,8 @@ export function weightedRoundRobin<S extends StakedValidator>(entries: readonly 
 }
 
 /**
- * The entry on whose arc a turn falls, on a ring where each has an arc as long as its weight. Undefined if all weights are 0.
+ * The entry on whose arc a turn falls, on a ring where each has an arc as long as its weight. Undefined if all weights
+ * are 0.
  * @param step how far each turn advances, in 2^-64 of the ring
  */
 export function ownerOfTurn<T>(

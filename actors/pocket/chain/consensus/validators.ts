@@ -80,9 +80,9 @@ function isEqual(a: Validator, b: Validator): boolean {
 }
 
 /**
- * The validator set for the height after a state: the validators that are neither paused nor unstaking, and of those the
- * largest stakes if there are too many. If votes are weighted by stake and all stakes are zero, each gets one vote, or
- * the chain would halt.
+ * The validator set for the height after a state: the validators that are neither paused nor unstaking, and of those
+ * the largest stakes if there are too many. If votes are weighted by stake and all stakes are zero, each gets one vote,
+ * or the chain would halt.
  * @param limit the maximum size of the set
  */
 export function activeValidators(actors: Iterable<Actor>, weight: VoteWeight, limit: number): Validator[] {
@@ -128,8 +128,8 @@ export function leaderOf(set: ValidatorSet, height: bigint, round: number): Vali
 }
 
 /**
- * The SHA3-256 of the canonical list of addresses and keys, ordered by address. Powers other than 1 are included, so the
- * hash commits to the weights.
+ * The SHA3-256 of the canonical list of addresses and keys, ordered by address. Powers other than 1 are included, so
+ * the hash commits to the weights.
  */
 export function validatorSetHash(set: ValidatorSet): Uint8Array {
   return sha3_256(encodeValidatorSet(set));

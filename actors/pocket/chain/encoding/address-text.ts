@@ -3,8 +3,8 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { normalizeHex } from './hex.ts';
 
 /**
- * The two text forms of an address: hex, which JSON and SQL use, and Bech32 (BIP 173), which has a checksum and names the network.
- * The page bundles this file, so it uses neither WebAssembly nor Buffer.
+ * The two text forms of an address: hex, which JSON and SQL use, and Bech32 (BIP 173), which has a checksum and names
+ * the network. The page bundles this file, so it uses neither WebAssembly nor Buffer.
  */
 
 /** `pokt` belongs to another network, whose keys differ. */
@@ -30,7 +30,7 @@ export function fromBech32(text: string, prefix?: string): string | null {
   return hex.encode(bech32.fromWords(decoded.words));
 }
 
-/** True for text that is meant as Bech32, even if it is mistyped. Only such text needs the network's prefix to be read. */
+/** True for text that is meant as Bech32, even if it is mistyped. Only such text needs the network's prefix. */
 export function looksLikeBech32(text: string): boolean {
   return /^[a-z]{1,83}1[0-9a-z]{6,}$/i.test(text) && text.length !== 40 && !/^[0-9a-f]+$/i.test(text);
 }

@@ -56,8 +56,8 @@ function encodeGenerally<D extends DescMessage>(schema: D, init: MessageInitShap
 }
 
 /**
- * Decodes untrusted bytes and rejects any encoding but the canonical one. The result shares no memory with the input, so
- * keeping a field does not pin a network buffer.
+ * Decodes untrusted bytes and rejects any encoding but the canonical one. The result shares no memory with the input,
+ * so keeping a field does not pin a network buffer.
  * @param inPlace set if the input is already a copy; the result then has views into it
  */
 export function decodeCanonical<D extends DescMessage>(
@@ -81,8 +81,8 @@ export function decodeCanonical<D extends DescMessage>(
 }
 
 /**
- * Decodes with the general decoder and compares the re-encoded result. Slower, but handles every message and reports the
- * fault.
+ * Decodes with the general decoder and compares the re-encoded result. Slower, but handles every message and reports
+ * the fault.
  */
 function decodeGenerally<D extends DescMessage>(format: Format<D>, bytes: Uint8Array): MessageShape<D> {
   const { schema, name, prefix } = format;

@@ -7,9 +7,10 @@ const MIN_BYTES_PER_ENTRY = 16;
 const FREE_ENTRIES = 16;
 
 /**
- * True if the bytes have few nested messages and list items for their size. Decoding costs by these entries, and an empty one
- * takes only two bytes, so a large input could otherwise keep a node busy for seconds. This check stops at the limit.
- * Also false for unknown, misplaced or truncated fields. The schema must have no fixed-width numbers or maps.
+ * True if the bytes have few nested messages and list items for their size. Decoding costs by these entries, and an
+ * empty one takes only two bytes, so a large input could otherwise keep a node busy for seconds. This check stops at
+ * the limit. Also false for unknown, misplaced or truncated fields. The schema must have no fixed-width numbers or
+ * maps.
  */
 export function isSparse(schema: DescMessage, bytes: Uint8Array): boolean {
   let entriesLeft = FREE_ENTRIES + Math.floor(bytes.length / MIN_BYTES_PER_ENTRY);

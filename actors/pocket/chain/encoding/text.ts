@@ -1,4 +1,4 @@
-/** C0, DEL, C1, line and paragraph separators, and the marks, overrides and isolates that reorder bidirectional text. */
+/** C0, DEL, C1, line and paragraph separators, and the bidirectional marks, overrides and isolates. */
 const CONTROL_CHARACTER = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/u;
 
 /** True if a PostgreSQL `text` column can hold the text: it cannot hold NUL. */

@@ -12,9 +12,9 @@ const MAX_TEXT_BYTES = 8_192;
 const letters = /* @__PURE__ */ Buffer.alloc(MAX_TEXT_BYTES);
 
 /**
- * Reads canonical bytes in one pass, many times faster than decoding and re-encoding. It may give up but is never wrong:
- * it returns null for non-canonical input and for rare cases (long or non-ASCII strings, fields outside WireKind). Byte
- * fields of the result are views into `bytes`.
+ * Reads canonical bytes in one pass, many times faster than decoding and re-encoding. It may give up but is never
+ * wrong: it returns null for non-canonical input and for rare cases (long or non-ASCII strings, fields outside
+ * WireKind). Byte fields of the result are views into `bytes`.
  */
 export function readCanonical<D extends DescMessage>(schema: D, bytes: Uint8Array): MessageShape<D> | null {
   const layout = wireLayout(schema);

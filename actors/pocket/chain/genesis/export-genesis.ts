@@ -49,14 +49,14 @@ export interface ExportOptions {
   readonly networkId: string;
   /** Replaces all owners. */
   readonly owner?: string | undefined;
-  /** Hex addresses of the validators that are active on the new chain. All others are paused. By default none changes. */
+  /** Hex addresses of the validators that are active on the new chain. All others are paused. Default: no change. */
   readonly validators?: readonly string[] | undefined;
 }
 
 /**
- * The genesis of a new chain with the same supply, at the latest protocol version. Its heights start again, so nothing may stay
- * pending: open claims return to their applications, and unstaking actors are paid out. The caller adds the IBC state,
- * and any accounts, services and groups that it streams.
+ * The genesis of a new chain with the same supply, at the latest protocol version. Its heights start again, so nothing
+ * may stay pending: open claims return to their applications, and unstaking actors are paid out. The caller adds the
+ * IBC state, and any accounts, services and groups that it streams.
  * @param previous supplies the settings that are not state, such as the block interval
  * @throws GENESIS_INVALID, RELAY_PARAMS_INVALID
  */
@@ -108,8 +108,8 @@ export function hasHadIbc(params: Params): boolean {
 }
 
 /**
- * Heights start again, so only a higher revision keeps IBC heights rising. Otherwise a packet that has timed out by its height,
- * and was refunded, could still be received.
+ * Heights start again, so only a higher revision keeps IBC heights rising. Otherwise a packet that has timed out by its
+ * height, and was refunded, could still be received.
  * @throws GENESIS_INVALID
  */
 function requireHigherRevision(oldId: string, newId: string): void {

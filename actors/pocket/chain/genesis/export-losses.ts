@@ -16,7 +16,7 @@ export class ExportLosses {
   readonly #params: Params;
   readonly #laterIbcHeight: bigint | null;
 
-  /** @param laterIbcHeight the last height after the exported one that changed a packet or a channel, if there is one */
+  /** @param laterIbcHeight the last height after the exported one that changed a packet or a channel, if any */
   constructor({ claims, actors, params }: ExportedState, laterIbcHeight: bigint | null) {
     this.#params = params;
     this.#laterIbcHeight = laterIbcHeight;

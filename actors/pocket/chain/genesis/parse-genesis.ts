@@ -58,12 +58,12 @@ import { type GenesisFile, genesisSchema, listsSchema } from './genesis-schema.t
 /** A genesis of a million accounts has about 100 MB. Larger states go into a state file. */
 const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;
 
-/** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, RELAY_PARAMS_INVALID: the message names the entry and the fix. */
+/** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, RELAY_PARAMS_INVALID: each names the entry and the fix. */
 export function parseGenesis(text: string): FullGenesis {
   return toGenesis(check(genesisSchema, parseJson(text)));
 }
 
-/** What `parseGenesis` makes of its file: checked, sorted, and with the parameters that it lacks. @throws as `parseGenesis` */
+/** Validates and sorts a parsed file, and adds the parameters that it lacks. @throws as `parseGenesis` */
 export function normalizeGenesis(genesis: FullGenesis): FullGenesis {
   return toGenesis(check(genesisSchema, genesisObject(genesis)));
 }

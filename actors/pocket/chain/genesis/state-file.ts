@@ -2,8 +2,9 @@ import { type GenesisLists, listsJson } from './genesis.ts';
 import { parseGenesisLists } from './parse-genesis.ts';
 
 /**
- * A state file continues the lists of a genesis file, which names it by its SHA-256. It is written and read in parts, so no
- * string has to hold it. Each line is one entry, with the name of its list: `["accounts",{"address":"…","amount":"1"}]`.
+ * A state file continues the lists of a genesis file, which names it by its SHA-256. It is written and read in parts,
+ * so no string has to hold it. Each line is one entry, with the name of its list:
+ * `["accounts",{"address":"…","amount":"1"}]`.
  */
 
 /** The longest entry, a servicer's 1,000 report cards, has under 1 MB. */

@@ -112,7 +112,8 @@ function activations(parent: Params, height: bigint): [string, string][] {
 
 /**
  * Cancels what governance has scheduled for a height, and records that. It cancels all of it, whether this software
- * implements it or not, so that every release computes the same state. If nothing is scheduled, the state stays as it is.
+ * implements it or not, so that every release computes the same state. If nothing is scheduled, the state stays as it
+ * is.
  */
 function cancellations(parent: Params, height: bigint): [string, string][] {
   const entries = listFeatures(parent)

@@ -39,8 +39,8 @@ const WINDOWS = [
 const RELAY_ACTORS = ['app', 'servicer'];
 
 /**
- * Checks a changed parameter against the others, the open sessions and the pending upgrades. A network that began at version 1 may
- * already violate a condition, so only those that name the parameter are checked.
+ * Checks a changed parameter against the others, the open sessions and the pending upgrades. A network that began at
+ * version 1 may already violate a condition, so only those that name the parameter are checked.
  * @param params the parameters after the change
  * @returns how to fix the conflict, or null if there is none
  */
@@ -57,13 +57,13 @@ export function findConflict(name: string, params: Params, moment: ChainMoment):
 }
 
 /**
- * Checks the parameters that a network enters version 2 with. They need not meet the conditions, but an actor or a service
- * with a term for every open session must fit a state value, or no block could store it.
+ * Checks the parameters that a network enters version 2 with. They need not meet the conditions, but an actor or a
+ * service with a term for every open session must fit a state value, or no block could store it.
  * @returns how to fix them, or null if they fit
  */
 export function findOversizedTerms({ params, blocksPerSession, offsets, maxGateways }: RelayRules): string | null {
   const chains = STAKED_WITH_TERMS.map((actor) => Number(params.get(`${actor}_max_chains`) ?? 0));
-  // Governance can raise both limits to 100. A service ID takes 6 bytes, a gateway 22, and the other fields at most 400.
+  // Governance can raise both limits to 100. A service ID takes 6 bytes, a gateway 22, and the rest at most 400.
   const actorBytes = 400 + 6 * Math.min(1_000, Math.max(100, ...chains)) + 22 * Math.max(100, maxGateways);
   const most = Math.floor(MAX_VALUE_BYTES / Math.max(SERVICE_TERM_BYTES, actorBytes)) - 2;
   const { lastSettlement } = sessionWindows({ height: 0n, blocks: blocksPerSession }, offsets);

@@ -17,8 +17,8 @@ export function findIbcObstacle({ networkId, maxBlockBytes }: IbcNetwork): strin
 }
 
 /**
- * True if blocks with these parameters can have IBC transactions. Earlier releases commit the activation of any feature,
- * so the ledger cannot refuse it on an unsuitable network. It has no effect there.
+ * True if blocks with these parameters can have IBC transactions. Earlier releases commit the activation of any
+ * feature, so the ledger cannot refuse it on an unsuitable network. It has no effect there.
  */
 export function isIbcEnabled(params: Params, network: IbcNetwork): boolean {
   return hasFeature(params, 'ibc') && findIbcObstacle(network) === null;

@@ -7,7 +7,7 @@ export interface ParamSpec {
   readonly defaultValue: string;
   /** The values that governance may set. */
   readonly type: ParamType;
-  /** The networks that have it: all, those with relays, those at or above a protocol version, or those that have had IBC. */
+  /** Which networks have it: all, or those with relays, with at least a protocol version, or that have had IBC. */
   readonly since: 'genesis' | 'relays' | 2 | 4 | 'ibc';
   /** When a change takes effect. A session keeps the `session` parameters that it began with. */
   readonly applies: 'block' | 'session';
@@ -33,7 +33,7 @@ const FEE = integer(0n, 100_000_000n);
 const ESSENTIAL_FEE = integer(0n, 1_000_000n);
 /** The longest session or window. */
 const LONGEST = 1_000_000n;
-/** About two months of the fastest blocks. A payout height is fixed at unstaking, so a later change cannot shorten it. */
+/** About two months of the fastest blocks. A payout height is fixed at unstaking, so no later change shortens it. */
 const LONGEST_WAIT = 10_000_000n;
 /** Sums and products of such amounts still fit the formats. */
 const LARGEST = 2n ** 62n;

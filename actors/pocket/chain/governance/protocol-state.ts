@@ -21,7 +21,7 @@ export const RELAYS_FROM = 'relays_from_height';
 export const SKIP_UPGRADES = 'skip_upgrades';
 /** Followed by the name of a voting parameter: the value that has taken effect (voting-rules.ts). */
 export const IN_FORCE_PREFIX = 'in_force.';
-/** Followed by a feature's name. The value is `on` or `off`, or `on@<height>` or `off@<height>` while a switch is pending. */
+/** Followed by a feature's name. The value is `on` or `off`, with `@<height>` appended while a switch is pending. */
 const FEATURE_PREFIX = 'feature.';
 
 export const FEATURE_NAME = /^[a-z][a-z0-9_]{0,31}$/;

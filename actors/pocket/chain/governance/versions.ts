@@ -28,7 +28,7 @@ export const RULES_SINCE = {
   publicParams: 4,
   /** Governance can change the vote weight and the list of permitted validators. */
   governedVoting: 4,
-  /** Leaders take turns by voting power, and absent validators are skipped. It applies from the version's second block. */
+  /** Leaders take turns by voting power, and absent validators are skipped. Applies from the version's second block. */
   weightedLeaders: 4,
   /** A header may carry COMMIT votes for its grandparent, which count as presence. */
   lateVotes: 4,
@@ -38,11 +38,11 @@ export const RULES_SINCE = {
   memoAndMaxFee: 4,
   /** The IBC escrow cannot become an owner, like every other pool. */
   noPoolOwners: 4,
-  /** Growth of the state has a price and a limit. Large transactions and packets pay for their bytes, and claims and reports for their proofs. */
+  /** State growth is priced and limited. Large transactions and packets pay by size, claims and reports for proofs. */
   boundedState: 4,
   /** A claim, report or proof may be valid until its window closes, even beyond the transaction window. */
   wholeWindows: 4,
-  /** A slash for evidence covers every height up to its block, and the checkpoints of a validator that it has paused. */
+  /** A slash for evidence covers every height up to its block, and the checkpoints of a validator that it paused. */
   singleSlash: 4,
   /** A report leaves its card after `report_card_sessions`, and a card with few samples does not lower pay. */
   expiringReports: 4,

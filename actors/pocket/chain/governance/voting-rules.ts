@@ -4,8 +4,9 @@ import { splitAddresses } from './param-value.ts';
 import { IN_FORCE_PREFIX, type Params } from './protocol-state.ts';
 
 /**
- * Who may validate, and what a vote weighs. From protocol version 4, governance sets both as parameters. They take effect
- * together, at the first session start at which that is safe, so the state also holds the values that are in force.
+ * Who may validate, and what a vote weighs. From protocol version 4, governance sets both as parameters. They take
+ * effect together, at the first session start at which that is safe, so the state also holds the values that are in
+ * force.
  */
 
 export const VOTE_WEIGHT = 'vote_weight';

@@ -14,8 +14,8 @@ export type { CheckpointVote, VoteContent };
 /** The fields of a vote take at most 220 bytes. */
 export const MAX_CHECKPOINT_VOTE_BYTES = 256;
 /**
- * The state keeps this much of the hash of each true checkpoint. A false one with the same digest would escape slashing. Even the
- * proposer would need about 2^64 hashes within the time of one block to find such a pair.
+ * The state keeps this much of the hash of each true checkpoint. A false one with the same digest would escape
+ * slashing. Even the proposer would need about 2^64 hashes within the time of one block to find such a pair.
  */
 export const CHECKPOINT_DIGEST_BYTES = 16;
 /** CometBFT's heights are signed. */
@@ -54,8 +54,8 @@ export function findVoteProblem({ height, headerHash, partsHash, address, signat
 }
 
 /**
- * What a validator signs. No other signed message can equal it: it begins with a length of at least 50 and, after it, the bytes 08 02.
- * Transactions, consensus messages and stream certificates begin with 0a, and relay batches with text.
+ * What a validator signs. No other signed message can equal it: it begins with a length of at least 50 and, after it,
+ * the bytes 08 02. Transactions, consensus messages and stream certificates begin with 0a, and relay batches with text.
  */
 export function checkpointSignBytes(networkId: string, content: VoteContent): Uint8Array {
   const { height, round, headerHash, partCount, partsHash, seconds, nanos } = content;

@@ -20,8 +20,8 @@ import { fromNs, NS_PER_MS } from './tendermint/time.ts';
 import { POWER_LIMIT } from './tendermint/verify-header.ts';
 
 /**
- * A checkpoint is a decided block, restated as a CometBFT header. Validators sign it, so that the stock 07-tendermint client of
- * another chain can follow this one. See docs/protocol/checkpoints.md.
+ * A checkpoint is a decided block, restated as a CometBFT header. Validators sign it, so that the stock 07-tendermint
+ * client of another chain can follow this one. See docs/protocol/checkpoints.md.
  */
 
 /** Go's zero time, which CometBFT requires in an absent vote. */

@@ -7,7 +7,7 @@ import { isZeroHeight } from './tendermint/height.ts';
 
 /** The name of a store, such as `ibc`. The limit bounds the size of a connection in the state. */
 const MAX_PREFIX_BYTES = 64;
-/** Versions, features or hops. A decoded entry takes fifty times its bytes, so longer lists could exhaust the mempool's memory. */
+/** Versions, features or hops. Decoding takes fifty times the bytes, so longer lists could exhaust memory. */
 const MAX_LIST_ENTRIES = 8;
 
 /**

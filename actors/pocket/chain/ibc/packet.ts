@@ -82,7 +82,7 @@ export function parseTransferData(bytes: Uint8Array): TransferData | null {
   return { amount: BigInt(amount), denom, memo, receiver, sender };
 }
 
-/** The hex address of the account that sent a packet of this chain. Packets from before protocol version 4 name it in hex. */
+/** The hex address of the sender of one of this chain's packets. Before protocol version 4, packets name it in hex. */
 export function senderAddress({ sender }: TransferData): string | null {
   return HEX_ADDRESS.test(sender) ? sender : fromBech32(sender);
 }

@@ -1,6 +1,6 @@
 import type { IbcHeight } from './tendermint/height.ts';
 
-/** The keys of the state tries `ibc` and `token`. Those of `ibc` are the paths of ICS-24, so they also apply to other chains. */
+/** The keys of the state tries `ibc` and `token`. Those of `ibc` are ICS-24 paths, which other chains use too. */
 
 /** The tries whose keys are text paths: what other chains verify, and the ledger of tokens. */
 export const IBC_TREES = ['ibc', 'token'] as const;
@@ -29,7 +29,7 @@ export const ID_KINDS = {
 
 export type IdKind = keyof typeof ID_KINDS;
 
-/** The ID of a client, connection or channel on any chain. It has no slash, so it cannot change the meaning of a key. */
+/** The ID of a client, connection or channel on any chain. It has no slash, so it cannot alter a key's meaning. */
 export const IDENTIFIER = /^[A-Za-z0-9._+\-#[\]<>]{1,64}$/;
 export const PORT_ID = /^[A-Za-z0-9._+\-#[\]<>]{1,128}$/;
 

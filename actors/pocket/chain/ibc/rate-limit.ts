@@ -2,7 +2,7 @@ import { fromBinary } from '@bufbuild/protobuf';
 import { encodeCanonical } from '../encoding/canonical.ts';
 import { type RateLimit_Quota, RateLimitSchema } from '../gen/ibc/transfer_pb.ts';
 
-/** The rate limit of one token on one channel, as the state holds it. docs/ibc/rate-limits.md has the rules and their reasons. */
+/** The rate limit of one token on one channel, as the state holds it. See docs/ibc/rate-limits.md. */
 
 const MIN_WINDOW_MS = 1_000n;
 const MAX_WINDOW_MS = 366n * 86_400_000n;
@@ -61,7 +61,7 @@ export function encodeRateLimit({ windowMs, inflow, outflow, pending, firstSeque
   return encodeCanonical(RateLimitSchema, { windowMs, ...quotas, pending: String(pending), firstSequence });
 }
 
-/** It throws for a value that the ledger could not work with, which only a genesis file or a forged snapshot can hold. */
+/** Throws for a value that the ledger cannot use, which only a genesis file or a forged snapshot can hold. */
 export function decodeRateLimit(bytes: Uint8Array): RateLimit {
   const { windowMs, inflow, outflow, pending, firstSequence } = fromBinary(RateLimitSchema, bytes);
   if (!isWindow(windowMs)) throw new RangeError('the window of a rate limit is out of range');

@@ -14,7 +14,7 @@ import {
 import { DenomSchema } from '../gen/ibc/transfer_pb.ts';
 import { pack } from './messages.ts';
 
-/** The values of the tries `ibc` and `token`. Those of `ibc` have ibc-go's encoding. The decoders are for stored values only. */
+/** The values of the tries `ibc` and `token`. Those of `ibc` have ibc-go's encoding. Decode only stored values. */
 
 /** The version that Potoroo offers in a connection handshake. It is ibc-go's default. */
 export const CONNECTION_VERSION = { identifier: '1', features: ['ORDER_ORDERED', 'ORDER_UNORDERED'] };

@@ -14,7 +14,7 @@ export interface VoteContent {
   nanos: number;
 }
 
-/** A validator's signature with all that it covers, so that a vote for a false checkpoint is also the evidence of it. */
+/** A validator's signature with all that it covers, so that a vote for a false checkpoint is its own evidence. */
 export interface CheckpointVote extends VoteContent {
   /** 20 bytes. */
   address: Uint8Array;

@@ -44,8 +44,9 @@ export function hasTooManyValues(text: string): boolean {
 }
 
 /**
- * Splits an array into the source text of its elements, or an object into alternating keys and values. Unlike `JSON.parse`, it
- * keeps duplicate keys and the digits of large numbers. It does not validate, and it stops after `maxParts`.
+ * Splits an array into the source text of its elements, or an object into alternating keys and values. Unlike
+ * `JSON.parse`, it keeps duplicate keys and the digits of large numbers. It does not validate, and it stops after
+ * `maxParts`.
  */
 export function splitJson(text: string, maxParts: number): string[] {
   const parts: string[] = [];

@@ -14,8 +14,8 @@ export const namePatternsSchema = z
   .default([]);
 
 /**
- * A list of JSON-RPC methods and URL paths. An entry that starts with `/` is a path. A trailing `*` matches any rest, so `*` is every method and `/*` every path. Letter case
- * is ignored, because some servers ignore it.
+ * A list of JSON-RPC methods and URL paths. An entry that starts with `/` is a path. A trailing `*` matches any rest,
+ * so `*` is every method and `/*` every path. Letter case is ignored, because some servers ignore it.
  */
 export class NamePatterns {
   readonly isEmpty: boolean;

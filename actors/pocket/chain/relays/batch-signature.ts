@@ -3,8 +3,8 @@ import type { SignedMessage } from '../../../../wasm/ed25519/verify-format.ts';
 import { type MerklePath, type MerkleTree, merklePath, merkleTree, rootOfPath } from '../encoding/merkle.ts';
 
 /**
- * A batch has one signature, over the Merkle root of its leaves. Each leaf can be proved alone with its path. The signed
- * message is longer than 32 bytes, as the VRF requires of everything signed with the same key (ecvrf.ts).
+ * A batch has one signature, over the Merkle root of its leaves. Each leaf can be proved alone with its path. The
+ * signed message is longer than 32 bytes, as the VRF requires of everything signed with the same key (ecvrf.ts).
  */
 
 /** The client signs requests, and the servicer signs responses. */

@@ -23,8 +23,9 @@ export function reprice(amount: bigint, from: RelayPrice, to: RelayPrice): bigin
 }
 
 /**
- * The service after the first block of a session: what was paid since the last start enters the average, and the target for
- * the next session follows from it. Relays are counted from payments, because no proof checks the count in a claim's root.
+ * The service after the first block of a session: what was paid since the last start enters the average, and the target
+ * for the next session follows from it. Relays are counted from payments, because no proof checks the count in a
+ * claim's root.
  * @param price the price at which `service.paid` is counted
  */
 export function retarget(service: Service, { params }: RelayRules, { worth, granularity }: RelayPrice): Service {

@@ -24,7 +24,7 @@ const PART_OVERHEAD_BYTES = 128;
 export const FRAME = {
   /** From the gateway. `value` is the number of relays, and `data` a RelayBatch. */
   BATCH: 1,
-  /** From the gateway: a part of a large RelayBatch of one relay. `value` is the total length in the first part, and then 0. */
+  /** From the gateway: part of a large RelayBatch of one relay. `value` is its length in the first part, else 0. */
   UPLOAD: 2,
   /** From the gateway: stop working on a relay or a stream. */
   CANCEL: 3,

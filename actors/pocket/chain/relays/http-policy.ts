@@ -1,8 +1,8 @@
 import type { HttpHeader, HttpRequest } from './relay.ts';
 
 /**
- * The HTTP requests and headers that gateways and servicers forward. This is local policy, not a consensus rule: a proof
- * contains only the hash of a relay's payload.
+ * The HTTP requests and headers that gateways and servicers forward. This is local policy, not a consensus rule: a
+ * proof contains only the hash of a relay's payload.
  */
 
 /** Not CONNECT, which opens a tunnel, and not TRACE, which would echo the operator's credentials. */

@@ -73,7 +73,7 @@ function parseCalls(body: Uint8Array): readonly unknown[] {
   }
 }
 
-/** Backends written in Go accept the key `method` in any letter case, so the most expensive reading of a call applies. */
+/** Go backends accept the key `method` in any letter case, so the most expensive reading of a call applies. */
 function priceOfCall(call: unknown, { computeUnits, methods }: Prices): bigint {
   if (methods.length === 0 || typeof call !== 'object' || call === null) return computeUnits;
   let highest = 0n;

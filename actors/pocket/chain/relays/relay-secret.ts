@@ -1,8 +1,8 @@
 import { vrfOutput, vrfProve, vrfVerify } from '../consensus/ecvrf.ts';
 
 /**
- * The secret that decides which relays of a session count. The gateway cannot compute it and the servicer cannot choose it,
- * so neither can retry a relay until it counts.
+ * The secret that decides which relays of a session count. The gateway cannot compute it and the servicer cannot choose
+ * it, so neither can retry a relay until it counts.
  */
 
 const DOMAIN = new TextEncoder().encode('potoroo/relay/session/1\n');

@@ -13,7 +13,7 @@ import {
 } from '../gen/relay_pb.ts';
 import { SERVICE_ID } from '../state/service.ts';
 
-/** Messages between gateways and servicers. One signature covers a batch of relays, and another covers its responses. */
+/** Messages between gateways and servicers. One signature covers a batch of relays, and another its responses. */
 
 export const MAX_RELAYS = 256;
 export const NONCE_BYTES = 16;

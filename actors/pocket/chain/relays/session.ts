@@ -10,8 +10,8 @@ import { sessionParams } from './session-rules.ts';
 
 /**
  * Seat assignment. A session depends only on the state before its first block. The seed, which is the previous block's
- * beacon, ranks the servicers of a service. All applications share that ranking, and each is served by a contiguous range
- * of it.
+ * beacon, ranks the servicers of a service. All applications share that ranking, and each is served by a contiguous
+ * range of it.
  */
 
 /** The session that starts at block `height`, or null. @param last the previous session, if any */
@@ -92,8 +92,8 @@ function rankPreimage(seed: Uint8Array, address: Uint8Array): Uint8Array {
 }
 
 /**
- * Assigns the seats: a range of the ranking that starts at a position given by the session ID and wraps around. If there
- * are no more servicers than seats, all are seated.
+ * Assigns the seats: a range of the ranking that starts at a position given by the session ID and wraps around. If
+ * there are no more servicers than seats, all are seated.
  * @param near a subset of the ranking that fills half of the seats first
  */
 export function assignSeats<T>(line: readonly T[], id: Uint8Array, seats: number, near: readonly T[] = []): T[] {

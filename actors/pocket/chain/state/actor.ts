@@ -16,8 +16,9 @@ export const ACTOR_GATEWAY = 5;
 export const ACTOR_TYPE_NAMES: readonly string[] = ['', 'application', 'servicer', 'fisherman', 'validator', 'gateway'];
 
 /**
- * True for the types whose stake only their own key can sign. Others trust these addresses, and another account that staked one
- * would control it as its output address: it could report as a listed fisherman, or publish a URL for a delegated gateway.
+ * True for the types whose stake only their own key can sign. Others trust these addresses, and another account that
+ * staked one would control it as its output address: it could report as a listed fisherman, or publish a URL for a
+ * delegated gateway.
  */
 export function stakesItself(type: number): boolean {
   return type === ACTOR_FISHERMAN || type === ACTOR_GATEWAY;

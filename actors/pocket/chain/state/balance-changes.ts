@@ -43,7 +43,7 @@ export const NO_TRANSACTION = -1;
 
 /** What a block adds to the histories of accounts. It is not part of the state, and no hash covers it. */
 export interface AccountHistory {
-  /** In the order of execution. The fee and the amount of a `MessageSend` transaction are left out, because its bytes give them. */
+  /** In the order of execution. A `MessageSend` transaction's fee and amount are omitted, as its bytes give them. */
   readonly balanceChanges: readonly BalanceChange[];
   /** Concatenated addresses that the block touched, and that had no account before it. */
   readonly newAddresses: Uint8Array;

@@ -3,7 +3,7 @@ import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { ParamSchema } from '../gen/state_pb.ts';
 import { PARAM_SPECS, type ParamSpec } from '../governance/parameters.ts';
 
-/** The owner of every parameter that has no other. It is a test account with a public private key, so it can never govern. */
+/** The default owner of parameters. It is a test account with a published private key, so it can never govern. */
 export const DEFAULT_OWNER = 'da034209758b78eaea06dd99c07909ab54c99b45';
 /** Owns the owners, and signs upgrades, features and DAO transfers. */
 export const ACL_OWNER = 'acl_owner';

@@ -6,8 +6,8 @@ import { HASH_BYTES } from '../encoding/sizes.ts';
 /**
  * A leaf of the trie `replay`: the replay keys of one block that have the same last valid height.
  *
- * Its trie key is the last valid height (8 bytes), the block's height (8) and the part (4), all big-endian. Its value is
- * the trie key followed by the replay keys, so a snapshot needs only the values.
+ * Its trie key is the last valid height (8 bytes), the block's height (8) and the part (4), all big-endian. Its value
+ * is the trie key followed by the replay keys, so a snapshot needs only the values.
  */
 export interface ReplayGroup {
   /** 0 for transactions that never expire. */

@@ -7,9 +7,9 @@ import { MAX_REPORT_SAMPLES } from './report.ts';
 import { SERVICE_ID } from './service.ts';
 
 /**
- * From protocol version 4 on, a servicer has up to two entries in the trie. Its dated cards hold every report with its expiry.
- * Its published cards, under its address, are derived from those. Queries and proofs show only the published cards, which must
- * never get a new field: released light clients reject a value that has one.
+ * From protocol version 4 on, a servicer has up to two entries in the trie. Its dated cards hold every report with its
+ * expiry. Its published cards, under its address, are derived from those. Queries and proofs show only the published
+ * cards, which must never get a new field: released light clients reject a value that has one.
  */
 
 /** A card covers this many of the latest settled reports. */
@@ -24,7 +24,7 @@ const FULL_PAY_SCORE = 950_000n;
 /** A lower score earns nothing. */
 const LOWEST_PAID_SCORE = 500_000n;
 
-/** From protocol version 4 on, a card with fewer samples is not published. One outage of a minute would otherwise decide a card. */
+/** From protocol version 4, a card needs this many samples to be published, or a brief outage would decide it. */
 const MIN_SAMPLES = 20;
 
 interface Counts {
@@ -98,7 +98,8 @@ export function addToCards({ servicer, cards }: ReportCards, service: string, re
 }
 
 /**
- * Drops the reports that have expired, and gives an expiry to those without one. Returns `value` itself if nothing changes.
+ * Drops the reports that have expired, and gives an expiry to those without one. Returns `value` itself if nothing
+ * changes.
  * @param session the number of the current session
  * @param lifetime in sessions
  */

@@ -6,17 +6,17 @@ import { RECORD_KINDS, type RecordTree, type RecordTypes } from './records.ts';
 import { encodeService, type Service } from './service.ts';
 
 /**
- * `state_bytes`: the memory that a node needs for the entries that stay until someone removes them. From protocol version 4
- * on, these sizes decide which messages succeed, so changing one needs a new version.
+ * `state_bytes`: the memory that a node needs for the entries that stay until someone removes them. From protocol
+ * version 4 on, these sizes decide which messages succeed, so changing one needs a new version.
  */
 
-/** A trie leaf and its branch (168 bytes), and a slot in an index. It is the size of an account or a lasting replay key. */
+/** A trie leaf and its branch (168 bytes), and a slot in an index. The size of an account or a lasting replay key. */
 export const ENTRY_BYTES = 256;
 /** An amount has fewer digits than this, so a balance keeps its size when it changes. */
 const IBC_VALUE_STEP_BYTES = 64;
-/** Pruning cannot remove an open packet from the database and its snapshots, so a large one counts a quarter of its size. */
+/** Pruning cannot remove an open packet from the database or snapshots, so a large one counts a quarter of its size. */
 const STORED_STEP_BYTES = 1_024;
-/** An open packet keeps this free for its refund, and for the client update that proves its acknowledgement or timeout. */
+/** An open packet keeps this free for its refund, and the client update that proves its acknowledgement or timeout. */
 const SETTLEMENT_BYTES = 1_024;
 /** A decoded actor without its lists, and its slots in the indexes by height. */
 const ACTOR_BYTES = 2_048;
@@ -56,8 +56,8 @@ export function actorBytes(actor: Actor | undefined): number {
 }
 
 /**
- * An actor or service keeps a copy of its values for each open session in which it changed. Copies are made at the end of a
- * block and cannot be refused, so the room for them counts from the start.
+ * An actor or service keeps a copy of its values for each open session in which it changed. Copies are made at the end
+ * of a block and cannot be refused, so the room for them counts from the start.
  * @param sizes of the current values and of each term
  */
 function withTermRoom(sizes: readonly number[]): number {

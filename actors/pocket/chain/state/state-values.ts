@@ -62,7 +62,7 @@ export type StateValue =
 
 type ActorTree = Exclude<ProvableTree, 'account' | 'params' | 'session' | RecordTree>;
 
-/** Tries that a header lists only while they are not empty, so that the state hashes of older networks do not change. */
+/** Tries that a header lists only while they are not empty, so the state hashes of older networks do not change. */
 export const OPTIONAL_TREES: ReadonlySet<string> = new Set([
   'card',
   'claim',

@@ -18,8 +18,9 @@ const PROPOSAL_FEE_BYTES = 256;
 type FeeParams = ReadonlyMap<string, bigint | string>;
 
 /**
- * The fee of a transaction in uPOKT, apart from the growth of the state. IBC transactions also pay for their size, and a MessageIbc pays for each message in it.
- * A member's message that may execute a proposal also pays the fee of the proposed message, whether or not that runs or succeeds.
+ * The fee of a transaction in uPOKT, apart from the growth of the state. IBC transactions also pay for their size, and
+ * a MessageIbc pays for each message in it. A member's message that may execute a proposal also pays the fee of the
+ * proposed message, whether or not that runs or succeeds.
  * @param bytes the length of the signed transaction
  * @param params the network's parameters, or at least its fees
  */
@@ -31,8 +32,8 @@ export function transactionFee(message: Message, bytes: number, params: FeeParam
 }
 
 /**
- * The fees of a claim or report, and of its proof. From protocol version 4 on the first includes the second, so that neither an
- * empty account nor a rise of the fee can keep a proof out and get its author fined.
+ * The fees of a claim or report, and of its proof. From protocol version 4 on the first includes the second, so that
+ * neither an empty account nor a rise of the fee can keep a proof out and get its author fined.
  */
 export function submissionFees(kind: 'claim' | 'report', params: FeeParams): { submission: bigint; proof: bigint } {
   const submission = BigInt(params.get(`message_${kind}_fee`) ?? 0n);

@@ -42,8 +42,8 @@ export interface MessageGroupPropose {
 }
 
 /**
- * It repeats the proposed message. A member therefore signs the message and not only a number, and a transaction's own bytes
- * decide its fee, the rules that it needs and the state that it reads.
+ * It repeats the proposed message. A member therefore signs the message and not only a number, and a transaction's own
+ * bytes decide its fee, the rules that it needs and the state that it reads.
  */
 interface MessageOnProposal<T extends string> {
   type: T;
@@ -74,7 +74,7 @@ export function groupOf({ message }: Pick<MemberMessage, 'message'>): Uint8Array
   return 'from' in message ? message.from : message.signer;
 }
 
-/** The proposed message, if this one may execute it. A group without a delay executes a proposal with its last approval. */
+/** The proposed message, if this one may execute it. Without a delay, the last approval executes a proposal. */
 export function executableBy(message: Typed): ProposedMessage | null {
   return isMemberMessage(message) && message.type !== 'utility.MessageGroupRevoke' ? message.message : null;
 }
@@ -85,8 +85,8 @@ export function effectiveMessage<M extends Typed>(message: M): M | ProposedMessa
 }
 
 /**
- * The governance message that this one is, or that it proposes, approves, revokes or executes. Its `signer` is the address that
- * must be the owner.
+ * The governance message that this one is, or that it proposes, approves, revokes or executes. Its `signer` is the
+ * address that must be the owner.
  */
 export function governanceOf(message: Typed): GovernanceMessage | null {
   const inner = isMemberMessage(message) ? message.message : message;

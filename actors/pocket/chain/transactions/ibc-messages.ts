@@ -31,7 +31,7 @@ export interface MessageTransfer {
   memo: string;
 }
 
-/** Moves a voucher between accounts. It is no MessageSend, because programs take every MessageSend for a payment in uPOKT. */
+/** Moves a voucher between accounts. It is not a MessageSend, which clients always read as a transfer of uPOKT. */
 export interface MessageVoucherSend {
   type: 'utility.MessageVoucherSend';
   /** 20 bytes. */

@@ -1,7 +1,7 @@
 /**
- * A memo with any of these is invalid: C0, DEL and C1, line and paragraph separators, bidirectional controls, the byte order
- * mark, which decoders drop, and lone surrogates, which UTF-8 cannot encode. The list is explicit because Unicode properties
- * change between releases of Node.js.
+ * A memo with any of these is invalid: C0, DEL and C1, line and paragraph separators, bidirectional controls, the byte
+ * order mark, which decoders drop, and lone surrogates, which UTF-8 cannot encode. The list is explicit because Unicode
+ * properties change between releases of Node.js.
  */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: it finds them
 const FORBIDDEN = /[\0-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff\ud800-\udfff]/u;

@@ -53,7 +53,7 @@ export function payeesOf(message: Message): Uint8Array[] {
   return rowOf(message).payees?.(message) ?? [];
 }
 
-/** The second address that a transaction is indexed by: the recipient, the offender or the group. Empty if there is none. */
+/** The second address that a transaction is indexed by: the recipient, the offender or the group. May be empty. */
 export function recipientOf(message: Message): Uint8Array {
   return rowOf(message).recipient?.(message) ?? new Uint8Array();
 }

@@ -2,8 +2,8 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_BLOCK_BYTES, MAX_IBC_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 
 /**
- * The IBC transactions on one page of a list, which could otherwise take 256 MiB. Other transactions are small, and only their
- * number is limited.
+ * The IBC transactions on one page of a list, which could otherwise take 256 MiB. Other transactions are small, and
+ * only their number is limited.
  */
 export const MAX_PAGE_IBC_BYTES = MAX_BLOCK_BYTES;
 /** A page of this many transactions is never too large. */

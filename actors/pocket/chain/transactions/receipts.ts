@@ -14,7 +14,7 @@ export interface ReceiptRow {
   validUntilHeight: bigint;
   /** 0, or the code of the failed handler (the fee was kept). */
   code: number;
-  /** If `code` is 0, the IDs that an IBC or group transaction created, or else empty. The SQL interface separates the two. */
+  /** If `code` is 0, the IDs that an IBC or group transaction created, or else empty. SQL views separate the two. */
   error: string;
   signer: Uint8Array;
   /** Empty where the message has no recipient. */
@@ -50,7 +50,7 @@ export function formatCreated(ids: readonly string[]): string {
   return ids.join(' ');
 }
 
-/** The ID in a receipt that names whom an executed proposal has paid. The member and the group are the other two parties. */
+/** The ID in a receipt that names whom an executed proposal has paid. The other parties are the member and group. */
 export function payeeId(address: Uint8Array): string {
   return `payee-${toHex(address)}`;
 }

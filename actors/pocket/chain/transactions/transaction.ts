@@ -117,7 +117,8 @@ export function evidenceTransaction(evidence: Evidence, networkId: string, maxAg
 }
 
 /**
- * A transaction that carries a false vote. It expires like a signed one, because the vote's height may be far in the future.
+ * A transaction that carries a false vote. It expires like a signed one, because the vote's height may be far in the
+ * future.
  * @throws TX_EVIDENCE_INVALID
  */
 export function falseCheckpointTransaction(

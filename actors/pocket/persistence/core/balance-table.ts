@@ -42,7 +42,7 @@ export class BalanceTable {
     }
   }
 
-  /** Returns the balances as they are at this call, ordered by address, and yields meanwhile. The table may change between the steps. */
+  /** Returns the balances as of this call, by address. It yields meanwhile, and the table may change between steps. */
   sorting(): Generator<void, DatedBalances> {
     return this.#sortingRows(this.#values.slice(0, this.#addresses.size * VALUE_BYTES));
   }
@@ -56,8 +56,8 @@ export class BalanceTable {
   }
 
   /**
-   * Copies of all balances, in slices that each cover a range of trie paths. Inserting such slices hashes each trie node about
-   * once, as one large update would, but needs little memory and can pause between them.
+   * Copies of all balances, in slices that each cover a range of trie paths. Inserting such slices hashes each trie
+   * node about once, as one large update would, but needs little memory and can pause between them.
    */
   *slicesByPath(): Generator<BalanceList> {
     const { size } = this.#addresses;

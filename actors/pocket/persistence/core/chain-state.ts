@@ -143,7 +143,7 @@ export class ChainState {
     return (this.#branchIndex(hash) ?? this.#index).ibc.read(request, tries);
   }
 
-  /** A branch usually grows by one block between reads, so its index is extended. A read costs the same at any depth. */
+  /** A branch usually grows by one block between reads, so its index is extended. Reads cost the same at any depth. */
   #branchIndex(hash: Uint8Array): StateIndex | null {
     const blocks = this.pathTo(hash);
     if (blocks.length === 0) return null;

@@ -1,7 +1,7 @@
 const MIB = 2 ** 20;
 /** The space that the chain never takes. The minimum is what the write-ahead log takes during pruning. */
 const FLOOR = { share: 1 / 20, minBytes: 64 * MIB, maxBytes: 256 * MIB };
-/** The part of the floor that a file holds for pruning. The rest takes what the node writes between two measurements. */
+/** The part of the floor that a file holds for pruning. The rest takes what the node writes between measurements. */
 const RESERVE_SHARE = 3 / 4;
 /** With more free space than this, the reserve needs no file to hold it. */
 const ROOMY_BYTES = 2_048 * MIB;
@@ -16,8 +16,8 @@ export interface DiskSpace {
 }
 
 /**
- * How much must be freed before the node commits blocks; 0 if nothing. The reserve file counts as free, so creating it never stops
- * the node, and deleting it does not let blocks use up what pruning needs.
+ * How much must be freed before the node commits blocks; 0 if nothing. The reserve file counts as free, so creating it
+ * never stops the node, and deleting it does not let blocks use up what pruning needs.
  */
 export function bytesToFree({ totalBytes, freeBytes, reservedBytes }: DiskSpace): number {
   const floor = floorOf(totalBytes);

@@ -26,7 +26,7 @@ export interface ReplayChanges {
 
 const NO_TRANSACTIONS = splitBody(new Uint8Array());
 
-/** From protocol version 3 on, a block adds one leaf for each last valid height. Earlier leaves stay until they expire. */
+/** From protocol version 3 on, a block adds one leaf per last valid height. Earlier leaves stay until they expire. */
 export function compactChanges(blockHeight: bigint, added: WindowAdditions, expired: ExpiredLeaves): ReplayChanges {
   const rows: ValueRow[] = [];
   for (const { lastHeight, keys: all } of groupByLastHeight(added.receipts)) {

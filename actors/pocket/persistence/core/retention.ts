@@ -31,7 +31,8 @@ export interface RetentionPlan {
 
 /**
  * Decides which blocks to keep.
- * @param newestSnapshot limits the plan if no later snapshot can be created. A joining node needs the snapshot's own block.
+ * @param newestSnapshot limits the plan if no later snapshot can be created. A joining node needs the snapshot's own
+ * block.
  */
 export function planRetention(facts: RetentionFacts, newestSnapshot: bigint | null = null): RetentionPlan {
   const { keep, latest, blocksFrom: stored, proofHeights, oldestSession } = facts;

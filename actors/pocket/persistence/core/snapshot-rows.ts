@@ -38,7 +38,7 @@ export type SnapshotRows =
 const SLICE_ROWS = 2_000;
 /** The maximum of a bigint column. */
 const MAX_INT8 = 2n ** 63n - 1n;
-/** The name is an index key, and PostgreSQL refuses index rows above about 2,700 bytes. Real names have under 64 characters. */
+/** The name is an index key, and PostgreSQL refuses index rows above about 2,700 bytes. Real names are under 64. */
 const MAX_PARAM_NAME_CHARACTERS = 128;
 
 /**

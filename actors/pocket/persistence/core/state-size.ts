@@ -10,8 +10,8 @@ import type { RecordMaps, RelayLayer } from './relays/layer.ts';
 import type { KeyGroup } from './replay-window.ts';
 
 /**
- * `state_bytes` is a function of the state, so it is not stored in it. Loading a state adds up the parts below, and each
- * block adds its `growthOf`.
+ * `state_bytes` is a function of the state, so it is not stored in it. Loading a state adds up the parts below, and
+ * each block adds its `growthOf`.
  */
 
 /** The entries in a block's parent. */

@@ -156,7 +156,7 @@ describe('a state proof', () => {
     await decide(actor, pay(1n));
     for (let height = 2n; height <= 12n; height++) {
       const oldest = height - 1n;
-      // The commit releases the state of `oldest - 1`, and the next one that of `oldest`, while responses are in flight.
+      // The commit releases the state of `oldest - 1`, and the next that of `oldest`, while responses are in flight.
       const asked = [0n, oldest].map((at) => actor.ask.prove({ height: at, tree: 'account', key: address(1) }));
       const committing = decide(actor, pay(height));
       for (const parts of await Promise.all(asked)) {

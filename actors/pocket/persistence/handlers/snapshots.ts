@@ -15,7 +15,7 @@ export async function listSnapshots(
   return { heights: await snapshots.heights(blocksFrom), earliest: blocksFrom > 1n ? blocksFrom : 1n };
 }
 
-/** Replaces the chain with the downloaded snapshot. The transaction waits for a commit in progress; no later one starts. */
+/** Replaces the chain with the downloaded snapshot. It waits for a commit in progress, and no later one starts. */
 export async function finishRestore(store: Store, { deadlineMs, trace }: Envelope): Promise<Tip> {
   const { chain, context, indexer, snapshots } = store;
   store.sharedTip.hide();

@@ -14,7 +14,7 @@ import { removeActor, tablesOf } from './write-block.ts';
 
 /** A larger commit is split into several statements. */
 const STATEMENT = { bodyBytes: 16_000_000, rows: 2_000 };
-/** A concurrent commit of that height, or a session that lost its tables or statements. The transaction finds out which. */
+/** A concurrent commit of that height, or a session that lost its tables or statements. The transaction tells which. */
 const UNEXPECTED_DATABASE = ['23505', '42P01', '26000', '42P05'];
 
 export interface DecidedBlock {
@@ -74,7 +74,7 @@ async function commitAtOnce(
 async function commitInSteps(tx: Transaction, decided: readonly DecidedBlock[]): Promise<number> {
   const { height, parentHash } = decided[0]!.block.header;
   const last = decided.at(-1)!.block.header.height;
-  // Waits for a commit of an earlier incarnation that is still in progress. A lock on `block` would also wait for pruning.
+  // Waits for a commit of an earlier incarnation still in progress. A lock on `block` would also wait for pruning.
   await tx()`lock table proposal in share row exclusive mode`;
   await requireStoredChain(tx(), { height: height - 1n, hash: parentHash }, (tip) => tip.height <= last);
   const fresh: DecidedBlock[] = [];

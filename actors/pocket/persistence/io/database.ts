@@ -187,7 +187,7 @@ export class Database {
   }
 }
 
-/** The connection lacks the session's settings: a pooler was switched out of session mode. Reconnecting reports that. */
+/** The connection lacks the session's settings: a pooler has left session mode. Reconnecting reports that. */
 class SessionChanged extends LostConnection {}
 
 async function inTransaction<T>(

@@ -31,7 +31,7 @@ const SERVER_SETTINGS = [
     fix: "run `create database NAME encoding 'UTF8' template template0`, and name it in database.url",
   },
 ] as const;
-/** Readers wait while a migration holds its locks. One with a statement that takes longer gets a transaction of its own. */
+/** Readers wait while a migration holds its locks. One with a slower statement gets its own transaction. */
 const QUICK_STATEMENT_MS = 1_000;
 const DEPENDENT_OBJECTS = '2BP01';
 
@@ -50,9 +50,10 @@ interface Run {
 }
 
 /**
- * Brings the schema to the version of this program, one node at a time. Migrations share a transaction, unless one has stored
- * rows to convert or turns out to be slow.
- * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_SCHEMA_IN_USE, DATABASE_SCHEMA_MISPLACED, DATABASE_SETTING
+ * Brings the schema to the version of this program, one node at a time. Migrations share a transaction, unless one has
+ * stored rows to convert or turns out to be slow.
+ * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_SCHEMA_IN_USE, DATABASE_SCHEMA_MISPLACED,
+ * DATABASE_SETTING
  */
 export async function migrate(
   database: Database,
@@ -162,8 +163,8 @@ export async function readMigrations(sql: Sql): Promise<AppliedMigration[]> {
 }
 
 /**
- * Behind a pooler that dropped `search_path`, version 0.1.0 created the configured schema but wrote its tables into `public`.
- * Starting from genesis next to that chain would look like a loss.
+ * Behind a pooler that dropped `search_path`, version 0.1.0 created the configured schema but wrote its tables into
+ * `public`. Starting from genesis next to that chain would look like a loss.
  * @throws DATABASE_SCHEMA_MISPLACED
  */
 async function requireNoStrayChain(sql: Sql, schema: string): Promise<void> {

@@ -21,8 +21,8 @@ interface Blocker {
 }
 
 /**
- * Runs a transaction that changes the schema. If it cannot get a lock quickly, it is rolled back, so that readers go on, and
- * retried without limit. Each retry logs the sessions in the way.
+ * Runs a transaction that changes the schema. If it cannot get a lock quickly, it is rolled back, so that readers go
+ * on, and retried without limit. Each retry logs the sessions in the way.
  */
 export async function transactionWithLockRetries<T>(
   database: Database,

@@ -16,9 +16,9 @@ import { byteaArray } from './sql/bytea.ts';
 import { Statement } from './sql/statement.ts';
 
 /**
- * The first byte of column `outcome`. In this version the rest is the block's changes other than balances, column `block`
- * holds only the header, and everything else is in the block's pages. Earlier versions are still read. A row of a later
- * version is dropped, and the block is executed again.
+ * The first byte of column `outcome`. In this version the rest is the block's changes other than balances, column
+ * `block` holds only the header, and everything else is in the block's pages. Earlier versions are still read. A row of
+ * a later version is dropped, and the block is executed again.
  */
 const OUTCOME_VERSION = 4;
 /** From this size on, COPY saves more than its extra round trips cost. */

@@ -64,9 +64,9 @@ export async function readBlocks(
 }
 
 /**
- * Committed headers from a height on, each with the validators of the next height where it changes them: as many as fit,
- * but at least one if there is one at that height. If this node lacks the height, a request for several gets the next header
- * that it has. A height above CHANGES_OFFSET selects only the changes.
+ * Committed headers from a height on, each with the validators of the next height where it changes them: as many as
+ * fit, but at least one if there is one at that height. If this node lacks the height, a request for several gets the
+ * next header that it has. A height above CHANGES_OFFSET selects only the changes.
  */
 export async function readHeaders(sql: Sql, range: { from: bigint; count: number }): Promise<StoredHeader[]> {
   const first = range.from > 1n ? range.from : 1n;
@@ -104,7 +104,7 @@ async function readNextKeptHeader(sql: Sql, from: bigint): Promise<StoredHeader[
   return [...kept];
 }
 
-/** One page of the headers that changed the validator set, from a height on, and the height to continue from (null at the end). */
+/** One page of the headers that changed the validator set, from a height on, and the next height (null at the end). */
 export async function readValidatorSetChanges(
   sql: Sql,
   from: bigint,
@@ -117,8 +117,8 @@ export async function readValidatorSetChanges(
 }
 
 /**
- * The lowest heights with a stored state and a full block (above 1 after pruning or a snapshot restore), and the height of the
- * tip.
+ * The lowest heights with a stored state and a full block (above 1 after pruning or a snapshot restore), and the height
+ * of the tip.
  */
 export async function readExtent(sql: Sql): Promise<{ stateFrom: bigint; blocksFrom: bigint; latest: bigint }> {
   const [row] = await sql<{ state_from: bigint; blocks_from: bigint; latest: bigint | null }[]>`

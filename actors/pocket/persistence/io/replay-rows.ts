@@ -20,8 +20,8 @@ export async function firstCompactHeight(sql: Sql): Promise<bigint | null> {
 }
 
 /**
- * The leaves of the trie `replay` at a height, ordered by key. A key starts with the last valid height, so the unbound leaves
- * and the unexpired ones are two ranges of the primary key, and the length of the history does not matter.
+ * The leaves of the trie `replay` at a height, ordered by key. A key starts with the last valid height, so the unbound
+ * leaves and the unexpired ones are two ranges of the primary key, and the length of the history does not matter.
  */
 export async function* readReplayGroups(sql: Sql, height: bigint): AsyncGenerator<Pick<ValueRow, 'key' | 'value'>[]> {
   const read = (from: Uint8Array, to: Uint8Array) =>

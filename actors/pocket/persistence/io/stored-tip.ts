@@ -8,7 +8,8 @@ export interface BlockId {
 }
 
 /**
- * Checks that the database still holds the chain that is in memory. After a failover or a restore from a backup it may not.
+ * Checks that the database still holds the chain that is in memory. After a failover or a restore from a backup it may
+ * not.
  * @param base a block that was committed before this call
  * @param isExpected whether this node may have written a stored tip above `base`
  * @throws DATABASE_DIVERGED, CHAIN_MISSING

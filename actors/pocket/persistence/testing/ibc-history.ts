@@ -108,8 +108,8 @@ const RATE_LIMITS = [
 ];
 
 /**
- * What seven consecutive blocks change, as the ledger would write it. Packets 2 and 3 are open after the fourth, and 3 and 10
- * after the last.
+ * What seven consecutive blocks change, as the ledger would write it. Packets 2 and 3 are open after the fourth, and 3
+ * and 10 after the last.
  */
 export const IBC_HISTORY: readonly { ibc: IbcChange[]; pools?: AccountRow[] }[] = [
   {

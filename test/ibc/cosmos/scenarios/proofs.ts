@@ -73,7 +73,7 @@ function hideKeys(claims: readonly Claim[]): Claim[] {
   });
 }
 
-/** Mutated proofs that still decode. They are encoded again, because Potoroo accepts only canonical bytes and Go any. */
+/** Mutated proofs that still decode. They are re-encoded, because Potoroo accepts only canonical bytes and Go any. */
 function mutate(claim: Claim, index: number): Claim[] {
   return fc.sample(mutations(claim.proof), { seed: SEED + index, numRuns: MUTATIONS_PER_PROOF }).flatMap((bytes) => {
     try {

@@ -89,7 +89,7 @@ async function relayByHand(leg: Leg, other: Route): Promise<void> {
 /** Builds a message with a true proof, for a packet that may be altered. */
 type Builder = (changes?: Partial<Packet>, acknowledgement?: Uint8Array) => IbcMessage;
 
-/** Waits for a header that proves the first task, updates the clients at these ends to it, and proves all tasks there. */
+/** Waits for a header that proves the first task, updates these ends' clients to it, and proves all tasks there. */
 async function prove(ends: readonly End[], tasks: readonly Task[]): Promise<Builder[]> {
   const views = await Promise.all(ends.map(({ client }) => client.load()));
   const look = async () => {

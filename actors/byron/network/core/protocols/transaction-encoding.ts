@@ -9,8 +9,8 @@ const TRANSACTION = 0;
 const KIND_MAX = 3;
 
 /**
- * How a peer encodes transactions and their ids. Haskell nodes include the kind, `[0, [0, transaction]]`. Some third-party
- * clients encode Byron like the later eras, `[0, 24(transaction)]`. Neither reads the other encoding.
+ * How a peer encodes transactions and their ids. Haskell nodes include the kind, `[0, [0, transaction]]`. Some
+ * third-party clients encode Byron like the later eras, `[0, 24(transaction)]`. Neither reads the other encoding.
  */
 export type TxEncoding = 'kind' | 'embedded';
 

@@ -12,8 +12,8 @@ export interface OfferedId {
 }
 
 /**
- * In this mini-protocol the client has the transactions and the server requests them. Ids and transactions are CBOR: see
- * transaction-encoding.ts.
+ * In this mini-protocol the client has the transactions and the server requests them. Ids and transactions are CBOR:
+ * see transaction-encoding.ts.
  */
 export type TxSubmissionMessage =
   | { readonly type: 'init' | 'done' }

@@ -26,7 +26,7 @@ export async function initiateHandshake(
   return agreement;
 }
 
-/** Runs the handshake on an inbound connection. Returns `undefined` after a refusal or a query, which end the connection. */
+/** Runs the handshake on an inbound connection. `undefined` after a refusal or a query, which end the connection. */
 export async function respondToHandshake(
   connection: Connection,
   network: ProtocolSuite,

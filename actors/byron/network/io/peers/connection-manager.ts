@@ -24,7 +24,7 @@ const ASKED_PEERS = 10;
 /** Above this fraction of the connection limit, new connections are delayed so that old ones can close. */
 const BUSY_PART = 0.75;
 const BUSY_WAIT_MS = 5_000;
-/** An initiator-only peer answers no keep-alive requests. It loses its slot unless it starts a mini-protocol in this time. */
+/** An initiator-only peer answers no keep-alive requests. It must start a mini-protocol in this time. */
 const UNUSED_MS = 60_000;
 /** Idle time before TCP probes begin. They free the slot of such a peer if its host vanishes. */
 const TCP_KEEP_ALIVE_MS = 60_000;

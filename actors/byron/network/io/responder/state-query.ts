@@ -4,7 +4,7 @@ import { answerQuery } from '../../core/state-queries.ts';
 import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
 
-/** The local state-query responder. An acquired state stays valid while the chain changes. @param version the N2C version */
+/** Serves state queries. An acquired state stays valid while the chain changes. @param version the N2C version */
 export async function serveState(
   channel: Channel<StateQueryMessage>,
   { storage, calendar }: NetworkContext,

@@ -6,8 +6,8 @@ import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
 
 /**
- * The tx-submission responder: fetches the peer's transactions that this node lacks. It requests nothing while the mempool
- * is full.
+ * The tx-submission responder: fetches the peer's transactions that this node lacks. It requests nothing while the
+ * mempool is full.
  */
 export async function receiveTransactions(
   channel: Channel<TxSubmissionMessage>,

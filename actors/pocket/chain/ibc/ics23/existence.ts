@@ -76,7 +76,7 @@ function isStepOf(spec: ProofSpec, step: InnerOp, level: number): boolean {
   return node !== null && node.height >= BigInt(level) && node.remainingBytes === leftChildBytes + 1;
 }
 
-/** An IAVL node begins with its height, size and version as zigzag varints. Null unless all are present and not negative. */
+/** An IAVL node begins with its height, size and version as zigzag varints. Null if one is missing or negative. */
 function readIavlNode(prefix: Uint8Array): { height: bigint; size: bigint; remainingBytes: number } | null {
   const numbers: bigint[] = [];
   let start = 0;

@@ -1,6 +1,6 @@
 /**
- * Builds ICS-23 proofs from state tries. A trie holds only hashes, so this takes two steps: `traceKey` reads the trie, and
- * `encodeProof` adds the keys and values, which the caller has looked up meanwhile.
+ * Builds ICS-23 proofs from state tries. A trie holds only hashes, so this takes two steps: `traceKey` reads the trie,
+ * and `encodeProof` adds the keys and values, which the caller has looked up meanwhile.
  */
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';

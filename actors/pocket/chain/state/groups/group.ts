@@ -17,8 +17,9 @@ const MIN_VOTING_BLOCKS = 10n;
 const MAX_POLICY_BLOCKS = 10_000_000n;
 
 /**
- * Every group's address begins with these bytes. From protocol version 4 on, no key can sign for such an address, so a key and a
- * group never share an account, even if someone finds a hash collision. A random key has this prefix once in 2^48.
+ * Every group's address begins with these bytes. From protocol version 4 on, no key can sign for such an address, so a
+ * key and a group never share an account, even if someone finds a hash collision. A random key has this prefix once in
+ * 2^48.
  */
 const ADDRESS_PREFIX = new TextEncoder().encode('Group:');
 
@@ -49,7 +50,7 @@ export interface Group {
   readonly policy: GroupPolicy;
   /** The ID of its latest proposal; 0 before the first. */
   readonly lastProposal: bigint;
-  /** Invariant: exactly its values in the trie `proposal`, by ascending ID. Expired ones stay until its next message. */
+  /** Invariant: exactly its values in the trie `proposal`, sorted by ID. Expired ones stay until its next message. */
   readonly proposals: readonly ProposalSummary[];
 }
 

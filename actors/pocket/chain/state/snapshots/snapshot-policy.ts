@@ -7,8 +7,8 @@ export interface HistoryPolicy {
   /** The lowest height with a stored state. The stored blocks begin above it. */
   readonly stateFrom: bigint;
   /**
-   * The height of the verified snapshot that this node began to download when it had no block, or 0. Below that height the node has
-   * never caught up, and its blocks are only the fallback for a download that fails.
+   * The height of the verified snapshot that this node began to download when it had no block, or 0. Below that height
+   * the node has never caught up, and its blocks are only the fallback for a download that fails.
    */
   readonly joiningUntil: bigint;
 }
@@ -17,8 +17,8 @@ export interface HistoryPolicy {
 export type SnapshotUse = 'allowed' | 'last_resort' | 'forbidden';
 
 /**
- * Whether a node may sync from the snapshot of a height, which deletes all its blocks. Consensus chooses by this rule, and
- * persistence enforces it.
+ * Whether a node may sync from the snapshot of a height, which deletes all its blocks. Consensus chooses by this rule,
+ * and persistence enforces it.
  */
 export function snapshotUse(policy: HistoryPolicy, tip: bigint, height: bigint): SnapshotUse {
   const { retention, startFrom, stateFrom, joiningUntil } = policy;

@@ -79,8 +79,8 @@ interface ManifestParts {
 }
 
 /**
- * Values of one tree, exactly as the trie holds them, ordered by key (parameters by name). Those of `ibc` and `token` are each
- * wrapped with their key in a SnapshotEntry.
+ * Values of one tree, exactly as the trie holds them, ordered by key (parameters by name). Those of `ibc` and `token`
+ * are each wrapped with their key in a SnapshotEntry.
  */
 export interface SnapshotChunk {
   tree: SnapshotTree;

@@ -17,7 +17,7 @@ interface GenesisRecord {
   readonly value: Uint8Array;
 }
 
-/** Builds the state of block 0 from the lists of a genesis file and its state file, and checks what spans their parts. */
+/** Builds the state of block 0 from a genesis file and its state file, and checks what spans their parts. */
 export class GenesisState {
   readonly #genesis: Genesis;
   readonly #staked = new Map<number, bigint>();

@@ -6,8 +6,9 @@ const BURST_MS = 30_000;
 const REBUILD_SHARE = 0.05;
 
 /**
- * Decides when `database.sql_rows` keeps a row for each account. Under heavy load, that would cost as much again as the rows of the
- * transactions. `v_accounts` then reads the pages, whose cost grows with the accounts but not with the chain.
+ * Decides when `database.sql_rows` keeps a row for each account. Under heavy load, that would cost as much again as the
+ * rows of the transactions. `v_accounts` then reads the pages, whose cost grows with the accounts but not with the
+ * chain.
  */
 export class AccountRowPolicy {
   /** When the changes so far would be written, at the allowed rate. */

@@ -7,8 +7,8 @@ import { copyWords, sortRowsInSteps } from './sort-rows.ts';
 import type { Page } from './transaction-pages.ts';
 
 /**
- * A page holds balances that one block changed: rows of an address (20) and a big-endian amount. All its amounts have the
- * width that the largest needs. The SQL views read the layouts in this file too (migration 15).
+ * A page holds balances that one block changed: rows of an address (20) and a big-endian amount. All its amounts have
+ * the width that the largest needs. The SQL views read the layouts in this file too (migration 15).
  */
 const PAGE_BALANCES = 1_024;
 

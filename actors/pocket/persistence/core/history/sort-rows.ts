@@ -31,7 +31,8 @@ export function sortRows(rows: Uint8Array, rowBytes: number): Uint8Array {
 }
 
 /**
- * `sortRows` for millions of rows: a merge sort that yields after each step, so that its caller can pause. It overwrites `rows`.
+ * `sortRows` for millions of rows: a merge sort that yields after each step, so that its caller can pause. It
+ * overwrites `rows`.
  * @param stepRows the most rows that one step sorts or merges
  */
 export function* sortRowsInSteps(rows: Uint8Array, rowBytes: number, stepRows = 65_536): Generator<void, Uint8Array> {

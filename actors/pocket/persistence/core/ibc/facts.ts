@@ -37,7 +37,7 @@ export function ibcFacts(key: string, value: Uint8Array): string | null {
   try {
     return JSON.stringify(decode(value), (_name, field: unknown) => storable(field));
   } catch {
-    // Only a forged snapshot has such a value. The comparison with the state hash refuses it after its rows are written.
+    // Only a forged snapshot has such a value. The state hash check refuses it after its rows are written.
     return null;
   }
 }

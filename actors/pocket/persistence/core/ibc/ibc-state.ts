@@ -12,7 +12,7 @@ const SERIES_KEY = /^(clients\/[^/]+\/consensusStates\/\d+-)(\d+)$/;
 export class IbcState {
   /** The state below this one, or null for the committed state. */
   readonly #base: IbcState | null;
-  /** One character for each byte: a string takes a tenth of the overhead of a byte array. Null hides a value of the base. */
+  /** One character per byte: a string has a tenth of the overhead of a byte array. Null hides a value of the base. */
   readonly #values: Record<IbcTree, Map<string, string | null>> = { ibc: new Map(), token: new Map() };
   /** The sizes of the values that are not in memory, if they count for more than an entry. They never change. */
   readonly #largeBytes = new Map<string, number>();

@@ -13,8 +13,9 @@ const DENOM_KEY = /^denom\/(.+)$/;
 const POOL_KEY = 'pool';
 
 /**
- * Follows the trie `token` and checks that no token is created or lost. The uPOKT in escrow equals the pool IbcEscrow. The supply
- * of a voucher equals its balances, its escrows, and the open packets that burned it on the way back to its origin.
+ * Follows the trie `token` and checks that no token is created or lost. The uPOKT in escrow equals the pool IbcEscrow.
+ * The supply of a voucher equals its balances, its escrows, and the open packets that burned it on the way back to its
+ * origin.
  */
 export class TokenAudit {
   readonly #holdings = new Map<string, Holding>();

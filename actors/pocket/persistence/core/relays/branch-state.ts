@@ -8,8 +8,8 @@ import { actorMapKey, type RelayLayer } from './layer.ts';
 import type { RelayState } from './relay-state.ts';
 
 /**
- * The relay state at one block: the committed state, overlaid with the changes of the staged blocks up to it. Except for
- * `actorsOfType`, a lookup reads only an index and what those blocks wrote.
+ * The relay state at one block: the committed state, overlaid with the changes of the staged blocks up to it. Except
+ * for `actorsOfType`, a lookup reads only an index and what those blocks wrote.
  */
 export class BranchState {
   readonly committed: RelayState;

@@ -5,7 +5,7 @@ import type { SessionStart } from '../../../chain/state/session-start.ts';
 import { HeightIndex } from './height-index.ts';
 import { emptyRecordMaps, type RelayLayer } from './layer.ts';
 
-/** The number of cached rankings: those of servicers and fishermen for all claimable sessions, even if sessions are short. */
+/** The number of cached rankings: of servicers and fishermen, for all claimable sessions however short. */
 const REMEMBERED_LINES = 32;
 
 /** Addresses by service, and by service and zone (see `lineName`). Each list is in ascending order of rank. */
@@ -15,8 +15,8 @@ export type Lines = ReadonlyMap<string, readonly Uint8Array[]>;
 export type Assignments = ReadonlyMap<string, readonly { application: Uint8Array; service: string }[]>;
 
 /**
- * The committed non-validator actors, sessions and records. They are kept in memory because every block looks some up by
- * key or by due height. Minimum stakes and fees limit them to tens of thousands.
+ * The committed non-validator actors, sessions and records. They are kept in memory because every block looks some up
+ * by key or by due height. Minimum stakes and fees limit them to tens of thousands.
  */
 export class RelayState {
   readonly actors = new Map<string, Actor>();

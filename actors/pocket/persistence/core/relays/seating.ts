@@ -59,8 +59,8 @@ export class Seating {
   }
 
   /**
-   * The rankings are computed once, because the block before the session fixes their members. Until that block is committed
-   * they are not shared: two proposals of one validator have the same beacon, but may have different members.
+   * The rankings are computed once, because the block before the session fixes their members. Until that block is
+   * committed they are not shared: two proposals of one validator have the same beacon, but may have different members.
    */
   #lines(type: number): Lines {
     const name = `${type}/${this.#start.height}`;

@@ -10,8 +10,8 @@ import type { ValueChange } from '../../protocol.ts';
 const NEVER = 2n ** 63n - 1n;
 
 /**
- * A row for a trie that has no table of its own. It holds its own expiry height, so removal needs no write. A value whose
- * expiry is not known in advance is removed by a row with an empty value.
+ * A row for a trie that has no table of its own. It holds its own expiry height, so removal needs no write. A value
+ * whose expiry is not known in advance is removed by a row with an empty value.
  */
 export interface ValueRow {
   readonly tree: 'session' | 'replay' | RecordTree;

@@ -25,8 +25,8 @@ interface BackupOptions {
 }
 
 /**
- * Writes all tables, as they were at one instant, to a new directory. The node may be running. The manifest is written last, so an
- * interrupted backup cannot be restored.
+ * Writes all tables, as they were at one instant, to a new directory. The node may be running. The manifest is written
+ * last, so an interrupted backup cannot be restored.
  * @throws FILE_UNUSABLE
  */
 export async function createBackup(

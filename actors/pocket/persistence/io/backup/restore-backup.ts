@@ -26,8 +26,8 @@ interface RestoreOptions {
 }
 
 /**
- * Fills an empty schema from a backup, in one transaction. The schema gets the version that the backup has, so the release that
- * wrote those tables can still open it.
+ * Fills an empty schema from a backup, in one transaction. The schema gets the version that the backup has, so the
+ * release that wrote those tables can still open it.
  * @returns the tables that were left out, because no migration creates them
  * @throws BACKUP_INVALID, DATABASE_NOT_EMPTY, DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, GENESIS_MISMATCH
  */

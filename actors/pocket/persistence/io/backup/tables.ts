@@ -8,8 +8,8 @@ export interface TableLayout {
 }
 
 /**
- * The tables that may be the node's, at the version that the schema has. They come from the catalog, so that none is missed. An
- * operator's table is among them unless another role owns it or its names need quotes.
+ * The tables that may be the node's, at the version that the schema has. They come from the catalog, so that none is
+ * missed. An operator's table is among them unless another role owns it or its names need quotes.
  */
 export async function listTables(sql: Sql): Promise<TableLayout[]> {
   const rows = await sql<{ name: string; columns: string }[]>`

@@ -9,7 +9,7 @@ import { readValidators } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
 import { readExtent, readValidatorSetChanges } from '../read-chain.ts';
 
-/** The complete checkpoint of a height, or the newest one for height 0. `signedHeader` is null if this node lacks it. */
+/** The complete checkpoint of a height, or the newest one for height 0. `signedHeader` is null if it is missing. */
 export async function readIbcCheckpoint(
   sql: Sql,
   height: bigint,
@@ -45,8 +45,8 @@ export async function readVotersAt(sql: Sql, height: bigint, rules: ValidatorRul
 }
 
 /**
- * CometBFT's ValidatorSet of a height. Where the state is pruned, it is known if a stored checkpoint names it, or if those on both
- * sides name the same.
+ * CometBFT's ValidatorSet of a height. Where the state is pruned, it is known if a stored checkpoint names it, or if
+ * those on both sides name the same.
  * @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED
  */
 export async function readCheckpointSet(sql: Sql, height: bigint, rules: ValidatorRules): Promise<Uint8Array> {
@@ -82,7 +82,7 @@ export async function readMissedChanges(
   return { heights, next };
 }
 
-/** Skips the checkpoints that a client can follow from this height on, because each names the set of the next stored one. */
+/** Skips the checkpoints that a client can follow from this height on, as each names the set of the next stored one. */
 async function skipLinked(sql: Sql, from: bigint, rules: ValidatorRules): Promise<bigint> {
   const [first] = await sql<{ hash: Uint8Array }[]>`
     select validators_hash as hash from ibc_checkpoint where height >= ${from} order by height limit 1`;

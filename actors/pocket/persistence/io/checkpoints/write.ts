@@ -1,7 +1,7 @@
 import { decodeCheckpointSet, headerOfSigned } from '../../../chain/ibc/checkpoint.ts';
 import type { Sql } from '../pool.ts';
 
-/** About 14 hours of blocks. Older checkpoints stay only if they change the validator set, which is all that a client needs. */
+/** About 14 hours of blocks. Older checkpoints stay only if they change the validator set, as clients need those. */
 const KEPT_HEIGHTS = 100_000n;
 /** Old rows are deleted at every so many heights, and not with each block. */
 const TRIM_EVERY = 256n;
@@ -25,7 +25,7 @@ export async function writeIbcCheckpoint(
   if (height % TRIM_EVERY === 0n) await deleteIbcCheckpoints(sql, height - KEPT_HEIGHTS);
 }
 
-/** Deletes the checkpoints up to a height, except those that change the validator set, and the first, which names the first set. */
+/** Deletes the checkpoints up to a height, except those that change the validator set or name the first set. */
 export async function deleteIbcCheckpoints(sql: Sql, height: bigint): Promise<void> {
   await sql`
     delete from ibc_checkpoint where height <= ${height} and validators_hash = next_validators_hash

@@ -39,8 +39,8 @@ export async function beginExport(
 }
 
 /**
- * Reads the parts of a state whose number the ledger limits. It has no accounts and no services, and only the groups that own
- * a parameter.
+ * Reads the parts of a state whose number the ledger limits. It has no accounts and no services, and only the groups
+ * that own a parameter.
  * @param owner the hex address of a new owner
  */
 export async function readBoundedState(

@@ -7,7 +7,8 @@ import { decodeStateLines, MAX_STATE_LINE_BYTES } from '../../../chain/genesis/s
 const NEWLINE = 0x0a;
 
 /**
- * Reads the state file of a genesis file in parts. Its hash is verified after the last one, so keep nothing before that.
+ * Reads the state file of a genesis file in parts. Its hash is verified after the last one, so keep nothing before
+ * that.
  * @throws GENESIS_UNREADABLE, GENESIS_INVALID
  */
 export async function* readStateFile(name: string, expected: ContentDigest): AsyncGenerator<GenesisLists> {

@@ -42,7 +42,7 @@ function balanceChangeRows({ header, changes }: ExecutedBlock): ColumnValue[][] 
   });
 }
 
-/** The addresses that may have had no history before this block. Some, such as a voucher's recipient, never get an account. */
+/** The addresses that may have had no history before this block. Some, like voucher recipients, get no account. */
 export function addressesToQueue({ receipts, balances, changes: { history } }: ExecutedBlock): Uint8Array[] {
   if (history === undefined) return [receipts.parties, ...unpackBalances(balances).map(({ address }) => address)];
   // An idle block reads only its proposer, which may have no account.

@@ -23,7 +23,7 @@ const CHANGES_PER_ACCOUNT = 2;
 const MIN_CHANGES = 20_000;
 /** Reading a page costs as much as reading this many balances. */
 export const PAGE_WEIGHT = 16;
-/** One checkpoint in this many is kept, for queries of earlier heights. The others are deleted when the next is complete. */
+/** One checkpoint in this many is kept for queries of earlier heights. The others go when the next is complete. */
 const KEPT_EVERY = 8;
 
 /** Writes the balances with which a chain begins. */
@@ -43,7 +43,8 @@ export function writeCheckpoint(database: Database, height: bigint): Promise<voi
 
 /**
  * Writes a checkpoint if one is due at `tip`.
- * @param copyBalances returns the balances in memory, at that height or a later one. Without it, the history is read back
+ * @param copyBalances returns the balances in memory, at that height or a later one. Without it, the history is read
+ * back
  * @returns the number of changes until the next one is due
  */
 export async function checkpointIfDue(
@@ -84,7 +85,7 @@ export async function collectBalances(run: Runner, checkpoint: bigint, height: b
   return inSteps(latest.sorting());
 }
 
-/** Every statement can be repeated. The last one makes the checkpoint visible, if all that it was made from still stands. */
+/** Every statement can be repeated. The last one makes the checkpoint visible, if its sources still exist. */
 async function writeNumbered(run: Runner, height: bigint, ordinal: number, known?: CommittedBalances): Promise<void> {
   const [block] = await run((sql) => sql<{ hash: Uint8Array }[]>`select hash from block where height = ${height}`);
   const source = await run((sql) => findCheckpoint(sql, height));

@@ -24,7 +24,7 @@ export function readSegments(sql: Sql): Promise<Segment[]> {
     from index_segment order by first_height`;
 }
 
-/** Merges the segments above the tail and deletes dropped ones, until nothing is left to do. Safe beside a running node. */
+/** Merges the segments above the tail and deletes dropped ones, until none is left. Safe beside a running node. */
 export async function compactIndex(database: Database): Promise<void> {
   const run: Runner = (work) => database.run(Number.POSITIVE_INFINITY, work);
   for (;;) {
@@ -118,8 +118,8 @@ async function writeStep(sql: Sql, target: Segment, pages: readonly SortedPage[]
 }
 
 /**
- * Deletes some pages of dropped segments, and the segments too if those were the last. It counts the pages that it found,
- * because another process may delete them first.
+ * Deletes some pages of dropped segments, and the segments too if those were the last. It counts the pages that it
+ * found, because another process may delete them first.
  */
 async function deleteDropped(sql: Sql): Promise<number> {
   const [row] = await sql<{ pages: number }[]>`

@@ -69,7 +69,7 @@ export async function* readCheckpoint(run: Runner, height: bigint): AsyncGenerat
   }
 }
 
-/** The balances at a height: an earlier checkpoint, then the changes above it. An address may repeat, and its last row counts. */
+/** The balances at a height: an earlier checkpoint, then the changes above it. An address's last row counts. */
 export async function* readBalances(run: Runner, checkpoint: bigint, height: bigint): AsyncGenerator<DatedBalances> {
   yield* readCheckpoint(run, checkpoint);
   for await (const pages of readPages(run, BALANCE_PAGE, checkpoint + 1n, height)) {
@@ -86,8 +86,8 @@ export interface WindowRange {
 }
 
 /**
- * The transactions in the replay window at a height, in no particular order. A bound transaction was committed at most one
- * window ago, except for evidence, which is valid for the maximum evidence age.
+ * The transactions in the replay window at a height, in no particular order. A bound transaction was committed at most
+ * one window ago, except for evidence, which is valid for the maximum evidence age.
  */
 export async function* committedInWindow(sql: Sql, range: WindowRange): AsyncGenerator<WindowEntry[]> {
   yield* windowInPages(sql, range);

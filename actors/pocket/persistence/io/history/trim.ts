@@ -12,7 +12,7 @@ export const HISTORY_TABLES = [
   'balance_change',
 ] as const;
 
-/** Removes the transactions and balances above a height. The indexer deletes the pages of the dropped segments later. */
+/** Removes the transactions and balances above a height. The indexer later deletes the dropped segments' pages. */
 export async function dropHistoryAbove(tx: Transaction, height: bigint): Promise<void> {
   for (const table of ['block_page', 'checkpoint', 'checkpoint_page', 'balance_change']) {
     await tx()`delete from ${tx()(table)} where height > ${height}`;

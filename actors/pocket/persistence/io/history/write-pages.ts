@@ -114,7 +114,7 @@ export function addSortedPages(
     select ${owner}, p.* from gate, (${pageSource(statement, 'first bytea', rows, pages)}) p on conflict do nothing`);
 }
 
-/** A query for the rows, with each page's data as the last column. The data travels as one value, which the server cuts. */
+/** A query for the rows, with each page's data as the last column. It is sent as one value that the server cuts. */
 function pageSource(
   statement: Statement,
   columns: string,

@@ -6,9 +6,10 @@ import { readTableSizes } from './disk-usage.ts';
 import type { Maintenance } from './maintenance.ts';
 
 /**
- * Returns the space of deleted rows to the operating system while the node runs. VACUUM only shortens a file whose end is empty, and
- * VACUUM FULL locks the table for a whole copy. So the remaining rows are moved to the front of the file in small batches, which needs
- * almost no free disk. No step waits for a lock that a reader holds, so a long query cannot make commits queue behind this work.
+ * Returns the space of deleted rows to the operating system while the node runs. VACUUM only shortens a file whose end
+ * is empty, and VACUUM FULL locks the table for a whole copy. So the remaining rows are moved to the front of the file
+ * in small batches, which needs almost no free disk. No step waits for a lock that a reader holds, so a long query
+ * cannot make commits queue behind this work.
  */
 
 /** Less than this is not worth moving rows for. */
@@ -66,7 +67,7 @@ export async function dropUnfinishedIndexes(sql: Sql, tables: readonly string[])
   for (const { name } of indexes) await sql`drop index concurrently if exists ${sql(name)}`;
 }
 
-/** True if an operator's foreign key refers to the table. Moving a row would violate it, or delete the referring rows. */
+/** True if an operator's foreign key refers to the table. Moving a row would violate it or delete referring rows. */
 async function isReferenced(sql: Sql, table: string): Promise<boolean> {
   return (await sql`select from pg_constraint where confrelid = quote_ident(${table})::regclass`).length > 0;
 }

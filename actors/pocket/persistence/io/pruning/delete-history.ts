@@ -18,8 +18,8 @@ import { rememberWindow } from './remember-window.ts';
 const STEP = { blocks: 200_000n, bodyBytes: 2_000_000_000n };
 
 /**
- * Moves the beginning of the chain up to a height. Afterwards the database is as after restoring a snapshot of that height: it has
- * the state and header of the height, and the full blocks above it.
+ * Moves the beginning of the chain up to a height. Afterwards the database is as after restoring a snapshot of that
+ * height: it has the state and header of the height, and the full blocks above it.
  */
 export async function deleteHistory(
   maintenance: Maintenance,
@@ -77,7 +77,7 @@ async function deleteBlocks(tx: Transaction, from: bigint, height: bigint): Prom
   await tx()`update block set transactions = null, size_bytes = null where height = ${height}`;
 }
 
-/** Leaves each key its row at `height`, if it has one. Parameters keep their short history, which dates the protocol's upgrades. */
+/** Leaves each key its row at `height`, if it has one. Parameters keep their history, which dates upgrades. */
 async function deleteOldState(tx: Transaction, height: bigint): Promise<void> {
   await tx()`
     delete from pool p using (select address, max(height) as height from pool where height <= ${height} group by 1) l

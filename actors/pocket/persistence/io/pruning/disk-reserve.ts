@@ -35,7 +35,7 @@ export async function growReserve(dataDirectory: string, bytes: number): Promise
   }
 }
 
-/** Deletes the reserve file. The node creates it again when there is room. @param dataDirectory undefined for an external server */
+/** Deletes the reserve file. The node recreates it later. @param dataDirectory undefined for an external server */
 export function releaseReserve(dataDirectory: string | undefined): void {
   if (dataDirectory !== undefined) rmSync(reservePath(dataDirectory), { force: true });
 }

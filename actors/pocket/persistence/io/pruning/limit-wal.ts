@@ -9,8 +9,9 @@ const POLL_MS = 20;
 const STATEMENT_LIMIT_MS = 600_000;
 
 /**
- * Keeps the embedded server's write-ahead log short while `work` runs on a nearly full disk. Deleting rows logs a copy of each of
- * their pages, and a server that cannot write its log crashes and does not start again. Each checkpoint lets it reuse the log's files.
+ * Keeps the embedded server's write-ahead log short while `work` runs on a nearly full disk. Deleting rows logs a copy
+ * of each of their pages, and a server that cannot write its log crashes and does not start again. Each checkpoint lets
+ * it reuse the log's files.
  */
 export async function withShortWal<T>(
   options: { url: string; schema: string; clock: Clock },

@@ -36,7 +36,8 @@ interface MaintenanceOptions {
 }
 
 /**
- * Runs `work` as the only pruning run on the schema. The lock ends with its connection, so a killed process leaves none.
+ * Runs `work` as the only pruning run on the schema. The lock ends with its connection, so a killed process leaves
+ * none.
  * @throws PRUNE_BUSY
  */
 export async function withMaintenance<T>(
@@ -75,7 +76,8 @@ async function tryLock(sql: Sql): Promise<boolean> {
 }
 
 /**
- * Waits for the transactions that are open now, because the server keeps deleted rows as long as one of them may read them.
+ * Waits for the transactions that are open now, because the server keeps deleted rows as long as one of them may read
+ * them.
  * @returns false if one did not end in time
  */
 export async function awaitOpenTransactions({ sql, pause }: Maintenance): Promise<boolean> {

@@ -25,7 +25,7 @@ import { awaitOpenTransactions, type Maintenance, withMaintenance } from './main
 import { countBlocks } from './stats.ts';
 import { trimWal } from './trim-wal.ts';
 
-/** The empty fraction from which a table is shrunk. A node with a retention fills such space again, unless it is most of the file. */
+/** The empty fraction from which a table is shrunk. A pruning node reuses such space, unless it is most of the file. */
 const MIN_WASTE = { once: 0.2, periodic: 0.6 };
 /** Two segments, the server's `min_wal_size`. */
 const SMALL_WAL_BYTES = 32 * 2 ** 20;
@@ -88,8 +88,8 @@ export async function planPrune(sql: Sql, target: PruneTarget, request: PruneReq
 }
 
 /**
- * Deletes old history and returns its disk space. The node may be running, in this process or another. Every step is a transaction
- * that leaves a valid chain, and a repeated run finishes an interrupted one.
+ * Deletes old history and returns its disk space. The node may be running, in this process or another. Every step is a
+ * transaction that leaves a valid chain, and a repeated run finishes an interrupted one.
  * @throws PRUNE_BUSY, DATABASE_SCHEMA_OLDER
  */
 export function prune(target: PruneTarget, options: PruneOptions): Promise<PruneResult> {
@@ -115,7 +115,7 @@ function pruneAlone(target: PruneTarget, options: PruneOptions): Promise<PruneRe
   });
 }
 
-/** An earlier release has the validator set changes only in the blocks that would be deleted. @throws DATABASE_SCHEMA_OLDER */
+/** An earlier release keeps validator set changes only in the blocks to delete. @throws DATABASE_SCHEMA_OLDER */
 async function requireChangeRecord(sql: Sql): Promise<void> {
   if (await isMigrated(sql, validatorChanges)) return;
   const message =
@@ -136,7 +136,7 @@ async function readFacts(
   return { keep, latest, blocksFrom, proofHeights, oldestSession: sessions!.oldest };
 }
 
-/** A joining node needs a snapshot among the blocks that stay. If none can be created, as on a full disk, the newest one is the limit. */
+/** Joining nodes need a snapshot among the kept blocks. If none can be made (a full disk), the newest is the limit. */
 async function planWithSnapshot(
   { transaction }: Maintenance,
   store: SnapshotStore,

@@ -10,7 +10,8 @@ const PAGE_TRANSACTIONS = 256;
 const FOREVER = 2n ** 63n - 1n;
 
 /**
- * Copies the replay window at a height out of the blocks that are about to be deleted. From protocol version 3, it is in state rows.
+ * Copies the replay window at a height out of the blocks that are about to be deleted. From protocol version 3, it is
+ * in state rows.
  * @param reader another connection, because an open cursor occupies its own
  */
 export async function rememberWindow(

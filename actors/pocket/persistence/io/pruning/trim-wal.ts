@@ -1,11 +1,11 @@
 import type { Sql } from '../pool.ts';
 
 /**
- * Shrinks the embedded server's write-ahead log to its current segment. The server keeps up to `max_wal_size` for reuse, which can be
- * more than a small chain itself.
+ * Shrinks the embedded server's write-ahead log to its current segment. The server keeps up to `max_wal_size` for
+ * reuse, which can be more than a small chain itself.
  */
 export async function trimWal(sql: Sql): Promise<void> {
-  // If the process dies before the reset, the server creates its segments instead of renaming old ones. The next run resets that.
+  // If the process dies before the reset, the server creates segments instead of recycling them, until the next run.
   await sql`alter system set wal_recycle = off`;
   await sql`select pg_reload_conf()`;
   try {

@@ -2,9 +2,10 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import type { Transaction } from '../database.ts';
 
 /**
- * The stable functions run with their caller's privileges, because PostgreSQL does not inline a SECURITY DEFINER function and
- * could then not use indexes for the caller's conditions. A reader therefore needs SELECT on the tables behind them. It gets
- * no USAGE on the node's schema, so it cannot name those tables. It uses a second schema that forwards to the stable objects.
+ * The stable functions run with their caller's privileges, because PostgreSQL does not inline a SECURITY DEFINER
+ * function and could then not use indexes for the caller's conditions. A reader therefore needs SELECT on the tables
+ * behind them. It gets no USAGE on the node's schema, so it cannot name those tables. It uses a second schema that
+ * forwards to the stable objects.
  */
 
 /** Functions that only other functions call. All others, and the views named `v_…`, are stable. */
@@ -50,7 +51,7 @@ export async function createReaderSchema(tx: Transaction, schema: string): Promi
   await addForwarders(tx, schema);
 }
 
-/** Runs migrations, which may replace or drop what the reader schema forwards to, and rebuilds that schema if there is one. */
+/** Runs migrations, which may replace or drop what the reader schema forwards to, and rebuilds that schema, if any. */
 export async function withReaderSchemaRebuilt<T>(
   tx: Transaction,
   schema: string,

@@ -53,9 +53,9 @@ export interface ChainReport {
 
 /**
  * Checks the chain in one pass over one database snapshot. At each height, it checks the block against its hash, body,
- * parent and beacon proof, the index against the transactions, the state rebuilt from the rows against the header's state hash,
- * the tokens of IBC against what backs them, and the record of validator set changes. At the tip, it recounts `state_bytes`,
- * and compares the rows of `database.sql_rows` with the pages.
+ * parent and beacon proof, the index against the transactions, the state rebuilt from the rows against the header's
+ * state hash, the tokens of IBC against what backs them, and the record of validator set changes. At the tip, it
+ * recounts `state_bytes`, and compares the rows of `database.sql_rows` with the pages.
  * @param onProgress called after each height
  */
 export async function checkChain(

@@ -107,7 +107,7 @@ describe('a stopped chain', () => {
     withDatabase((database) => rollBack(database, { blocks, genesis: parseGenesis(GENESIS) }));
   const check = (): Promise<ChainReport> =>
     withDatabase((database) => database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)));
-  /** Every row of every table, except pending data, schema metadata, known addresses, and the index, which `check` compares. */
+  /** All rows, except pending data, schema metadata, known addresses, and the index, which `check` compares. */
   const rows = async (): Promise<Record<string, string[]>> => {
     const tables = await sql<{ name: string }[]>`
       select table_name as name from information_schema.tables

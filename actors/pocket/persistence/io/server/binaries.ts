@@ -85,7 +85,7 @@ function isThere(link: string): boolean {
   return lstatSync(link, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** The programs in `bin`, or undefined unless the user can run the server: execute bits, libraries and every parent directory. */
+/** The programs in `bin`, or undefined if the user cannot run them (execute bits, libraries, parent directories). */
 function probe(folder: string, bin: string, identity: Identity | undefined): Binaries | undefined {
   const [initdb, postgres] = [join(bin, 'initdb'), join(bin, 'postgres')];
   const { status, stdout } = spawnSync(postgres, ['--version'], { ...identity, cwd: '/', encoding: 'utf8' });

@@ -9,8 +9,8 @@ import { readSmallFile, withHandle } from './untrusted-files.ts';
 const FORBIDDEN_MODE_BITS = 0o027;
 
 /**
- * Checks that these programs can run an existing data directory, and restores its mode. Kubernetes makes it group-writable each time
- * it mounts a volume with `fsGroup`.
+ * Checks that these programs can run an existing data directory, and restores its mode. Kubernetes makes it
+ * group-writable each time it mounts a volume with `fsGroup`.
  * @throws EMBEDDED_PLACE, EMBEDDED_VERSION
  */
 export function prepareDataDirectory(data: string, binaries: Binaries, identity: Identity | undefined): void {

@@ -42,7 +42,7 @@ after(async () => {
   for (const folder of folders) rmSync(folder, { recursive: true, force: true });
 });
 
-/** A directory that only this user can access (mkdtemp gives 0700), with a home in it and a state directory next to it. */
+/** A directory private to this user (mkdtemp gives 0700), with a home in it and a state directory next to it. */
 function place(): { home: string; stateFolder: string } {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-test-')));
   const stateFolder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-state-')));

@@ -25,7 +25,7 @@ const UNPRIVILEGED: Identity = { uid: 65_534, gid: 65_534 };
 const STATE_FOLDER = '/var/lib/potoroo';
 /** A crashed server is restarted almost immediately. The delay doubles with each recent crash. */
 const RESTART_DELAY_MS = 50;
-/** Well below the 25 s for which a command waits: `db prune` frees the space that lets a server on a full disk start again. */
+/** Well below the 25 s for which a command waits: on a full disk, `db prune` frees the space for a restart. */
 const MAX_RESTART_DELAY_MS = 5_000;
 const RESTART_WINDOW_MS = 60_000;
 

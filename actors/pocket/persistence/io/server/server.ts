@@ -138,7 +138,7 @@ export async function stopOrphanedServer({ data, socket }: ServerLocation, log: 
     }
   }
   await unserved(socket);
-  // PostgreSQL takes any process with the ID in one of its lock files for a running server, and containers reuse the same few IDs.
+  // PostgreSQL takes any process with the ID in its lock files for a running server, and containers reuse IDs.
   if (lstatSync(socket, { throwIfNoEntry: false })?.isDirectory())
     rmSync(join(socket, SOCKET_LOCK_FILE), { force: true });
   // Read again: a server that has just stopped removed the file.

@@ -1,6 +1,6 @@
 import { accessSync, constants, statfsSync } from 'node:fs';
 
-/** Small memory, short commits, no network. They are passed on the command line, so they follow the version of the node. */
+/** Small memory, short commits, no network. They are passed on the command line, so they follow the node's version. */
 const SETTINGS: Readonly<Record<string, string>> = {
   listen_addresses: '',
   unix_socket_permissions: '0700',
@@ -26,7 +26,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
   log_line_prefix: '%m [%p] %a ',
 };
 
-/** For `database.sql_rows`. Each transaction goes to a random page of three indexes, which costs twice as much if it is not cached. */
+/** For `database.sql_rows`. Each transaction hits a random page of three indexes, which costs double if uncached. */
 export const SQL_ROWS_SETTINGS: Readonly<Record<string, string>> = { shared_buffers: '256MB' };
 
 /** Parallel queries can exhaust the 64 MB that containers get by default. */

@@ -7,8 +7,8 @@ import type { ProgramContext } from './program.ts';
 const NSS_WRAPPER = 'libnss_wrapper.so';
 
 /**
- * initdb refuses a user ID without an entry in /etc/passwd, which is how container platforms often run a process. For such a user,
- * `work` gets a context in which nss_wrapper supplies the entry. The running server does not need one.
+ * initdb refuses a user ID without an entry in /etc/passwd, which is how container platforms often run a process. For
+ * such a user, `work` gets a context in which nss_wrapper supplies the entry. The running server does not need one.
  * @param prefix of the temporary files
  * @throws EMBEDDED_INIT
  */

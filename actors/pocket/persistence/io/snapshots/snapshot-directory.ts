@@ -29,8 +29,8 @@ import { UnfinishedSnapshot } from './snapshot-store.ts';
 import { writeSnapshot } from './snapshot-write.ts';
 
 /**
- * An exported snapshot. Its directory has the same layout as those in a home's `snapshots/`, and also holds the validator set
- * changes up to its height.
+ * An exported snapshot. Its directory has the same layout as those in a home's `snapshots/`, and also holds the
+ * validator set changes up to its height.
  */
 export class SnapshotDirectory implements SnapshotSource {
   readonly manifest: SnapshotManifest;
@@ -139,7 +139,8 @@ function noHeight(first: bigint, last: bigint): CodedError {
 }
 
 /**
- * Replaces the chain with the state of a snapshot, in one transaction, and records the validator set changes that lead to it.
+ * Replaces the chain with the state of a snapshot, in one transaction, and records the validator set changes that lead
+ * to it.
  * @throws as restoreSnapshot and extendChanges
  */
 export async function restoreFrom(
@@ -152,7 +153,7 @@ export async function restoreFrom(
     Number.POSITIVE_INFINITY,
     async (tx) => {
       (await restoreSnapshot(tx, snapshot, options)).tip.tries.release();
-      // Even without a gap, a set may be missing that was replaced by its predecessor. The signer may still be at that set.
+      // Even without a gap, a set may be missing that was replaced by its predecessor. The signer may still be at it.
       let after = (await findGap(tx()))?.after ?? 0n;
       const before = snapshot.manifest.header.height;
       for await (const changes of snapshot.changes())

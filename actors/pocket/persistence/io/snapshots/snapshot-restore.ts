@@ -21,7 +21,7 @@ import { insertChanges } from '../validator-changes/write.ts';
 import { recordStateSize, writeRows, writeSnapshotBase } from '../write-block.ts';
 import type { SnapshotSource } from './snapshot-files.ts';
 
-/** The tables of blocks and state. Genesis (block 0 and its file), the validator set changes and the journal are kept. */
+/** The tables of blocks and state. Genesis (block 0 and its file), validator set changes and the journal are kept. */
 const EMPTIED = [
   ...STATE_TABLES.map(({ name }) => name),
   ...HISTORY_TABLES,

@@ -122,8 +122,8 @@ export function paramsAt(sql: Sql, height: bigint): Promise<ParamRow[]> {
 }
 
 /**
- * The transactions in the trie `transactions` at a height, ordered by replay key, in slices. A large window is read several
- * times, each time for a range of the key's first two bytes that fits in memory.
+ * The transactions in the trie `transactions` at a height, ordered by replay key, in slices. A large window is read
+ * several times, each time for a range of the key's first two bytes that fits in memory.
  */
 async function* windowAt(sql: Sql, request: SnapshotRequest): AsyncGenerator<Uint8Array[]> {
   const range = { ...request, below: await firstCompactHeight(sql) };

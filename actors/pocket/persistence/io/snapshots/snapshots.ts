@@ -79,8 +79,8 @@ export class Snapshots {
   }
 
   /**
-   * Without the first blocks, this node admits new ones only through a snapshot. A restore from a file or a rollback may leave it
-   * none, and releases up to 0.5.0 do not use the one that it restored, which lies below its first block.
+   * Without the first blocks, this node admits new ones only through a snapshot. A restore from a file or a rollback
+   * may leave it none, and releases up to 0.5.0 do not use the one that it restored, which lies below its first block.
    */
   #makeJoinable(tip: bigint): void {
     if (this.#lacksSnapshotFrom === null || tip <= this.#lacksSnapshotFrom) return;
@@ -159,7 +159,8 @@ export class Snapshots {
 
   /**
    * Replaces the chain with the incoming snapshot, atomically in one database transaction.
-   * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE, SNAPSHOT_INVALID, SNAPSHOT_NOT_NEEDED, SNAPSHOT_FORBIDDEN, STATE_HASH_MISMATCH
+   * @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_INCOMPLETE, SNAPSHOT_INVALID, SNAPSHOT_NOT_NEEDED, SNAPSHOT_FORBIDDEN,
+   * STATE_HASH_MISMATCH
    */
   restore(deadlineMs: number): ReturnType<typeof loadState> {
     return this.#queue.run(async () => {

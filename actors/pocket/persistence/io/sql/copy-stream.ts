@@ -61,7 +61,7 @@ export async function copyOut(
   } finally {
     // The server cannot be told to stop, and takes no rollback until it has sent all rows.
     await finished(stream.resume()).catch(() => undefined);
-    // postgres.js pauses its socket while the stream is full, and leaves it paused if the last row came at such a moment.
+    // postgres.js pauses its socket while the stream is full, and leaves it paused if the last row came just then.
     stream._read(0);
   }
   await consume(Buffer.concat(parts));

@@ -18,7 +18,8 @@ interface ChangeRow {
 }
 
 /**
- * Compares table `validator_change` with the chain. A gap below the first stored block is no fault: the node fills it from its peers.
+ * Compares table `validator_change` with the chain. A gap below the first stored block is no fault: the node fills it
+ * from its peers.
  * @param expected the heights of the stored blocks that change the validator set
  */
 export async function* findChangeFaults(

@@ -13,8 +13,8 @@ import { insertChanges } from './write.ts';
 const BATCH = 256;
 
 /**
- * The first gap in the recorded changes, or null. There can be one only below the first stored block: a snapshot file, and snapshot
- * sync up to release 0.5.0, may skip changes.
+ * The first gap in the recorded changes, or null. There can be one only below the first stored block: a snapshot file,
+ * and snapshot sync up to release 0.5.0, may skip changes.
  * @param linkedTo 0, or the height of a change up to which there is no gap
  */
 export async function findGap(sql: Sql, linkedTo = 0n): Promise<ChangeGap | null> {
@@ -35,7 +35,8 @@ export async function findGap(sql: Sql, linkedTo = 0n): Promise<ChangeGap | null
 }
 
 /**
- * Verifies changes from an untrusted source, and stores those that continue the record from `after`, and lie below `before`.
+ * Verifies changes from an untrusted source, and stores those that continue the record from `after`, and lie below
+ * `before`.
  * @returns the height of the last one, or `after`
  * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_* if a change is provably false
  */

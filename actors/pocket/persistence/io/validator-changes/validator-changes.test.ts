@@ -52,8 +52,8 @@ const CHANGES = STAKES.map(([height]) => height);
 const SNAPSHOT = 12n;
 const TIP = 26n;
 /**
- * The table rows that release 0.5.0 wrote for the chain of `grow`: as an archive, pruned up to height 10, and restored from the
- * snapshot of height 12.
+ * The table rows that release 0.5.0 wrote for the chain of `grow`: as an archive, pruned up to height 10, and restored
+ * from the snapshot of height 12.
  */
 const RELEASED = 'actors/pocket/persistence/testing/chains-f55cd62b.json.gz';
 const RELEASED_VERSION = 20;

@@ -22,8 +22,8 @@ export async function insertChanges(
 }
 
 /**
- * Keeps changes that snapshot sync has verified until the snapshot is restored. They replace those above `after`, which an
- * abandoned attempt left: its path may end at a set that this attempt skips.
+ * Keeps changes that snapshot sync has verified until the snapshot is restored. They replace those above `after`, which
+ * an abandoned attempt left: its path may end at a set that this attempt skips.
  */
 export async function stageChanges(tx: Transaction, after: bigint, changes: readonly StoredHeader[]): Promise<void> {
   await tx()`delete from incoming_validator_change where height > ${after}`;
