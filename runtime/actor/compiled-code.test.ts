@@ -1,17 +1,16 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, beforeEach, describe, it } from 'node:test';
+import { beforeEach, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { runCompiled } from './compiled-code.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-code-'));
+const folder = temporaryDirectory();
 const compiled = join(folder, 'compiled');
 const script = pathToFileURL(join(folder, 'actor.cjs'));
 const seen: string[] = [];
 (globalThis as { seen?: string[] }).seen = seen;
-after(() => rmSync(folder, { recursive: true }));
 
 /** Runs the script as another thread would. V8 caches by text within a thread, but files are matched by length. */
 function start(): void {

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { lockHolder, takeFileLock } from './file-lock.ts';
 import { identityOf, isAlive, readPsStatus } from './process-identity.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-lock-'));
-after(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory();
 const lock = (name: string): string => join(directory, name);
 
 test('a lock is held until it is released, and leaves nothing else behind', () => {

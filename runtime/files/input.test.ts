@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { readText } from './file.ts';
 import { decodeText, lineOf, parseJson } from './text.ts';
 
@@ -67,9 +67,8 @@ test('finds the line of a value, or of its parent if it is missing', () => {
   assert.equal(lineOf(text, ['d']), 1);
 });
 
-test('a file that is too large is not read whole', (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'input-'));
-  context.after(() => rmSync(directory, { recursive: true }));
+test('a file that is too large is not read whole', () => {
+  const directory = temporaryDirectory();
   const name = join(directory, 'a');
   writeFileSync(name, 'x'.repeat(200_000));
   assert.equal(readText({ ...source, name, maxBytes: 200_000 }).length, 200_000);

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { type LeaseOptions, leaseHolder, takeLease } from './lease.ts';
 import { identityOf } from './process-identity.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-lease-'));
-after(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory();
 const lock = (name: string): string => join(directory, name);
 
 const PERIOD_MS = 50;

@@ -1,18 +1,8 @@
 import assert from 'node:assert/strict';
-import {
-  chmodSync,
-  closeSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, closeSync, mkdirSync, openSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { classifySecretAccess, protectSecret } from './secret-access.ts';
 
 const NODE = 1000;
@@ -43,7 +33,7 @@ test('group access is accepted only where a platform granted it', () => {
 });
 
 test('a file on a remounted volume becomes private again, also through a symbolic link', (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-secret-'));
+  const directory = temporaryDirectory();
   const [volume, link] = [join(directory, 'volume'), join(directory, 'link')];
   mkdirSync(volume);
   writeFileSync(join(volume, 'key'), 'secret');
@@ -51,7 +41,6 @@ test('a file on a remounted volume becomes private again, also through a symboli
   const fd = openSync(link, 'r');
   context.after(() => {
     closeSync(fd);
-    rmSync(directory, { recursive: true });
   });
   chmodSync(link, 0o660);
   assert.match(protectSecret(fd, link)!.message, /is open to other users: chmod 600/);

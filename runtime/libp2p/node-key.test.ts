@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys';
 import { seededRandom } from '../random.ts';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { loadNodeKey } from './node-key.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-net-'));
-after(() => rmSync(folder, { recursive: true }));
+const folder = temporaryDirectory();
 const random = seededRandom(1n);
 
 describe('the node key', () => {

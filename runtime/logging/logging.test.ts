@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { forwardedLog, LogForwarder } from './log-forwarder.ts';
 import { createLog, reopenLog } from './logging.ts';
 
@@ -13,27 +13,23 @@ const FULL = '/dev/full';
 test('while the disk is full, the log buffers the oldest megabyte and reports how much was lost', {
   skip: !existsSync(FULL),
 }, async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-log-'));
+  const directory = temporaryDirectory();
   const file = join(directory, 'node.log');
-  try {
-    symlinkSync(FULL, file);
-    const log = createLog('test', { level: 'info', file });
-    const lines = 3_000;
-    for (let line = 0; line < lines; line++) log.info({ line, text: 'x'.repeat(1_000) }, 'much to say');
-    rmSync(file);
-    reopenLog(log, 'info');
-    log.info('there is room again');
-    await turn();
-    const written = readFileSync(file, 'utf8')
-      .trimEnd()
-      .split('\n')
-      .map((line) => JSON.parse(line));
-    assert.ok(statSync(file).size < 1_100_000);
-    assert.deepEqual([written[0].line, written.at(-2).msg], [0, 'there is room again']);
-    assert.equal(written.at(-1).lines + written.length - 2, lines);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  symlinkSync(FULL, file);
+  const log = createLog('test', { level: 'info', file });
+  const lines = 3_000;
+  for (let line = 0; line < lines; line++) log.info({ line, text: 'x'.repeat(1_000) }, 'much to say');
+  rmSync(file);
+  reopenLog(log, 'info');
+  log.info('there is room again');
+  await turn();
+  const written = readFileSync(file, 'utf8')
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  assert.ok(statSync(file).size < 1_100_000);
+  assert.deepEqual([written[0].line, written.at(-2).msg], [0, 'there is room again']);
+  assert.equal(written.at(-1).lines + written.length - 2, lines);
 });
 
 test('lines that the main thread cannot keep up with are dropped and counted', () => {

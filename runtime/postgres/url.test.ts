@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import { hasCode } from '../errors.ts';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { parseDatabaseUrl, parseReadUrl, urlForRole } from './url.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-url-'));
-after(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory();
 
 function assertParsed(url: string, expected: object, environment: NodeJS.ProcessEnv = {}): void {
   const server = parseDatabaseUrl(url, environment);

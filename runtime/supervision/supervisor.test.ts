@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, test } from 'node:test';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
@@ -15,6 +14,7 @@ import { CodedError } from '../errors.ts';
 import { LogForwarder } from '../logging/log-forwarder.ts';
 import { systemRandom } from '../random.ts';
 import { callerProtocol } from '../testing/actors/protocols.ts';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { type ChildSpec, FAULTS } from './child-spec.ts';
 import type { CrashReport } from './crash-report.ts';
 import type { DeadLetter } from './dead-letters.ts';
@@ -255,26 +255,22 @@ test('a thread that cannot be terminated is not replaced: two instances of an ac
 });
 
 test('the last log lines of a crashed thread are in the log', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-words-'));
+  const directory = temporaryDirectory();
   const file = join(directory, 'node.log');
-  try {
-    const { caller, supervisor } = await start(undefined, { logOptions: { level: 'info', file } });
-    await caller.ask('provoke', { how: 'die' });
-    const words = readFileSync(file, 'utf8').trim().split('\n');
-    const last = words.map((line) => JSON.parse(line)).find(({ level }) => level === 'fatal');
-    assert.equal(last?.actor, 'echo');
-    assert.equal(last?.err.code, 'ECHO_DIED');
-    assert.match(last?.err.stack, /echo\.[jt]s/);
-    // Rename the file as logrotate does, and change the level.
-    renameSync(file, `${file}.1`);
-    await until(say(caller), ({ code }) => code === '');
-    await supervisor.renewLog('error');
-    await caller.ask('provoke', { how: 'die' });
-    const later = readFileSync(file, 'utf8').trim().split('\n');
-    assert.deepEqual([later.length, JSON.parse(later[0]!).level], [1, 'fatal']);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  const { caller, supervisor } = await start(undefined, { logOptions: { level: 'info', file } });
+  await caller.ask('provoke', { how: 'die' });
+  const words = readFileSync(file, 'utf8').trim().split('\n');
+  const last = words.map((line) => JSON.parse(line)).find(({ level }) => level === 'fatal');
+  assert.equal(last?.actor, 'echo');
+  assert.equal(last?.err.code, 'ECHO_DIED');
+  assert.match(last?.err.stack, /echo\.[jt]s/);
+  // Rename the file as logrotate does, and change the level.
+  renameSync(file, `${file}.1`);
+  await until(say(caller), ({ code }) => code === '');
+  await supervisor.renewLog('error');
+  await caller.ask('provoke', { how: 'die' });
+  const later = readFileSync(file, 'utf8').trim().split('\n');
+  assert.deepEqual([later.length, JSON.parse(later[0]!).level], [1, 'fatal']);
 });
 
 test('with human-readable logs, the last lines of a crashed thread reach the main thread', async () => {
@@ -319,26 +315,22 @@ const detected: [string, string][] = [
 ];
 for (const [how, code] of detected) {
   test(`the cause of an actor crash is detected, counted and reported: ${how}`, async () => {
-    const crashes = mkdtempSync(join(tmpdir(), 'potoroo-crashes-'));
-    try {
-      const { caller, context, supervisor } = await start(limited(how), { crashes });
-      await caller.ask('provoke', { how });
-      await until(say(caller), (answer) => answer.code === '' && answer.incarnation === 2);
-      assert.deepEqual(await reasons(context), { [code]: 1 });
-      const [file, ...others] = readdirSync(crashes);
-      assert.deepEqual(others, []);
-      const report = JSON.parse(readFileSync(join(crashes, file!), 'utf8')) as CrashReport;
-      assert.equal(report.actor, 'echo');
-      assert.equal(report.incarnation, 1);
-      assert.equal(report.reason.code, code);
-      // The handler that allocates buffers had already returned, so its message is not blamed.
-      assert.equal(report.blamed, how === 'buffers' ? null : 'ask misbehave from caller');
-      assert.equal(report.messages.at(-1)?.message, 'ask misbehave');
-      assert.ok(report.memory.heap_bytes > 0);
-      assert.equal(supervisor.status()[0]?.lastDeath?.report, file);
-    } finally {
-      rmSync(crashes, { recursive: true });
-    }
+    const crashes = temporaryDirectory();
+    const { caller, context, supervisor } = await start(limited(how), { crashes });
+    await caller.ask('provoke', { how });
+    await until(say(caller), (answer) => answer.code === '' && answer.incarnation === 2);
+    assert.deepEqual(await reasons(context), { [code]: 1 });
+    const [file, ...others] = readdirSync(crashes);
+    assert.deepEqual(others, []);
+    const report = JSON.parse(readFileSync(join(crashes, file!), 'utf8')) as CrashReport;
+    assert.equal(report.actor, 'echo');
+    assert.equal(report.incarnation, 1);
+    assert.equal(report.reason.code, code);
+    // The handler that allocates buffers had already returned, so its message is not blamed.
+    assert.equal(report.blamed, how === 'buffers' ? null : 'ask misbehave from caller');
+    assert.equal(report.messages.at(-1)?.message, 'ask misbehave');
+    assert.ok(report.memory.heap_bytes > 0);
+    assert.equal(supervisor.status()[0]?.lastDeath?.report, file);
   });
 }
 
@@ -362,31 +354,27 @@ test('a requested restart completes when the actor and its dependents are ready,
 });
 
 test('a request that crashes its actor twice is saved in full as a dead letter, and rejected from then on', async () => {
-  const deadLetters = mkdtempSync(join(tmpdir(), 'potoroo-letters-'));
-  try {
-    const { caller } = await start(undefined, { deadLetters });
-    for (const incarnation of [1, 2]) {
-      await until(say(caller), (answer) => answer.incarnation === incarnation);
-      assert.equal((await caller.ask('provoke', { how: 'die of this' })).code, 'ACTOR_RESTARTED');
-    }
-    await until(say(caller), ({ incarnation }) => incarnation === 3);
-    assert.deepEqual(await caller.ask('provoke', { how: 'die of this' }), { code: 'DEAD_LETTER' });
-    assert.deepEqual(await caller.ask('provoke', { how: 'throw' }), { code: 'ECHO_REFUSED' }, 'others pass');
-    const [file] = readdirSync(deadLetters);
-    const letter = await until(
-      async () => JSON.parse(readFileSync(join(deadLetters, file!), 'utf8')) as DeadLetter,
-      ({ text }) => text !== null,
-    );
-    assert.deepEqual([letter.actor, letter.from, letter.message], ['echo', 'caller', 'ask misbehave']);
-    assert.deepEqual(
-      letter.deaths.map(({ code }) => code),
-      ['ECHO_DIED', 'ECHO_DIED'],
-    );
-    assert.deepEqual(JSON.parse(letter.text!), { how: 'die of this' });
-    assert.deepEqual(unpack(Buffer.from(letter.body!, 'base64')), { how: 'die of this' });
-  } finally {
-    rmSync(deadLetters, { recursive: true });
+  const deadLetters = temporaryDirectory();
+  const { caller } = await start(undefined, { deadLetters });
+  for (const incarnation of [1, 2]) {
+    await until(say(caller), (answer) => answer.incarnation === incarnation);
+    assert.equal((await caller.ask('provoke', { how: 'die of this' })).code, 'ACTOR_RESTARTED');
   }
+  await until(say(caller), ({ incarnation }) => incarnation === 3);
+  assert.deepEqual(await caller.ask('provoke', { how: 'die of this' }), { code: 'DEAD_LETTER' });
+  assert.deepEqual(await caller.ask('provoke', { how: 'throw' }), { code: 'ECHO_REFUSED' }, 'others pass');
+  const [file] = readdirSync(deadLetters);
+  const letter = await until(
+    async () => JSON.parse(readFileSync(join(deadLetters, file!), 'utf8')) as DeadLetter,
+    ({ text }) => text !== null,
+  );
+  assert.deepEqual([letter.actor, letter.from, letter.message], ['echo', 'caller', 'ask misbehave']);
+  assert.deepEqual(
+    letter.deaths.map(({ code }) => code),
+    ['ECHO_DIED', 'ECHO_DIED'],
+  );
+  assert.deepEqual(JSON.parse(letter.text!), { how: 'die of this' });
+  assert.deepEqual(unpack(Buffer.from(letter.body!, 'base64')), { how: 'die of this' });
 });
 
 test('a broken connection between two live actors is re-established', async () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { PATH_WITH_POTOROO, pasteIntoShell, ROOT, shellBlocks } from '../support/pages.ts';
 
@@ -13,20 +13,16 @@ const LIMIT_MS = 240_000;
 
 /** Runs the commands of the manual as printed and in order, in a directory with a running network. */
 describe('commands pasted from the documentation', () => {
-  let folder: string;
+  const folder = temporaryDirectory();
   let network: LocalNetwork;
 
   before(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'potoroo-manual-'));
     symlinkSync(join(ROOT, 'bin'), join(folder, 'bin'));
     // With the default block rate. In a faster network, transactions expire sooner.
     network = new LocalNetwork(join(folder, 'localnet'));
     await network.allRunning();
   });
-  after(async () => {
-    await network.end();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  after(() => network.end());
 
   it('add a fifth validator as in the README, and unstake it as in docs/operate/validator.md', async () => {
     const home = join(folder, 'user');

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
@@ -9,6 +8,7 @@ import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import { seededRandom } from '../../runtime/random.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { type Outcome, potoroo, until } from '../support/command.ts';
 import { BrokenHome } from '../support/faults/broken-home.ts';
@@ -25,7 +25,7 @@ const SUBMIT_BATCH = '/v1/client/broadcast_txs_sync';
 const TX_WINDOW_BLOCKS = 1_000n;
 const SEND_FEE_UPOKT = 10_000;
 
-let directory: string;
+const directory = temporaryDirectory();
 let node: OneNode;
 let seeds: Uint8Array[];
 let slowClient: Promise<string>;
@@ -34,7 +34,6 @@ let withoutDatabase: Promise<void>;
 /** Connections that the node closes only after a timeout, because their bytes could start a valid message. */
 let cutOff: Promise<string>[] = [];
 before(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-bad-'));
   node = await OneNode.start(join(directory, 'net'));
   seeds = node.accountSeeds;
   // Never finishes its headers. Its response is checked after the other tests.
@@ -47,10 +46,7 @@ before(async () => {
   // The failure is reported where it is awaited.
   withoutDatabase.catch(() => undefined);
 });
-after(async () => {
-  await node?.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
+after(() => node?.stop());
 
 /** Runs a test, and asserts that the state and the mempool are unchanged and that the chain advances. */
 function unchanging(name: string, test: () => Promise<void>): void {

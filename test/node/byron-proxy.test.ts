@@ -1,23 +1,22 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { after, it } from 'node:test';
+import { it } from 'node:test';
 import { promisify } from 'node:util';
 import { genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
 import { readTopology } from '../../actors/byron/network/core/topology.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { loadByronConfig } from '../../config/byron.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../support/command.ts';
 import { ROOT, shellBlocks } from '../support/pages.ts';
 
 /** Three nodes start, which takes tens of seconds on a loaded machine. */
 const LIMIT_MS = 200_000;
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-proxy-'));
-after(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory();
 
 it('docs/byron/proxy.md works as printed, apart from a free port in place of 13000', async () => {
   const [port] = await chooseAdditionalPorts([], 1);

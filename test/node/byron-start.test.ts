@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { it } from 'node:test';
 import { delegateOf, genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
 import { cardanoCliKey } from '../../actors/byron/forge/testing/cardano-cli-key.ts';
-import { temporaryDirectory } from '../../actors/byron/storage/testing/chains.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { BIN, until } from '../support/command.ts';
 import { commandLines } from '../support/pages.ts';
 import { RunningProcess } from '../support/running-command.ts';
@@ -19,8 +19,8 @@ hasEKG: 0
 TraceChainDb: True
 `;
 
-it("a Byron node forges with cardano-node's files and flags, as the manual shows", { timeout: 120_000 }, async (t) => {
-  const directory = temporaryDirectory(t);
+it("a Byron node forges with cardano-node's files and flags, as the manual shows", { timeout: 120_000 }, async () => {
+  const directory = temporaryDirectory();
   const genesis = JSON.parse(genesisText());
   genesis.startTime = Math.floor(Date.now() / 1_000);
   genesis.blockVersionData.slotDuration = '100';

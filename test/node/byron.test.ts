@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { it } from 'node:test';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { order } from '../support/command.ts';
 import { RunningCommand } from '../support/running-command.ts';
 
@@ -15,7 +13,7 @@ const TIMEOUT_MS = 300_000;
 it('Byron-era nodes take turns, and one that was offline for more than k blocks catches up', {
   timeout: TIMEOUT_MS,
 }, async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-net-'));
+  const directory = temporaryDirectory();
   const run = (...parameters: string[]) => order(...LOCALNET, ...parameters, '--dir', directory);
   const size = ['--nodes', '3', '--k', String(K), '--slot-ms', '300', '--slots', '120'];
   const network = new RunningCommand(...LOCALNET, '--dir', directory, ...size, '--json');
@@ -44,6 +42,5 @@ it('Byron-era nodes take turns, and one that was offline for more than k blocks 
     assert(payments > 0);
   } finally {
     await network.end('SIGINT');
-    rmSync(directory, { recursive: true, force: true });
   }
 });

@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, before, it } from 'node:test';
+import { it } from 'node:test';
 import { CHAOS_ACTORS } from '../../cli/commands/localnet/chaos/plan.ts';
 import type { LocalnetReport } from '../../cli/commands/localnet/report.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { potorooWithin } from '../support/command.ts';
 
 /** A real node under load. Chaos kills every actor, uses every fault, and sends the node every signal. */
@@ -14,11 +12,7 @@ const SEED = process.env.POTOROO_CHAOS_SEED ?? '673';
 /** It takes a minute; a loaded machine of two cores needs several times as long. */
 const TIMEOUT_MS = 480_000;
 
-let directory: string;
-before(() => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-chaos-'));
-});
-after(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory();
 
 const potoroo = (...parameters: string[]) => potorooWithin(TIMEOUT_MS, [...parameters, '--dir', directory, '--json']);
 

@@ -1,27 +1,24 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { orNull } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { addressToBech32, Client, type Message, messages, signerFromKey } from '../../sdk/client.ts';
 import { BIN, until } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
 import { RunningCommand } from '../support/running-command.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-groups-'));
+const directory = temporaryDirectory();
 const layout = homeLayout(join(directory, 'home'));
 let node: RunningCommand | undefined;
 let client: Client;
 
-after(async () => {
-  await node?.end('SIGTERM');
-  rmSync(directory, { recursive: true, force: true });
-});
+after(() => node?.end('SIGTERM'));
 
 function paste(commands: string): Promise<string> {
   return pasteIntoShell(directory, `export PATH="${dirname(BIN)}:$PATH" POTOROO_HOME="$PWD/home"\n${commands}`);

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ibcLocalnetLayout, readStatus, SIDES } from '../../cli/commands/localnet/files.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { PotorooNode } from '../ibc/support/potoroo-node.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
 
 describe('localnet --ibc', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'potoroo-ibc-'));
+  const folder = temporaryDirectory();
   const layout = ibcLocalnetLayout(join(folder, 'localnet-ibc'));
   const [start, ...blocks] = shellBlocks(join('docs', 'ibc', 'transfer.md')).filter((block) =>
     block.includes('localnet-ibc'),
@@ -36,10 +36,7 @@ describe('localnet --ibc', () => {
     await network.until('the relayer runs', () => relayerPids().length > 0);
     nodes = SIDES.map((side) => new PotorooNode(readStatus(layout[side]).nodes[0]!.rpc_url));
   });
-  after(async () => {
-    await Promise.all([network.end(), ...nodes.map((node) => node.close())]);
-    rmSync(folder, { recursive: true, force: true });
-  });
+  after(() => Promise.all([network.end(), ...nodes.map((node) => node.close())]));
 
   it('runs the commands of docs/ibc/transfer.md', async () => {
     const outputs: string[] = [];

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { after, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { MALLOC_SETTINGS } from '../../cli/process/malloc.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { ROOT } from '../support/pages.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-launcher-'));
-after(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory();
 
 const POTOROO = join(ROOT, 'bin', 'potoroo');
 const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { potoroo } from '../support/command.ts';
 import { OneNode } from '../support/one-node.ts';
@@ -17,21 +17,17 @@ import { OneNode } from '../support/one-node.ts';
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const PAGE = join(ROOT, 'docs', 'develop', 'light-client.md');
 
-let directory: string;
+const directory = temporaryDirectory();
 let node: OneNode;
 let genesis: string;
 let account: string;
 
 before(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-proofs-'));
   node = await OneNode.start(join(directory, 'net'));
   genesis = join(node.entry.home, 'genesis.json');
   account = toHex(addressOf(publicKeyOf(node.accountSeeds[0]!)));
 });
-after(async () => {
-  await node?.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
+after(() => node?.stop());
 
 /** Requests a proof from the node, and saves it to a file. */
 async function save(route: string, question: object, change: object = {}): Promise<string> {

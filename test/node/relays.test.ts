@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,6 +11,7 @@ import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { Client, signerFromKey } from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
@@ -41,20 +41,16 @@ function readRecipe(page: string): { variables: string; commands: string } {
 }
 
 describe('relays on a real chain', () => {
-  let folder: string;
+  const folder = temporaryDirectory();
   let network: LocalNetwork;
   /** The number of relays that were answered. */
   let answered = 0;
 
   before(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
     network = LocalNetwork.quickWithParams(join(folder, 'localnet'), PARAMS, '--validators', '1');
     await network.allRunning();
   });
-  after(async () => {
-    await network.end();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  after(() => network.end());
 
   const ask = async (): Promise<number> => {
     const status = await network.relay();

@@ -3,19 +3,19 @@
  * cluster.test.ts covers one among others, which follows their chain while its signer is down.
  */
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { localnetLayout } from '../../cli/commands/localnet/files.ts';
 import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { until } from '../support/command.ts';
 import { MovedSigner, NOBODY } from '../support/faults/moved-signer.ts';
 import { RunningCommand } from '../support/running-command.ts';
 
-let directory: string;
+const directory = temporaryDirectory();
 let node: HomeLayout;
 let signer: MovedSigner;
 let validator: RunningCommand;
@@ -48,7 +48,6 @@ async function commits(blocks: number): Promise<void> {
 }
 
 before(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-remote-'));
   const { nodes } = await prepareNetwork(localnetLayout(directory), {
     validators: 1,
     databaseUrl: undefined,
@@ -63,7 +62,6 @@ before(async () => {
 after(async () => {
   await validator?.end('SIGTERM');
   await signer?.process.end('SIGTERM');
-  rmSync(directory, { recursive: true, force: true });
 });
 
 describe('a validator with a remote signer', () => {

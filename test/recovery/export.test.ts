@@ -11,12 +11,12 @@ import { sumAmounts } from '../../actors/pocket/chain/state/account.ts';
 import { groupAddress } from '../../actors/pocket/chain/state/groups/group.ts';
 import { Database } from '../../actors/pocket/persistence/io/database.ts';
 import { type ChainExportOptions, exportChain } from '../../actors/pocket/persistence/io/genesis/export-chain.ts';
-import { connect, silent, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { openDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
+import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { SHORT_SESSIONS, stakedEntry, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, RELAYER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
-import { systemClock } from '../../runtime/clock.ts';
 import { genesisStatePath } from '../../runtime/files/home-layout.ts';
 import { checkAndRollBack, RealLedger } from '../support/real-ledger.ts';
 
@@ -62,8 +62,7 @@ before(async () => {
   const ledger = await RealLedger.start(server.url, { genesis: OLD_GENESIS });
   for (const { transactions, timestamp_ms } of old.blocks) await ledger.advance(transactions, [], timestamp_ms);
   await ledger.stop();
-  const options = { url: server.url, schema: 'potoroo', poolSize: 2, clock: systemClock, log: silent };
-  database = new Database({ ...options, onRetry: () => undefined });
+  database = openDatabase(server.url);
 });
 after(async () => {
   await database.close();

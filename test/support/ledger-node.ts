@@ -1,4 +1,3 @@
-import { Registry } from 'prom-client';
 import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
@@ -7,7 +6,7 @@ import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts
 import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
 import persistence from '../../actors/pocket/persistence/index.ts';
 import { type PersistenceProtocol, persistenceProtocol } from '../../actors/pocket/persistence/protocol.ts';
-import { silent, type TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { type TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
 import type { DeliveryStatus, SubmitResult, UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
@@ -16,7 +15,7 @@ import type { Behaviour, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { Protocol } from '../../runtime/messaging/protocol.ts';
 import { type Frame, frameCodec } from '../../runtime/messaging/wire.ts';
-import { systemRandom } from '../../runtime/random.ts';
+import { testContext } from '../../runtime/testing/context.ts';
 import { keptText } from '../../runtime/testing/kept-text.ts';
 import { beaconAfter } from './real-ledger.ts';
 
@@ -44,45 +43,30 @@ export class LedgerNode {
   static async start(server: TestServer, schema: string, genesisText: string, config = {}): Promise<LedgerNode> {
     const genesis = parseGenesis(genesisText);
     const node = new LedgerNode(genesis);
-    const context = () => ({
-      ...{
-        name: schema,
-        incarnation: 1,
-        clock: systemClock,
-        random: systemRandom,
-        log: silent,
-        metrics: new Registry(),
-      },
-      peer: <P extends Protocol>() => node.persistence as unknown as Peer<P>,
-      observe: async () => [],
-      fail: (error: unknown) => {
-        throw error;
-      },
-    });
+    const peer = <P extends Protocol>() => node.persistence as unknown as Peer<P>;
     const database = { ...databaseConfigSchema.parse({ schema, snapshot_interval_blocks: 0 }), url: server.url };
     node.#store = await persistence.start({
-      ...context(),
-      config: {
+      ...testContext(schema, {
         database,
         genesis,
         genesisSource: keptText(genesisText),
         relaysFrom: null,
         snapshots: `${server.home}/${schema}`,
-      },
+      }),
+      peer,
       emit: (type, body) => {
         if (node.deliversEvents) void node.#ledger.on?.persistence?.[type]?.(overWire(body) as never, envelope());
       },
     });
     await node.#store.ready?.();
     node.#ledger = await utility.start({
-      ...context(),
-      config: {
+      ...testContext(schema, {
         journalFile: `${server.home}/${schema}.journal`,
         utility: utilityConfigSchema.parse({ verify_threads: 0, ...config }),
         genesis,
         relaysFrom: null,
-      },
-      emit: () => undefined,
+      }),
+      peer,
     });
     await node.#ledger.ready?.();
     return node;

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { Registry } from 'prom-client';
 import { proveBeacon } from '../../actors/pocket/chain/blocks/beacon.ts';
 import { splitBlock, splitBody } from '../../actors/pocket/chain/blocks/body.ts';
 import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
@@ -12,19 +11,19 @@ import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts
 import { firstBeaconHeight } from '../../actors/pocket/chain/governance/activation.ts';
 import { POOL_VALIDATOR_STAKE } from '../../actors/pocket/chain/state/pools.ts';
 import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
-import { Database } from '../../actors/pocket/persistence/io/database.ts';
 import { prune } from '../../actors/pocket/persistence/io/pruning/prune.ts';
 import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
 import type { Tip } from '../../actors/pocket/persistence/protocol.ts';
+import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { silent, startActor, type TestActor } from '../../actors/pocket/persistence/testing/harness.ts';
 import { type UtilityStart, utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
 import type { UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
 import { testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import type { Behaviour, Context, Envelope, Peer } from '../../runtime/actor/actor.ts';
+import type { Behaviour, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { systemRandom } from '../../runtime/random.ts';
+import { testContext } from '../../runtime/testing/context.ts';
 import { until } from './command.ts';
 
 const KEYS = Array.from({ length: 16 }, (_, n) => testKey(n));
@@ -50,31 +49,20 @@ export class RealLedger {
     const persistence = await startActor(url, options);
     const asks = persistence.packed as unknown as Record<string, (body: unknown) => Promise<unknown>>;
     const peer = { tell: () => true, ask: (name: string, body: unknown) => asks[name]!(body), ready: true };
-    const context: Context<UtilityProtocol, UtilityStart> = {
-      name: 'utility',
-      incarnation: 1,
-      config: {
-        journalFile: join(mkdtempSync(join(tmpdir(), 'potoroo-journal-')), 'journal'),
-        utility: utilityConfigSchema.parse({ verify_threads: 0, max_proposed_transactions: 10_000 }),
-        genesis: parseGenesis(genesis),
-        relaysFrom,
-        upgradeV2,
-        skipUpgrades,
-      },
-      clock: systemClock,
-      random: systemRandom,
-      log: silent,
-      metrics: new Registry(),
-      peer: () => peer as unknown as Peer<never>,
-      emit: () => undefined,
-      observe: async () => [],
-      fail: (error) => {
-        throw error;
-      },
+    const config: UtilityStart = {
+      journalFile: join(mkdtempSync(join(tmpdir(), 'potoroo-journal-')), 'journal'),
+      utility: utilityConfigSchema.parse({ verify_threads: 0, max_proposed_transactions: 10_000 }),
+      genesis: parseGenesis(genesis),
+      relaysFrom,
+      upgradeV2,
+      skipUpgrades,
     };
-    const behaviour = await utility.start(context);
+    const behaviour = await utility.start({
+      ...testContext('utility', config),
+      peer: () => peer as unknown as Peer<never>,
+    });
     await behaviour.ready?.();
-    return new RealLedger(persistence, behaviour, context.config);
+    return new RealLedger(persistence, behaviour, config);
   }
 
   async stop(): Promise<void> {
@@ -169,21 +157,11 @@ export class RealLedger {
 
 /** Runs `db check` on a stopped chain, which must be sound, and rolls blocks back. */
 export async function checkAndRollBack(url: string, schema: string, genesis: string, blocks: bigint): Promise<void> {
-  const database = new Database({
-    url,
-    schema,
-    poolSize: 2,
-    clock: systemClock,
-    log: silent,
-    onRetry: () => undefined,
-  });
-  try {
+  await withDatabase(url, schema, async (database) => {
     const { faults } = await database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined));
     assert.deepEqual(faults, []);
     await rollBack(database, { blocks, genesis: parseGenesis(genesis) });
-  } finally {
-    await database.close();
-  }
+  });
 }
 
 /** Prunes the chain of a stopped node as far as it can be, and returns its first block. */

@@ -1,9 +1,7 @@
-import { pino } from 'pino';
-import { Registry } from 'prom-client';
 import type { ActorDefinition, Behaviour, Peer } from '../../runtime/actor/actor.ts';
 import { type Clock, systemClock } from '../../runtime/clock.ts';
 import type { Protocol } from '../../runtime/messaging/protocol.ts';
-import { systemRandom } from '../../runtime/random.ts';
+import { testContext } from '../../runtime/testing/context.ts';
 
 /** Runs one actor in this thread, with the behaviours of others as its peers. */
 export async function startActor<P extends Protocol, C>(
@@ -13,12 +11,9 @@ export async function startActor<P extends Protocol, C>(
   clock: Clock = systemClock,
 ): Promise<Behaviour<P>> {
   const behaviour = await definition.start({
-    ...{ name: definition.protocol.name, incarnation: 1, config, clock, random: systemRandom },
-    ...{ log: pino({ level: 'silent' }), metrics: new Registry(), emit: () => undefined, observe: async () => [] },
+    ...testContext(definition.protocol.name, config),
+    clock,
     peer: <Q extends Protocol>(protocol: Q) => peerOf(peers[protocol.name]!) as Peer<Q>,
-    fail: (error) => {
-      throw error;
-    },
   });
   await behaviour.ready?.();
   return behaviour;

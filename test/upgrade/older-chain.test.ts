@@ -16,20 +16,17 @@ import { DEFAULT_OWNER } from '../../actors/pocket/chain/state/params.ts';
 import { decodeSnapshotManifest } from '../../actors/pocket/chain/state/snapshots/snapshot.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { Database } from '../../actors/pocket/persistence/io/database.ts';
 import { exportChain } from '../../actors/pocket/persistence/io/genesis/export-chain.ts';
-import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.ts';
 import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
-import { migrateSchema, withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { connect, silent, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { migrateSchema, openDatabase, withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
+import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../../actors/pocket/rpc/testing/node.ts';
 import { ledgerRules } from '../../actors/pocket/utility/core/rules.ts';
 import { NETWORK, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import { type ActivationHeights, fetchActivationHeights } from '../../cli/commands/init/activation-heights.ts';
-import { systemClock } from '../../runtime/clock.ts';
 import { assertHistoriesAddUp, readViews, untilRowsFilled } from '../sql/views.ts';
 import { until } from '../support/command.ts';
 import { RealLedger } from '../support/real-ledger.ts';
@@ -58,12 +55,7 @@ after(() => server.stop());
 /** Writes the rows into a schema of that release's version. */
 async function restore(schema: string): Promise<void> {
   const { migration: applied = [], ...tables } = older.tables;
-  const database = new Database({
-    ...{ url: server.url, schema, poolSize: 2, clock: systemClock, log: silent, onRetry: () => undefined },
-  });
-  const deadlineMs = systemClock.monotonicMs() + 20_000;
-  await migrate(database, { schema, deadlineMs, log: silent, migrations: MIGRATIONS.slice(0, applied.length) });
-  await database.close();
+  await migrateSchema(server.url, schema, applied.length);
   const sql = connect(server.url, schema);
   for (const { checksum } of await sql`select checksum from migration`) {
     assert.ok(
@@ -303,9 +295,7 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   assert.deepEqual((await toldToJoiners()).skip_upgrades, [180]);
   await ledger.stop();
 
-  const open = (schema: string) =>
-    new Database({ url: server.url, schema, poolSize: 2, clock: systemClock, log: silent, onRetry: () => undefined });
-  const [database, copy] = [open('potoroo'), open('restored')];
+  const [database, copy] = [openDatabase(server.url, 'potoroo'), openDatabase(server.url, 'restored')];
   for (const checked of [database, copy]) {
     const { faults } = await checked.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined));
     assert.deepEqual(faults, []);

@@ -6,7 +6,8 @@ import { splitBlocks } from '../../actors/byron/chain/block-stream.ts';
 import { readGenesis } from '../../actors/byron/chain/genesis.ts';
 import type { Point } from '../../actors/byron/storage/protocol.ts';
 import { ChainReader } from '../../actors/byron/storage/reader.ts';
-import { openChain, temporaryDirectory } from '../../actors/byron/storage/testing/chains.ts';
+import { openChain } from '../../actors/byron/storage/testing/chains.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../wasm/bytes.ts';
 
 /** A directory with mainnet blocks and genesis files, which are not part of the project. */
@@ -19,7 +20,7 @@ test('2,301 mainnet objects are stored on disk in the known layout, and survive 
   const rows: [number, number, number, number, number, number, number, string][] = JSON.parse(
     readFileSync(join(fixtures, 'mainnet/epoch0.index.json'), 'utf8'),
   ).rows;
-  const folder = temporaryDirectory(t);
+  const folder = temporaryDirectory();
   const chain = await openChain(folder, { genesis, blocksPerFile: 1_000 });
   const { added, refused } = await chain.add([...splitBlocks(run, true)]);
   assert.deepEqual({ added, refused }, { added: 2301, refused: null });

@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Behaviour, Envelope } from '../../../runtime/actor/actor.ts';
 import type { Protocol } from '../../../runtime/messaging/protocol.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
 import { startActor } from '../../../test/support/start-actor.ts';
 import { decodeBlock } from '../chain/block.ts';
@@ -14,7 +15,6 @@ import { hashKey } from '../chain/hashes.ts';
 import { addressOf, delegateOf, genesisText, K, MAKERS, pay, RICH, RICH_INPUT } from '../chain/testing/fixtures.ts';
 import storageActor from '../storage/index.ts';
 import type { StorageProtocol } from '../storage/protocol.ts';
-import { temporaryDirectory } from '../storage/testing/chains.ts';
 import forgeActor from './index.ts';
 import { formatKeyFile } from './io/keys.ts';
 
@@ -33,8 +33,8 @@ function clockAt(slot: number): VirtualClock {
 }
 
 /** A block producer's directory, with its keys. */
-function makerFolder(t: TestContext): string {
-  const folder = temporaryDirectory(t);
+function makerFolder(): string {
+  const folder = temporaryDirectory();
   writeFileSync(join(folder, 'key.json'), formatKeyFile(MAKER.seed, MAKER.key.subarray(32)));
   const name = [...certificates.keys()].sort()[TURN] as string;
   writeFileSync(join(folder, 'certificate.json'), JSON.stringify(JSON.parse(genesis).heavyDelegation[name]));
@@ -52,7 +52,7 @@ class Maker {
   }
 
   static async start(t: TestContext, folder: string, clock: VirtualClock): Promise<Maker> {
-    const database = temporaryDirectory(t);
+    const database = temporaryDirectory();
     const storage = await startActor(storageActor, { database, genesis, signatureShare: 0.22 }, {}, clock);
     const start = {
       genesis,
@@ -90,7 +90,7 @@ class Maker {
 }
 
 test('a delegate forges a block from pending items in each of its slots, starting at network launch', async (t) => {
-  const maker = await Maker.start(t, makerFolder(t), clockAt(-5));
+  const maker = await Maker.start(t, makerFolder(), clockAt(-5));
   await maker.look(MAKERS);
   assert.deepEqual(await maker.slots(), [TURN]);
   const outputs = [{ address: addressOf(RICH), lovelace: RICH_INPUT.lovelace - 200_000n }];
@@ -110,7 +110,7 @@ test('a delegate forges a block from pending items in each of its slots, startin
 });
 
 test('a slot is never forged twice: after a restart, without the slot record, or when the clock moves backward', async (t) => {
-  const folder = makerFolder(t);
+  const folder = makerFolder();
   const clock = clockAt(TURN);
   const first = await Maker.start(t, folder, clock);
   // Without a record, the current slot may already have been signed.
@@ -132,7 +132,7 @@ test('a slot is never forged twice: after a restart, without the slot record, or
 });
 
 test('the current slot is skipped if the slot record is truncated', async (t) => {
-  const folder = makerFolder(t);
+  const folder = makerFolder();
   const first = await Maker.start(t, folder, clockAt(-1));
   await first.look(2 * MAKERS);
   assert.deepEqual(await first.slots(), [TURN, TURN + MAKERS]);
@@ -144,7 +144,7 @@ test('the current slot is skipped if the slot record is truncated', async (t) =>
 });
 
 test('a lone block producer stops before it exceeds its signature threshold', async (t) => {
-  const maker = await Maker.start(t, makerFolder(t), clockAt(-1));
+  const maker = await Maker.start(t, makerFolder(), clockAt(-1));
   await maker.look(15 * MAKERS);
   assert.equal((await maker.slots()).length, Math.floor(0.22 * K));
 });

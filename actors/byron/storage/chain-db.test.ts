@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { systemClock } from '../../../runtime/clock.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519-cases.ts';
 import { headerOf } from '../chain/block.ts';
@@ -12,17 +13,7 @@ import type { ChainDb } from './chain-db.ts';
 import { HashIndex } from './hash-index.ts';
 import type { Point, TaggedHeader } from './protocol.ts';
 import { ChainReader } from './reader.ts';
-import {
-  boundary,
-  bytesOf,
-  FIRST,
-  type Grown,
-  genesis,
-  grow,
-  lineOf,
-  openChain,
-  temporaryDirectory,
-} from './testing/chains.ts';
+import { boundary, bytesOf, FIRST, type Grown, genesis, grow, lineOf, openChain } from './testing/chains.ts';
 
 const ORIGIN: Point = { slot: 0n, hash: new Uint8Array() };
 const pointOf = ({ slot, hash }: Grown): Point => ({ slot, hash });
@@ -40,7 +31,7 @@ function assertTip(chain: ChainDb, expected: Grown): void {
 }
 
 async function chainOf(t: TestContext, blocks: readonly Grown[]): Promise<ChainDb> {
-  const chain = await openChain(temporaryDirectory(t));
+  const chain = await openChain(temporaryDirectory());
   t.after(() => chain.close());
   const { refused } = await chain.add(bytesOf(blocks));
   assert.equal(refused, null);
@@ -119,7 +110,7 @@ test('a new block at the tip needs a signature that other nodes also accept', as
   const old = await chainOf(t, [FIRST, first]);
   assert.equal((await old.add([second.bytes])).refused, null);
   const clock = { ...systemClock, now: () => slotStartMs(genesis, second.slot) };
-  const fresh = await openChain(temporaryDirectory(t), { clock });
+  const fresh = await openChain(temporaryDirectory(), { clock });
   t.after(() => fresh.close());
   const { added, refused } = await fresh.add(bytesOf([FIRST, first, second]));
   assert.deepEqual([added, refused?.code], [2, 'BYRON_SIGNATURE']);

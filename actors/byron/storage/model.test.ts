@@ -3,23 +3,14 @@ import { readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { addressOf, K, pay, RICH, RICH_INPUT } from '../chain/testing/fixtures.ts';
 import { Ledger } from '../ledger/core/ledger.ts';
 import { replay } from '../ledger/core/replay.ts';
 import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
-import {
-  boundary,
-  bytesOf,
-  FIRST,
-  type Grown,
-  genesis,
-  grow,
-  lineOf,
-  openChain,
-  temporaryDirectory,
-} from './testing/chains.ts';
+import { boundary, bytesOf, FIRST, type Grown, genesis, grow, lineOf, openChain } from './testing/chains.ts';
 
 const FEE = 200_000n;
 
@@ -148,9 +139,9 @@ async function run(folder: string, events: readonly Event[]): Promise<void> {
   await chain.close();
 }
 
-test('the chain and ledger match a reference model after forks, crashes and torn files', async (t) => {
+test('the chain and ledger match a reference model after forks, crashes and torn files', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { minLength: 5, maxLength: 30 }), (events) => run(temporaryDirectory(t), events)),
+    fc.asyncProperty(fc.array(event, { minLength: 5, maxLength: 30 }), (events) => run(temporaryDirectory(), events)),
     { seed: 1, numRuns: 12, endOnFailure: true },
   );
 });

@@ -6,13 +6,14 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { pino } from 'pino';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { headerOf } from '../chain/block.ts';
 import { readGenesis } from '../chain/genesis.ts';
 import { genesisText, K } from '../chain/testing/fixtures.ts';
 import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
-import { bytesOf, FIRST, type Grown, genesis, grow, openChain, temporaryDirectory } from './testing/chains.ts';
+import { bytesOf, FIRST, type Grown, genesis, grow, openChain } from './testing/chains.ts';
 
 const WRITER = fileURLToPath(new URL('testing/writer-process.js', import.meta.url));
 const TORN_BYTES = 10;
@@ -43,8 +44,8 @@ function filesOf(folder: string): string[] {
   );
 }
 
-test('the chain recovers from any truncated file, reports it, and refetches at most one block', async (t) => {
-  const folder = temporaryDirectory(t);
+test('the chain recovers from any truncated file, reports it, and refetches at most one block', async () => {
+  const folder = temporaryDirectory();
   // Two and a half epochs, with some ledger snapshots.
   const line = [FIRST, ...grow(FIRST, 25 * K)];
   const first = await openChain(folder);
@@ -80,7 +81,7 @@ test('the chain recovers from any truncated file, reports it, and refetches at m
 });
 
 test('a killed process loses no data', async (t) => {
-  const folder = temporaryDirectory(t);
+  const folder = temporaryDirectory();
   const line = [FIRST, ...grow(FIRST, 3 * K)];
   const child = fork(WRITER, [folder]);
   await once(child, 'message');
@@ -103,8 +104,8 @@ test('a killed process loses no data', async (t) => {
   assert.equal(toHex(chain.tip!.hash), toHex(line.at(-1)!.hash));
 });
 
-test('a database from another network is rejected and left unchanged', async (t) => {
-  const folder = temporaryDirectory(t);
+test('a database from another network is rejected and left unchanged', async () => {
+  const folder = temporaryDirectory();
   const chain = await openChain(folder);
   await chain.add(bytesOf([FIRST, ...grow(FIRST, 2 * K)]));
   await chain.close();
@@ -118,7 +119,7 @@ test('a database from another network is rejected and left unchanged', async (t)
 });
 
 test('blocks are rejected with a coded error while the disk is full, and accepted once space is available', async (t) => {
-  const folder = temporaryDirectory(t);
+  const folder = temporaryDirectory();
   const line = [FIRST, ...grow(FIRST, 5)];
   const chain = await openChain(folder, { blocksPerFile: 3 });
   await chain.add(bytesOf(line.slice(0, 3)));

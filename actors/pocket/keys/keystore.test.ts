@@ -1,24 +1,22 @@
 import assert from 'node:assert/strict';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import fc from 'fast-check';
 import { hasCode } from '../../../runtime/errors.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { createKey, listKeys, loadKey, readPasswords } from './keystore.ts';
 import { parseNewPassword, parsePasswordCandidates } from './password-file.ts';
 
-function directoryFor(context: TestContext): string {
-  const directory = mkdtempSync(join(tmpdir(), 'keystore-'));
-  context.after(() => rmSync(directory, { recursive: true }));
-  return join(directory, 'keys');
+function newKeyDirectory(): string {
+  return join(temporaryDirectory(), 'keys');
 }
 
 const seed = Uint8Array.from({ length: 32 }, (_, i) => i);
 const PUBLIC_KEY = '03a107bff3ce10be1d70dd18e74bc09967e4d6309ba50d5f1ddc8664125531b8';
 
-test('an encrypted key decrypts only with its password', async (context) => {
-  const directory = directoryFor(context);
+test('an encrypted key decrypts only with its password', async () => {
+  const directory = newKeyDirectory();
   const created = await createKey(directory, { password: 'Ångström', name: 'validator', seed });
   assert.equal(created.publicKey, PUBLIC_KEY);
   assert.equal(created.encrypted, true);
@@ -32,8 +30,8 @@ test('an encrypted key decrypts only with its password', async (context) => {
   await assert.rejects(loadKey(created.path), { code: 'KEY_PASSWORD_MISSING' });
 });
 
-test('a password is the first line of a file that other users cannot read', async (context) => {
-  const file = `${directoryFor(context)}-password`;
+test('a password is the first line of a file that other users cannot read', async () => {
+  const file = `${newKeyDirectory()}-password`;
   for (const text of ['two words', 'two words\n', 'two words\r\nand more']) {
     writeFileSync(file, text, { mode: 0o600 });
     assert.deepEqual(await readPasswords(file), ['two words']);
@@ -65,16 +63,16 @@ test('a password is the same however its file was saved', () => {
   });
 });
 
-test('a key from 0.1.0 opens with the password file that it was created with', async (context) => {
+test('a key from 0.1.0 opens with the password file that it was created with', async () => {
   // That version used the first line verbatim.
   const file = Buffer.from('\ufeffsecret \r\n');
-  const { path } = await createKey(directoryFor(context), { password: '\ufeffsecret ', seed });
+  const { path } = await createKey(newKeyDirectory(), { password: '\ufeffsecret ', seed });
   assert.deepEqual((await loadKey(path, ...parsePasswordCandidates(file, 'secret'))).seed, seed);
   await assert.rejects(loadKey(path, 'secret'), { code: 'KEY_PASSWORD_WRONG' });
 });
 
-test('a key file is accepted in the forms that text editors save', async (context) => {
-  const { path } = await createKey(directoryFor(context), { unencrypted: true, seed });
+test('a key file is accepted in the forms that text editors save', async () => {
+  const { path } = await createKey(newKeyDirectory(), { unencrypted: true, seed });
   const text = readFileSync(path, 'utf8');
   const capitals = text.replace(/"[0-9a-f]{40,}"/g, (hex) => hex.toUpperCase().replace('"', '"0x'));
   for (const bytes of [`\ufeff${text.replaceAll('\n', '\r\n')}`, Buffer.from(`\ufeff${text}`, 'utf16le'), capitals]) {
@@ -84,8 +82,8 @@ test('a key file is accepted in the forms that text editors save', async (contex
   }
 });
 
-test('an unencrypted key is marked as unencrypted', async (context) => {
-  const created = await createKey(directoryFor(context), { unencrypted: true });
+test('an unencrypted key is marked as unencrypted', async () => {
+  const created = await createKey(newKeyDirectory(), { unencrypted: true });
   assert.equal(created.encrypted, false);
   assert.equal(created.name, created.address);
   const loaded = await loadKey(created.path);
@@ -93,8 +91,8 @@ test('an unencrypted key is marked as unencrypted', async (context) => {
   assert.equal(loaded.address, created.address);
 });
 
-test('existing keys are never overwritten, and no key is stored twice', async (context) => {
-  const directory = directoryFor(context);
+test('existing keys are never overwritten, and no key is stored twice', async () => {
+  const directory = newKeyDirectory();
   const first = await createKey(directory, { unencrypted: true, name: 'a', seed });
   const before = readFileSync(first.path, 'utf8');
   await assert.rejects(createKey(directory, { unencrypted: true, name: 'a' }), { code: 'KEY_EXISTS' });
@@ -102,8 +100,8 @@ test('existing keys are never overwritten, and no key is stored twice', async (c
   assert.equal(readFileSync(first.path, 'utf8'), before);
 });
 
-test('invalid names and passwords are rejected', async (context) => {
-  const directory = directoryFor(context);
+test('invalid names and passwords are rejected', async () => {
+  const directory = newKeyDirectory();
   for (const name of ['', '../x', 'a/b', '.hidden', 'x'.repeat(65)]) {
     await assert.rejects(createKey(directory, { unencrypted: true, name }), { code: 'KEY_NAME_INVALID' });
   }
@@ -112,8 +110,8 @@ test('invalid names and passwords are rejected', async (context) => {
   assert.deepEqual(await listKeys(directory), { keys: [], broken: [] });
 });
 
-test('listing needs no password and reports broken key files', async (context) => {
-  const directory = directoryFor(context);
+test('listing needs no password and reports broken key files', async () => {
+  const directory = newKeyDirectory();
   assert.deepEqual(await listKeys(directory), { keys: [], broken: [] });
   const second = await createKey(directory, { unencrypted: true, name: 'second' });
   const first = await createKey(directory, { unencrypted: true, name: 'first' });
@@ -127,8 +125,8 @@ test('listing needs no password and reports broken key files', async (context) =
   );
 });
 
-test('a file that is missing or readable by other users is rejected', async (context) => {
-  const { path } = await createKey(directoryFor(context), { unencrypted: true });
+test('a file that is missing or readable by other users is rejected', async () => {
+  const { path } = await createKey(newKeyDirectory(), { unencrypted: true });
   for (const mode of [0o640, 0o604, 0o620]) {
     chmodSync(path, mode);
     await assert.rejects(loadKey(path), { code: 'KEY_FILE_PERMISSIONS' });
@@ -138,8 +136,8 @@ test('a file that is missing or readable by other users is rejected', async (con
   await assert.rejects(loadKey(`${path}.none`), { code: 'KEY_FILE_MISSING' });
 });
 
-test('a modified file is rejected with an error code, and no error reveals the seed', async (context) => {
-  const { path } = await createKey(directoryFor(context), { unencrypted: true, seed });
+test('a modified file is rejected with an error code, and no error reveals the seed', async () => {
+  const { path } = await createKey(newKeyDirectory(), { unencrypted: true, seed });
   const text = readFileSync(path, 'utf8');
   const secret = Buffer.from(seed).toString('hex');
   const refused = async (content: string): Promise<void> => {
@@ -163,8 +161,8 @@ test('a modified file is rejected with an error code, and no error reveals the s
   );
 });
 
-test('the error for a modified file names the file and the problem', async (context) => {
-  const { path } = await createKey(directoryFor(context), { unencrypted: true, seed });
+test('the error for a modified file names the file and the problem', async () => {
+  const { path } = await createKey(newKeyDirectory(), { unencrypted: true, seed });
   const text = readFileSync(path, 'utf8');
   const cases: [string, RegExp][] = [
     [text.replace('"version": 1', '"version": 2'), /field version/],
@@ -180,8 +178,8 @@ test('the error for a modified file names the file and the problem', async (cont
   }
 });
 
-test('the plaintext part of an encrypted file cannot be replaced', async (context) => {
-  const { path, address } = await createKey(directoryFor(context), { password: 'p', seed });
+test('the plaintext part of an encrypted file cannot be replaced', async () => {
+  const { path, address } = await createKey(newKeyDirectory(), { password: 'p', seed });
   writeFileSync(path, readFileSync(path, 'utf8').replace(address, 'f'.repeat(40)));
   await assert.rejects(loadKey(path, 'p'), { code: 'KEY_PASSWORD_WRONG' });
 });

@@ -1,35 +1,35 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../../../wasm/bytes.ts';
 import { sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { blob, list, record } from '../../chain/cbor-writer.ts';
 import { delegateOf, genesisText, MAGIC } from '../../chain/testing/fixtures.ts';
-import { temporaryDirectory } from '../../storage/testing/chains.ts';
 import { cardanoCliKey } from '../testing/cardano-cli-key.ts';
 import { type LeaderCredentials, readLeaderCredentials } from './keys.ts';
 
 const delegate = delegateOf(0);
 const binary = cardanoCliKey(delegate);
 
-function read(t: TestContext, key: Uint8Array | string): LeaderCredentials {
-  const [keyFile, certificateFile] = ['key', 'certificate'].map((name) => join(temporaryDirectory(t), name));
+function read(key: Uint8Array | string): LeaderCredentials {
+  const [keyFile, certificateFile] = ['key', 'certificate'].map((name) => join(temporaryDirectory(), name));
   writeFileSync(keyFile!, key);
   writeFileSync(certificateFile!, JSON.stringify(Object.values(JSON.parse(genesisText()).heavyDelegation)[0]));
   return readLeaderCredentials(keyFile!, certificateFile!, MAGIC);
 }
 
-test('keys of cardano-cli and cardano-sl give the same signatures as OpenSSL', (t) => {
+test('keys of cardano-cli and cardano-sl give the same signatures as OpenSSL', () => {
   const envelope = JSON.stringify({ type: 'GenesisDelegateExtendedSigningKey_ed25519_bip32', cborHex: toHex(binary) });
   const legacy = record(blob(new Uint8Array(32)), record(binary), list(), record());
   for (const key of [binary, envelope, legacy]) {
     const message = Buffer.from(`a file of ${key.length} bytes`);
-    assert.equal(toHex(read(t, key).sign(message)), toHex(sign(delegate.seed, message)));
+    assert.equal(toHex(read(key).sign(message)), toHex(sign(delegate.seed, message)));
   }
 });
 
-test('an unusable key is refused with the cause, and the message never quotes it', (t) => {
+test('an unusable key is refused with the cause, and the message never quotes it', () => {
   const secret = toHex(delegate.seed);
   const refused: readonly (readonly [Uint8Array | string, RegExp])[] = [
     [binary.with(10, binary[10]! ^ 1), /corrupt or encrypted/],
@@ -41,7 +41,7 @@ test('an unusable key is refused with the cause, and the message never quotes it
   ];
   for (const [key, cause] of refused)
     assert.throws(
-      () => read(t, key),
+      () => read(key),
       ({ code, message }: NodeJS.ErrnoException) =>
         code === 'FORGE_KEY' && cause.test(message) && !message.includes(secret.slice(0, 8)),
       String(cause),

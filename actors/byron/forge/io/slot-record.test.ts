@@ -5,13 +5,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { temporaryDirectory } from '../../storage/testing/chains.ts';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { SlotRecord } from './slot-record.ts';
 
 const SIGNER = fileURLToPath(new URL('../testing/advancing-process.js', import.meta.url));
 
-test('a killed process has persisted every slot that it reported as recorded', async (t) => {
-  const path = join(temporaryDirectory(t), 'forge/record');
+test('a killed process has persisted every slot that it reported as recorded', async () => {
+  const path = join(temporaryDirectory(), 'forge/record');
   let last = 0n;
   for (let life = 0; life < 3; life++) {
     const child = fork(SIGNER, [path, last.toString()]);
@@ -34,8 +34,8 @@ test('a killed process has persisted every slot that it reported as recorded', a
   }
 });
 
-test('a torn write preserves the previous slot', (t) => {
-  const path = join(temporaryDirectory(t), 'record');
+test('a torn write preserves the previous slot', () => {
+  const path = join(temporaryDirectory(), 'record');
   const record = SlotRecord.open(path);
   assert.equal(record.last, undefined);
   for (const slot of [4n, 9n]) record.advance(slot);

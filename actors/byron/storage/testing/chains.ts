@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { pino } from 'pino';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { readGenesis } from '../../chain/genesis.ts';
@@ -54,12 +51,6 @@ export function lineOf(end: Grown): Grown[] {
 
 export function bytesOf(blocks: readonly ForgedBlock[]): Uint8Array[] {
   return blocks.map(({ bytes }) => bytes);
-}
-
-export function temporaryDirectory(t: { after(clean: () => void): void }): string {
-  const folder = mkdtempSync(join(tmpdir(), 'potoroo-byron-'));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
 }
 
 export function openChain(folder: string, options: Partial<ChainDbOptions> = {}): Promise<ChainDb> {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { findFreePort } from '../../../../runtime/testing/free-port.ts';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { until } from '../../../../test/support/command.ts';
 import { advance, startActor, type TestServer, testServer } from '../testing/harness.ts';
 import { queryValue } from '../testing/replica.ts';
@@ -24,7 +24,7 @@ describe('behind PgBouncer', { skip: PGBOUNCER === undefined && 'needs the packa
 
   before(async () => {
     [server, port] = [await testServer(), await findFreePort()];
-    const directory = mkdtempSync(join(tmpdir(), 'potoroo-pooler-'));
+    const directory = temporaryDirectory();
     const [users, config] = [join(directory, 'users'), join(directory, 'pgbouncer.ini')];
     const databases = ['session', 'transaction', 'statement'].map(
       (mode) => `${mode} = host=${server.embedded.socketDirectory} dbname=potoroo pool_mode=${mode}`,
@@ -37,7 +37,6 @@ describe('behind PgBouncer', { skip: PGBOUNCER === undefined && 'needs the packa
     const identity = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
     const pooler = spawn(PGBOUNCER!, [config], { ...identity, cwd: '/', stdio: 'ignore' });
     stopPooler = () => {
-      rmSync(directory, { recursive: true });
       pooler.kill('SIGKILL');
       return once(pooler, 'exit');
     };

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { chownSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { address, advance, connect, silent, startActor, type TestServer, testServer } from '../testing/harness.ts';
+import { openDatabase } from '../testing/earlier-rows.ts';
+import { address, advance, connect, startActor, type TestServer, testServer } from '../testing/harness.ts';
 import { HOSTILE_SETTINGS } from '../testing/hostile-settings.ts';
-import { Database } from './database.ts';
 import type { Sql } from './pool.ts';
 
 /** The user that the server runs as when root runs the node. */
@@ -40,10 +40,7 @@ describe('a server with custom settings', () => {
 
   it('does not override the settings that a database session relies on', async () => {
     const { url } = server;
-    const database = new Database({
-      ...{ url, schema: 'mine', poolSize: 2, clock: systemClock, log: silent },
-      onRetry: () => assert.fail('the connection was lost'),
-    });
+    const database = openDatabase(url, 'mine', () => assert.fail('the connection was lost'));
     const names = Object.keys({ ...HOSTILE_SETTINGS, ...DEFAULTS_OF_ROLE });
     const settings = await database.transaction(systemClock.monotonicMs() + 5_000, async (tx) => {
       // Longer than what the server allows.
@@ -128,7 +125,7 @@ HXe8QkzMI1+b24rbLhiIEgc=
 describe('a server over TCP that does not sync', () => {
   let server: TestServer;
   let port: number;
-  const folder = mkdtempSync(join(tmpdir(), 'potoroo-tls-'));
+  const folder = temporaryDirectory();
   const [keyFile, certificateFile] = [join(folder, 'key.pem'), join(folder, 'certificate.pem')];
   before(async () => {
     const probe = createServer().listen(0, '127.0.0.1');
@@ -141,16 +138,10 @@ describe('a server over TCP that does not sync', () => {
     const tls = { ssl: 'on', ssl_key_file: keyFile, ssl_cert_file: certificateFile };
     server = await testServer({ fsync: 'off', listen_addresses: '127.0.0.1', port: String(port), ...tls });
   });
-  after(async () => {
-    await server.stop();
-    rmSync(folder, { recursive: true });
-  });
+  after(() => server.stop());
   /** Whether the connection is encrypted. */
   const reach = async (url: string): Promise<boolean> => {
-    const database = new Database({
-      ...{ url, schema: 'public', poolSize: 2, clock: systemClock, log: silent },
-      onRetry: () => undefined,
-    });
+    const database = openDatabase(url, 'public');
     const query = (sql: Sql) => sql<{ ssl: boolean; name: string }[]>`
       select ssl, current_database() as name from pg_stat_ssl where pid = pg_backend_pid()`;
     const [row] = await database.run(systemClock.monotonicMs() + 2_000, query).finally(() => database.close());

@@ -9,12 +9,16 @@ export const ROW_VERSION = 14;
 
 const log = pino({ level: 'silent' });
 
+export function openDatabase(url: string, schema = 'potoroo', onRetry = (): void => undefined): Database {
+  return new Database({ url, schema, poolSize: 2, clock: systemClock, log, onRetry });
+}
+
 export async function withDatabase<T>(
   url: string,
   schema: string,
   work: (database: Database) => Promise<T>,
 ): Promise<T> {
-  const database = new Database({ url, schema, poolSize: 2, clock: systemClock, log, onRetry: () => undefined });
+  const database = openDatabase(url, schema);
   try {
     return await work(database);
   } finally {

@@ -7,7 +7,7 @@ import postgres from 'postgres';
 import { Registry } from 'prom-client';
 import type { Behaviour, Context, Envelope } from '../../../../runtime/actor/actor.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
-import { systemRandom } from '../../../../runtime/random.ts';
+import { testContext } from '../../../../runtime/testing/context.ts';
 import { keptText } from '../../../../runtime/testing/kept-text.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
@@ -170,9 +170,7 @@ export async function startActor(
   const metrics = new Registry();
   const text = options.genesis ?? testGenesis();
   const context: Context<PersistenceProtocol, PersistenceStart> = {
-    name: 'persistence',
-    incarnation: 1,
-    config: {
+    ...testContext<PersistenceStart>('persistence', {
       database: {
         url,
         read_url: '',
@@ -194,20 +192,16 @@ export async function startActor(
       skipUpgrades: options.skipUpgrades,
       snapshots,
       sharedTip,
-    },
-    clock: systemClock,
-    random: systemRandom,
-    log: silent,
+    }),
     metrics,
     peer: () => {
-      throw new Error('persistence asks nobody');
+      throw new Error('persistence has no peers');
     },
     emit: (_type, body) => {
       if (!('height' in body)) return;
       committed.push(body.height);
       lastEvent = body;
     },
-    observe: async () => [],
     fail: (error) => {
       failures.push(error);
     },

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { systemClock } from '../../../../../runtime/clock.ts';
 import { keptText } from '../../../../../runtime/testing/kept-text.ts';
 import { until } from '../../../../../test/support/command.ts';
+import { withDatabase } from '../../testing/earlier-rows.ts';
 import {
   address,
   advance,
@@ -16,7 +16,6 @@ import {
   testGenesis,
   testServer,
 } from '../../testing/harness.ts';
-import { Database } from '../database.ts';
 import { checkChain } from '../repair/check-chain.ts';
 import { createBackup } from './create-backup.ts';
 import { MANIFEST_FILE, type OnBytes, readManifest, tablePath } from './manifest.ts';
@@ -28,20 +27,17 @@ describe('backups', () => {
   let sql: ReturnType<typeof connect>;
   let first: string;
 
-  async function withDatabase<T>(schema: string, work: (database: Database) => Promise<T>): Promise<T> {
-    const options = { url: server.url, schema, poolSize: 2, clock: systemClock, log: silent };
-    const database = new Database({ ...options, onRetry: () => undefined });
-    return work(database).finally(() => database.close());
-  }
   const backUp = (directory: string, onBytes: OnBytes = () => undefined, schema = 'potoroo') =>
-    withDatabase(schema, (database) => createBackup(database, directory, { networkId: 'test', onBytes }));
+    withDatabase(server.url, schema, (database) => createBackup(database, directory, { networkId: 'test', onBytes }));
   const restore = (directory: string, schema: string, genesis = testGenesis()) =>
-    withDatabase(schema, async (database) => {
+    withDatabase(server.url, schema, async (database) => {
       const options = { directory, manifest: readManifest(directory), schema, genesis: keptText(genesis) };
       return restoreBackup(database, { ...options, log: silent, onBytes: () => undefined });
     });
   const check = (schema: string) =>
-    withDatabase(schema, (database) => database.transaction(Infinity, (tx) => checkChain(tx, () => undefined)));
+    withDatabase(server.url, schema, (database) =>
+      database.transaction(Infinity, (tx) => checkChain(tx, () => undefined)),
+    );
   const pay = async (to: TestActor) => {
     const { height } = await to.ask.tip({});
     return advance(to, { payments: [{ to: address(2), balance: height + 1n, validUntil: height + 3n }] });

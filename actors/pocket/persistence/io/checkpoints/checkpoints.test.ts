@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { systemClock } from '../../../../../runtime/clock.ts';
 import { pruneAll, RealLedger } from '../../../../../test/support/real-ledger.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { decodeValidatorSet } from '../../../chain/consensus/validators.ts';
@@ -17,7 +16,8 @@ import type { CheckpointVote } from '../../../chain/ibc/checkpoint-vote.ts';
 import { testVote } from '../../../chain/ibc/testing/checkpoints.ts';
 import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../../utility/testing/fixtures.ts';
-import { silent, type TestServer, testServer } from '../../testing/harness.ts';
+import { openDatabase } from '../../testing/earlier-rows.ts';
+import { type TestServer, testServer } from '../../testing/harness.ts';
 import { Database } from '../database.ts';
 import { checkChain } from '../repair/check-chain.ts';
 import { rollBack } from '../repair/rollback.ts';
@@ -70,8 +70,7 @@ describe('checkpoints on the real database', () => {
     server = await testServer();
     ledger = await RealLedger.start(server.url, { genesis: GENESIS, interval: 4 });
     restored = await RealLedger.start(server.url, { schema: 'restored', genesis: GENESIS });
-    const options = { url: server.url, schema: 'potoroo', poolSize: 2, clock: systemClock, log: silent };
-    database = new Database({ ...options, onRetry: () => undefined });
+    database = openDatabase(server.url);
   });
   after(async () => {
     await database.close();

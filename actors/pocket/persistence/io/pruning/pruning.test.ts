@@ -14,6 +14,7 @@ import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import { healthyPeers, startNode } from '../../../rpc/testing/node.ts';
 import { databaseConfigSchema } from '../../config.ts';
+import { openDatabase } from '../../testing/earlier-rows.ts';
 import {
   address,
   advance,
@@ -100,8 +101,7 @@ describe('a pruned chain', () => {
     home = join(server.home, 'node');
     createHome(home, { config: { database: { url: server.url } }, genesis: GENESIS });
     sql = connect(server.url);
-    const options = { url: server.url, schema: 'potoroo', poolSize: 2, clock: systemClock, log: silent };
-    database = new Database({ ...options, onRetry: () => undefined });
+    database = openDatabase(server.url);
     actor = await start();
     await grow(100);
   });
@@ -329,7 +329,7 @@ describe('a pruned chain', () => {
     const url = Object.assign(new URL(server.url), { username: 'plain', pathname: '/plain' }).href;
     const text = JSON.stringify({ ...JSON.parse(GENESIS), protocol_version: 3 });
     const own = connect(url);
-    const other = new Database({ url, schema: 'potoroo', poolSize: 2, clock: systemClock, log: silent, onRetry() {} });
+    const other = openDatabase(url);
     let node = await startActor(url, { genesis: text });
     t.after(() => Promise.all([node.stop(), own.end(), other.close()]));
     const keys: Uint8Array[] = [];

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type postgres from 'postgres';
-import { systemClock } from '../../../../../runtime/clock.ts';
 import { hasCode } from '../../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
 import { proveBeacon } from '../../../chain/blocks/beacon.ts';
@@ -10,6 +9,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { ACTOR_APP, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import { damageBalance } from '../../testing/damage.ts';
+import { withDatabase } from '../../testing/earlier-rows.ts';
 import {
   address,
   advance,
@@ -17,7 +17,6 @@ import {
   type draft,
   type Payment,
   seedOf,
-  silent,
   startActor,
   type TestServer,
   testGenesis,
@@ -25,7 +24,6 @@ import {
   VALIDATOR,
 } from '../../testing/harness.ts';
 import { ATOM, IBC_HISTORY } from '../../testing/ibc-history.ts';
-import { Database } from '../database.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 import { type ChainReport, checkChain } from './check-chain.ts';
 import { type RollbackResult, rollBack } from './rollback.ts';
@@ -94,19 +92,12 @@ describe('a stopped chain', () => {
       await actor.stop();
     }
   };
-  const withDatabase = async <T>(work: (database: Database) => Promise<T>): Promise<T> => {
-    const options = { url: server.url, schema, poolSize: 2, clock: systemClock, log: silent };
-    const database = new Database({ ...options, onRetry: () => undefined });
-    try {
-      return await work(database);
-    } finally {
-      await database.close();
-    }
-  };
   const back = (blocks: bigint): Promise<RollbackResult> =>
-    withDatabase((database) => rollBack(database, { blocks, genesis: parseGenesis(GENESIS) }));
+    withDatabase(server.url, schema, (database) => rollBack(database, { blocks, genesis: parseGenesis(GENESIS) }));
   const check = (): Promise<ChainReport> =>
-    withDatabase((database) => database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)));
+    withDatabase(server.url, schema, (database) =>
+      database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)),
+    );
   /** All rows, except pending data, schema metadata, known addresses, and the index, which `check` compares. */
   const rows = async (): Promise<Record<string, string[]>> => {
     const tables = await sql<{ name: string }[]>`

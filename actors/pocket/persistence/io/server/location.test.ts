@@ -4,7 +4,6 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   realpathSync,
   rmSync,
@@ -12,16 +11,15 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { pino } from 'pino';
 import { hasCode } from '../../../../../runtime/errors.ts';
+import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
 import { findOrphanedLocations, prepareLocation, recordLocation, removeLocation } from './location.ts';
 import { stopOrphanedServer } from './server.ts';
 
-const folder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-place-')));
-after(() => rmSync(folder, { recursive: true, force: true }));
+const folder = realpathSync(temporaryDirectory());
 
 describe('a corrupted database location record', () => {
   const home = join(folder, 'home');

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { hasCode } from '../../../../../runtime/errors.ts';
+import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
 import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import {
@@ -136,7 +136,7 @@ async function shown(actor: TestActor) {
 
 describe('snapshots', () => {
   let server: TestServer;
-  let folder: string;
+  const folder = temporaryDirectory();
   let nodes = 0;
   const actors: TestActor[] = [];
 
@@ -187,7 +187,6 @@ describe('snapshots', () => {
 
   before(async () => {
     server = await testServer({ max_connections: '80' });
-    folder = mkdtempSync(join(tmpdir(), 'potoroo-snapshots-'));
     origin = await start();
     await grow(origin.actor, HEIGHT + 1n);
     manifest = await made(origin.actor, HEIGHT);
@@ -196,7 +195,6 @@ describe('snapshots', () => {
   after(async () => {
     for (const actor of actors) await actor.stop();
     await server.stop();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   it('are identical on all nodes, regardless of the certificates that they hold', async () => {

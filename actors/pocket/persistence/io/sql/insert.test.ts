@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import fc from 'fast-check';
-import { systemClock } from '../../../../../runtime/clock.ts';
-import { silent, type TestServer, testServer } from '../../testing/harness.ts';
+import { openDatabase } from '../../testing/earlier-rows.ts';
+import { type TestServer, testServer } from '../../testing/harness.ts';
 import { Database, type Transaction } from '../database.ts';
 import { type ColumnValue, type CopyTarget, copyRows } from './copy.ts';
 import { insertRows } from './insert.ts';
@@ -50,14 +50,7 @@ describe('writing rows', () => {
   let database: Database;
   before(async () => {
     server = await testServer();
-    database = new Database({
-      url: server.url,
-      schema: 'public',
-      poolSize: 2,
-      clock: systemClock,
-      log: silent,
-      onRetry: () => undefined,
-    });
+    database = openDatabase(server.url, 'public');
     await database.run(
       Number.POSITIVE_INFINITY,
       (sql) => sql`
