@@ -81,7 +81,8 @@ function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
   }
   if (part === 'gateway') {
     const start: GatewayStart = {
-      ...{ gateway, ...place },
+      gateway,
+      ...place,
       keys: layout.gatewayKeys,
       usage: layout.usage,
       addressFile: layout.gatewayAddress,

@@ -35,7 +35,11 @@ export function makeChain(count: number, payments: number): ChainFiles {
     ];
   });
   const text = makeGenesis({
-    ...{ magic: MAGIC, k: K, startTimeSeconds: 1_500_000_000, slotDurationMs: 20_000, redeemable: [] },
+    magic: MAGIC,
+    k: K,
+    startTimeSeconds: 1_500_000_000,
+    slotDurationMs: 20_000,
+    redeemable: [],
     makers: makers.map(([maker]) => maker),
     balances: accounts.map(({ key }) => ({ address: addressOfKey(key, MAGIC), lovelace: BALANCE })),
   });
@@ -46,9 +50,18 @@ export function makeChain(count: number, payments: number): ChainFiles {
   for (let i = 0; i < count; i++) {
     const [maker, delegate] = makers[i % MAKERS] as [GenesisDelegation, Account];
     const parts = {
-      ...{ magic: MAGIC, slots: BigInt(10 * K), previous: last.hash, slot: BigInt(i), number: BigInt(i + 1) },
-      ...{ genesisKey: maker.genesisKey, mandate: mandates[i % MAKERS] as Uint8Array, version: [0, 0, 0] as const },
-      ...{ application: { name: 'bench', version: 1 }, certificates: [], proposal: undefined, votes: [] },
+      magic: MAGIC,
+      slots: BigInt(10 * K),
+      previous: last.hash,
+      slot: BigInt(i),
+      number: BigInt(i + 1),
+      genesisKey: maker.genesisKey,
+      mandate: mandates[i % MAKERS] as Uint8Array,
+      version: [0, 0, 0] as const,
+      application: { name: 'bench', version: 1 },
+      certificates: [],
+      proposal: undefined,
+      votes: [],
       transactions: accounts.slice(i * payments, (i + 1) * payments).map(payment),
     };
     last = makeBlock(parts, (message) => sign(delegate.seed, message));

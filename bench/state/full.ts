@@ -110,7 +110,8 @@ export async function measureFullState(maxBytes: number): Promise<FullStep[]> {
   const ports = (await choosePorts(2, [])) as [NodePorts, NodePorts];
   const genesis = JSON.stringify({
     ...JSON.parse(testGenesis()),
-    ...{ protocol_version: LATEST_VERSION, empty_block_interval_ms: EMPTY_BLOCK_MS },
+    protocol_version: LATEST_VERSION,
+    empty_block_interval_ms: EMPTY_BLOCK_MS,
     params: { max_state_bytes: String(maxBytes) },
   });
   const nodes: BenchNode[] = [];

@@ -28,8 +28,14 @@ export async function connect(location: ValkeyLocation, address: ValkeyAddress):
   const { username, password, database, isTls, caFile } = location;
   const ca = caFile === '' ? undefined : await readFile(caFile);
   const options: RedisOptions = {
-    ...{ username, password, connectTimeout: TIMEOUT_MS, commandTimeout: TIMEOUT_MS, disconnectTimeout: 0 },
-    ...{ maxRetriesPerRequest: 0, autoResendUnfulfilledCommands: false, enableReadyCheck: false },
+    username,
+    password,
+    connectTimeout: TIMEOUT_MS,
+    commandTimeout: TIMEOUT_MS,
+    disconnectTimeout: 0,
+    maxRetriesPerRequest: 0,
+    autoResendUnfulfilledCommands: false,
+    enableReadyCheck: false,
     ...(isTls && { tls: { ca } }),
   };
   const direct = { lazyConnect: true, enableOfflineQueue: false };
@@ -52,8 +58,13 @@ export async function connect(location: ValkeyLocation, address: ValkeyAddress):
   if (!IN_CLUSTER.test(info)) return { client: single, isCluster: false, canEvict };
   single.disconnect();
   const cluster = new Cluster([address], {
-    ...{ ...direct, redisOptions: options, clusterRetryStrategy: () => null, enableReadyCheck: false },
-    ...{ retryDelayOnFailover: 0, retryDelayOnClusterDown: 0, slotsRefreshInterval: SLOTS_REFRESH_MS },
+    ...direct,
+    redisOptions: options,
+    clusterRetryStrategy: () => null,
+    enableReadyCheck: false,
+    retryDelayOnFailover: 0,
+    retryDelayOnClusterDown: 0,
+    slotsRefreshInterval: SLOTS_REFRESH_MS,
     // The certificate must be checked against the host name, not against its address.
     dnsLookup: (host, done) => done(null, host),
   });

@@ -26,7 +26,12 @@ test('a URL has a login, several hosts, a database and options', () => {
       { host: 'a.example', port: 6_379 },
       { host: '::1', port: 7_000 },
     ],
-    ...{ isTls: true, username: 'me', password: 'p@ss', database: 2, caFile: '/ca.pem', prefix: 'test' },
+    isTls: true,
+    username: 'me',
+    password: 'p@ss',
+    database: 2,
+    caFile: '/ca.pem',
+    prefix: 'test',
   });
   const invalid = ['a:6379', 'http://a', 'valkey://', 'valkey://a:0', 'valkey://a,', 'valkey://a/x', 'valkey://:%@a'];
   for (const text of [...invalid, 'valkey://a?tls=1', 'valkey://a?ca_file=/ca.pem', 'valkey://a?prefix={x}'])

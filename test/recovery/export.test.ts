@@ -32,8 +32,11 @@ const OLD_GENESIS = ibcGenesis('a-1', {
   protocol_version: 4,
   address_prefix: 'old',
   groups: [OWNERS, OTHERS].map((address) => ({
-    ...{ address: toHex(address), members: POLICY.members.map(toHex) },
-    ...{ threshold: 2, delay_blocks: 0, voting_blocks: 500 },
+    address: toHex(address),
+    members: POLICY.members.map(toHex),
+    threshold: 2,
+    delay_blocks: 0,
+    voting_blocks: 500,
   })),
   servicers: [
     stakedEntry(RELAYER, 700n),

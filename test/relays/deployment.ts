@@ -92,7 +92,8 @@ export async function createDeployment(
     const backend = new ManagedProcess(
       [anvil(), '--port', String(ethereum), '--block-time', '1', '--mnemonic', MNEMONIC],
       {
-        ...{ log: join(directory, 'anvil.log'), url: backendUrl },
+        log: join(directory, 'anvil.log'),
+        url: backendUrl,
       },
     );
     const staking = stakingIn(network, { [SERVICE]: { url: backendUrl }, ...options.services });
@@ -106,7 +107,8 @@ export async function createDeployment(
     await staking.application(gatewayHome, entry!);
     const partOf = (name: 'servicer' | 'gateway', home: string, port: number): ManagedProcess =>
       new ManagedProcess([process.execPath, BIN, name, 'start', '--home', home], {
-        ...{ log: `${home}.log`, url: `http://127.0.0.1:${port}/v1/health` },
+        log: `${home}.log`,
+        url: `http://127.0.0.1:${port}/v1/health`,
       });
     const servicers = homes.map(({ home }, index) => partOf('servicer', home, relayed[index]!));
     const gateway = partOf('gateway', gatewayHome, entry!);

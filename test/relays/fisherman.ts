@@ -23,11 +23,18 @@ const SESSION_BLOCKS = 14;
 const KILLS = 4;
 /** The windows are long enough for a restart, and every report must be proved. */
 const GENESIS = {
-  ...{ block_interval_ms: 500, empty_block_interval_ms: 500 },
+  block_interval_ms: 500,
+  empty_block_interval_ms: 500,
   params: {
-    ...{ claim_window_close_offset: '12', proof_window_close_offset: '12', proof_request_probability_ppm: '1000000' },
-    ...{ app_unstaking_blocks: '90', servicer_unstaking_blocks: '90', fisherman_unstaking_blocks: '90' },
-    ...{ blocks_per_session: String(SESSION_BLOCKS), message_claim_fee: '0', message_proof_fee: '0' },
+    claim_window_close_offset: '12',
+    proof_window_close_offset: '12',
+    proof_request_probability_ppm: '1000000',
+    app_unstaking_blocks: '90',
+    servicer_unstaking_blocks: '90',
+    fisherman_unstaking_blocks: '90',
+    blocks_per_session: String(SESSION_BLOCKS),
+    message_claim_fee: '0',
+    message_proof_fee: '0',
   },
 };
 

@@ -34,11 +34,18 @@ const FEES_UPOKT = 2n;
 const PARALLEL = 64;
 const CALL = Buffer.from('{"jsonrpc":"2.0","id":1,"method":"eth_blockNumber"}');
 const GENESIS = {
-  ...{ protocol_version: 2, block_interval_ms: 250, empty_block_interval_ms: 250 },
+  protocol_version: 2,
+  block_interval_ms: 250,
+  empty_block_interval_ms: 250,
   params: {
-    ...{ blocks_per_session: String(SESSION_BLOCKS), session_grace: '1', claim_window_open_offset: '1' },
-    ...{ claim_window_close_offset: '6', proof_window_close_offset: '6', proof_request_probability_ppm: '1000000' },
-    ...{ compute_units_to_tokens_multiplier: String(UPOKT_PER_RELAY), compute_unit_cost_granularity: '1' },
+    blocks_per_session: String(SESSION_BLOCKS),
+    session_grace: '1',
+    claim_window_open_offset: '1',
+    claim_window_close_offset: '6',
+    proof_window_close_offset: '6',
+    proof_request_probability_ppm: '1000000',
+    compute_units_to_tokens_multiplier: String(UPOKT_PER_RELAY),
+    compute_unit_cost_granularity: '1',
     target_num_relays: String(Math.round(relaysPerSession / 10)),
   },
 };

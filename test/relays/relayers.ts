@@ -22,8 +22,12 @@ const SERVICE = '0021';
 const CLIENTS = 4;
 /** Every claim needs a proof, and the windows leave time for a takeover and for an outage. */
 const PARAMS = {
-  ...{ blocks_per_session: '20', claim_window_close_offset: '17', proof_window_close_offset: '17' },
-  ...{ app_unstaking_blocks: '80', servicer_unstaking_blocks: '80', proof_requirement_threshold: '1' },
+  blocks_per_session: '20',
+  claim_window_close_offset: '17',
+  proof_window_close_offset: '17',
+  app_unstaking_blocks: '80',
+  servicer_unstaking_blocks: '80',
+  proof_requirement_threshold: '1',
 };
 
 async function listen(server: Server): Promise<string> {

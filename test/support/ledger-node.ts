@@ -95,8 +95,11 @@ export class LedgerNode {
     const tip = await this.persistence.ask('tip', {});
     const height = tip.height + 1n;
     const terms = {
-      ...{ parent: tip.blockHash, height, timestamp_ms: tip.timestamp_ms + 1n },
-      ...{ proposer: tip.validators[0]!.address, quorumCertificate: tip.commitQc ?? new Uint8Array() },
+      parent: tip.blockHash,
+      height,
+      timestamp_ms: tip.timestamp_ms + 1n,
+      proposer: tip.validators[0]!.address,
+      quorumCertificate: tip.commitQc ?? new Uint8Array(),
       ...beaconAfter(tip, { genesis: this.#genesis }),
     };
     const { block, blockHash } = await this.#ledger.ask.propose(terms, envelope());

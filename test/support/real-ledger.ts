@@ -171,7 +171,11 @@ export async function pruneAll(url: string, schema: string, genesis: string): Pr
   const { blocksFrom } = await prune(
     { settings, genesis: parseGenesis(genesis), snapshots, isEmbedded: false },
     {
-      ...{ mode: 'once', keep: 1n, isRunning: false, clock: systemClock, log: silent },
+      mode: 'once',
+      keep: 1n,
+      isRunning: false,
+      clock: systemClock,
+      log: silent,
       signal: new AbortController().signal,
       onProgress: () => undefined,
     },

@@ -154,7 +154,15 @@ export class Forge {
     const bytesOf = (kind: number): Uint8Array[] =>
       items.filter((item) => item.kind === kind).map(({ bytes }) => bytes);
     const parts = {
-      ...{ magic, slots: BigInt(10 * k), previous, slot, number, genesisKey, mandate, version, application },
+      magic,
+      slots: BigInt(10 * k),
+      previous,
+      slot,
+      number,
+      genesisKey,
+      mandate,
+      version,
+      application,
       transactions: bytesOf(0).map((item) => {
         const { bytes, witnessBytes } = readTransaction(new CborReader(item));
         return { bytes, witnesses: witnessBytes };

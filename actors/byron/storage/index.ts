@@ -29,7 +29,10 @@ export default defineActor<StorageProtocol, StorageStart>({
     let follow: (takenBack: readonly VolatileBlock[]) => void = () => undefined;
     const chain = await ChainDb.open({
       folder: config.database,
-      ...{ genesis, clock, log, signatureShare: config.signatureShare },
+      genesis,
+      clock,
+      log,
+      signatureShare: config.signatureShare,
       onChange: (takenBack) => follow(takenBack),
     });
     const draft = () => chain.draft((chain.tip?.slot ?? -1n) + 1n);

@@ -155,7 +155,12 @@ function hosted<P extends Protocol, C>(
   const any = definition as unknown as ActorDefinition<Protocol, unknown>;
   const { name } = definition.protocol;
   const environment = {
-    ...{ name, incarnation: 1, config, clock, random: systemRandom, schedule },
+    name,
+    incarnation: 1,
+    config,
+    clock,
+    random: systemRandom,
+    schedule,
     log: log.child({ name }),
     fail: (error: unknown) => {
       throw error;

@@ -86,14 +86,23 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const facts = { height, staged: chain.state.stagedBlocks };
     log.info({ database: database.address, ...facts, took_ms: clock.monotonicMs() - startedMs }, 'chain opened');
     const snapshots = new Snapshots({
-      ...{ genesis, relays, settings, database, clock, log, metrics },
+      genesis,
+      relays,
+      settings,
+      database,
+      clock,
+      log,
+      metrics,
       directory: config.snapshots,
       interval: settings.snapshot_interval_blocks,
       openDatabase: () => connect(SNAPSHOT_CONNECTIONS),
     });
     await snapshots.open(height, deadlineMs);
     const monitor = new DatabaseMonitor({
-      ...{ database, sharedTip, clock, log },
+      database,
+      sharedTip,
+      clock,
+      log,
       chain: () => (chain.isRestoring ? null : chain.state),
       reload: (reason) => context.fail(reason),
     });
@@ -105,7 +114,10 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const diskGuard = new DiskGuard({ dataDirectory: config.dataDirectory, clock, log });
     await diskGuard.start();
     const indexer = new Indexer({
-      ...{ database, clock, log, metrics },
+      database,
+      clock,
+      log,
+      metrics,
       tip: () => chain.state.tip.header.height,
       copyBalances: () => chain.state.copyBalances(),
     });

@@ -25,15 +25,18 @@ import { CHEATERS, Cheaters } from './cheaters.ts';
 /** The length of a session in blocks. */
 const SESSION = 10;
 const GENESIS = {
-  ...{ block_interval_ms: 250, empty_block_interval_ms: 250 },
+  block_interval_ms: 250,
+  empty_block_interval_ms: 250,
   params: {
     blocks_per_session: String(SESSION),
-    ...{ claim_window_close_offset: '8', proof_window_close_offset: '8' },
+    claim_window_close_offset: '8',
+    proof_window_close_offset: '8',
     // Otherwise some false claims would be paid, offset by the penalties for the others.
     proof_request_probability_ppm: '1000000',
     // The scripted servicers do not mine, and their large claims would lower the target.
     target_num_relays: '1000000000',
-    ...{ app_unstaking_blocks: '50', servicer_unstaking_blocks: '50' },
+    app_unstaking_blocks: '50',
+    servicer_unstaking_blocks: '50',
   },
 };
 

@@ -153,12 +153,20 @@ export class StandInNode {
       return { error: true, code: 'SESSION_APPLICATION_UNKNOWN', message: 'no' };
     }
     const actor = ({ publicKey, address }: TestKey, serviceUrl: string) => ({
-      ...{ address: toHex(address), public_key: toHex(publicKey), chains: ['0021'], service_url: serviceUrl },
-      ...{ staked_amount: this.stake, output_addr: toHex(address) },
+      address: toHex(address),
+      public_key: toHex(publicKey),
+      chains: ['0021'],
+      service_url: serviceUrl,
+      staked_amount: this.stake,
+      output_addr: toHex(address),
     });
     return {
       session_id: toHex(this.sessionId(start, chain)),
-      ...{ session_height: start, num_session_blocks: 10, session_number: start / 10, chain, geozone: '' },
+      session_height: start,
+      num_session_blocks: 10,
+      session_number: start / 10,
+      chain,
+      geozone: '',
       application: { ...actor(this.application, ''), gateways: [toHex(this.delegate.address)] },
       servicers: this.#servicers.map(({ key, url }) => actor(key, url)),
       fishermen: [],

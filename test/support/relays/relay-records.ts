@@ -13,8 +13,12 @@ export const SESSION_ID = new Uint8Array(32).fill(3);
 export function recordsOf(count: number, number: number, sessionId: Uint8Array = SESSION_ID): Uint8Array[] {
   const metas = Array.from({ length: count }, (_, i) =>
     encodeRelayMeta({
-      ...{ sessionId, servicer: addressOf(servicer), signer, computeUnits: BigInt(i + 1) },
-      ...{ payloadHash: sha256(Uint8Array.of(i)), nonce: new Uint8Array(16).fill(number) },
+      sessionId,
+      servicer: addressOf(servicer),
+      signer,
+      computeUnits: BigInt(i + 1),
+      payloadHash: sha256(Uint8Array.of(i)),
+      nonce: new Uint8Array(16).fill(number),
     }),
   );
   const results = metas.map((meta) =>
@@ -23,8 +27,10 @@ export function recordsOf(count: number, number: number, sessionId: Uint8Array =
   const [request, response] = [signBatch('request', GATEWAY, metas), signBatch('response', SERVICER, results)];
   return metas.map((meta, i) =>
     encodeCountedRelay({
-      ...{ meta, request: leafSignature(request, i) },
-      ...{ result: results[i]!, response: leafSignature(response, i) },
+      meta,
+      request: leafSignature(request, i),
+      result: results[i]!,
+      response: leafSignature(response, i),
     }),
   );
 }

@@ -35,7 +35,10 @@ export async function startSender(
   const api = new NodeApi({ url: world.node.url, address_file: '' });
   const sessions = { current: (application: string, service: string) => fetchSession(api, application, service, 0n) };
   const sender = new BatchSender({
-    ...{ config: gatewayConfigSchema.parse(config ?? {}), random: systemRandom, guard: async () => true, sessions },
+    config: gatewayConfigSchema.parse(config ?? {}),
+    random: systemRandom,
+    guard: async () => true,
+    sessions,
     ...options,
   });
   world.ending(() => Promise.all([sender.close(), api.close()]));

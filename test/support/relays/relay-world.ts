@@ -71,13 +71,11 @@ export class RelayWorld {
     const keys = join(home, 'keys');
     await createKey(keys, { seed: key.seed, unencrypted: true });
     const section = servicerConfigSchema.parse({
-      ...{
-        port: 0,
-        node_url: this.node.url,
-        // The stand-in node makes a block only when a test says so.
-        max_chain_age_ms: 3_600_000,
-        services: { '0021': { url: backend } },
-      },
+      port: 0,
+      node_url: this.node.url,
+      // The stand-in node makes a block only when a test says so.
+      max_chain_age_ms: 3_600_000,
+      services: { '0021': { url: backend } },
       ...config,
     });
     const common = { keys, nodeAddressFile: '', isBesideNode: false };
@@ -118,7 +116,11 @@ export class RelayWorld {
     const applications = [{ address: toHex(this.node.application.address) }];
     const toStart = (input: GatewayInput) => ({
       gateway: gatewayConfigSchema.parse({ port: 0, node_url: this.node.url, applications, ...input }),
-      ...{ nodeAddressFile: '', keys, addressFile, usage: join(home, 'usage'), isBesideNode: false },
+      nodeAddressFile: '',
+      keys,
+      addressFile,
+      usage: join(home, 'usage'),
+      isBesideNode: false,
     });
     const metrics = new Registry();
     const running = await startActor(
@@ -132,7 +134,9 @@ export class RelayWorld {
     };
     this.ending(stop);
     return {
-      ...{ home, metrics, stop },
+      home,
+      metrics,
+      stop,
       url: readFileSync(addressFile, 'utf8').trim(),
       reload: async (next) => running.reconfigure?.(toStart(next)),
     };

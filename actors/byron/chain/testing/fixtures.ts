@@ -50,7 +50,10 @@ function makerOf(maker: number, delegate = delegateOf(maker)): GenesisDelegation
 /** @param magic set it to get another network with the same keys */
 export function genesisText(magic = MAGIC): string {
   return makeGenesis({
-    ...{ magic, k: K, startTimeSeconds: 1_600_000_000, slotDurationMs: 1000 },
+    magic,
+    k: K,
+    startTimeSeconds: 1_600_000_000,
+    slotDurationMs: 1000,
     makers: Array.from({ length: MAKERS }, (_, maker) => makerOf(maker)),
     balances: [{ address: addressOf(RICH), lovelace: BALANCE }],
     redeemable: [],

@@ -28,7 +28,11 @@ function accept() {
   const conversations: Conversation[] = [];
   const connection = new Connection(socket as unknown as Socket, {
     ...identity,
-    ...{ isOutbound: false, clock: { ...systemClock, after }, idleMs: IDLE_MS, onEstablished() {}, onBytes() {} },
+    isOutbound: false,
+    clock: { ...systemClock, after },
+    idleMs: IDLE_MS,
+    onEstablished() {},
+    onBytes() {},
     onConversation: (conversation) => conversations.push(conversation),
   });
   return {

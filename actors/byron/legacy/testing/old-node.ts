@@ -67,8 +67,14 @@ export class OldNode {
   #attach(socket: Socket, isOutbound: boolean, onEstablished: () => void): Connection {
     const { magic = MAGIC, answered } = this.#options;
     const connection = new Connection(socket, {
-      ...{ magic, peerData: encodePeerData(magic, answered), firstNonce: 1n },
-      ...{ isOutbound, clock: systemClock, idleMs: 600_000, onEstablished, onBytes: () => undefined },
+      magic,
+      peerData: encodePeerData(magic, answered),
+      firstNonce: 1n,
+      isOutbound,
+      clock: systemClock,
+      idleMs: 600_000,
+      onEstablished,
+      onBytes: () => undefined,
       onConversation: (conversation, kind) => {
         this.#answer(conversation, kind).then(conversation.close, (error) => connection.close(error));
       },

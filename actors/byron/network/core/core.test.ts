@@ -22,8 +22,11 @@ import { readTopology } from './topology.ts';
 const bytesOf = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'));
 const at = (slot: number): Point => ({ slot: BigInt(slot), hash: new Uint8Array(32).fill(slot) });
 const header = (slot: number, size = 700): OfferedHeader => ({
-  ...{ kind: 1, header: new Uint8Array(), size },
-  ...{ point: at(slot), blockNumber: BigInt(slot) },
+  kind: 1,
+  header: new Uint8Array(),
+  size,
+  point: at(slot),
+  blockNumber: BigInt(slot),
 });
 const slots = (headers: readonly OfferedHeader[]): number[] => headers.map(({ point }) => Number(point.slot));
 
@@ -119,8 +122,16 @@ test('legacy and current topology files are parsed, and invalid ones are rejecte
 
 test('addresses are classified by reachability', () => {
   const expected = {
-    ...{ '127.0.0.1': 0, '::1': 0, '10.1.2.3': 1, '172.31.0.1': 1, '192.168.0.1': 1, 'fd00::1': 1, '203.0.113.7': 2 },
-    ...{ '2001:db8::1': 2, '0:0:0:0:0:ffff:7f00:1': 0, '172.32.0.1': 2 },
+    '127.0.0.1': 0,
+    '::1': 0,
+    '10.1.2.3': 1,
+    '172.31.0.1': 1,
+    '192.168.0.1': 1,
+    'fd00::1': 1,
+    '203.0.113.7': 2,
+    '2001:db8::1': 2,
+    '0:0:0:0:0:ffff:7f00:1': 0,
+    '172.32.0.1': 2,
   };
   for (const [host, reach] of Object.entries(expected)) assert.equal(reachOf(host), reach, host);
   for (const host of [

@@ -84,8 +84,14 @@ test('balance lists have a fixed layout, and hold every valid amount', () => {
 
 test('packed receipts have details only for what is not a successful transfer', () => {
   const transfer: ReceiptRow = {
-    ...{ hash: filled(32, 1), replayKey: filled(32, 2), validUntilHeight: 2n ** 64n - 1n, code: 0, error: '' },
-    ...{ signer: filled(20, 3), recipient: filled(20, 4), messageType: 'utility.MessageSend' },
+    hash: filled(32, 1),
+    replayKey: filled(32, 2),
+    validUntilHeight: 2n ** 64n - 1n,
+    code: 0,
+    error: '',
+    signer: filled(20, 3),
+    recipient: filled(20, 4),
+    messageType: 'utility.MessageSend',
   };
   const rows = [
     transfer,

@@ -54,7 +54,10 @@ test('an export refunds open claims, pays out unstaking actors, and keeps what d
   const exported = exportGenesis(
     previous,
     {
-      ...{ timestamp_ms: 5_000n, accounts: previous.accounts, pools: previous.pools, services: [service] },
+      timestamp_ms: 5_000n,
+      accounts: previous.accounts,
+      pools: previous.pools,
+      services: [service],
       actors: [
         previous.validators[0]!,
         { ...previous.validators[1]!, pausedHeight: 77n },

@@ -82,7 +82,12 @@ export function exportGenesis(
   const ofType = (type: number): Actor[] => staying.filter((actor) => actor.type === type);
   const servicers = new Set(ofType(ACTOR_SERVICER).map(({ address }) => toHex(address)));
   const draft: FullGenesis = {
-    ...{ ...previous, networkId, genesisTime_ms: state.timestamp_ms, hasRelays: true, stateFile: null, ibcState: [] },
+    ...previous,
+    networkId,
+    genesisTime_ms: state.timestamp_ms,
+    hasRelays: true,
+    stateFile: null,
+    ibcState: [],
     // These transactions name no network, so all that the old chain committed could be replayed on the new one.
     allowV1Transactions: false,
     voteWeight: voteWeightInForce(state.params, previous.voteWeight),

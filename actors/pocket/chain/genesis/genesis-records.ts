@@ -75,7 +75,12 @@ const service = z
   })
   .transform(
     ({ id, name = '', owner = null, target = null, average_relays: average, ...prices }): Service => ({
-      ...{ id, name, owner, average, paid: 0n, terms: [] },
+      id,
+      name,
+      owner,
+      average,
+      paid: 0n,
+      terms: [],
       now: { ...parsePricesJson(prices), target },
     }),
   )

@@ -104,7 +104,10 @@ function actor(type: number) {
         pausedHeight: entry.paused_height,
         unstakingHeight: entry.unstaking_height,
         output: entry.output,
-        ...{ missedBlocks: 0n, punishedHeight: 0n, terms: [], gateways: entry.gateways ?? [] },
+        missedBlocks: 0n,
+        punishedHeight: 0n,
+        terms: [],
+        gateways: entry.gateways ?? [],
         ...actorOptions({ geoZone: entry.geo_zone, revenueShares: entry.revenue_shares }),
       }),
     );

@@ -21,13 +21,21 @@ const signer = publicKeyOf(GATEWAY);
 const servicer = publicKeyOf(SERVICER);
 const sessionId = new Uint8Array(32).fill(3);
 const TERMS: RecordTerms = {
-  ...{ sessionId, servicer, signers: [new Uint8Array(20), addressOf(signer)], minUnits: 5n },
-  ...{ target: null, secret: new Uint8Array() },
+  sessionId,
+  servicer,
+  signers: [new Uint8Array(20), addressOf(signer)],
+  minUnits: 5n,
+  target: null,
+  secret: new Uint8Array(),
 };
 
 const META: RelayMeta = {
-  ...{ sessionId, servicer: addressOf(servicer), signer, computeUnits: 5n },
-  ...{ payloadHash: new Uint8Array(32).fill(4), nonce: new Uint8Array(16).fill(5) },
+  sessionId,
+  servicer: addressOf(servicer),
+  signer,
+  computeUnits: 5n,
+  payloadHash: new Uint8Array(32).fill(4),
+  nonce: new Uint8Array(16).fill(5),
 };
 
 /** The record of a relay in a batch of `size`, with changes to what is signed. */
@@ -41,8 +49,10 @@ function record(meta: Partial<RelayMeta> = {}, result: Partial<RelayResult> = {}
   const proof = (side: BatchSide, seed: Uint8Array, leaves: Uint8Array[]) =>
     leafSignature(signBatch(side, seed, leaves), size - 1);
   return {
-    ...{ meta: metas.at(-1)!, request: proof('request', GATEWAY, metas) },
-    ...{ result: results.at(-1)!, response: proof('response', SERVICER, results) },
+    meta: metas.at(-1)!,
+    request: proof('request', GATEWAY, metas),
+    result: results.at(-1)!,
+    response: proof('response', SERVICER, results),
   };
 }
 

@@ -19,11 +19,19 @@ import {
 const bytes = (length: number, value = 7): Uint8Array => new Uint8Array(length).fill(value);
 const relay = { computeUnits: 1n, nonce: bytes(16), payload: bytes(5) };
 const BATCH: RelayBatch = {
-  ...{ id: 1n, application: bytes(20), service: '0001', sessionHeight: 0n, servicer: bytes(20) },
-  ...{ signer: bytes(32), signature: bytes(64), relays: [relay] },
+  id: 1n,
+  application: bytes(20),
+  service: '0001',
+  sessionHeight: 0n,
+  servicer: bytes(20),
+  signer: bytes(32),
+  signature: bytes(64),
+  relays: [relay],
 };
 const REQUEST: HttpRequest = {
-  ...{ method: 'POST', path: '/a?b=c', headers: [{ name: 'content-type', value: 'application/json' }] },
+  method: 'POST',
+  path: '/a?b=c',
+  headers: [{ name: 'content-type', value: 'application/json' }],
   body: bytes(100_000),
 };
 

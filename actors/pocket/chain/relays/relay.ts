@@ -127,7 +127,9 @@ export interface RelayResult {
 }
 
 const format = <D extends DescMessage>(schema: D, name: string, maxBytes = MAX_RELAY_BYTES): Format<D> => ({
-  ...{ schema, name, maxBytes },
+  schema,
+  name,
+  maxBytes,
   prefix: 'RELAY',
 });
 const BATCH = format(RelayBatchSchema, 'batch of relays');

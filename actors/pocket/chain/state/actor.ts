@@ -80,7 +80,10 @@ export interface Actor extends ActorOptions {
 export const NEW_ACTOR: Readonly<
   Pick<Actor, 'pausedHeight' | 'unstakingHeight' | 'missedBlocks' | 'punishedHeight' | 'terms' | 'gateways'>
 > = {
-  ...{ pausedHeight: NO_HEIGHT, unstakingHeight: NO_HEIGHT, missedBlocks: 0n, punishedHeight: 0n },
+  pausedHeight: NO_HEIGHT,
+  unstakingHeight: NO_HEIGHT,
+  missedBlocks: 0n,
+  punishedHeight: 0n,
   terms: [],
   gateways: [],
 };
@@ -137,7 +140,9 @@ export function decodeActor(bytes: Uint8Array): Actor {
   checkType(wire.actorType);
   checkKey(publicKey);
   const terms = wire.terms.map(({ until, chains, stake, gateways, ...options }) => ({
-    ...{ until, chains, gateways },
+    until,
+    chains,
+    gateways,
     stake: parseAmount(stake),
     ...actorOptions(options),
   }));

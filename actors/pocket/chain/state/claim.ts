@@ -47,8 +47,14 @@ export function decodeClaim(bytes: Uint8Array): Claim {
     bytes,
   );
   const claim = {
-    ...{ servicer, application, service, sessionHeight, root },
-    ...{ amount: parseAmount(amount), proved, settleHeight },
+    servicer,
+    application,
+    service,
+    sessionHeight,
+    root,
+    amount: parseAmount(amount),
+    proved,
+    settleHeight,
   };
   check(claim);
   return claim;

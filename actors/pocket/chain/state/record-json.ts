@@ -72,7 +72,9 @@ export function serviceSettingsJson({ target, ...prices }: ServiceSettings): Ser
 
 export function serviceJson({ id, name, owner, now, terms, average, paid }: Service): ServiceJson {
   return {
-    ...{ id, name, owner: owner === null ? '' : toHex(owner) },
+    id,
+    name,
+    owner: owner === null ? '' : toHex(owner),
     ...serviceSettingsJson(now),
     average_relays: average.toString(),
     paid: paid.toString(),
@@ -82,8 +84,11 @@ export function serviceJson({ id, name, owner, now, terms, average, paid }: Serv
 
 export function reportIdJson({ fisherman, servicer, application, service, sessionHeight }: ReportId) {
   return {
-    ...{ fisherman: toHex(fisherman), servicer: toHex(servicer), application: toHex(application) },
-    ...{ service, session_height: Number(sessionHeight) },
+    fisherman: toHex(fisherman),
+    servicer: toHex(servicer),
+    application: toHex(application),
+    service,
+    session_height: Number(sessionHeight),
   };
 }
 
@@ -100,8 +105,11 @@ export function reportCardsJson({ servicer, cards }: ReportCards): ReportCardsJs
   return {
     servicer: toHex(servicer),
     cards: cards.map((card) => ({
-      ...{ service: card.service, reports: card.reports.length, ...cardTotals(card) },
-      ...{ score_ppm: Number(cardScore(card)), pay_ppm: Number(payFactor(card)) },
+      service: card.service,
+      reports: card.reports.length,
+      ...cardTotals(card),
+      score_ppm: Number(cardScore(card)),
+      pay_ppm: Number(payFactor(card)),
     })),
   };
 }

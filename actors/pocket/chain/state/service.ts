@@ -89,7 +89,9 @@ export function encodeService(service: Service): Uint8Array {
   check(service);
   const { id, name, owner, now, terms, average, paid } = service;
   return encodeCanonical(ServiceSchema, {
-    ...{ id, name, average },
+    id,
+    name,
+    average,
     owner: owner ?? new Uint8Array(),
     now: writeSettings(now),
     terms: terms.map((term) => ({ until: term.until, ...writeSettings(term) })),
@@ -102,7 +104,9 @@ export function decodeService(bytes: Uint8Array): Service {
   const { id, name, owner, now, terms, average, paid } = decodeCanonical(SERVICE, bytes);
   ensure(now?.until === 0n, 'STATE', 'now', 'must be set, without a height');
   const service = {
-    ...{ id, name, average },
+    id,
+    name,
+    average,
     owner: owner.length === 0 ? null : owner,
     now: readSettings(now),
     terms: terms.map((term) => ({ until: term.until, ...readSettings(term) })),

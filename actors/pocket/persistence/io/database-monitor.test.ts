@@ -71,7 +71,10 @@ test('commits postpone the check, but not for ever', async () => {
     return 'started';
   };
   const monitor = new DatabaseMonitor({
-    ...{ clock, log: silent, database: { run } as unknown as Database, chain: () => ({}) as ChainState },
+    clock,
+    log: silent,
+    database: { run } as unknown as Database,
+    chain: () => ({}) as ChainState,
     sharedTip: new SharedTip(SharedTip.createMemory()),
     reload: () => assert.fail('reloaded'),
   });

@@ -42,12 +42,24 @@ const session = {
   params: [],
 };
 const claim = {
-  ...{ servicer: address(1), application: address(2), service: '0001', sessionHeight: 60n },
-  ...{ root: new Uint8Array(48).fill(3), amount: 7n, proved: true, settleHeight: 230n },
+  servicer: address(1),
+  application: address(2),
+  service: '0001',
+  sessionHeight: 60n,
+  root: new Uint8Array(48).fill(3),
+  amount: 7n,
+  proved: true,
+  settleHeight: 230n,
 };
 const report = {
-  ...{ ...claim, fisherman: address(3), root: new Uint8Array(32).fill(4) },
-  ...{ samples: 9, answered: 8, correct: 7, latencyP50Ms: 5, latencyP90Ms: 6 },
+  ...claim,
+  fisherman: address(3),
+  root: new Uint8Array(32).fill(4),
+  samples: 9,
+  answered: 8,
+  correct: 7,
+  latencyP50Ms: 5,
+  latencyP90Ms: 6,
 };
 const policy = {
   members: [address(1), address(2)].sort(compareBytes),
@@ -57,8 +69,14 @@ const policy = {
 };
 const group = newGroup(groupAddress(address(1), policy, 0), policy);
 const proposal = {
-  ...{ group: group.address, id: 1n, proposer: address(1), lastHeight: 20n, executableHeight: 0n },
-  ...{ messageType: 'utility.MessageSend', message: Uint8Array.of(1), approvals: [address(1)] },
+  group: group.address,
+  id: 1n,
+  proposer: address(1),
+  lastHeight: 20n,
+  executableHeight: 0n,
+  messageType: 'utility.MessageSend',
+  message: Uint8Array.of(1),
+  approvals: [address(1)],
 };
 
 const values: Record<ProvableTree, [Uint8Array, Uint8Array][]> = {

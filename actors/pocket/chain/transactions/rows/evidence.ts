@@ -66,8 +66,13 @@ function evidenceJson({ address, first, second }: Evidence) {
 /** A missing statement becomes one that fails validation. */
 function readStatement(wire: WireStatement | undefined): Statement {
   const { type, height, round, step, blockHash, justifyHash, signature } = wire ?? {
-    ...{ type: 0, height: 0n, round: 0, step: 0 },
-    ...{ blockHash: new Uint8Array(), justifyHash: new Uint8Array(), signature: new Uint8Array() },
+    type: 0,
+    height: 0n,
+    round: 0,
+    step: 0,
+    blockHash: new Uint8Array(),
+    justifyHash: new Uint8Array(),
+    signature: new Uint8Array(),
   };
   return { type, height, round, step, blockHash, justifyHash, signature };
 }

@@ -53,7 +53,12 @@ const transfer = row('utility.MessageTransfer', MessageTransferSchema, {
   }),
   wire: ({ type: _, amount, ...fields }) => ({ ...fields, amount: formatAmount(amount) }),
   read: ({ from, channel, denom, amount, receiver, timeoutNs, memo }) => ({
-    ...{ from, channel, denom, receiver, timeoutNs, memo },
+    from,
+    channel,
+    denom,
+    receiver,
+    timeoutNs,
+    memo,
     amount: readAmount(amount),
   }),
   check({ from, channel, denom, amount, receiver, timeoutNs, memo }) {
@@ -105,7 +110,10 @@ const rateLimit = row('utility.MessageRateLimit', MessageRateLimitSchema, {
     maxOutflow: String(maxOutflow ?? ''),
   }),
   read: ({ signer, channel, denom, maxInflow, maxOutflow, windowMs }) => ({
-    ...{ signer, channel, denom, windowMs },
+    signer,
+    channel,
+    denom,
+    windowMs,
     maxInflow: maxInflow === '' ? null : readAmount(maxInflow),
     maxOutflow: maxOutflow === '' ? null : readAmount(maxOutflow),
   }),

@@ -37,7 +37,12 @@ const claim = row('utility.MessageClaim', MessageClaimSchema, {
   json: (message) => ({ ...claimIdJson(message), root: toHex(message.root), signer: toHex(message.signer) }),
   wire: ({ type: _, ...fields }) => fields,
   read: ({ servicer, application, service, sessionHeight, root, signer }) => ({
-    ...{ servicer, application, service, sessionHeight, root, signer },
+    servicer,
+    application,
+    service,
+    sessionHeight,
+    root,
+    signer,
   }),
   check(message) {
     checkOnClaim(message);
@@ -58,7 +63,12 @@ const proof = row('utility.MessageProof', MessageProofSchema, {
     check(path?.nonMembershipLeaf.length === 0, 'TX_CLAIM_INVALID', 'the path must be a membership proof');
     const { sideNodes, bitMask, numSideNodes } = path;
     return {
-      ...{ servicer, application, service, sessionHeight, record, signer },
+      servicer,
+      application,
+      service,
+      sessionHeight,
+      record,
+      signer,
       ...(vrfProof.length === 0 ? {} : { vrfProof }),
       path: { sideNodes, bitMask, numSideNodes },
     };

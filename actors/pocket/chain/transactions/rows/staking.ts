@@ -31,7 +31,12 @@ const stake = row('utility.MessageStake', MessageStakeSchema, {
   }),
   wire: ({ output, amount, ...rest }) => ({ ...rest, amount: formatAmount(amount), outputAddress: output }),
   read: ({ actorType, publicKey, chains, amount, serviceUrl, outputAddress, signer, geoZone }) => ({
-    ...{ actorType, publicKey, chains, serviceUrl, signer, ...actorOptions({ geoZone }) },
+    actorType,
+    publicKey,
+    chains,
+    serviceUrl,
+    signer,
+    ...actorOptions({ geoZone }),
     amount: readAmount(amount),
     output: outputAddress,
   }),
@@ -51,7 +56,12 @@ const editStake = row('utility.MessageEditStake', MessageEditStakeSchema, {
   json: (message) => ({ address: toHex(message.address), ...stakeJson(message) }),
   wire: ({ amount, ...rest }) => ({ ...rest, amount: formatAmount(amount) }),
   read: ({ actorType, address, chains, amount, serviceUrl, signer, geoZone }) => ({
-    ...{ actorType, address, chains, serviceUrl, signer, ...actorOptions({ geoZone }) },
+    actorType,
+    address,
+    chains,
+    serviceUrl,
+    signer,
+    ...actorOptions({ geoZone }),
     amount: readAmount(amount),
   }),
   check(message) {

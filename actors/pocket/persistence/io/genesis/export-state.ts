@@ -51,7 +51,10 @@ export async function readBoundedState(
   const params = new Map((await paramsAt(tx(), height)).map(({ name, value }) => [name, value]));
   const owners = new Set([owner, ...[...params].flatMap(([name, value]) => (isOwnerParam(name) ? value : []))]);
   return {
-    ...{ timestamp_ms, params, accounts: [], services: [] },
+    timestamp_ms,
+    params,
+    accounts: [],
+    services: [],
     pools: await collect(balancesAt(tx(), 'pool', height)),
     actors: (await readActorRowsAt(tx(), height, null)).map(decodeActorRow),
     claims: await collect(recordsAt(tx(), 'claim', height)),

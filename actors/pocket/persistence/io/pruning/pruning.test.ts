@@ -43,9 +43,19 @@ const genesis = parseGenesis(GENESIS);
 const PAYEES = Array.from({ length: 30 }, (_, index) => address(index + 2));
 const PAYEE = toHex(PAYEES[0]!);
 const VALIDATOR_50: Actor = {
-  ...{ type: ACTOR_VALIDATOR, address: address(50), publicKey: publicKeyOf(seedOf(50)), output: address(50) },
-  ...{ chains: ['0001'], serviceUrl: 'validator:1', stakedAmount: 9n, terms: [], gateways: [] },
-  ...{ pausedHeight: NO_HEIGHT, unstakingHeight: NO_HEIGHT, missedBlocks: 0n, punishedHeight: 0n },
+  type: ACTOR_VALIDATOR,
+  address: address(50),
+  publicKey: publicKeyOf(seedOf(50)),
+  output: address(50),
+  chains: ['0001'],
+  serviceUrl: 'validator:1',
+  stakedAmount: 9n,
+  terms: [],
+  gateways: [],
+  pausedHeight: NO_HEIGHT,
+  unstakingHeight: NO_HEIGHT,
+  missedBlocks: 0n,
+  punishedHeight: 0n,
 };
 const OPTIONS = {
   mode: 'once',
@@ -68,7 +78,10 @@ describe('a pruned chain', () => {
 
   const start = (retention?: number) =>
     startActor(server.url, {
-      ...{ genesis: GENESIS, snapshots: join(home, 'snapshots'), interval: 1_000, proofHeights: 5 },
+      genesis: GENESIS,
+      snapshots: join(home, 'snapshots'),
+      interval: 1_000,
+      proofHeights: 5,
       ...(retention && { retention }),
     });
   const tip = async (): Promise<bigint> => (await actor.ask.tip({})).height;

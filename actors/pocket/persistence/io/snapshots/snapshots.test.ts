@@ -93,9 +93,18 @@ const staked = (number: number, stakedAmount: bigint): Actor => ({
 
 /** A vote at height 1 for the block whose hash repeats this byte. Persistence does not check its signature. */
 const commitVote = (byte: number): ConsensusMessage => ({
-  ...{ type: MESSAGE_VOTE, height: 1n, round: 0, step: STEP_COMMIT, blockHash: new Uint8Array(32).fill(byte) },
-  ...{ block: null, justify: null, proof: null, timeout: null },
-  ...{ address: address(99), signature: new Uint8Array(64), networkId: 'test' },
+  type: MESSAGE_VOTE,
+  height: 1n,
+  round: 0,
+  step: STEP_COMMIT,
+  blockHash: new Uint8Array(32).fill(byte),
+  block: null,
+  justify: null,
+  proof: null,
+  timeout: null,
+  address: address(99),
+  signature: new Uint8Array(64),
+  networkId: 'test',
 });
 
 /** The contents of each height: transfers with every kind of validity, and validators that stake and unstake. */
