@@ -49,10 +49,10 @@ interface Row {
 
 const began = machine();
 const peer = goProgram('gouroboros', 'gouroboros');
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
 
 function files(name: string, { genesis, blocks }: ChainFiles): [genesis: string, blocks: string] {
-  const paths: [string, string] = [join(folder, `${name}.json`), join(folder, `${name}.chunk`)];
+  const paths: [string, string] = [join(directory, `${name}.json`), join(directory, `${name}.chunk`)];
   writeFileSync(paths[0], genesis);
   writeFileSync(paths[1], blocks);
   return paths;
@@ -130,5 +130,5 @@ ${peer === null ? '' : legend}After validating ${objects} objects of a network w
     writeResult(flags.out, 'byron', { machine: began, rows, objects, memory_mb }, text);
   else process.stdout.write(text);
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

@@ -11,7 +11,7 @@ const SIZES = { empty: 1_000, small: 50_000, large: 1_000_000 };
 const PAUSE_MS = 500;
 /** Gossip starts meanwhile. */
 const WARM_UP_MS = 3_000;
-const PATIENCE_MS = 10_000;
+const WAIT_LIMIT_MS = 10_000;
 
 const { values: flags } = parseArgs({
   options: {
@@ -46,7 +46,7 @@ function receiveBlock(follower: Follower, delivery: Delivery): Promise<number> {
       if (block) done();
       if (delivery === 'pushed') return;
       const request = encodeSyncRequest({ kind: 'blocks', from: height, count: 1 });
-      follower.node.network.request(SERVER, request, PATIENCE_MS).then(done, reject);
+      follower.node.network.request(SERVER, request, WAIT_LIMIT_MS).then(done, reject);
     };
   });
 }

@@ -89,12 +89,12 @@ function metered(journal: Journal, meter: Meter): Pick<Journal, keyof Journal> {
   };
 }
 
-async function measure(folder: string, validators: number, blocks: number): Promise<Row> {
+async function measure(directory: string, validators: number, blocks: number): Promise<Row> {
   const keys = modelKeys(validators);
   const world = new World(keys, seededRandom(1n));
   const meter = new Meter();
   const { journal: metrics } = consensusMetrics(new Registry());
-  const options = { path: join(folder, `${validators}`), maxBytes: MAX_BYTES, circumstances: '', metrics };
+  const options = { path: join(directory, `${validators}`), maxBytes: MAX_BYTES, circumstances: '', metrics };
   const open = (): Journal => Journal.open({ ...options, log: pino({ level: 'silent' }) });
   for (const [index, { address }] of keys.validators.list.entries()) {
     const one = { address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false } as const;
@@ -157,13 +157,13 @@ ${lines.join('\n')}
 `;
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-bench-journal-'));
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-journal-'));
 try {
   const rows: Row[] = [];
   for (const count of flags.validators.split(','))
-    rows.push(await measure(folder, Number(count), Number(flags.blocks)));
+    rows.push(await measure(directory, Number(count), Number(flags.blocks)));
   const result = { date: today(), machine: machine(), rows };
   writeResult(flags.out, 'journal', result, markdown(result));
 } finally {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }

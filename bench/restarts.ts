@@ -37,12 +37,12 @@ interface Death {
   readonly recovery_ms: number;
 }
 
-function isFault(way: string): way is Fault {
-  return (FAULTS as readonly string[]).includes(way);
+function isFault(text: string): text is Fault {
+  return (FAULTS as readonly string[]).includes(text);
 }
 
-const ways = flags.by.split(',').filter(isFault);
-if (ways.length < flags.by.split(',').length) throw new Error(`--by takes ${FAULTS.join(', ')}; not ${flags.by}`);
+const faults = flags.by.split(',').filter(isFault);
+if (faults.length < flags.by.split(',').length) throw new Error(`--by takes ${FAULTS.join(', ')}; not ${flags.by}`);
 
 /** Crashes one actor of one node, and resolves when the whole node has recovered. */
 async function die(network: LocalNetwork, actor: string, node: number, by: Fault): Promise<Death> {
@@ -69,7 +69,7 @@ async function measure(network: LocalNetwork): Promise<Death[]> {
   for (let round = 0; round < Number(flags.count); round++) {
     for (const [index, [actor, numbers]] of [...homes].entries()) {
       const number = numbers[(round + index) % numbers.length]!;
-      const death = await die(network, actor, number, ways[round % ways.length]!);
+      const death = await die(network, actor, number, faults[round % faults.length]!);
       deaths.push(death);
       process.stderr.write(`${actor} of node ${number} by ${death.by}: ${Math.round(death.recovery_ms)} ms\n`);
     }
@@ -103,7 +103,7 @@ interface Result {
 }
 
 function markdown({ date, machine, command, height, actors, deaths }: Result): string {
-  const ways = [...new Set(deaths.map(({ by }) => by))].join(', ');
+  const faults = [...new Set(deaths.map(({ by }) => by))].join(', ');
   const rows = actors.map(
     ({ actor, n, p50_ms, p99_ms, max_ms }) => `| ${actor} | ${n} | ${p50_ms} | ${p99_ms} | ${max_ms} |`,
   );
@@ -111,7 +111,7 @@ function markdown({ date, machine, command, height, actors, deaths }: Result): s
 
 \`${command}\` on ${describeMachine(machine)}. All nodes, their databases and the load driver share this machine.
 
-The table shows the time from an actor's crash until it is ready again, as measured by its supervisor. Injected faults: ${ways}.
+The table shows the time from an actor's crash until it is ready again, as measured by its supervisor. Injected faults: ${faults}.
 One actor crashes at a time, on each node in turn. The chain ended at height ${height}. Restarting persistence also restarts utility,
 which depends on it. Percentiles use the nearest rank, so p99 equals the maximum below 100 crashes.
 

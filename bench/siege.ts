@@ -17,7 +17,7 @@ import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } fr
 
 const WARM_UP_MS = 20_000;
 /** Memory samples during the flood. Growth with its duration shows between samples. */
-const LOOKS = 4;
+const PROBES = 4;
 
 const { values: flags } = parseArgs({
   options: {
@@ -39,7 +39,7 @@ function memory(network: LocalNetwork): { besieged: number; other: number } {
   return { besieged: mb(1), other: mb(3) };
 }
 
-async function besieged(network: LocalNetwork) {
+async function underFlood(network: LocalNetwork) {
   // Real attackers would not compete for this machine's CPU.
   setPriority(constants.priority.PRIORITY_LOW);
   const node = network.node(1);
@@ -49,11 +49,11 @@ async function besieged(network: LocalNetwork) {
   const flood = new Flood({ address: node.p2p_address, networkId, rate: Number(flags.messages) });
   const urls = [node.rpc_url, network.node(2).rpc_url] as const;
   const spender = new DoubleSpender({ networkId, urls, besieged: node.address, seeds: [one!, other!] });
-  const looks = Array.from({ length: LOOKS }, (_, n) =>
-    sleep((seconds * 1_000 * (n + 1)) / LOOKS).then(() => memory(network)),
+  const probes = Array.from({ length: PROBES }, (_, n) =>
+    sleep((seconds * 1_000 * (n + 1)) / PROBES).then(() => memory(network)),
   );
   const intervals = await measureBlockIntervals(network, seconds);
-  const memoryMb = await Promise.all(looks);
+  const memoryMb = await Promise.all(probes);
   silence.end();
   await Promise.all([flood.end(), spender.end()]);
   const { sent, lives } = flood;
@@ -65,7 +65,7 @@ await withNetwork(['--load', flags.load], async (network) => {
   await sleep(WARM_UP_MS);
   const before = await measureBlockIntervals(network, seconds);
   const beforeMb = memory(network);
-  const siege = await besieged(network);
+  const siege = await underFlood(network);
   const memories = [beforeMb, ...siege.memory_mb];
   const result = { date: today(), machine: machine(), before, before_mb: beforeMb, siege };
   const text = `# Siege, ${result.date}
@@ -79,9 +79,9 @@ disconnected, and transfers from a double-spending client. The table shows block
 | before | ${formatIntervalCells(before)} |
 | besieged | ${formatIntervalCells(siege.intervals)} |
 
-| memory, MB | before | ${siege.memory_mb.map((_, n) => `after ${(seconds * (n + 1)) / LOOKS} s`).join(' | ')} |
-| --- | --- |${' --- |'.repeat(LOOKS)}
-| the flooded node | ${memories.map(({ besieged }) => besieged).join(' | ')} |
+| memory, MB | before | ${siege.memory_mb.map((_, n) => `after ${(seconds * (n + 1)) / PROBES} s`).join(' | ')} |
+| --- | --- |${' --- |'.repeat(PROBES)}
+| the flooded node | ${memories.map(({ besieged: flood }) => flood).join(' | ')} |
 | another node | ${memories.map(({ other }) => other).join(' | ')} |
 
 The node closed ${siege.closed} idle connections and disconnected the peer ${siege.lives - 1} times. The peer sent ${siege.sent} invalid messages. The node

@@ -10,7 +10,7 @@ import { keptText } from '../runtime/testing/kept-text.ts';
 import { measureFullState } from './state/full.ts';
 import { fullMarkdown } from './state/full-result.ts';
 import { measureMessages, messageTable } from './state/messages.ts';
-import type { NodeOrder, NodeReport } from './state/node.ts';
+import type { NodeReport, NodeTask } from './state/node.ts';
 import { Workload } from './state/workload.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './support/measure.ts';
 
@@ -42,10 +42,10 @@ interface Result {
   readonly rows: readonly Row[];
 }
 
-async function runNode(order: NodeOrder): Promise<NodeReport> {
+async function runNode(task: NodeTask): Promise<NodeReport> {
   const child = fork(new URL('./state/node.js', import.meta.url), { serialization: 'advanced' });
   const reports: NodeReport[] = [];
-  child.on('message', (report) => reports.push(report as NodeReport)).send(order);
+  child.on('message', (report) => reports.push(report as NodeReport)).send(task);
   const [code] = await once(child, 'close');
   if (reports[0] === undefined) throw new Error(`the node ended with ${code} and without a report`);
   return reports[0];

@@ -30,7 +30,7 @@ const { values: flags } = parseArgs({
 });
 
 /** Subscribers of one node, which count the events that they receive. */
-class Crowd {
+class Subscribers {
   readonly #clients: WebSocket[] = [];
   readonly #pulses: NodeJS.Timeout[] = [];
   events = 0;
@@ -46,7 +46,7 @@ class Crowd {
     client.on('close', () => this.lost++);
   }
 
-  leave(): void {
+  disconnect(): void {
     for (const pulse of this.#pulses) clearInterval(pulse);
     for (const client of this.#clients) client.removeAllListeners('close').terminate();
   }
@@ -62,7 +62,7 @@ await withNetwork(['--validators', flags.validators, '--load', flags.load], asyn
   await network.allRunning();
   await sleep(WARM_UP_MS);
   const without = await measureBlockIntervals(network, Number(flags.seconds));
-  const crowd = new Crowd();
+  const crowd = new Subscribers();
   const [clients, slow] = [Number(flags.clients), Number(flags.slow)];
   const node = network.node(1);
   for (let number = 0; number < clients; number++) await crowd.join(node.rpc_url, number < slow);
@@ -70,7 +70,7 @@ await withNetwork(['--validators', flags.validators, '--load', flags.load], asyn
   const metrics = await (await fetch(`${node.metrics_url}/metrics`)).text();
   const ended = metrics.split('\n').filter((line) => /subscribers_ended_total.*TOO_SLOW/.test(line));
   const cut = sumMetric(ended.join('\n'), 'potoroo_rpc_subscribers_ended_total');
-  crowd.leave();
+  crowd.disconnect();
   const result = { date: today(), machine: machine(), without, among, clients, slow, cut, lost: crowd.lost };
   writeResult(
     flags.out,

@@ -10,7 +10,7 @@ const START_TIMEOUT_MS = 120_000;
 const SHUTDOWN_MS = 2_500;
 
 /** Back-off of a non-critical group, long enough for a busy port to be released. */
-const REST_MS = 30_000;
+const COOLDOWN_MS = 30_000;
 
 /**
  * Young-generation size of the actors that need less than the default. A thread eventually fills its young generation,
@@ -36,18 +36,18 @@ function containerMemoryBytes(): number {
   return process.constrainedMemory() || Number.POSITIVE_INFINITY;
 }
 
-/** @param folder the actor's directory under `actors/` @param dependents those whose state derives from this one */
+/** @param directory the actor's directory under `actors/` @param dependents those whose state derives from this one */
 export function childSpec(
   { stall_timeout_ms, max_heap_mb, max_external_mb }: NodeConfig['supervision'],
-  folder: string,
+  directory: string,
   config: unknown,
   dependents: string[] = [],
 ): ChildSpec {
-  const name = folder.slice(folder.indexOf('/') + 1);
+  const name = directory.slice(directory.indexOf('/') + 1);
   const bundle = new URL(`threads/${name}.js`, BUILT);
   return {
     name,
-    module: new URL(`actors/${folder}/index${EXTENSION}`, BUILT).href,
+    module: new URL(`actors/${directory}/index${EXTENSION}`, BUILT).href,
     // Bundles exist only in the build output.
     ...(EXTENSION === '.js' ? { bundle: bundle.href } : {}),
     config,
@@ -70,7 +70,12 @@ export function backoffGroup(
   name: string,
   children: readonly ChildSpec[],
 ): GroupSpec {
-  return { name, children, intensity: restartIntensity(supervision), exceeded: { action: 'rest', restMs: REST_MS } };
+  return {
+    name,
+    children,
+    intensity: restartIntensity(supervision),
+    exceeded: { action: 'cool-down', cooldownMs: COOLDOWN_MS },
+  };
 }
 
 export function restartIntensity({

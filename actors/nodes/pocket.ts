@@ -169,8 +169,8 @@ export function supervisionGroups(
   const schedule = scheduleOf(genesis, config);
   const database = { ...config.database, url: databaseUrl };
   const dataDirectory = config.database.url === '' ? findDataDirectory(home) : undefined;
-  const child = <Config>(folder: string, start: Config, dependents: string[] = []): ChildSpec =>
-    childSpec(supervision, folder, start, dependents);
+  const child = <Config>(directory: string, start: Config, dependents: string[] = []): ChildSpec =>
+    childSpec(supervision, directory, start, dependents);
   const sharedTip = SharedTip.createMemory();
   const chain = [
     child<SignerStart>('pocket/signer', {

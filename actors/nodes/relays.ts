@@ -73,16 +73,16 @@ function withDrainTime(spec: ChildSpec, { drain_timeout_ms }: { readonly drain_t
 
 function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, layout: HomeLayout): GroupSpec {
   const { supervision, servicer, gateway } = config;
-  const place = { isBesideNode, nodeAddressFile: config.rpc.address_file || layout.rpcAddress };
+  const nodeAccess = { isBesideNode, nodeAddressFile: config.rpc.address_file || layout.rpcAddress };
   if (part === 'fisherman') {
     const { fishermanKeys: keys, reports } = layout;
-    const start: FishermanStart = { fisherman: config.fisherman, ...place, keys, reports };
+    const start: FishermanStart = { fisherman: config.fisherman, ...nodeAccess, keys, reports };
     return backoffGroup(config, part, [childSpec(supervision, 'pocket/fisherman', start)]);
   }
   if (part === 'gateway') {
     const start: GatewayStart = {
       gateway,
-      ...place,
+      ...nodeAccess,
       keys: layout.gatewayKeys,
       usage: layout.usage,
       addressFile: layout.gatewayAddress,
@@ -90,13 +90,13 @@ function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
     return backoffGroup(config, part, [withDrainTime(childSpec(supervision, 'pocket/gateway', start), gateway)]);
   }
   const { node_url, password_file, claim_below_fee, valkey_url } = servicer;
-  const common = { ...place, keys: layout.servicerKeys };
+  const common = { ...nodeAccess, keys: layout.servicerKeys };
   const miner: MinerStart = { node_url, password_file, claim_below_fee, valkey_url, ...common, logs: layout.relays };
-  const intake: ServicerStart = { servicer, ...common, addressFile: layout.relaysAddress };
-  const intakeSpec = withDrainTime(childSpec(supervision, 'pocket/servicer', intake), servicer);
+  const servicerStart: ServicerStart = { servicer, ...common, addressFile: layout.relaysAddress };
+  const servicerSpec = withDrainTime(childSpec(supervision, 'pocket/servicer', servicerStart), servicer);
   return backoffGroup(config, part, [
     childSpec(supervision, 'pocket/miner', miner),
-    { ...intakeSpec, limits: { ...intakeSpec.limits, youngHeapMb: YOUNG_HEAP_MB } },
+    { ...servicerSpec, limits: { ...servicerSpec.limits, youngHeapMb: YOUNG_HEAP_MB } },
   ]);
 }
 

@@ -44,7 +44,7 @@ export function makeChain(count: number, payments: number): ChainFiles {
     balances: accounts.map(({ key }) => ({ address: addressOfKey(key, MAGIC), lovelace: BALANCE })),
   });
   const genesis: Genesis = readGenesis(text);
-  const mandates = makers.map(([maker]) => makeCertificate(maker, 0n, MAGIC));
+  const certificates = makers.map(([maker]) => makeCertificate(maker, 0n, MAGIC));
   let last = makeBoundaryBlock(MAGIC, genesis.hash, 0n, 0n);
   const blocks = [last.bytes];
   for (let i = 0; i < count; i++) {
@@ -56,7 +56,7 @@ export function makeChain(count: number, payments: number): ChainFiles {
       slot: BigInt(i),
       number: BigInt(i + 1),
       genesisKey: maker.genesisKey,
-      mandate: mandates[i % MAKERS] as Uint8Array,
+      delegationCertificate: certificates[i % MAKERS] as Uint8Array,
       version: [0, 0, 0] as const,
       application: { name: 'bench', version: 1 },
       certificates: [],

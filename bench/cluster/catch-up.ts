@@ -147,11 +147,11 @@ async function syncLast(
 /** The height of the snapshot that a starting node restores, or null if it fetches its first block instead. */
 function awaitSnapshot(url: string): Promise<number | null> {
   const client = new NodeClient(url);
-  const look = async (): Promise<number | null | undefined> => {
+  const poll = async (): Promise<number | null | undefined> => {
     const { snapshot } = stateSchema.parse(await client.getJson('/v1/consensus/state')).sync;
     return snapshot ?? ((await latestHeight(client)) > 0 ? null : undefined);
   };
-  return until('a snapshot or a block', () => look().catch(() => undefined), SYNC_MS).finally(() => client.close());
+  return until('a snapshot or a block', () => poll().catch(() => undefined), SYNC_MS).finally(() => client.close());
 }
 
 async function readServed({ sites }: Network): Promise<number[]> {

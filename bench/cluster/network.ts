@@ -82,12 +82,12 @@ export function reachHeight(
   limitMs: number,
 ): Promise<number> {
   const client = new NodeClient(url);
-  const look = async (): Promise<number | false> => {
+  const poll = async (): Promise<number | false> => {
     for (const one of processes) one.assertRunning();
     const height = await latestHeight(client).catch(() => 0);
     return height >= least && height;
   };
-  return until(`height ${least} at ${url}`, look, limitMs).finally(() => client.close());
+  return until(`height ${least} at ${url}`, poll, limitMs).finally(() => client.close());
 }
 
 async function createHomes(layout: LocalnetLayout, plan: NetworkPlan): Promise<Pick<Network, 'sites' | 'signer'>> {

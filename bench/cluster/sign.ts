@@ -2,9 +2,9 @@
 import { workerData } from 'node:worker_threads';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
-import { type SigningOrder, seedOf, Workload } from './workload.ts';
+import { type SigningTask, seedOf, Workload } from './workload.ts';
 
-const { task, memory, accounts, thread, threads } = workerData as SigningOrder;
+const { task, memory, accounts, thread, threads } = workerData as SigningTask;
 const workload = new Workload(memory, accounts);
 for (let account = thread; account < accounts; account += threads) {
   if (task === 'addresses') workload.address(account).set(addressOf(publicKeyOf(seedOf(account))));

@@ -87,7 +87,7 @@ export async function measureUnderLoad(
     const measured: LoadMetrics[] = [];
     for (const { from, to } of windows) {
       await sleep(Math.max(0, startMs + from * 1_000 - performance.now()));
-      const metrics = await look(network, driver, to - from, sentBytes);
+      const metrics = await measure(network, driver, to - from, sentBytes);
       const disk = (validators[0]!.diskBytes() - diskBefore) / driver.figures().committed;
       measured.push({ ...metrics, ...(rate !== 0 && { disk_bytes_per_payment: disk }) });
     }
@@ -104,7 +104,7 @@ function endlessLoop() {
   return spawn(process.execPath, ['-e', script], { stdio: 'ignore', detached: true });
 }
 
-async function look(
+async function measure(
   { validators, processes }: Network,
   driver: LoadDriver,
   seconds: number,

@@ -77,9 +77,9 @@ export function potoroo(builds: readonly Build[]): System {
 export function cometBft(program: string): System {
   return ({ number, home, log, rpc, enter }, all) => {
     const own = `${home}-cometbft`;
-    const places = ['-home', own, '-genesis', homeLayout(home).genesis];
+    const paths = ['-home', own, '-genesis', homeLayout(home).genesis];
     const addresses = ['-p2p', all.map(({ p2p }) => p2p).join(), '-http', rpc];
-    const command = [...enter, program, ...places, '-number', `${number}`, ...addresses];
+    const command = [...enter, program, ...paths, '-number', `${number}`, ...addresses];
     return {
       name: 'CometBFT',
       url: `http://${rpc}`,

@@ -16,7 +16,7 @@ const HASH_BYTES = 32;
 const NONCE_DIGITS = 19;
 
 /** The work of one thread. */
-export interface SigningOrder {
+export interface SigningTask {
   readonly task: 'addresses' | 'transfers';
   readonly memory: SharedArrayBuffer;
   readonly accounts: number;
@@ -107,7 +107,7 @@ export async function prepareWorkload(accounts: number, count: number, cache: st
   return new Workload(memory, accounts);
 }
 
-async function runOnAllCores(order: Omit<SigningOrder, 'thread' | 'threads'>): Promise<void> {
+async function runOnAllCores(order: Omit<SigningTask, 'thread' | 'threads'>): Promise<void> {
   const threads = availableParallelism();
   const script = new URL('./sign.js', import.meta.url);
   const run = (thread: number) => once(new Worker(script, { workerData: { ...order, thread, threads } }), 'exit');

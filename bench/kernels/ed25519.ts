@@ -15,7 +15,7 @@ const ONE_BY_ONE = 32;
 const NOBLE = 4;
 const KNOWN_SIGNERS = 16;
 /** The kernel caches 4,096 keys. With this many signers, each key is evicted before it is used again. */
-const STRANGERS = 3 * 4_096;
+const UNCACHED_KEYS = 3 * 4_096;
 
 /** Batch sizes and their targets. */
 const SIZES = [
@@ -44,7 +44,7 @@ function signed(count: number, signers = count): Signed[] {
   });
 }
 
-function sure(valid: boolean): void {
+function assertValid(valid: boolean): void {
   if (!valid) throw new Error('a valid signature is refused');
 }
 
@@ -56,7 +56,7 @@ function batch(name: string, build: Build, items: readonly Signed[], count: numb
     name,
     operations: count,
     work: () => {
-      sure(kernel.verifyBatch(items.slice(next, next + count)).every(Boolean));
+      assertValid(kernel.verifyBatch(items.slice(next, next + count)).every(Boolean));
       next = next + 2 * count > items.length ? 0 : next + count;
     },
   };
@@ -67,7 +67,7 @@ function oneByOne(name: string, items: readonly Signed[], valid: (item: Signed) 
     name,
     operations: items.length,
     work: () => {
-      for (const item of items) sure(valid(item));
+      for (const item of items) assertValid(valid(item));
     },
   };
 }
@@ -113,13 +113,13 @@ export async function ed25519Rows(wanted: (id: string) => boolean): Promise<Row[
   const row = async (id: string, atLeast: number, work: string, ours: () => Candidate[], against = 'crypto.verify') => {
     if (wanted(id)) rows.push(rowOf({ id, work, at_least: atLeast }, await compare([...ours(), ...peers]), against));
   };
-  const strangers = signed(STRANGERS);
+  const uncached = signed(UNCACHED_KEYS);
   const friends = signed(4 * 1_024, KNOWN_SIGNERS);
   const batches = (items: readonly Signed[], count: number): Candidate[] =>
     builds().map(([name, build]) => batch(name, build, items, count));
   for (const [count, atLeast] of SIZES) {
     const work = `${count} signatures of distinct unknown keys, 200-byte messages`;
-    await row(batchId(count), atLeast, work, () => batches(strangers, count));
+    await row(batchId(count), atLeast, work, () => batches(uncached, count));
   }
   await row('ed25519-cached-1024', 11, `1,024 signatures of ${KNOWN_SIGNERS} known signers`, () =>
     batches(friends, 1_024),
@@ -129,13 +129,13 @@ export async function ed25519Rows(wanted: (id: string) => boolean): Promise<Row[
       const kernel = new Ed25519Kernel(build);
       let next = 0;
       const verifyNext = (): boolean => {
-        const { publicKey, message, signature } = strangers[next++ % strangers.length]!;
+        const { publicKey, message, signature } = uncached[next++ % uncached.length]!;
         return kernel.verify(publicKey, message, signature);
       };
       return oneByOne(name, few, verifyNext);
     }),
   );
   const native1024 = '1,024 signatures, against native code one by one';
-  await row('ed25519-native-1024', 2.9, native1024, () => batches(strangers, 1_024), 'sodium-native');
+  await row('ed25519-native-1024', 2.9, native1024, () => batches(uncached, 1_024), 'sodium-native');
   return rows;
 }

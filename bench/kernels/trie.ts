@@ -100,8 +100,9 @@ class TrieSuite {
       const { trie, entries } = this.#atMillion();
       const { root } = trie;
       const claims = unpacked(entries, PROOFS).map((entry) => ({ ...entry, proof: trie.prove(entry.key) }));
-      const many = (): void => sure(SparseMerkleTrie.verifyMany(root, claims).every((verdict) => verdict === true));
-      const each = (): void => sure(claims.every((claim) => SparseMerkleTrie.verify(root, claim, claim.proof)));
+      const many = (): void =>
+        assertValid(SparseMerkleTrie.verifyMany(root, claims).every((verdict) => verdict === true));
+      const each = (): void => assertValid(claims.every((claim) => SparseMerkleTrie.verify(root, claim, claim.proof)));
       const plan = { id, work: `verification of such a proof, ${PROOFS} at once`, at_least: 1.5 };
       const oneByOne = { name: 'potoroo, one by one', operations: PROOFS, work: each };
       return this.#row(plan, 11, await compare([ours(PROOFS, many), oneByOne]));
@@ -168,6 +169,6 @@ function ours(operations: number, work: () => unknown): Candidate {
   return { name: 'potoroo', operations, work };
 }
 
-function sure(valid: boolean): void {
+function assertValid(valid: boolean): void {
   if (!valid) throw new Error('a proof of the trie is refused');
 }

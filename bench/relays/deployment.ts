@@ -36,7 +36,7 @@ const PLAIN = fileURLToPath(new URL('./plain.js', import.meta.url));
  * they exit
  */
 export async function withDeployment<T>(use: (deployment: Deployment) => Promise<T>, profiles?: string): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
   const children: ChildProcess[] = [];
   const node = await StandInNode.start();
   // Keep the node's only block from becoming stale.
@@ -56,7 +56,7 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
     return { url: String((await once(stdout!, 'data'))[0]).trim(), pid: pid! };
   };
   const start = async (role: 'servicer' | 'gateway', seed: Uint8Array, section: object): Promise<Server> => {
-    const layout = homeLayout(join(folder, role));
+    const layout = homeLayout(join(directory, role));
     const [keys, addressFile] =
       role === 'servicer' ? [layout.servicerKeys, layout.relaysAddress] : [layout.gatewayKeys, layout.gatewayAddress];
     await createKey(keys, { seed, unencrypted: true });
@@ -85,6 +85,6 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
   } finally {
     for (const child of children) if (child.kill()) await once(child, 'exit');
     await node.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

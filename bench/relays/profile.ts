@@ -33,11 +33,11 @@ export function summarizeProfiles(directory: string, { startUs, endUs }: Period)
       timeDeltas = [],
       startTime,
     } = JSON.parse(readFileSync(join(directory, name), 'utf8')) as Profiler.Profile;
-    const places = new Map(nodes.map(({ id, callFrame }) => [id, placeOf(callFrame)]));
+    const functionNames = new Map(nodes.map(({ id, callFrame }) => [id, functionNameOf(callFrame)]));
     let timeUs = startTime;
     for (const [i, id] of samples.entries()) {
       timeUs += timeDeltas[i]!;
-      const place = places.get(id)!;
+      const place = functionNames.get(id)!;
       if (timeUs < startUs || timeUs > endUs || place === '(idle)') continue;
       counts.set(place, (counts.get(place) ?? 0) + 1);
       total++;
@@ -48,7 +48,7 @@ export function summarizeProfiles(directory: string, { startUs, endUs }: Period)
     .map(([place, count]) => ({ place, percent: Math.round((count / total) * 1_000) / 10 }));
 }
 
-function placeOf({ url, functionName, lineNumber, columnNumber }: Runtime.CallFrame): string {
+function functionNameOf({ url, functionName, lineNumber, columnNumber }: Runtime.CallFrame): string {
   if (url.startsWith('wasm:')) return 'WebAssembly: signature checks and hashes';
   if (url === '')
     return /^(?:\(|$)/.test(functionName) ? functionName || '(native)' : `native ${functionName.slice(0, 40)}`;

@@ -27,7 +27,7 @@ export class DoubleSpender {
   readonly #networkId: string;
   readonly #nodes: readonly [NodeClient, NodeClient];
   /** Address of the first node's validator. */
-  readonly #besieged: string;
+  readonly #target: string;
   /** Two accounts that send their balance back and forth. */
   #seeds: readonly [Uint8Array, Uint8Array];
   #isOver = false;
@@ -42,7 +42,7 @@ export class DoubleSpender {
   }) {
     this.#networkId = parts.networkId;
     this.#nodes = [new NodeClient(parts.urls[0]), new NodeClient(parts.urls[1])];
-    this.#besieged = parts.besieged;
+    this.#target = parts.besieged;
     this.#seeds = parts.seeds;
     this.#running = this.#run();
   }
@@ -72,7 +72,7 @@ export class DoubleSpender {
     }
     const { blocks } = await one.requestJson('/v1/query/blocks', { per_page: 1, sort: 'desc' }, latestSchema);
     const { height, proposer } = blocks[0];
-    if (proposer !== this.#besieged) return;
+    if (proposer !== this.#target) return;
     const pay = (amount: bigint) => this.#payment(amount, height + WINDOW_BLOCKS);
     const many = Array.from({ length: BATCH }, () => pay(share));
     const [taken, all] = await Promise.all([this.#submit(one, many), this.#submit(other, [pay(balance - FEE_UPOKT)])]);

@@ -7,7 +7,7 @@ import { startUnknownPeer } from '../../test/support/faults/unknown-peer.ts';
 
 const BURST_MS = 10;
 /** Delay before reconnecting. */
-const REST_MS = 1_000;
+const RETRY_MS = 1_000;
 const TRANSACTION_BYTES = 200;
 
 /** A peer that gossips invalid transactions. When disconnected, it reconnects under a new identity. */
@@ -37,7 +37,7 @@ export class Flood {
     while (!this.#isOver) {
       this.lives++;
       await this.#live();
-      await sleep(REST_MS);
+      await sleep(RETRY_MS);
     }
   }
 
@@ -50,7 +50,7 @@ export class Flood {
       pubsub.subscribe(this.#topic);
       while (connection.status === 'open' && !this.#isOver) {
         const next = sleep(BURST_MS);
-        if (pubsub.getSubscribers(this.#topic).length > 0) await this.#shout(pubsub);
+        if (pubsub.getSubscribers(this.#topic).length > 0) await this.#publish(pubsub);
         await next;
       }
     } catch {
@@ -60,7 +60,7 @@ export class Flood {
     }
   }
 
-  async #shout(pubsub: { publish(topic: string, bytes: Uint8Array): Promise<unknown> }): Promise<void> {
+  async #publish(pubsub: { publish(topic: string, bytes: Uint8Array): Promise<unknown> }): Promise<void> {
     for (let i = 0; i < this.#burst; i++) {
       await pubsub.publish(this.#topic, joinByteList([randomBytes(TRANSACTION_BYTES)]));
       this.sent++;

@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net';
 
 /** A different source address from the rest of the flood, because a node limits connections per host. */
 const HOST = '127.0.0.2';
-const REST_MS = 10_000;
+const RETRY_MS = 10_000;
 
 /** Idle connections. Each is reopened shortly after it is closed. */
 export class IdleConnections {
@@ -32,7 +32,7 @@ export class IdleConnections {
       const timer = setTimeout(() => {
         this.#pending.delete(timer);
         this.#open(port);
-      }, REST_MS);
+      }, RETRY_MS);
       this.#pending.add(timer);
     });
   }

@@ -11,7 +11,7 @@ const STEPS = 5;
 /** The colour-blind-safe Okabe-Ito palette. Colours repeat if there are more lines. */
 const COLOURS = ['#0072b2', '#d55e00', '#009e73', '#cc79a7', '#e69f00', '#56b4e9', '#000000', '#999999'];
 
-interface Look {
+interface ChartPoint {
   readonly at_s: number;
   readonly pid: number;
   readonly mb: number;
@@ -19,22 +19,22 @@ interface Look {
 
 /** An SVG chart of memory over time, with one line per process and a break at each restart. */
 export function memoryChart(samples: readonly Sample[]): string {
-  const lines = new Map<string, Look[]>();
+  const lines = new Map<string, ChartPoint[]>();
   for (const { at_s, processes } of samples) {
     for (const one of processes) {
       lines.set(one.name, [...(lines.get(one.name) ?? []), { at_s, pid: one.pid, mb: memoryOf(one) }]);
     }
   }
-  const looks = [...lines.values()].flat();
-  const lastSeconds = Math.max(1, ...looks.map(({ at_s }) => at_s));
-  const mostMb = Math.max(1, ...looks.map(({ mb }) => mb));
+  const points = [...lines.values()].flat();
+  const lastSeconds = Math.max(1, ...points.map(({ at_s }) => at_s));
+  const mostMb = Math.max(1, ...points.map(({ mb }) => mb));
   const x = (atSeconds: number): number => round(LEFT + (atSeconds / lastSeconds) * (WIDTH - LEFT - RIGHT));
   const y = (mb: number): number => round(HEIGHT - BOTTOM - (mb / mostMb) * (HEIGHT - TOP - BOTTOM));
   const drawn = [...lines.keys()].map((name, index) => {
     const colour = COLOURS[index % COLOURS.length]!;
     const dash = index < COLOURS.length ? '' : ' stroke-dasharray="4 3"';
-    const parts = livesOf(lines.get(name)!).map((life) => {
-      const points = life.map(({ at_s, mb }) => `${x(at_s)},${y(mb)}`).join(' ');
+    const parts = splitByProcess(lines.get(name)!).map((run) => {
+      const points = run.map(({ at_s, mb }) => `${x(at_s)},${y(mb)}`).join(' ');
       return `<polyline fill="none" stroke="${colour}"${dash} points="${points}"/>`;
     });
     const legend = text(WIDTH - RIGHT + 30, TOP + 18 * index + 4, name);
@@ -62,13 +62,13 @@ function axes(lastSeconds: number, mostMb: number, x: Scale, y: Scale): string {
     .join('\n');
 }
 
-function livesOf(looks: readonly Look[]): Look[][] {
-  const lives: Look[][] = [];
-  for (const look of looks) {
-    if (lives.at(-1)?.[0]?.pid === look.pid) lives.at(-1)!.push(look);
-    else lives.push([look]);
+function splitByProcess(points: readonly ChartPoint[]): ChartPoint[][] {
+  const runs: ChartPoint[][] = [];
+  for (const point of points) {
+    if (runs.at(-1)?.[0]?.pid === point.pid) runs.at(-1)!.push(point);
+    else runs.push([point]);
   }
-  return lives;
+  return runs;
 }
 
 function text(x: number, y: number, content: string): string {

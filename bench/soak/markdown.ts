@@ -74,8 +74,8 @@ function reportTable(report: Readonly<Record<string, unknown>>): string {
 
 function memoryRow({ name, lives, longest_life_s, memory_mb, slope }: ProcessSummary): string {
   const { begin, end, most } = memory_mb;
-  const life = `${(longest_life_s / 60).toFixed(1)} min`;
-  return `| ${name} | ${lives} | ${life} | ${begin} MB | ${end} MB | ${most} MB | ${slopeText(slope)} |`;
+  const lifetime = `${(longest_life_s / 60).toFixed(1)} min`;
+  return `| ${name} | ${lives} | ${lifetime} | ${begin} MB | ${end} MB | ${most} MB | ${slopeText(slope)} |`;
 }
 
 function slopeText(slope: Slope | null): string {

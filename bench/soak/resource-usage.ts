@@ -93,11 +93,11 @@ function tenths(value: number): number {
 }
 
 function descriptorsOf(pid: number): string[] {
-  const folder = `/proc/${pid}/fd`;
+  const directory = `/proc/${pid}/fd`;
   try {
-    return readdirSync(folder).map((name) => {
+    return readdirSync(directory).map((name) => {
       try {
-        return readlinkSync(`${folder}/${name}`);
+        return readlinkSync(`${directory}/${name}`);
       } catch {
         // The descriptor was closed during the scan.
         return '';

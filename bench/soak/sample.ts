@@ -48,14 +48,14 @@ export async function takeSample(network: LocalNetwork, atSeconds: number): Prom
   const { pid, nodes } = network.status;
   const table = new ProcessTable();
   const listening = listeners();
-  const look = (name: string, pids: readonly number[]) => processSample(name, pids, table, listening);
+  const sampleOf = (name: string, pids: readonly number[]) => processSample(name, pids, table, listening);
   const servers = nodes.map((node) => serverOf(node, table));
   return {
     at_s: atSeconds,
     processes: [
-      ...(pid === null ? [] : look('driver', [pid])),
-      ...nodes.flatMap((node) => (node.pid === null ? [] : look(`node ${node.number}`, [node.pid]))),
-      ...nodes.flatMap((node, index) => look(`database ${node.number}`, servers[index]!)),
+      ...(pid === null ? [] : sampleOf('driver', [pid])),
+      ...nodes.flatMap((node) => (node.pid === null ? [] : sampleOf(`node ${node.number}`, [node.pid]))),
+      ...nodes.flatMap((node, index) => sampleOf(`database ${node.number}`, servers[index]!)),
     ],
     nodes: await Promise.all(nodes.map(nodeSample)),
     descendants: pid === null ? 0 : table.descendants(pid).length,
@@ -125,16 +125,16 @@ async function textFrom(url: string): Promise<string | null> {
   }
 }
 
-function namesIn(folder: string): string[] {
+function namesIn(directory: string): string[] {
   try {
-    return readdirSync(folder);
+    return readdirSync(directory);
   } catch {
     return [];
   }
 }
 
-function megabytesIn(folder: string): number {
-  return Math.round(bytesIn(folder) / 1e5) / 10;
+function megabytesIn(directory: string): number {
+  return Math.round(bytesIn(directory) / 1e5) / 10;
 }
 
 /** Files may be created or removed during the scan. */

@@ -7,7 +7,7 @@ import { summarize } from './summary.ts';
 const EVERY_SECONDS = 10;
 const STORM = 60;
 
-function look(name: string, pid: number, ageSeconds: number, change: Partial<ProcessSample> = {}): ProcessSample {
+function sampleOf(name: string, pid: number, ageSeconds: number, change: Partial<ProcessSample> = {}): ProcessSample {
   return { ...ZERO_USAGE, name, pid, age_s: ageSeconds, processes: 1, ...change };
 }
 
@@ -27,7 +27,7 @@ function samples(count: number, at: (atSeconds: number, index: number) => Partia
 test('a long-lived process is measured after its warm-up', () => {
   const hour = samples(361, (atSeconds) => {
     const rssMb = atSeconds < 1_200 ? atSeconds * 10 : 300 + atSeconds / 360;
-    return { processes: [look('driver', 1, atSeconds, { rss_mb: rssMb, pss_mb: 1, threads: 12 })] };
+    return { processes: [sampleOf('driver', 1, atSeconds, { rss_mb: rssMb, pss_mb: 1, threads: 12 })] };
   });
   const [driver] = summarize(hour, STORM).processes;
   assert.ok(Math.abs(driver!.slope!.slope - 10) < 1e-6, JSON.stringify(driver));
@@ -38,7 +38,7 @@ test('a long-lived process is measured after its warm-up', () => {
 test('early growth of the chain and memory spikes caused by chaos do not count as a slope', () => {
   const hour = samples(361, (atSeconds, index) => {
     const rssMb = index % 50 === 40 ? 2_000 + atSeconds : Math.min(500, 300 + atSeconds / 5);
-    return { processes: [look('driver', 1, atSeconds, { rss_mb: rssMb })] };
+    return { processes: [sampleOf('driver', 1, atSeconds, { rss_mb: rssMb })] };
   });
   const [driver] = summarize(hour, STORM).processes;
   assert.ok(Math.abs(driver!.slope!.slope) < 1e-6, JSON.stringify(driver));
@@ -46,12 +46,14 @@ test('early growth of the chain and memory spikes caused by chaos do not count a
 });
 
 test('process runs are compared at equal uptime: low memory after each start is not a decline, and growth is detected', () => {
-  const lifeSeconds = 100;
+  const lifetimeSeconds = 100;
   const hour = (perHourMb: number): Sample[] =>
     samples(361, (atSeconds) => {
-      const ageSeconds = atSeconds % lifeSeconds;
+      const ageSeconds = atSeconds % lifetimeSeconds;
       const rssMb = 200 + ageSeconds + (perHourMb * atSeconds) / 3_600;
-      return { processes: [look('node 1', Math.floor(atSeconds / lifeSeconds), ageSeconds, { rss_mb: rssMb })] };
+      return {
+        processes: [sampleOf('node 1', Math.floor(atSeconds / lifetimeSeconds), ageSeconds, { rss_mb: rssMb })],
+      };
     });
   const slope = (perHourMb: number) => summarize(hour(perHourMb), STORM).processes[0]!.slope!;
   assert.ok(Math.abs(slope(0).slope) < 3, JSON.stringify(slope(0)));
@@ -61,7 +63,7 @@ test('process runs are compared at equal uptime: low memory after each start is 
 
 test('database memory is the proportional share of each of its processes', () => {
   const few = samples(20, (atSeconds) => ({
-    processes: [look('database 1', 1, 100 + atSeconds, { rss_mb: 500, pss_mb: 40, processes: 12, ports: [1, 2] })],
+    processes: [sampleOf('database 1', 1, 100 + atSeconds, { rss_mb: 500, pss_mb: 40, processes: 12, ports: [1, 2] })],
   }));
   const [database] = summarize(few, STORM).processes;
   assert.equal(database?.memory_mb.end, 40);
@@ -71,10 +73,10 @@ test('database memory is the proportional share of each of its processes', () =>
 test('restarts are summed across the runs of a node, and a restart storm is detected', () => {
   // Two restarts in a minute. Then a new process, whose counter starts again, has a hundred in its last minute.
   const restarts = [0, 1, 1, 2, 2, 2, 3, 3, null, 0, 1, 1, 1, 101];
-  const look = samples(restarts.length, (_atSeconds, index) => ({
+  const sampleOf = samples(restarts.length, (_atSeconds, index) => ({
     nodes: [node({ actor_restarts: restarts[index]!, pid: index < 8 ? 7 : 8, height: index })],
   }));
-  const summary = summarize(look, STORM);
+  const summary = summarize(sampleOf, STORM);
   assert.equal(summary.restarts.actors, 3 + 101);
   assert.equal(summary.restarts.nodes, 1);
   assert.equal(summary.restarts.storms, 1);

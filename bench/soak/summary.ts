@@ -75,19 +75,19 @@ export function summarize(samples: readonly Sample[], stormPerMinute: number): S
   };
 }
 
-interface Looked extends ProcessSample {
+interface TimedSample extends ProcessSample {
   readonly at_s: number;
 }
 
 function processSummary(name: string, samples: readonly Sample[]): ProcessSummary {
   const all = samples.flatMap(({ at_s, processes }) =>
-    processes.filter((one) => one.name === name).map((one): Looked => ({ ...one, at_s })),
+    processes.filter((one) => one.name === name).map((one): TimedSample => ({ ...one, at_s })),
   );
   const settledSeconds = SETTLED_SHARE * (samples.at(-1)?.at_s ?? 0);
-  const settled = withoutSwollen(all.filter(({ at_s }) => at_s >= settledSeconds));
+  const settled = withoutOutliers(all.filter(({ at_s }) => at_s >= settledSeconds));
   const lives = new Set(all.map(({ pid }) => pid)).size;
   const grown = all.filter(({ age_s }) => age_s >= YOUNG_SECONDS);
-  const over = (value: (one: Looked) => number): Change =>
+  const over = (value: (one: TimedSample) => number): Change =>
     changeOf(grown.map((one) => ({ x: one.at_s, y: value(one) })));
   const count = (key: CountName): Change => over((one) => (key === 'ports' ? one.ports.length : one[key]));
   return {
@@ -95,14 +95,14 @@ function processSummary(name: string, samples: readonly Sample[]): ProcessSummar
     lives,
     longest_life_s: Math.max(...all.map(({ age_s }) => age_s)),
     memory_mb: over(memoryOf),
-    slope: enough(lives === 1 ? fitSlope(settled.map(pointOf)) : ofManyLives(settled)),
+    slope: enough(lives === 1 ? fitSlope(settled.map(pointOf)) : slopeAcrossRestarts(settled)),
     counts: Object.fromEntries(COUNTS.map((key) => [key, count(key)])) as Record<CountName, Change>,
   };
 }
 
-function withoutSwollen(looks: readonly Looked[]): readonly Looked[] {
-  const mostMb = SWOLLEN * median(looks.map(memoryOf));
-  return looks.filter((look) => memoryOf(look) <= mostMb);
+function withoutOutliers(readings: readonly TimedSample[]): readonly TimedSample[] {
+  const mostMb = SWOLLEN * median(readings.map(memoryOf));
+  return readings.filter((reading) => memoryOf(reading) <= mostMb);
 }
 
 function enough(slope: Slope | null): Slope | null {
@@ -119,26 +119,26 @@ export function memoryOf({ name, rss_mb, pss_mb }: ProcessSample): number {
  * and so on). The slope shows whether a process of the same age uses more memory later in the run. Growth within one
  * long-lived process also counts.
  */
-function ofManyLives(looks: readonly Looked[]): Slope | null {
-  const grown = looks.filter(({ age_s }) => age_s >= YOUNG_SECONDS);
+function slopeAcrossRestarts(readings: readonly TimedSample[]): Slope | null {
+  const grown = readings.filter(({ age_s }) => age_s >= YOUNG_SECONDS);
   const classes = new Map<number, Point[]>();
-  for (const look of grown) {
-    const key = Math.floor(Math.log2(look.age_s / YOUNG_SECONDS));
-    classes.set(key, [...(classes.get(key) ?? []), pointOf(look)]);
+  for (const reading of grown) {
+    const key = Math.floor(Math.log2(reading.age_s / YOUNG_SECONDS));
+    classes.set(key, [...(classes.get(key) ?? []), pointOf(reading)]);
   }
   return fitCommonSlope([...classes.values()]);
 }
 
-function pointOf(look: Looked): Point {
-  return { x: look.at_s / HOUR_SECONDS, y: memoryOf(look) };
+function pointOf(reading: TimedSample): Point {
+  return { x: reading.at_s / HOUR_SECONDS, y: memoryOf(reading) };
 }
 
 function nodeSummary(node: number, samples: readonly Sample[]): Summary['nodes'][number] {
-  const looks = samples.flatMap(({ at_s, nodes }) =>
+  const readings = samples.flatMap(({ at_s, nodes }) =>
     nodes.filter((one) => one.node === node).map((one) => ({ ...one, at_s })),
   );
   const change = (key: NodeCountName): Change =>
-    changeOf(looks.flatMap((one) => (one[key] === null ? [] : { x: one.at_s, y: one[key] })));
+    changeOf(readings.flatMap((one) => (one[key] === null ? [] : { x: one.at_s, y: one[key] })));
   const changes = Object.fromEntries(NODE_COUNTS.map((key) => [key, change(key)]));
   return { node, ...(changes as Record<NodeCountName, Change>) };
 }
@@ -174,8 +174,8 @@ function restartsOf(samples: readonly Sample[], stormPerMinute: number): Restart
     minutes.set(minute, (minutes.get(minute) ?? 0) + more);
     before.set(node, { pid, restarts: actor_restarts });
   };
-  for (const { at_s, nodes: looks } of samples) {
-    for (const look of looks) count(look, Math.floor(at_s / MINUTE_SECONDS));
+  for (const { at_s, nodes: readings } of samples) {
+    for (const reading of readings) count(reading, Math.floor(at_s / MINUTE_SECONDS));
   }
   const lengthMin = Math.max(1, (samples.at(-1)?.at_s ?? 0) / MINUTE_SECONDS);
   const counts = [...minutes.values()];

@@ -8,7 +8,7 @@ import { toArrays } from '../../wasm/slices.ts';
 import { ProcessTable } from '../support/processes.ts';
 import { BARE_GENESIS } from './workload.ts';
 
-export interface NodeOrder {
+export interface NodeTask {
   readonly url: string;
   readonly serverPid: number;
   readonly genesisSource: PinnedText;
@@ -71,7 +71,7 @@ async function runBlocks(
   return { admissionMs, proposed };
 }
 
-async function measure({ url, serverPid, genesisSource, blocks, warmUpBlocks }: NodeOrder): Promise<NodeReport> {
+async function measure({ url, serverPid, genesisSource, blocks, warmUpBlocks }: NodeTask): Promise<NodeReport> {
   const [opening, beganMs] = [startCpuTimer(serverPid), performance.now()];
   const ledger = await RealLedger.start(url, { genesis: BARE_GENESIS, genesisSource, timeoutMs: 120_000 });
   const open = { wall_ms: performance.now() - beganMs, ...opening(), rss_mb: process.memoryUsage.rss() / 2 ** 20 };
@@ -91,5 +91,5 @@ async function measure({ url, serverPid, genesisSource, blocks, warmUpBlocks }: 
   return { open, block, splits: mean(proposed) };
 }
 
-const [order] = await once(process, 'message');
-process.send!(await measure(order as NodeOrder), () => process.exit());
+const [task] = await once(process, 'message');
+process.send!(await measure(task as NodeTask), () => process.exit());

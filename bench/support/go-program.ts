@@ -8,8 +8,8 @@ import { ROOT } from './measure.ts';
  */
 export function goProgram(name: string, title: string): string | null {
   const program = join(ROOT, 'dist', name);
-  const folder = join(ROOT, 'bench', 'peers', name);
-  const { error, status } = spawnSync('go', ['build', '-o', program, '.'], { cwd: folder, stdio: ['ignore', 2, 2] });
+  const directory = join(ROOT, 'bench', 'peers', name);
+  const { error, status } = spawnSync('go', ['build', '-o', program, '.'], { cwd: directory, stdio: ['ignore', 2, 2] });
   if (status === 0) return program;
   const reason = error ? 'there is no Go (https://go.dev/dl)' : 'it does not build';
   process.stderr.write(`${title} is left out: ${reason}\n`);

@@ -69,10 +69,10 @@ export function today(): string {
   return new Date().toISOString().slice(0, 10);
 }
 
-/** Writes `<folder>/<name>.json` and `.md`, and prints the text. */
-export function writeResult(folder: string, name: string, result: unknown, text: string): void {
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, `${name}.json`), `${JSON.stringify(result, null, 2)}\n`);
-  writeFileSync(join(folder, `${name}.md`), text);
+/** Writes `<directory>/<name>.json` and `.md`, and prints the text. */
+export function writeResult(directory: string, name: string, result: unknown, text: string): void {
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, `${name}.json`), `${JSON.stringify(result, null, 2)}\n`);
+  writeFileSync(join(directory, `${name}.md`), text);
   process.stdout.write(text);
 }

@@ -55,8 +55,8 @@ test('a slow oscillation gives a larger error than fast noise of the same amplit
 
 test('groups at different levels share a slope', () => {
   // Each process starts low, so one fit over all points would show a decrease.
-  const life = (start: number, level: number): Point[] =>
+  const run = (start: number, level: number): Point[] =>
     [0, 1, 2, 3].map((age) => ({ x: start + age, y: level + 3 * age }));
-  near(fitCommonSlope([life(0, 100), life(10, 50), life(20, 10)])?.slope, 3);
-  near(fitCommonSlope([[{ x: 100, y: 1e9 }], life(0, 5)])?.slope, 3);
+  near(fitCommonSlope([run(0, 100), run(10, 50), run(20, 10)])?.slope, 3);
+  near(fitCommonSlope([[{ x: 100, y: 1e9 }], run(0, 5)])?.slope, 3);
 });

@@ -96,9 +96,9 @@ function sentBy({ pid }: BackgroundProcess): number {
 }
 
 function whileRunning(program: BackgroundProcess, what: string, isReady: () => boolean): Promise<true> {
-  const look = (): boolean => {
+  const poll = (): boolean => {
     program.assertRunning();
     return isReady();
   };
-  return until<true>(what, look, START_MS);
+  return until<true>(what, poll, START_MS);
 }

@@ -6,9 +6,9 @@ import { pathToFileURL } from 'node:url';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { runCompiled } from './compiled-code.ts';
 
-const folder = temporaryDirectory();
-const compiled = join(folder, 'compiled');
-const script = pathToFileURL(join(folder, 'actor.cjs'));
+const directory = temporaryDirectory();
+const compiled = join(directory, 'compiled');
+const script = pathToFileURL(join(directory, 'actor.cjs'));
 const seen: string[] = [];
 (globalThis as { seen?: string[] }).seen = seen;
 
@@ -59,7 +59,7 @@ describe('the script of an actor', () => {
   });
 
   it('names source files in stack traces when source maps are enabled', () => {
-    const mapped = join(folder, 'mapped.cjs');
+    const mapped = join(directory, 'mapped.cjs');
     const map = { version: 3, sources: ['original.ts'], names: [], mappings: 'AAAA' };
     writeFileSync(`${mapped}.map`, JSON.stringify(map));
     writeFileSync(mapped, 'keepCode(); seen.push(new Error(moduleUrl).stack);\n//# sourceMappingURL=mapped.cjs.map\n');

@@ -55,11 +55,11 @@ function readKept(path: string): Buffer | undefined {
 }
 
 function keep(path: string, script: Script): void {
-  const folder = dirname(path);
+  const directory = dirname(path);
   try {
     // The owner of the installation could not delete files that root leaves there.
-    if (process.getuid !== undefined && process.getuid() !== statSync(dirname(folder)).uid) return;
-    mkdirSync(folder, { recursive: true });
+    if (process.getuid !== undefined && process.getuid() !== statSync(dirname(directory)).uid) return;
+    mkdirSync(directory, { recursive: true });
     const code = script.createCachedData();
     const sum = Buffer.alloc(SUM_BYTES);
     sum.writeUInt32BE(crc32(code));

@@ -76,7 +76,7 @@ export interface PortBinding {
   readonly peer: string;
   readonly incarnation: number;
   readonly port: MessagePort;
-  readonly speaks: readonly string[];
+  readonly protocolNames: readonly string[];
   readonly listener: boolean;
 }
 

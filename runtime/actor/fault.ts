@@ -2,18 +2,18 @@ import { CodedError } from '../errors.ts';
 import type { Fault } from '../supervision/child-spec.ts';
 
 /** The size and interval of allocations. They reach a limit of 1 GB within two seconds. */
-const GULP_BYTES = 32 << 20;
-const GULP_MS = 40;
+const ALLOCATION_BYTES = 32 << 20;
+const ALLOCATION_INTERVAL_MS = 40;
 
 /** The exit code of the `exit` fault. Code 0 would count as a normal exit. */
 const EXIT_CODE = 7;
 
 /** Crashes this thread in the given way, in a separate event loop turn. The crash is real, not simulated. */
 export function injectFault(fault: Exclude<Fault, 'terminate'>): void {
-  setImmediate(DEEDS[fault]);
+  setImmediate(INJECTORS[fault]);
 }
 
-const DEEDS: Readonly<Record<Exclude<Fault, 'terminate'>, () => void>> = {
+const INJECTORS: Readonly<Record<Exclude<Fault, 'terminate'>, () => void>> = {
   throw: () => {
     throw injected('throw');
   },
@@ -24,8 +24,8 @@ const DEEDS: Readonly<Record<Exclude<Fault, 'terminate'>, () => void>> = {
     for (;;);
   },
   memory: () => {
-    const hoard: Uint8Array[] = [];
-    setInterval(() => hoard.push(new Uint8Array(GULP_BYTES).fill(1)), GULP_MS);
+    const retained: Uint8Array[] = [];
+    setInterval(() => retained.push(new Uint8Array(ALLOCATION_BYTES).fill(1)), ALLOCATION_INTERVAL_MS);
   },
   exit: () => process.exit(EXIT_CODE),
 };

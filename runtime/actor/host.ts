@@ -53,7 +53,7 @@ export interface Binding {
   readonly incarnation: number;
   readonly channel: Channel;
   /** Names of the actors whose protocols travel on this link: this one, the peer, or both. */
-  readonly speaks: readonly string[];
+  readonly protocolNames: readonly string[];
   /** True if the peer listens to this actor's events. */
   readonly listener: boolean;
 }
@@ -157,12 +157,12 @@ export class ActorHost {
 
   #link(binding: Binding, acknowledged: () => void): Link {
     const { incarnation, clock, schedule } = this.#environment;
-    const protocols = binding.speaks.flatMap((spoken) => this.#protocols.get(spoken) ?? []);
+    const protocols = binding.protocolNames.flatMap((spoken) => this.#protocols.get(spoken) ?? []);
     const link: Link = new Link({
       peer: binding.peer,
       own: incarnation,
       theirs: binding.incarnation,
-      hears: this.#heardOf(binding.peer),
+      subscriptions: this.#subscriptionsTo(binding.peer),
       channel: binding.channel,
       codec: frameCodec(protocols),
       clock,
@@ -178,7 +178,7 @@ export class ActorHost {
   }
 
   /** The numbers of the peer's events that this actor handles. */
-  #heardOf(peer: string): number[] {
+  #subscriptionsTo(peer: string): number[] {
     const handlers = this.#behaviour?.on?.[peer] ?? {};
     const { list } = numbered(this.#protocols.get(peer)?.emit ?? {});
     return list.flatMap(({ key }, number) => (key in handlers ? [number] : []));
@@ -206,7 +206,7 @@ export class ActorHost {
       emit: (type, body, trace = '') => {
         const index = events.index.get(type)!;
         for (const { link, listener } of this.#links.values()) {
-          if (listener && link.hears(index)) link.tell(OP.event, index, events.list[index]!.lane, body, trace);
+          if (listener && link.isSubscribed(index)) link.tell(OP.event, index, events.list[index]!.lane, body, trace);
         }
       },
       observe: () => this.#observe(),
@@ -226,13 +226,13 @@ export class ActorHost {
   /** Requests metrics or spans from every other thread. Threads that are down or late are omitted. */
   async #askAll<T>(type: number): Promise<{ actor: string; incarnation: number; reply: T }[]> {
     const options = { timeoutMs: OBSERVE_DEADLINE_MS, trace: '' };
-    const asked = [...this.#links].map(([actor, { link, incarnation }]) =>
+    const requests = [...this.#links].map(([actor, { link, incarnation }]) =>
       link.ask(OP.observe, type, 'control', {}, options).then(
         (reply) => [{ actor, incarnation, reply: reply as T }],
         () => [],
       ),
     );
-    return (await Promise.all(asked)).flat();
+    return (await Promise.all(requests)).flat();
   }
 
   #tracer(): Tracer | undefined {

@@ -17,7 +17,7 @@ const SHOWN_BYTES = 1_024;
 export class Quarantine {
   readonly #until = new Map<number, number>();
   readonly #notify: (notice: Notice) => void;
-  readonly #told = new Set<number>();
+  readonly #reported = new Set<number>();
 
   constructor(held: readonly Quarantined[], notify: (notice: Notice) => void) {
     for (const { fingerprint, untilMs } of held) this.#until.set(fingerprint, untilMs);
@@ -29,8 +29,8 @@ export class Quarantine {
     if (this.#until.size === 0) return null;
     const untilMs = this.#until.get(fingerprint);
     if (untilMs === undefined || nowMs >= untilMs) return null;
-    if (!this.#told.has(fingerprint)) {
-      this.#told.add(fingerprint);
+    if (!this.#reported.has(fingerprint)) {
+      this.#reported.add(fingerprint);
       this.#notify({ notice: 'deadLetter', fingerprint, body: packed(body), text: readable(body) });
     }
     return new CodedError('DEAD_LETTER', 'This request crashed the actor twice and is temporarily refused.', {

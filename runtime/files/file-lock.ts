@@ -22,12 +22,12 @@ export function lockHolder(path: string): number | null {
  */
 export function takeFileLock(path: string): LockAttempt {
   const text = JSON.stringify(identityOf(process.pid));
-  if (placeLock(path, text, isStale)) return { taken: true, release: () => removeLock(path, text) };
+  if (createLock(path, text, isStale)) return { taken: true, release: () => removeLock(path, text) };
   return { taken: false, holder: lockHolder(path) };
 }
 
 /** Creates the lock if it is absent or replaceable. Returns false if another holder keeps it. */
-export function placeLock(path: string, text: string, mayReplace: (text: string) => boolean): boolean {
+export function createLock(path: string, text: string, mayReplace: (text: string) => boolean): boolean {
   // The process id would not be unique, because two containers can use the same ids.
   const own = `${path}.${randomBytes(6).toString('hex')}`;
   // Flushed, so that a power failure does not leave an empty lock, which could be another program's.

@@ -51,9 +51,9 @@ test('a read-only check reports a holder in another PID namespace while it renew
   assert.equal(await leaseHolder(path, PERIOD_MS), null);
   writeFileSync(path, hidden(1));
   assert.equal(await leaseHolder(path, PERIOD_MS), null, 'it stands still');
-  const looked = leaseHolder(path, PERIOD_MS);
+  const holder = leaseHolder(path, PERIOD_MS);
   writeFileSync(path, hidden(2));
-  assert.equal((await looked)?.host, 'other-box');
+  assert.equal((await holder)?.host, 'other-box');
   assert.equal(readFileSync(path, 'utf8'), hidden(2));
   rmSync(path);
   const attempt = await take(path);

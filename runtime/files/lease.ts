@@ -1,13 +1,13 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasCode } from '../errors.ts';
-import { placeLock, readLock, removeLock } from './file-lock.ts';
+import { createLock, readLock, removeLock } from './file-lock.ts';
 import { identityOf, isAlive, isInSight, type ProcessIdentity, parseIdentity } from './process-identity.ts';
 
 /** A renewal is one write of 200 bytes. After a power failure, the next process waits for three missed renewals. */
 const RENEWAL_MS = 2_500;
 const MISSED_RENEWALS = 3;
-const LOOKS_PER_RENEWAL = 10;
+const POLLS_PER_RENEWAL = 10;
 /** The stamp has a fixed width, because it is overwritten in place. */
 const FIRST_STAMP = 1_000_000_000;
 
@@ -40,7 +40,7 @@ export async function takeLease(path: string, options: LeaseOptions): Promise<Le
   const own = JSON.stringify(identityOf(process.pid)).slice(0, -1);
   let stamp = FIRST_STAMP;
   const stamped = (): string => `${own},"stamp":${stamp++}}`;
-  if (!placeLock(path, stamped(), mayReplace)) return { taken: false, holder: parseIdentity(readLock(path)) };
+  if (!createLock(path, stamped(), mayReplace)) return { taken: false, holder: parseIdentity(readLock(path)) };
   const timer = setInterval(() => {
     if (renewed(path, own, stamped())) return;
     clearInterval(timer);
@@ -68,8 +68,8 @@ export async function leaseHolder(path: string, renewalMs = RENEWAL_MS): Promise
 
 /** Counts checks instead of elapsed time, because the holder may be suspended whenever this process is. */
 async function standsStill(path: string, text: string, renewalMs: number): Promise<boolean> {
-  for (let look = 0; look < MISSED_RENEWALS * LOOKS_PER_RENEWAL; look++) {
-    await sleep(renewalMs / LOOKS_PER_RENEWAL);
+  for (let poll = 0; poll < MISSED_RENEWALS * POLLS_PER_RENEWAL; poll++) {
+    await sleep(renewalMs / POLLS_PER_RENEWAL);
     if (readLock(path) !== text) return false;
   }
   return true;
@@ -103,7 +103,7 @@ function renewed(path: string, own: string, text: string): boolean {
 
 function replaced(path: string, own: string, text: string): boolean {
   try {
-    return placeLock(path, text, (found) => found.startsWith(own));
+    return createLock(path, text, (found) => found.startsWith(own));
   } catch {
     return true;
   }

@@ -7,15 +7,15 @@ import { fileTime, RetainedFiles } from './retained-files.ts';
 
 test('the newest files are kept, and only their owner can read them', () => {
   const directory = temporaryDirectory();
-  const folder = join(directory, 'crashes');
-  const files = new RetainedFiles(folder, 3);
+  const dir = join(directory, 'crashes');
+  const files = new RetainedFiles(dir, 3);
   for (let n = 0; n < 5; n++) files.write(`${fileTime(1_000_000 * n)}-echo.json`, { n, height: 5n });
   assert.deepEqual(
-    readdirSync(folder)
+    readdirSync(dir)
       .sort()
-      .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')).n),
+      .map((name) => JSON.parse(readFileSync(join(dir, name), 'utf8')).n),
     [2, 3, 4],
   );
-  assert.equal(statSync(folder).mode & 0o777, 0o700);
-  assert.equal(statSync(join(folder, readdirSync(folder)[0]!)).mode & 0o777, 0o600);
+  assert.equal(statSync(dir).mode & 0o777, 0o700);
+  assert.equal(statSync(join(dir, readdirSync(dir)[0]!)).mode & 0o777, 0o600);
 });

@@ -32,8 +32,8 @@ export function decodeText(bytes: Uint8Array, source: Source): string {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
     const readable = new TextDecoder(encoding).decode(bytes);
-    const place = placeIn(readable, readable.indexOf('\ufffd'));
-    throw textError(source, place, `is not valid ${encoding.toUpperCase()}: save the file as UTF-8`);
+    const position = positionIn(readable, readable.indexOf('\ufffd'));
+    throw textError(source, position, `is not valid ${encoding.toUpperCase()}: save the file as UTF-8`);
   }
 }
 
@@ -119,23 +119,23 @@ export function lineOf(text: string, path: readonly PropertyKey[]): number {
   const root = parseTree(text);
   for (let length = path.length; root !== undefined && length > 0; length--) {
     const node = findNodeAtLocation(root, path.slice(0, length) as (string | number)[]);
-    if (node !== undefined) return placeIn(text, node.offset).line;
+    if (node !== undefined) return positionIn(text, node.offset).line;
   }
   return 1;
 }
 
 /** The line and column are 1-based. */
-interface Place {
+interface Position {
   readonly line: number;
   readonly column: number;
 }
-const START: Place = { line: 1, column: 1 };
+const START: Position = { line: 1, column: 1 };
 
-function placeIn(text: string, offset: number): Place {
+function positionIn(text: string, offset: number): Position {
   const lines = text.slice(0, Math.max(offset, 0)).split('\n');
   return { line: lines.length, column: lines.at(-1)!.length + 1 };
 }
 
-function textError({ name, code }: Source, { line, column }: Place, cause: string): CodedError {
+function textError({ name, code }: Source, { line, column }: Position, cause: string): CodedError {
   return new CodedError(code, `${name}: line ${line}, column ${column} ${cause}`, { file: name, line, column });
 }

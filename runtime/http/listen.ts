@@ -15,12 +15,12 @@ export interface ListenAddress {
 }
 
 /** Converts a `listen` failure into an error that names the configuration key to change. */
-export function listenError(error: unknown, place: ListenAddress): unknown {
+export function listenError(error: unknown, address: ListenAddress): unknown {
   const code = (error as { code?: unknown } | null)?.code;
-  const at = `${place.host}:${place.port}`;
+  const at = `${address.host}:${address.port}`;
   const failure = (errorCode: string, key: string, problem: string): CodedError =>
-    new CodedError(errorCode, `${problem} ${key}`, { host: place.host, port: place.port, key });
-  const { host, port } = place.settings ?? { host: `${place.section}.host`, port: `${place.section}.port` };
+    new CodedError(errorCode, `${problem} ${key}`, { host: address.host, port: address.port, key });
+  const { host, port } = address.settings ?? { host: `${address.section}.host`, port: `${address.section}.port` };
   if (code === 'EADDRINUSE') {
     return failure('PORT_BUSY', port, `${at} is in use by another program: stop it or change`);
   }
@@ -28,7 +28,7 @@ export function listenError(error: unknown, place: ListenAddress): unknown {
     return failure('PORT_FORBIDDEN', port, `no permission to listen on ${at}: change`);
   }
   if (code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND') {
-    return failure('HOST_UNKNOWN', host, `this machine has no address ${place.host}: change`);
+    return failure('HOST_UNKNOWN', host, `this machine has no address ${address.host}: change`);
   }
   return error;
 }
@@ -62,12 +62,12 @@ export interface HttpAddress extends ListenAddress {
 }
 
 /** Binds, and publishes the address. @throws PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
-export async function listenHttp(server: Server, place: HttpAddress): Promise<string> {
-  const { host, port, address_file } = place;
+export async function listenHttp(server: Server, listenAddress: HttpAddress): Promise<string> {
+  const { host, port, address_file } = listenAddress;
   try {
-    await listenOn(server, place);
+    await listenOn(server, listenAddress);
   } catch (error) {
-    throw listenError(error, place);
+    throw listenError(error, listenAddress);
   }
   const address = server.address();
   const url = httpUrl(host, typeof address === 'object' && address !== null ? address.port : port);

@@ -40,17 +40,17 @@ class FakeStream extends EventTarget {
 
 function framed(clock = new VirtualClock(0)) {
   const stream = new FakeStream();
-  const heard: string[] = [];
+  const received: string[] = [];
   const framed = new FramedStream(stream as unknown as Stream, 1_000, clock, {
     frame: ({ kind }) => {
-      heard.push(`frame ${kind}`);
+      received.push(`frame ${kind}`);
       if (kind === 99) throw new Error('a frame that the owner cannot take');
     },
-    writable: () => heard.push('writable'),
-    broken: (offence) => heard.push(offence),
-    closed: () => heard.push('closed'),
+    writable: () => received.push('writable'),
+    broken: (offence) => received.push(offence),
+    closed: () => received.push('closed'),
   });
-  return { stream, heard, framed, clock };
+  return { stream, heard: received, framed, clock };
 }
 
 const pass = async (clock: VirtualClock, durationMs: number): Promise<void> => {
@@ -61,25 +61,25 @@ const pass = async (clock: VirtualClock, durationMs: number): Promise<void> => {
 
 describe('a framed stream', () => {
   it('times out on a frame that trickles in, and only then', async () => {
-    const { stream, heard, clock } = framed();
+    const { stream, heard: received, clock } = framed();
     const frame = encodeFrame(1, new Uint8Array(500));
     for (let at = 0; at < 500; at += 100) {
       stream.receive(frame.subarray(at, at + 100));
       await pass(clock, 3_000);
     }
     stream.receive(frame.subarray(500));
-    assert.deepEqual(heard, ['frame 1']);
+    assert.deepEqual(received, ['frame 1']);
     await pass(clock, 100_000);
     for (let at = 0; at < 30 && stream.status === 'open'; at++) {
       stream.receive(frame.subarray(at, at + 1));
       await pass(clock, 1_000);
     }
-    assert.deepEqual(heard, ['frame 1', 'closed', 'frame_timeout']);
+    assert.deepEqual(received, ['frame 1', 'closed', 'frame_timeout']);
     assert.equal(stream.status, 'aborted');
   });
 
   it('writes a large frame with backpressure', async () => {
-    const { stream, heard, framed: writer } = framed();
+    const { stream, heard: received, framed: writer } = framed();
     writer.write(new Uint8Array(5 * 65_536 + 10));
     assert.equal(stream.sent.length, 3);
     assert.equal(writer.writable, false);
@@ -91,15 +91,15 @@ describe('a framed stream', () => {
       stream.sent.reduce((sum, bytes) => sum + bytes),
       5 * 65_536 + 10,
     );
-    assert.deepEqual(heard, ['writable']);
+    assert.deepEqual(received, ['writable']);
     assert.equal(writer.writable, true);
   });
 
   it('is reset without throwing when its owner cannot handle a frame', () => {
-    const { stream, heard } = framed();
+    const { stream, heard: received } = framed();
     stream.receive(encodeFrame(99, new Uint8Array(1)));
-    assert.deepEqual(heard, ['frame 99', 'closed', 'frame_malformed']);
+    assert.deepEqual(received, ['frame 99', 'closed', 'frame_malformed']);
     stream.receive(encodeFrame(1, new Uint8Array(1)));
-    assert.equal(heard.length, 3);
+    assert.equal(received.length, 3);
   });
 });

@@ -7,12 +7,12 @@ import { seededRandom } from '../random.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { loadNodeKey } from './node-key.ts';
 
-const folder = temporaryDirectory();
+const directory = temporaryDirectory();
 const random = seededRandom(1n);
 
 describe('the node key', () => {
   it('is created on first start, is readable only by its owner, and persists', async () => {
-    const file = join(folder, 'sub', 'node.key');
+    const file = join(directory, 'sub', 'node.key');
     const first = await loadNodeKey(file, random, 'p2p.key_file');
     assert.equal(statSync(file).mode & 0o777, 0o600);
     const again = await loadNodeKey(file, random, 'p2p.key_file');
@@ -25,7 +25,7 @@ describe('the node key', () => {
   });
 
   it('is rejected when corrupt or exposed, and never replaced', async () => {
-    const file = join(folder, 'bad.key');
+    const file = join(directory, 'bad.key');
     writeFileSync(file, 'not a key', { mode: 0o600 });
     await assert.rejects(loadNodeKey(file, random, 'p2p.key_file'), { code: 'NODE_KEY_INVALID' });
     assert.equal(readFileSync(file, 'utf8'), 'not a key');

@@ -41,8 +41,8 @@ export function createLog(actor: string, { level, file }: LogOptions): Logger {
 
 /** Opens the log destination: a file, or standard error. */
 export function openLog(file: string | undefined): Destination {
-  const place = { dest: file ?? 2, sync: true, append: true, mkdir: true, maxLength: MAX_WAITING_BYTES };
-  const destination = pino.destination(place);
+  const target = { dest: file ?? 2, sync: true, append: true, mkdir: true, maxLength: MAX_WAITING_BYTES };
+  const destination = pino.destination(target);
   // A full disk loses log lines but must not crash the thread.
   destination.on('error', () => undefined);
   return destination;

@@ -21,7 +21,7 @@ function pair(receive: (envelope: WireEnvelope, weight: number, finished: (weigh
       peer: index === 0 ? 'b' : 'a',
       own: 1,
       theirs: 1,
-      hears: index === 0 ? [] : [1],
+      subscriptions: index === 0 ? [] : [1],
       channel: channels[index],
       codec: frameCodec([echoProtocol]),
       clock,
@@ -49,9 +49,9 @@ function pair(receive: (envelope: WireEnvelope, weight: number, finished: (weigh
 const tell = (link: Link, bytes: number) => link.tell(OP.tell, 0, LANE, { text: '', data: new Uint8Array(bytes) }, '');
 
 test('credit is returned in full even if the handler modifies the message', () => {
-  let heard = 0;
+  let received = 0;
   const { a, drain, dropped } = pair(({ body }, weight, finished) => {
-    heard++;
+    received++;
     (body as { data: Uint8Array | null }).data = null;
     finished(weight);
   });
@@ -60,7 +60,7 @@ test('credit is returned in full even if the handler modifies the message', () =
     assert.equal(tell(a, large), true);
     drain();
   }
-  assert.equal(heard, 40);
+  assert.equal(received, 40);
   assert.equal(dropped(), 0);
 });
 
@@ -93,18 +93,18 @@ test('everything is delivered when both windows are full and neither end receive
 
 test('a pending request fails when the link closes, and its timer is cleared', async () => {
   const { a, b, drain, clock } = pair(() => undefined);
-  const asked = a.ask(OP.ask, 0, LANE, { text: '' }, { timeoutMs: 1_000, trace: '' });
+  const pending = a.ask(OP.ask, 0, LANE, { text: '' }, { timeoutMs: 1_000, trace: '' });
   drain();
   b.close();
   drain();
-  await assert.rejects(asked, { code: 'ACTOR_RESTARTED' });
+  await assert.rejects(pending, { code: 'ACTOR_RESTARTED' });
   assert.equal(clock.next(), undefined);
 });
 
 test('after the handshake, each end knows which of its events the other handles', () => {
   const { a, b, drain } = pair(() => undefined);
-  assert.deepEqual([a.hears(0), a.hears(1)], [true, true]);
+  assert.deepEqual([a.isSubscribed(0), a.isSubscribed(1)], [true, true]);
   drain();
-  assert.deepEqual([a.hears(0), a.hears(1)], [false, true]);
-  assert.equal(b.hears(1), false);
+  assert.deepEqual([a.isSubscribed(0), a.isSubscribed(1)], [false, true]);
+  assert.equal(b.isSubscribed(1), false);
 });

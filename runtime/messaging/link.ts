@@ -79,7 +79,7 @@ export interface LinkOptions {
   own: number;
   theirs: number;
   /** The numbers of the peer's events that this side handles. The peer sends no others. */
-  hears: number[];
+  subscriptions: number[];
   channel: Channel;
   codec: FrameCodec;
   clock: Clock;
@@ -104,7 +104,7 @@ export class Link {
   #acknowledged = false;
   #closed = false;
   /** The events of this actor that the peer handles. Null until its hello arrives. */
-  #heard: ReadonlySet<number> | null = null;
+  #peerSubscriptions: ReadonlySet<number> | null = null;
 
   constructor(options: LinkOptions) {
     this.#options = options;
@@ -117,7 +117,7 @@ export class Link {
       (bytes) => this.#onFrame(bytes),
       () => this.#end(false),
     );
-    this.#post({ hello: options.hears, envelopes: [] });
+    this.#post({ hello: options.subscriptions, envelopes: [] });
   }
 
   /** False while messages of any lane wait for the window. */
@@ -126,8 +126,8 @@ export class Link {
   }
 
   /** False if the peer has no handler for this event. */
-  hears(event: number): boolean {
-    return this.#heard?.has(event) ?? true;
+  isSubscribed(event: number): boolean {
+    return this.#peerSubscriptions?.has(event) ?? true;
   }
 
   /** Sends a one-way message or an event. Returns false if it was dropped. */
@@ -236,7 +236,7 @@ export class Link {
       this.#acknowledged = true;
       this.#options.events.acknowledged();
     }
-    if (frame.hello) this.#heard = new Set(frame.hello);
+    if (frame.hello) this.#peerSubscriptions = new Set(frame.hello);
     this.#credit(frame);
     for (const envelope of frame.envelopes) this.#deliver(envelope);
   }

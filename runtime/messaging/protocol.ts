@@ -25,12 +25,12 @@ export interface RequestSpec<Q, A> {
 }
 
 type AnyMessage = MessageSpec<object>;
-type AnyQuestion = RequestSpec<object, object>;
+type AnyRequestSpec = RequestSpec<object, object>;
 
 export interface Protocol {
   readonly name: string;
   readonly tell: Readonly<Record<string, AnyMessage>>;
-  readonly ask: Readonly<Record<string, AnyQuestion>>;
+  readonly ask: Readonly<Record<string, AnyRequestSpec>>;
   readonly emit: Readonly<Record<string, AnyMessage>>;
   /** Shapes of objects nested inside messages, each a list of field names in the order they are written. */
   readonly records: readonly (readonly string[])[];
@@ -54,7 +54,7 @@ export function question<Q extends object, A extends object>(
 /** Declares a protocol; parts that are absent are empty. */
 export function defineProtocol<
   const T extends Record<string, AnyMessage> = Record<never, never>,
-  const A extends Record<string, AnyQuestion> = Record<never, never>,
+  const A extends Record<string, AnyRequestSpec> = Record<never, never>,
   const E extends Record<string, AnyMessage> = Record<never, never>,
 >(
   name: string,

@@ -43,14 +43,14 @@ export interface ChildSpec {
 
 /**
  * A nested supervisor. When one of its actors crashes too often, `escalate` stops the whole node, and `rest` stops only
- * this group and starts it again after `restMs`.
+ * this group and starts it again after `cooldownMs`.
  */
 export interface GroupSpec {
   readonly name: string;
   /** In start order; they are stopped in reverse. */
   readonly children: readonly ChildSpec[];
   readonly intensity: Intensity;
-  readonly exceeded: { readonly action: 'escalate' } | { readonly action: 'rest'; readonly restMs: number };
+  readonly exceeded: { readonly action: 'escalate' } | { readonly action: 'cool-down'; readonly cooldownMs: number };
 }
 
 /** The faults that operators can inject to test a node. `terminate` ends the thread from outside. */

@@ -12,7 +12,7 @@ const BIND_CALL_MS = BIND_DEADLINE_MS + 1_000;
 /** One side of a connection. */
 export interface ConnectionEnd extends Party {
   /** Absent for the main thread. */
-  readonly life?: Incarnation;
+  readonly instance?: Incarnation;
   readonly incarnation: number;
   bind(binding: PortBinding): Promise<void>;
 }
@@ -69,21 +69,21 @@ export class ConnectionManager {
   async #bindPair(a: ConnectionEnd, b: ConnectionEnd): Promise<void> {
     this.#connections.set(pairName(a.name, b.name), this.generation(a.name, b.name) + 1);
     const { port1, port2 } = new MessageChannel();
-    const speaks = protocolsBetween(a, b);
+    const protocolNames = protocolsBetween(a, b);
     const bind = (own: ConnectionEnd, other: ConnectionEnd, port: MessagePort): Promise<void> =>
       own
         .bind({
           peer: other.name,
           incarnation: other.incarnation,
           port,
-          speaks,
+          protocolNames,
           listener: other.peers.listens.includes(own.name),
         })
         .catch((error: unknown) => {
           // On a timeout, blame the side that did not respond. The main thread is never blamed: it is only busy, and
           // the actor retries in its next incarnation.
           const [first, second] = hasCode(error, 'BIND_TIMEOUT') ? [other, own] : [own, other];
-          throw new BindFailure((first.life ?? second.life)!, error);
+          throw new BindFailure((first.instance ?? second.instance)!, error);
         });
     await Promise.all([bind(a, b, port1), bind(b, a, port2)]);
   }
@@ -93,7 +93,7 @@ function childEnd(child: Child): ConnectionEnd[] {
   const { spec, incarnation, declared, thread } = child;
   if (!thread) return [];
   const bind = (binding: PortBinding): Promise<void> => thread.bind(binding, BIND_CALL_MS);
-  return [{ name: spec.name, life: { child, thread }, incarnation, peers: declared satisfies DeclaredPeers, bind }];
+  return [{ name: spec.name, instance: { child, thread }, incarnation, peers: declared satisfies DeclaredPeers, bind }];
 }
 
 function pairName(a: string, b: string): string {

@@ -12,7 +12,7 @@ import type { ActorThread, Death } from './thread.ts';
 const MAX_FILES = 200;
 
 /** The context of a crash. */
-interface Circumstances {
+interface CrashContext {
   /** The names of all actors, in the order in which the thread received them. */
   readonly names: readonly string[];
   readonly clock: Clock;
@@ -25,7 +25,7 @@ interface Circumstances {
 export function buildCrashReport(
   child: Child,
   { thread, death }: { thread: ActorThread; death: Death },
-  { names, clock, software, decision }: Circumstances,
+  { names, clock, software, decision }: CrashContext,
 ): { report: CrashReport; killing: FatalRequest | null } {
   const nowMs = clock.monotonicMs();
   const figures = readThreadStats(thread.box);

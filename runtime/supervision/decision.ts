@@ -6,7 +6,7 @@ import type { Death } from './thread.ts';
 /** The response to a death, with a description for logs and reports. */
 export type Decision = { readonly words: string } & (
   | { readonly action: 'replace'; readonly waitMs: number }
-  | { readonly action: 'rest'; readonly restMs: number }
+  | { readonly action: 'cool-down'; readonly cooldownMs: number }
   | { readonly action: 'leave' }
   | { readonly action: 'surrender'; readonly reason: CodedError }
 );
@@ -24,8 +24,12 @@ export function decide(child: Child, death: Death, nowMs: number): Decision {
   if (group.exceeded.action === 'escalate') {
     return { action: 'surrender', reason: tooMany(child, deaths, death), words: `the node exits: ${deaths} crashes` };
   }
-  const { restMs } = group.exceeded;
-  return { action: 'rest', restMs, words: `group ${group.name} backs off for ${restMs} ms: ${deaths} crashes` };
+  const { cooldownMs } = group.exceeded;
+  return {
+    action: 'cool-down',
+    cooldownMs,
+    words: `group ${group.name} backs off for ${cooldownMs} ms: ${deaths} crashes`,
+  };
 }
 
 function isRestarted(policy: RestartPolicy, death: Death): boolean {

@@ -10,22 +10,22 @@ export interface Incarnation {
 
 /** Identifies the incarnation that made a start fail, and the cause. */
 export class StartFailure extends Error {
-  readonly life: Incarnation;
+  readonly incarnation: Incarnation;
   readonly death: Death;
 
-  constructor(life: Incarnation, death: Death) {
+  constructor(incarnation: Incarnation, death: Death) {
     super(death.reason.message, { cause: death.reason });
-    this.life = life;
+    this.incarnation = incarnation;
     this.death = death;
   }
 }
 
 /** Runs one step of an actor's start. @throws StartFailure */
-export async function attributeFailure(life: Incarnation, step: () => Promise<void>): Promise<void> {
+export async function attributeFailure(incarnation: Incarnation, step: () => Promise<void>): Promise<void> {
   try {
     await step();
   } catch (error) {
-    throw new StartFailure(life, failureOf(error));
+    throw new StartFailure(incarnation, failureOf(error));
   }
 }
 

@@ -110,14 +110,14 @@ function mainBehaviour(status: () => ActorStatus[], isReady: MainPart['isReady']
 
 /** Detects changes in the state of the actors. */
 class ActorWatch {
-  readonly #told = new Map<string, string>();
+  readonly #reported = new Map<string, string>();
 
   /** Returns the changes since the last call. */
   news(actors: readonly Child[]): ActorEvent[] {
     return actors.flatMap(({ spec: { name }, group, phase, incarnation, lastDeath }) => {
       const state = `${phase} ${incarnation}`;
-      if (this.#told.get(name) === state) return [];
-      this.#told.set(name, state);
+      if (this.#reported.get(name) === state) return [];
+      this.#reported.set(name, state);
       return [
         { name, group: group.name, phase, restarts: Math.max(0, incarnation - 1), reason: lastDeath?.code ?? '' },
       ];

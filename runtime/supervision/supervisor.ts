@@ -79,7 +79,7 @@ export class Supervisor {
   /** Set if a thread cannot be terminated. The process must then be killed, whatever else has failed. */
   #stuck: CodedError | undefined;
   /** Resolves when the supervisor stops starting actors, which releases everything that is waiting for one. */
-  readonly #ceased: Promise<void>;
+  readonly #stopped: Promise<void>;
   #endWaits!: () => void;
   #cancelWatch: () => void = () => undefined;
   /** Cancels the timer that ends a group's backoff, by group. */
@@ -96,7 +96,7 @@ export class Supervisor {
     this.failed = new Promise((resolve) => {
       this.#giveUp = resolve;
     });
-    this.#ceased = new Promise((resolve) => {
+    this.#stopped = new Promise((resolve) => {
       this.#endWaits = resolve;
     });
     this.#main = new MainActor(main, {
@@ -116,7 +116,7 @@ export class Supervisor {
     await this.#main.host.start();
     await this.#main.host.ready();
     try {
-      await this.#changes.run(() => this.#bringUp(this.#active(), (lives) => this.#allReady(lives)));
+      await this.#changes.run(() => this.#bringUp(this.#active(), (incarnations) => this.#allReady(incarnations)));
       this.#watch();
     } catch (error) {
       await this.stop();
@@ -254,7 +254,7 @@ export class Supervisor {
       for (const { phase, thread, watchdog } of this.#children) {
         // An actor that is still starting is covered by its start timeout instead.
         if (phase !== 'running' || !thread) continue;
-        const verdict = watchdog.look(readThreadStats(thread.box), nowMs);
+        const verdict = watchdog.check(readThreadStats(thread.box), nowMs);
         if (verdict) void thread.terminate(verdict);
       }
       this.#watch();
@@ -265,7 +265,7 @@ export class Supervisor {
    * Starts the given actors in order, connects them, then runs `last`. On failure, all of them are stopped again.
    * @throws StartFailure with the actor that caused the failure
    */
-  async #bringUp(children: readonly Child[], last: (lives: Incarnation[]) => Promise<void>): Promise<void> {
+  async #bringUp(children: readonly Child[], last: (incarnations: Incarnation[]) => Promise<void>): Promise<void> {
     if (this.#stopping) throw stopped();
     for (const child of children) {
       child.cancelWait();
@@ -287,48 +287,49 @@ export class Supervisor {
 
   /** Uses only the threads that it spawns. If an interruption terminates them, it fails and the failure is ignored. */
   async #startAll(children: readonly Child[]): Promise<Incarnation[]> {
-    const lives = children.map((child): Incarnation => ({ child, thread: this.#spawn(child) }));
+    const incarnations = children.map((child): Incarnation => ({ child, thread: this.#spawn(child) }));
     // Threads are spawned and load their modules in parallel. Only the actors' own startup is ordered.
     await Promise.all(
-      lives.map((life) =>
-        attributeFailure(life, async () => {
-          life.child.declared = await life.thread.load(life.child.spec.startTimeoutMs);
+      incarnations.map((incarnation) =>
+        attributeFailure(incarnation, async () => {
+          incarnation.child.declared = await incarnation.thread.load(incarnation.child.spec.startTimeoutMs);
         }),
       ),
     );
-    for (const life of lives) await attributeFailure(life, () => life.thread.start(life.child.spec.startTimeoutMs));
-    await this.#connect(lives);
-    if (lives.some(({ child, thread }) => child.thread !== thread)) throw stopped();
-    return lives;
+    for (const incarnation of incarnations)
+      await attributeFailure(incarnation, () => incarnation.thread.start(incarnation.child.spec.startTimeoutMs));
+    await this.#connect(incarnations);
+    if (incarnations.some(({ child, thread }) => child.thread !== thread)) throw stopped();
+    return incarnations;
   }
 
   /**
    * The first start fails if an actor does not become ready, or dies before all are ready and its group cannot back
    * off.
    */
-  async #allReady(lives: readonly Incarnation[]): Promise<void> {
+  async #allReady(incarnations: readonly Incarnation[]): Promise<void> {
     const { clock } = this.#options;
-    for (const life of lives) {
-      const { child, thread } = life;
-      await attributeFailure(life, () => thread.ready(child.spec.startTimeoutMs));
-      if (child.group.exceeded.action === 'rest') markRunning(child, clock.monotonicMs());
+    for (const incarnation of incarnations) {
+      const { child, thread } = incarnation;
+      await attributeFailure(incarnation, () => thread.ready(child.spec.startTimeoutMs));
+      if (child.group.exceeded.action === 'cool-down') markRunning(child, clock.monotonicMs());
     }
-    for (const { child } of lives) if (child.phase === 'starting') markRunning(child, clock.monotonicMs());
+    for (const { child } of incarnations) if (child.phase === 'starting') markRunning(child, clock.monotonicMs());
   }
 
   /**
    * Waits for restarted actors to become ready, in order. This runs outside the change queue: an actor may be waiting
    * for a peer that dies, and would otherwise block the restart of that peer.
    */
-  async #getReady(lives: readonly Incarnation[]): Promise<void> {
-    for (const life of lives) {
-      const { child, thread } = life;
+  async #getReady(incarnations: readonly Incarnation[]): Promise<void> {
+    for (const incarnation of incarnations) {
+      const { child, thread } = incarnation;
       if (child.thread !== thread) continue;
       try {
         await thread.ready(child.spec.startTimeoutMs);
         if (child.thread === thread) this.#serves(child);
       } catch (error) {
-        this.#change(() => this.#end(life, failureOf(error)));
+        this.#change(() => this.#end(incarnation, failureOf(error)));
       }
     }
   }
@@ -345,10 +346,10 @@ export class Supervisor {
   }
 
   /** Terminates an incarnation that failed to start or connect, unless its death was already handled. */
-  async #end(life: Incarnation, death: Death): Promise<void> {
-    if (life.child.thread !== life.thread || this.#stopping) return;
-    await Promise.race([this.#detach(life.child)?.terminate(), this.#ceased]);
-    if (!this.#stopping) this.#dead(life, death);
+  async #end(incarnation: Incarnation, death: Death): Promise<void> {
+    if (incarnation.child.thread !== incarnation.thread || this.#stopping) return;
+    await Promise.race([this.#detach(incarnation.child)?.terminate(), this.#stopped]);
+    if (!this.#stopping) this.#dead(incarnation, death);
   }
 
   async #takeDown(children: readonly Child[]): Promise<void> {
@@ -399,9 +400,9 @@ export class Supervisor {
     return thread;
   }
 
-  async #connect(lives: readonly Incarnation[]): Promise<void> {
-    const fresh = new Set(lives.map(({ child }) => child));
-    const bindings = this.#connections.connect(new Set(lives.map(({ child }) => child.spec.name)));
+  async #connect(incarnations: readonly Incarnation[]): Promise<void> {
+    const fresh = new Set(incarnations.map(({ child }) => child));
+    const bindings = this.#connections.connect(new Set(incarnations.map(({ child }) => child.spec.name)));
     await Promise.all(bindings.map((binding) => binding.catch((error: unknown) => this.#notBound(fresh, error))));
   }
 
@@ -432,7 +433,7 @@ export class Supervisor {
         this.#options.log.warn({ between: [a, b] }, 'connection between two actors broke: reconnecting');
         this.#metrics.rebinds.inc();
         const made = this.#connections.reconnect(a, b).catch((error: unknown) => this.#notBound(new Set(), error));
-        await Promise.race([made, this.#ceased]);
+        await Promise.race([made, this.#stopped]);
       });
     });
   }
@@ -449,11 +450,11 @@ export class Supervisor {
   }
 
   /** Records a death and applies the restart policy: restart now, after a backoff, or not at all. */
-  #dead(life: Incarnation, death: Death): void {
-    const { child } = life;
+  #dead(incarnation: Incarnation, death: Death): void {
+    const { child } = incarnation;
     const { log } = this.#options;
     const decision = decide(child, death, this.#options.clock.monotonicMs());
-    child.lastDeath = this.#records.record(life, death, decision.words);
+    child.lastDeath = this.#records.record(incarnation, death, decision.words);
     const { code, message } = death.reason;
     const { report } = child.lastDeath;
     const facts = { child: child.spec.name, code, reason: message, report, decision: decision.words };
@@ -468,8 +469,8 @@ export class Supervisor {
       case 'replace':
         this.#replaceAfter(child, decision.waitMs, code);
         return;
-      case 'rest':
-        this.#change(() => this.#rest(child.group, decision.restMs, code));
+      case 'cool-down':
+        this.#change(() => this.#coolDown(child.group, decision.cooldownMs, code));
         return;
       case 'leave':
         child.phase = 'ended';
@@ -493,7 +494,7 @@ export class Supervisor {
   }
 
   /** Stops a group and starts it again after its backoff. */
-  async #rest(group: GroupSpec, restMs: number, code: string): Promise<void> {
+  async #coolDown(group: GroupSpec, cooldownMs: number, code: string): Promise<void> {
     if (this.#stopping) return;
     const members = this.#children.filter((child) => child.group === group && child.phase !== 'ended');
     await this.#takeDown(members);
@@ -506,10 +507,10 @@ export class Supervisor {
     this.#wakes.get(group)?.();
     this.#wakes.set(
       group,
-      this.#options.clock.after(restMs, () => {
+      this.#options.clock.after(cooldownMs, () => {
         this.#awake(group);
-        const rested = members.find(({ phase }) => phase === 'down');
-        if (rested) this.#change(() => this.#replace(rested, code));
+        const cooledDown = members.find(({ phase }) => phase === 'down');
+        if (cooledDown) this.#change(() => this.#replace(cooledDown, code));
       }),
     );
   }
@@ -539,17 +540,17 @@ export class Supervisor {
   /** Restarts the members of one group. A group that fails to start does not block the others. */
   async #revive(members: readonly Child[]): Promise<void> {
     try {
-      await this.#bringUp(members, async (lives) => {
-        for (const life of lives) life.child.phase = 'readying';
-        void this.#getReady(lives);
+      await this.#bringUp(members, async (incarnations) => {
+        for (const incarnation of incarnations) incarnation.child.phase = 'readying';
+        void this.#getReady(incarnations);
       });
     } catch (error) {
       if (this.#stopping) return;
       if (!(error instanceof StartFailure)) throw error;
       // The other members are down again. They restart with the failed actor, or without it if it has ended.
-      this.#dead(error.life, error.death);
+      this.#dead(error.incarnation, error.death);
       const other = members.find(({ phase }) => phase === 'down');
-      if (error.life.child.phase === 'ended' && other)
+      if (error.incarnation.child.phase === 'ended' && other)
         this.#change(() => this.#replace(other, error.death.reason.code));
     }
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { CodedError } from '../errors.ts';
-import { type Conduct, type Script, VirtualNode, virtualChild, virtualGroup } from '../testing/virtual-node.ts';
+import { type Script, type StepOutcome, VirtualNode, virtualChild, virtualGroup } from '../testing/virtual-node.ts';
 import type { ChildSpec, RestartPolicy } from './child-spec.ts';
 
 /** The supervisor in virtual time: real decisions, simulated threads. */
@@ -34,8 +34,8 @@ test('actors start and become ready in order, and stop in reverse order', async 
 });
 
 test('an actor that crashes once ready, before the others are, fails the start only if its group may not cool down', async () => {
-  for (const action of ['rest', 'escalate'] as const) {
-    const exceeded = action === 'rest' ? { action, restMs: 1_000 } : { action };
+  for (const action of ['cool-down', 'escalate'] as const) {
+    const exceeded = action === 'cool-down' ? { action, cooldownMs: 1_000 } : { action };
     const node = new VirtualNode([
       virtualGroup([virtualChild('a')], { name: 'first', exceeded }),
       virtualGroup([virtualChild('b')], { name: 'second' }),
@@ -46,7 +46,7 @@ test('an actor that crashes once ready, before the others are, fails the start o
       (error: CodedError) => error.code,
     );
     node.clock.after(250, () => node.thread('a')!.fall('TEST'));
-    assert.equal(await node.settled(start), action === 'rest' ? 'well' : 'TEST');
+    assert.equal(await node.settled(start), action === 'cool-down' ? 'well' : 'TEST');
     if (action === 'escalate') continue;
     await node.advance(1_000);
     assert.deepEqual([node.phase('a'), node.incarnation('a'), node.incarnation('b')], ['running', 2, 1]);
@@ -130,7 +130,7 @@ test('direct and transitive dependents are restarted in order; the others keep r
   const node = await started(
     new VirtualNode([virtualGroup(four({ a: { dependents: ['c'] }, c: { dependents: ['d'] } }))]),
   );
-  const since = node.happenings.length;
+  const since = node.events.length;
   node.thread('a')!.fall('TEST');
   await node.advance(1_000);
   assert.deepEqual(node.order('stop', since), ['d', 'c'], 'in reverse');
@@ -146,7 +146,7 @@ test('the first crash restarts immediately, later ones with exponential backoff 
     const diedMs = node.clock.now();
     node.thread('a')!.fall('TEST');
     await node.advance(20_000);
-    waits.push(node.happenings.findLast(({ what }) => what === 'spawn')!.atMs - diedMs);
+    waits.push(node.events.findLast(({ what }) => what === 'spawn')!.atMs - diedMs);
   }
   const full = [0, 100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000];
   waits.forEach((waitMs, index) => {
@@ -184,7 +184,7 @@ test('crashes further apart than the period are not summed, nor are requested ki
 test('a group restarts after its cooldown; the others are unaffected', async () => {
   const rest = virtualGroup([virtualChild('c'), virtualChild('d')], {
     name: 'side',
-    exceeded: { action: 'rest', restMs: 30_000 },
+    exceeded: { action: 'cool-down', cooldownMs: 30_000 },
   });
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a', { dependents: ['d'] })]), rest]));
   for (let death = 1; death <= 4; death++) {
@@ -207,7 +207,10 @@ test('a group restarts after its cooldown; the others are unaffected', async () 
 });
 
 test('a group that cannot be started does not keep another one down', async () => {
-  const side = virtualGroup([virtualChild('d')], { name: 'side', exceeded: { action: 'rest', restMs: 30_000 } });
+  const side = virtualGroup([virtualChild('d')], {
+    name: 'side',
+    exceeded: { action: 'cool-down', cooldownMs: 30_000 },
+  });
   const node = new VirtualNode([virtualGroup([virtualChild('a', { dependents: ['d'] })]), side]);
   node.script = (name, incarnation) => (name === 'd' && incarnation > 1 ? { start: { ends: 'error' } } : {});
   await started(node);
@@ -338,7 +341,7 @@ test('a stuck actor is not restarted before it has terminated, even if another o
 });
 
 test('a cooldown that was ended on request does not cut the next one short', async () => {
-  const group = virtualGroup([virtualChild('a')], { exceeded: { action: 'rest', restMs: 30_000 } });
+  const group = virtualGroup([virtualChild('a')], { exceeded: { action: 'cool-down', cooldownMs: 30_000 } });
   const node = await started(new VirtualNode([group]));
   const exhaust = async (): Promise<void> => {
     for (let death = 1; death <= 4; death++) {
@@ -392,16 +395,16 @@ const act: fc.Arbitrary<Act> = fc.oneof(
   fc.record({ act: fc.constantFrom('fall', 'leave', 'hang', 'kill', 'restart') as fc.Arbitrary<'fall'>, name }),
   fc.record({ act: fc.constant('wait' as const), durationMs: fc.nat(3_000) }),
 );
-const conduct: fc.Arbitrary<Conduct> = fc.record({
+const outcome: fc.Arbitrary<StepOutcome> = fc.record({
   ends: fc.constantFrom('well', 'well', 'well', 'well', 'error', 'death', 'never'),
   afterMs: fc.nat(800),
 });
 const script: fc.Arbitrary<Script> = fc.record({
-  load: conduct,
-  start: conduct,
-  bind: conduct,
-  ready: conduct,
-  stop: conduct,
+  load: outcome,
+  start: outcome,
+  bind: outcome,
+  ready: outcome,
+  stop: outcome,
   endsMs: fc.constantFrom(0, 0, 0, 300, 2_000),
 });
 

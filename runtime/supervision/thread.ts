@@ -112,7 +112,7 @@ export class WorkerThread implements ActorThread {
   readonly #worker: Worker;
   readonly #control: Remote<WorkerControl>;
   readonly #options: ThreadOptions;
-  #ordered = false;
+  #isStopRequested = false;
   #verdict: CodedError | undefined;
   #ending: Promise<void> | undefined;
 
@@ -166,13 +166,13 @@ export class WorkerThread implements ActorThread {
   }
 
   async stop(timeoutMs: number): Promise<void> {
-    this.#ordered = true;
+    this.#isStopRequested = true;
     await this.#call('stop', () => this.#control.stop(), timeoutMs).catch(() => undefined);
     await this.terminate();
   }
 
   terminate(verdict?: CodedError): Promise<void> {
-    if (verdict === undefined) this.#ordered = true;
+    if (verdict === undefined) this.#isStopRequested = true;
     this.#verdict ??= verdict;
     // Terminate only once, even if this is called again while the thread is exiting.
     this.#ending ??= this.#end();
@@ -203,26 +203,26 @@ export class WorkerThread implements ActorThread {
       this.#worker.on('error', (cause) => {
         error = cause;
       });
-      this.#worker.on('exit', (exitCode) => resolve(this.#judge(error, exitCode)));
+      this.#worker.on('exit', (exitCode) => resolve(this.#describeExit(error, exitCode)));
     });
   }
 
-  #judge(error: unknown, exitCode: number): Death {
+  #describeExit(error: unknown, exitCode: number): Death {
     const threw = error !== undefined && this.#verdict === undefined;
     const reason = this.#verdict ?? (threw ? fromErrorRecord(toErrorRecord(error)) : this.#exited(exitCode));
     const stack = threw && error instanceof Error ? (error.stack ?? '') : '';
     return {
-      selfInflicted: !this.#ordered,
+      selfInflicted: !this.#isStopRequested,
       reason,
       stack,
-      orderly: !threw && !this.#ordered && this.#verdict === undefined && exitCode === 0,
+      orderly: !threw && !this.#isStopRequested && this.#verdict === undefined && exitCode === 0,
       unforeseen: !threw || reason.code === 'ERR_WORKER_OUT_OF_MEMORY',
     };
   }
 
   #exited(exitCode: number): CodedError {
     const data = { actor: this.#name, exitCode };
-    if (this.#ordered) return new CodedError('ACTOR_KILLED', `${this.#name} was terminated on request`, data);
+    if (this.#isStopRequested) return new CodedError('ACTOR_KILLED', `${this.#name} was terminated on request`, data);
     return new CodedError('ACTOR_EXITED', `the thread of ${this.#name} exited with code ${exitCode}`, data);
   }
 

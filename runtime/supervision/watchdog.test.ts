@@ -7,11 +7,11 @@ const LIMITS = { maxHeapMb: 64, maxExternalMb: 100, stallMs: 5_000 };
 /** Runs the checks, and returns the code and time of the first failure, or null. */
 function watch(
   beatsAt: (nowMs: number) => number,
-  options: { looks?: readonly number[]; externalMb?: number; reservedMb?: number } = {},
+  options: { checks?: readonly number[]; externalMb?: number; reservedMb?: number } = {},
 ): [string, number] | null {
   const watchdog = new Watchdog('echo', LIMITS);
-  const looks = options.looks ?? Array.from({ length: 100 }, (_, index) => index * WATCH_MS);
-  for (const nowMs of looks) {
+  const checks = options.checks ?? Array.from({ length: 100 }, (_, index) => index * WATCH_MS);
+  for (const nowMs of checks) {
     const externalBytes = (options.externalMb ?? 1) * 2 ** 20;
     const pressure = { delayMs: 0, waiting: 0, cpuSeconds: 0 };
     const reading = {
@@ -23,7 +23,7 @@ function watch(
       reservedBytes: (options.reservedMb ?? 0) * 2 ** 20,
       ...pressure,
     };
-    const verdict = watchdog.look(reading, nowMs);
+    const verdict = watchdog.check(reading, nowMs);
     if (verdict) return [verdict.code, nowMs];
   }
   return null;
@@ -54,18 +54,18 @@ test('a thread that stops sending heartbeats is stalled after its timeout', () =
 
 test('no thread is blamed when the process was suspended for a minute', () => {
   // Both sleep from 1 s to 61 s. The next heartbeat comes half a second after the watchdog's check.
-  const looks = [0, 250, 500, 750, 1_000, 61_000, 61_250, 61_500, 61_750];
+  const checks = [0, 250, 500, 750, 1_000, 61_000, 61_250, 61_500, 61_750];
   assert.equal(
-    watch((nowMs) => (nowMs < 61_500 ? Math.min(nowMs, 1_000) : nowMs), { looks }),
+    watch((nowMs) => (nowMs < 61_500 ? Math.min(nowMs, 1_000) : nowMs), { checks }),
     null,
   );
 });
 
 test('no thread is blamed when the process was suspended for less than a minute', () => {
   // Suspended from 1 s to 5.9 s. The watchdog resumes before the thread.
-  const looks = [0, 500, 1_000, 5_900, 6_400];
+  const checks = [0, 500, 1_000, 5_900, 6_400];
   assert.equal(
-    watch((nowMs) => (nowMs < 6_400 ? Math.min(nowMs, 1_000) : nowMs), { looks }),
+    watch((nowMs) => (nowMs < 6_400 ? Math.min(nowMs, 1_000) : nowMs), { checks }),
     null,
   );
 });

@@ -11,7 +11,7 @@ export function watchIntervalMs({ stallMs }: ThreadLimits): number {
 }
 
 /** Consecutive checks that must exceed the memory limit, because garbage counts until it is collected. */
-const OVER_LOOKS = 2;
+const OVER_LIMIT_CHECKS = 2;
 
 /**
  * Monitors one thread through its shared memory. It counts its own checks instead of elapsed time: after the process
@@ -23,7 +23,7 @@ export class Watchdog {
   #beats = -1;
   #silentMs = 0;
   #over = 0;
-  #lookedMs = Number.POSITIVE_INFINITY;
+  #checkedMs = Number.POSITIVE_INFINITY;
 
   constructor(actor: string, limits: ThreadLimits) {
     this.#actor = actor;
@@ -31,9 +31,9 @@ export class Watchdog {
   }
 
   /** Returns the reason to terminate the thread, or null. @param nowMs monotonic time */
-  look({ beats, externalBytes, reservedBytes }: RecorderReading, nowMs: number): CodedError | null {
-    const sinceMs = Math.max(0, nowMs - this.#lookedMs);
-    this.#lookedMs = nowMs;
+  check({ beats, externalBytes, reservedBytes }: RecorderReading, nowMs: number): CodedError | null {
+    const sinceMs = Math.max(0, nowMs - this.#checkedMs);
+    this.#checkedMs = nowMs;
     const isSilent = beats === this.#beats;
     this.#beats = beats;
     const { stallMs } = this.#limits;
@@ -42,7 +42,8 @@ export class Watchdog {
     this.#silentMs = isSilent ? this.#silentMs + Math.min(sinceMs, watchIntervalMs(this.#limits)) : 0;
     if (this.#silentMs >= stallMs) return stalled(this.#actor, stallMs);
     if (externalBytes <= maxExternalMb * 2 ** 20) this.#over = 0;
-    else if (!isSilent && ++this.#over >= OVER_LOOKS) return outOfMemory(this.#actor, externalBytes, maxExternalMb);
+    else if (!isSilent && ++this.#over >= OVER_LIMIT_CHECKS)
+      return outOfMemory(this.#actor, externalBytes, maxExternalMb);
     return null;
   }
 }

@@ -32,13 +32,13 @@ interface Member extends Running {
 /** Connects two actors of one thread. @param schedule decides when a frame arrives */
 export function bindPair(a: Running, b: Running, schedule: (task: () => void) => void): Promise<void>[] {
   const channels = memoryChannels(schedule);
-  const speaks = protocolsBetween(a, b);
+  const protocolNames = protocolsBetween(a, b);
   const end = (own: Running, other: Running, index: 0 | 1): Promise<void> =>
     own.host!.bind({
       peer: other.name,
       incarnation: other.incarnation,
       channel: channels[index],
-      speaks,
+      protocolNames,
       listener: other.peers.listens.includes(own.name),
     });
   return [end(a, b, 0), end(b, a, 1)];

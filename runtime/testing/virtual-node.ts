@@ -16,25 +16,25 @@ import { VirtualClock } from './virtual-clock.ts';
 
 /** The scripted behaviour of one incarnation. By default, every step succeeds immediately. */
 export interface Script {
-  readonly load?: Conduct;
-  readonly bind?: Conduct;
-  readonly start?: Conduct;
-  readonly ready?: Conduct;
-  readonly stop?: Conduct;
+  readonly load?: StepOutcome;
+  readonly bind?: StepOutcome;
+  readonly start?: StepOutcome;
+  readonly ready?: StepOutcome;
+  readonly stop?: StepOutcome;
   /** How long its thread takes to exit after it is told to. */
   readonly endsMs?: number;
 }
 
 /** The outcome of a step, after a delay: success, an error, the death of the thread, or a hang. */
-export interface Conduct {
+export interface StepOutcome {
   readonly ends: 'well' | 'error' | 'death' | 'never';
   readonly afterMs?: number;
 }
 
-const WELL: Conduct = { ends: 'well' };
+const SUCCESS: StepOutcome = { ends: 'well' };
 
 /** A lifecycle event, such as `start p2p` or `end consensus`. */
-export interface Happening {
+export interface LifecycleEvent {
   readonly atMs: number;
   readonly what: 'spawn' | 'load' | 'start' | 'bind' | 'ready' | 'stop' | 'end';
   readonly name: string;
@@ -52,7 +52,7 @@ class VirtualThread implements ActorThread {
   #die!: (death: Death) => void;
   #isAlive = true;
   #hangs = false;
-  #ordered = false;
+  #isStopRequested = false;
 
   constructor(start: ThreadStart, world: VirtualNode, script: Script) {
     this.#start = start;
@@ -101,13 +101,13 @@ class VirtualThread implements ActorThread {
   async reconfigure(): Promise<void> {}
 
   async stop(timeoutMs: number): Promise<void> {
-    this.#ordered = true;
+    this.#isStopRequested = true;
     await this.#step('stop', timeoutMs).catch(() => undefined);
     await this.terminate();
   }
 
   async terminate(verdict?: CodedError): Promise<void> {
-    if (verdict === undefined) this.#ordered = true;
+    if (verdict === undefined) this.#isStopRequested = true;
     const { endsMs = 0 } = this.#script;
     if (endsMs > 0) await new Promise<void>((resolve) => this.#world.clock.after(endsMs, resolve));
     this.#end(verdict, false);
@@ -132,15 +132,15 @@ class VirtualThread implements ActorThread {
   #step(what: 'load' | 'start' | 'bind' | 'ready' | 'stop', timeoutMs: number): Promise<void> {
     const { name } = this.#start;
     const { clock } = this.#world;
-    const conduct = this.#script[what] ?? WELL;
+    const outcome = this.#script[what] ?? SUCCESS;
     const call = (): Promise<void> =>
       new Promise((resolve, reject) => {
-        if (this.#hangs || conduct.ends === 'never') return;
-        clock.after(conduct.afterMs ?? 0, () => {
+        if (this.#hangs || outcome.ends === 'never') return;
+        clock.after(outcome.afterMs ?? 0, () => {
           if (!this.#isAlive) return;
           this.#note(what);
-          if (conduct.ends === 'death') this.fall('TEST_DEATH');
-          else if (conduct.ends === 'error') reject(new CodedError('TEST_ERROR', `${name} cannot ${what}`));
+          if (outcome.ends === 'death') this.fall('TEST_DEATH');
+          else if (outcome.ends === 'error') reject(new CodedError('TEST_ERROR', `${name} cannot ${what}`));
           else resolve();
         });
       });
@@ -153,15 +153,15 @@ class VirtualThread implements ActorThread {
     this.#note('end');
     const reason = verdict ?? new CodedError('ACTOR_KILLED', 'by order');
     this.#die({
-      selfInflicted: !this.#ordered,
+      selfInflicted: !this.#isStopRequested,
       reason,
       stack: '',
-      orderly: orderly && !this.#ordered,
+      orderly: orderly && !this.#isStopRequested,
       unforeseen: false,
     });
   }
 
-  #note(what: Happening['what']): void {
+  #note(what: LifecycleEvent['what']): void {
     this.#world.note(what, this.#start.name, this.#start.incarnation);
   }
 }
@@ -170,7 +170,7 @@ class VirtualThread implements ActorThread {
 export class VirtualNode {
   readonly clock = new VirtualClock(1_000_000);
   readonly supervisor: Supervisor;
-  readonly happenings: Happening[] = [];
+  readonly events: LifecycleEvent[] = [];
   /** Actors that had two incarnations alive at once. This must stay empty. */
   readonly doubles: string[] = [];
   /** The reason why the supervisor gave up, if it did. */
@@ -204,13 +204,13 @@ export class VirtualNode {
     return this.#uses[name] ?? [];
   }
 
-  note(what: Happening['what'], name: string, incarnation: number): void {
-    this.happenings.push({ atMs: this.clock.monotonicMs(), what, name, incarnation });
+  note(what: LifecycleEvent['what'], name: string, incarnation: number): void {
+    this.events.push({ atMs: this.clock.monotonicMs(), what, name, incarnation });
   }
 
   /** The names of the actors that had this event, in order. */
-  order(what: Happening['what'], since = 0): string[] {
-    return this.happenings
+  order(what: LifecycleEvent['what'], since = 0): string[] {
+    return this.events
       .slice(since)
       .filter((one) => one.what === what)
       .map(({ name }) => name);
@@ -264,8 +264,8 @@ export class VirtualNode {
     this.note('spawn', start.name, start.incarnation);
     const thread = new VirtualThread(start, this, this.script(start.name, start.incarnation));
     if (this.living(start.name).length > 0) this.doubles.push(start.name);
-    const lives = this.#threads.get(start.name) ?? [];
-    this.#threads.set(start.name, [...lives, thread]);
+    const incarnations = this.#threads.get(start.name) ?? [];
+    this.#threads.set(start.name, [...incarnations, thread]);
     return thread;
   }
 }

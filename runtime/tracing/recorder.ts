@@ -1,5 +1,5 @@
 import type { Clock } from '../clock.ts';
-import { parentIn, type Recorded, type Span, type SpanFacts, type TracingOptions, traceOf } from './span.ts';
+import { parentIn, type Recorded, type Span, type SpanAttributes, type TracingOptions, traceOf } from './span.ts';
 
 /** The limit of spans waiting for collection, which happens once a second. Further spans are dropped and counted. */
 const MAX_WAITING = 8_192;
@@ -47,7 +47,7 @@ export class SpanRecorder {
     return { context: `${trace}-${id}`, end };
   }
 
-  note(work: { trace: string; name: string; sinceNs: bigint; isRoot?: boolean; about?: SpanFacts }): void {
+  note(work: { trace: string; name: string; sinceNs: bigint; isRoot?: boolean; about?: SpanAttributes }): void {
     const { trace, name, sinceNs, isRoot = false, about = {} } = work;
     if (!this.#isRecorded(trace)) return;
     const [id, parent] = isRoot ? [this.#root(trace), ''] : [this.#nextId(), this.#root(trace)];

@@ -25,7 +25,7 @@ export interface Span {
   readonly end_us: number;
   /** The error code if it failed, otherwise empty. */
   readonly error: string;
-  readonly about: SpanFacts;
+  readonly about: SpanAttributes;
 }
 
 /** The spans that one thread, or all threads, recorded in an interval. */
@@ -35,7 +35,7 @@ export interface Recorded {
   readonly dropped: number;
 }
 
-export type SpanFacts = Readonly<Record<string, string | number>>;
+export type SpanAttributes = Readonly<Record<string, string | number>>;
 
 /** Lets an actor record spans in addition to those of its messages, if tracing is enabled. */
 export interface Tracer {
@@ -44,7 +44,7 @@ export interface Tracer {
    * @param trace 32 hex digits. A trace that is not sampled costs only one comparison.
    * @param isRoot true for the span that is the parent of all other work of this trace in this process
    */
-  note(work: { trace: string; name: string; sinceNs: bigint; isRoot?: boolean; about?: SpanFacts }): void;
+  note(work: { trace: string; name: string; sinceNs: bigint; isRoot?: boolean; about?: SpanAttributes }): void;
   /** Collects the spans of all threads since the last call. Available only to an actor that declares `observes`. */
   collect(): Promise<Recorded>;
 }

@@ -6,7 +6,7 @@ import { NodeClient } from '../../cli/client/node-client.ts';
 import { BUILT } from '../../runtime/built.ts';
 import type { Fault } from '../../runtime/supervision/child-spec.ts';
 import { ChainAudit } from '../support/checks/chain-audit.ts';
-import { PatientClients } from '../support/checks/patient-clients.ts';
+import { RetryingClients } from '../support/checks/patient-clients.ts';
 import { SafetyWatch } from '../support/checks/safety-watch.ts';
 import { Scraper } from '../support/checks/scraper.ts';
 import { eventually } from '../support/eventually.ts';
@@ -29,8 +29,8 @@ interface Health {
 
 /** The modification time of each V8 code cache file. */
 function compiled(): Map<string, number> {
-  const folder = new URL('threads/compiled/', BUILT);
-  return new Map(readdirSync(folder).map((file) => [file, statSync(new URL(file, folder)).mtimeMs]));
+  const directory = new URL('threads/compiled/', BUILT);
+  return new Map(readdirSync(directory).map((file) => [file, statSync(new URL(file, directory)).mtimeMs]));
 }
 
 let network: InProcessNetwork;
@@ -67,16 +67,16 @@ after(async () => {
 });
 
 /** Kills one actor of the target with each fault in turn, and waits for a block after each. */
-async function dies(actor: string, ways: readonly Fault[]): Promise<void> {
-  for (const way of ways) {
-    await network.kill([actor], way);
+async function crash(actor: string, faults: readonly Fault[]): Promise<void> {
+  for (const fault of faults) {
+    await network.kill([actor], fault);
     await network.goesOn(1);
   }
 }
 
 test('rpc: clients get retryable errors, and accepted transactions are not lost', async () => {
-  const clients = new PatientClients(network.entries[0]!.rpc_url, network.transactions(), 2);
-  await dies('rpc', ['exit', 'loop', 'terminate']);
+  const clients = new RetryingClients(network.entries[0]!.rpc_url, network.transactions(), 2);
+  await crash('rpc', ['exit', 'loop', 'terminate']);
   await clients.stop();
   assert.deepEqual(clients.unexpected, []);
   assert.ok((clients.refusals.get('NODE_UNREACHABLE') ?? 0) > 0, 'they noticed');
@@ -85,7 +85,7 @@ test('rpc: clients get retryable errors, and accepted transactions are not lost'
 });
 
 test('p2p: the node reconnects to its peer, and its gossip arrives', async () => {
-  await dies('p2p', ['throw', 'memory']);
+  await crash('p2p', ['throw', 'memory']);
   await network.until('each has its peer, and nothing is missing', async () => {
     const answers = (await Promise.all(network.clients.map((client) => client.getJson('/v1/health')))) as Health[];
     return answers.every(({ ready, degraded, peers }) => ready && !degraded && peers === 1);
@@ -107,7 +107,7 @@ test('persistence: killed repeatedly in the middle of a commit, it exposes only 
   for (let time = 0; time < 8; time++) {
     await audit.commitBegins();
     const killed = network.kill(['persistence']);
-    for (let look = 0; look < 3; look++) {
+    for (let check = 0; check < 3; check++) {
       const { height, faults } = await audit.faults();
       assert.deepEqual(faults, []);
       assert.ok(height >= reached, `height ${height} after ${reached}`);
@@ -115,32 +115,32 @@ test('persistence: killed repeatedly in the middle of a commit, it exposes only 
     }
     await killed;
   }
-  await dies('persistence', ['throw']);
+  await crash('persistence', ['throw']);
   await network.goesOn(BLOCKS_AFTER);
   assert.deepEqual((await audit.faults()).faults, []);
 });
 
 test('signer: however it crashes, it never double-signs', async () => {
-  await dies('signer', ['throw', 'terminate', 'reject', 'terminate']);
+  await crash('signer', ['throw', 'terminate', 'reject', 'terminate']);
   await network.goesOn(BLOCKS_AFTER);
   await eventually(network, 'enough signatures were seen', () => {
     assert.ok(safety.signatures > 50, `${safety.signatures} signatures`);
   });
   assert.deepEqual(safety.contradictions, []);
   for (const { metrics_url } of network.entries.slice(1)) {
-    const heard = await new Scraper(metrics_url).scrape();
-    assert.equal(heard?.get('potoroo_consensus_equivocations_total{actor="consensus"}'), 0);
+    const samples = await new Scraper(metrics_url).scrape();
+    assert.equal(samples?.get('potoroo_consensus_equivocations_total{actor="consensus"}'), 0);
   }
 });
 
 test('consensus: it resumes at the same height, and never in a round that it has left', async () => {
   const client = network.clients[0]!;
-  const place = async (): Promise<{ height: number; round: number }> =>
+  const position = async (): Promise<{ height: number; round: number }> =>
     (await client.getJson('/v1/consensus/state')) as { height: number; round: number };
-  for (const way of ['loop', 'throw', 'terminate', 'exit'] as const) {
-    const before = await place();
-    await network.kill(['consensus'], way);
-    const now = await place();
+  for (const fault of ['loop', 'throw', 'terminate', 'exit'] as const) {
+    const before = await position();
+    await network.kill(['consensus'], fault);
+    const now = await position();
     const isBack = now.height < before.height || (now.height === before.height && now.round < before.round);
     assert.ok(!isBack, `${JSON.stringify(before)}, then ${JSON.stringify(now)}`);
   }
@@ -189,12 +189,12 @@ test('utility: without a quorum nothing is committed, and accepted transactions 
   const hashes = sent.map(({ hash }) => hash);
   const height = await network.top();
   assert.deepEqual(await pending(), hashes);
-  for (const [actors, way] of [
+  for (const [actors, fault] of [
     [['utility'], 'throw'],
     // Utility depends on it, and restarts with it.
     [['persistence'], 'exit'],
   ] as const) {
-    await network.kill(actors, way);
+    await network.kill(actors, fault);
     // The journal is replayed in the background, so that a dead persistence does not block the start.
     await network.until('it is all there again', async () => (await pending()).length === hashes.length);
     assert.deepEqual(await pending(), hashes, `in the same order after the death of ${actors}`);

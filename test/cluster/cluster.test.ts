@@ -40,7 +40,7 @@ const SUSPENSION_MS = 5_000;
 let network: LocalNetwork;
 /** The addresses of two funded accounts. */
 let sender: string;
-let friend: string;
+let recipient: string;
 let driver: LoadDriver;
 const clients: NodeClient[] = [];
 /** The signer of node 4, once it is remote. */
@@ -50,7 +50,7 @@ before(async () => {
   network = LocalNetwork.quick(mkdtempSync(join(tmpdir(), 'potoroo-cluster-')), '--no-relays');
   await network.allRunning();
   const accounts = readdirSync(join(network.directory, 'accounts'));
-  [sender, friend] = accounts.map((name) => name.replace('.json', '')) as [string, string];
+  [sender, recipient] = accounts.map((name) => name.replace('.json', '')) as [string, string];
   clients.push(...network.nodes.map(({ rpc_url }) => new NodeClient(rpc_url)));
   const urls = network.nodes.map(({ rpc_url }) => rpc_url);
   driver = loadOn(localnetLayout(network.directory), urls, LOAD_TPS);
@@ -66,7 +66,7 @@ after(async () => {
   rmSync(network.directory, { recursive: true, force: true });
 });
 
-function order(action: NodeCommand['action'], node: number): Promise<void> {
+function command(action: NodeCommand['action'], node: number): Promise<void> {
   return sendNodeCommand(localnetLayout(network.directory), { action, node });
 }
 
@@ -157,18 +157,18 @@ describe('transactions', { timeout: LIMIT_MS }, () => {
   };
 
   it('a transfer is shown by all nodes, and one that is too large is rejected', async () => {
-    const { hash, height } = await done('account', 'send', sender, friend, '4321');
+    const { hash, height } = await done('account', 'send', sender, recipient, '4321');
     await network.reaches(height);
     for (const { rpc_url } of network.nodes) {
       const found = await potoroo('query', 'tx', hash, '--node', rpc_url);
       assert.match(found.stdout, new RegExp(`height +${height}`));
     }
     const balance = async (at: number): Promise<bigint> => {
-      const { stdout } = await potoroo('query', 'balance', friend, '--height', `${at}`, '--dir', network.directory);
+      const { stdout } = await potoroo('query', 'balance', recipient, '--height', `${at}`, '--dir', network.directory);
       return BigInt(/\d+/.exec(stdout)![0]);
     };
     assert.equal((await balance(height)) - (await balance(height - 1)), 4_321n);
-    const poor = await run('account', 'send', sender, friend, `1${'0'.repeat(30)}`);
+    const poor = await run('account', 'send', sender, recipient, `1${'0'.repeat(30)}`);
     assert.equal(poor.code, 1);
     assert.match(poor.stderr, /TX_REFUSED.*INSUFFICIENT_FUNDS/);
   });
@@ -195,28 +195,28 @@ describe('transactions', { timeout: LIMIT_MS }, () => {
 
 describe('outages', { timeout: LIMIT_MS }, () => {
   it('the network continues with one node down, halts with two down, and resumes when they return', async () => {
-    await order('stop', 4);
+    await command('stop', 4);
     await network.reaches((await network.height(1)) + 3, [1, 2, 3]);
     // It returns with fewer blocks than it has signed, and the network needs it.
     const { code, stderr } = await potoroo('rollback', '--home', network.node(4).home, '--blocks', '2');
     assert.equal(code, 0, stderr);
     signer = await MovedSigner.from(homeLayout(network.node(4).home), join(network.directory, 'signer'));
-    await order('kill', 3);
+    await command('kill', 3);
     await sleep(SETTLE_MS);
-    const living = [1, 2];
-    const heights = (): Promise<number[]> => Promise.all(living.map((number) => network.height(number)));
-    const said = (): Promise<number[]> =>
-      Promise.all(living.map((number) => metric(number, 'potoroo_consensus_messages_sent_total')));
-    const [stand, before] = [await heights(), await said()];
+    const running = [1, 2];
+    const heights = (): Promise<number[]> => Promise.all(running.map((number) => network.height(number)));
+    const messagesSent = (): Promise<number[]> =>
+      Promise.all(running.map((number) => metric(number, 'potoroo_consensus_messages_sent_total')));
+    const [halted, before] = [await heights(), await messagesSent()];
     await sleep(WATCH_MS);
-    assert.deepEqual(await heights(), stand);
-    (await said()).forEach((count, index) => {
+    assert.deepEqual(await heights(), halted);
+    (await messagesSent()).forEach((count, index) => {
       assert.ok(count > before[index]!, 'the remaining nodes keep sending messages');
     });
     await eventually(network, 'the only problem is the missing quorum', async () => {
       assert.deepEqual((await health(1)).reasons, ['validators: NO_QUORUM']);
     });
-    await Promise.all([order('start', 3), order('start', 4)]);
+    await Promise.all([command('start', 3), command('start', 4)]);
     await recovers();
   });
 
@@ -297,9 +297,9 @@ describe('outages', { timeout: LIMIT_MS }, () => {
 
   it('a validator whose signer is down follows the chain, and votes again once the signer is back', async () => {
     await signer!.process.end('SIGKILL');
-    await order('kill', 4);
+    await command('kill', 4);
     const log = logFrom(4);
-    await order('start', 4);
+    await command('start', 4);
     await network.reaches((await network.height(1)) + 3);
     assert.match(log(), /this node does not vote until it reconnects/);
     await signer!.serve().says(/node connected/);
@@ -318,7 +318,7 @@ describe('shutdown', { timeout: LIMIT_MS }, () => {
   it('stops on Ctrl-C, resumes where it stopped, and traces a transfer once a node records traces', async () => {
     driver.close();
     const trace = (hash: string) => run('trace', hash, '--node', '1');
-    const { hash } = await done('account', 'send', sender, friend, '1');
+    const { hash } = await done('account', 'send', sender, recipient, '1');
     assert.match((await trace(hash)).stderr, /TRACES_OFF.*trace_sample/);
 
     const pids = network.nodes.map(({ pid }) => pid!);
@@ -330,7 +330,7 @@ describe('shutdown', { timeout: LIMIT_MS }, () => {
     editConfig(homeLayout(network.node(1).home), (config) => ({ ...config, telemetry: { trace_sample: 1 } }));
     network = new LocalNetwork(network.directory, '--json');
     await network.allRunning();
-    const { hash: traced, height } = await done('account', 'send', sender, friend, '2');
+    const { hash: traced, height } = await done('account', 'send', sender, recipient, '2');
     await network.reaches(height);
     // Spans are collected from each thread once a second, so they do not all appear together.
     await eventually(network, 'the trace of the transfer is complete', async () => {

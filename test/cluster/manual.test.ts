@@ -13,19 +13,19 @@ const LIMIT_MS = 240_000;
 
 /** Runs the commands of the manual as printed and in order, in a directory with a running network. */
 describe('commands pasted from the documentation', () => {
-  const folder = temporaryDirectory();
+  const directory = temporaryDirectory();
   let network: LocalNetwork;
 
   before(async () => {
-    symlinkSync(join(ROOT, 'bin'), join(folder, 'bin'));
+    symlinkSync(join(ROOT, 'bin'), join(directory, 'bin'));
     // With the default block rate. In a faster network, transactions expire sooner.
-    network = new LocalNetwork(join(folder, 'localnet'));
+    network = new LocalNetwork(join(directory, 'localnet'));
     await network.allRunning();
   });
   after(() => network.end());
 
   it('add a fifth validator as in the README, and unstake it as in docs/operate/validator.md', async () => {
-    const home = join(folder, 'user');
+    const home = join(directory, 'user');
     mkdirSync(home);
     const page = shellBlocks(join('docs', 'operate', 'validator.md'));
     assert.ok(page.length >= 3);
@@ -39,14 +39,14 @@ describe('commands pasted from the documentation', () => {
 trap 'code=$?; [ $code = 3 ] || exit $code' ERR
 trap 'kill $(jobs -p); wait' EXIT
 ${[...commands.values()].join('\n')}`;
-    const options = { cwd: folder, env: { ...process.env, HOME: home, PATH: PATH_WITH_POTOROO }, timeout: LIMIT_MS };
+    const options = { cwd: directory, env: { ...process.env, HOME: home, PATH: PATH_WITH_POTOROO }, timeout: LIMIT_MS };
     const { stdout } = await promisify(execFile)('bash', ['-c', script], options);
     assert.match(stdout, /active/);
   });
 
   it('govern the network as in docs/operate/governance.md', async () => {
     const [script] = shellBlocks(join('docs', 'operate', 'governance.md'));
-    const stdout = await pasteIntoShell(folder, script!);
+    const stdout = await pasteIntoShell(directory, script!);
     assert.match(stdout, /^protocol_version +4$/m);
     assert.match(stdout, /^value +20000$/m);
     assert.equal(stdout.match(/committed at height/g)?.length, 3);
@@ -57,7 +57,7 @@ ${[...commands.values()].join('\n')}`;
     const { pid } = network.node(2);
     // `status` ends with 3 while a block is missing.
     const script = shellBlocks(join('docs', 'localnet.md')).join('');
-    const stdout = await pasteIntoShell(folder, script.replace(/^potoroo status.*/m, '$& || [ $? = 3 ]'));
+    const stdout = await pasteIntoShell(directory, script.replace(/^potoroo status.*/m, '$& || [ $? = 3 ]'));
     assert.match(stdout, /^balance +1000$/m);
     await network.until('node 2 runs again', () => ![pid, null].includes(network.node(2).pid));
   });

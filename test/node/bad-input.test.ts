@@ -283,7 +283,7 @@ describe('a peer that sends garbage', { timeout: 120_000 }, () => {
         stream.send(bytes);
       };
       // The stream may be reset while it is still being opened.
-      const utter = (protocol: string, bytes: Uint8Array): Promise<unknown> => say(protocol, bytes).catch(() => null);
+      const trySend = (protocol: string, bytes: Uint8Array): Promise<unknown> => say(protocol, bytes).catch(() => null);
       const consensus = '/potoroo/consensus/1.0.0';
       const topic = `potoroo/tx/${node.networkId}/1`;
       peer.services.pubsub.subscribe(topic);
@@ -293,9 +293,9 @@ describe('a peer that sends garbage', { timeout: 120_000 }, () => {
       const other = await hasty.dial(multiaddr(node.entry.p2p_address));
       const early = Uint8Array.of(0, 0, 0, 3, 4, 9, 9);
       await counted('sync_before_handshake', () => say('/potoroo/sync/1.0.0', early, other).catch(() => null));
-      await counted('frame_too_large', () => utter(consensus, Buffer.alloc(64, 0xff)));
+      await counted('frame_too_large', () => trySend(consensus, Buffer.alloc(64, 0xff)));
       // This takes the peer's score over the limit.
-      await counted('hello_malformed', () => utter(consensus, Uint8Array.of(0, 0, 0, 2, 1, 0)));
+      await counted('hello_malformed', () => trySend(consensus, Uint8Array.of(0, 0, 0, 2, 1, 0)));
       assert.ok((await node.metric('potoroo_p2p_bans_total')) >= 1);
       await until('the end of the connection', () => connection.status !== 'open');
       await assert.rejects(peer.dial(connection.remoteAddr).then((again) => again.newStream(consensus)));

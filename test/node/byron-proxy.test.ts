@@ -53,7 +53,7 @@ it('byron init writes a home that the node reads, and never overwrites one', asy
   assert.equal(made.code, 0, made.stderr);
   const { genesis_hash, signatureShare, network } = loadByronConfig(homeLayout(home));
   assert.deepEqual([genesis_hash, signatureShare, network.port], [JSON.parse(made.stdout).genesis_hash, 0.22, 7]);
-  assert.deepEqual(readTopology(readFileSync(network.topology_file, 'utf8')).local[0]?.places, [
+  assert.deepEqual(readTopology(readFileSync(network.topology_file, 'utf8')).local[0]?.accessPoints, [
     { address: 'localhost', port: 1 },
     { address: '::1', port: 2 },
   ]);

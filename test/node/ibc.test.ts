@@ -9,8 +9,8 @@ import { LocalNetwork } from '../support/local-network.ts';
 import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
 
 describe('localnet --ibc', () => {
-  const folder = temporaryDirectory();
-  const layout = ibcLocalnetLayout(join(folder, 'localnet-ibc'));
+  const directory = temporaryDirectory();
+  const layout = ibcLocalnetLayout(join(directory, 'localnet-ibc'));
   const [start, ...blocks] = shellBlocks(join('docs', 'ibc', 'transfer.md')).filter((block) =>
     block.includes('localnet-ibc'),
   );
@@ -23,7 +23,7 @@ describe('localnet --ibc', () => {
 
   /** Pastes commands, and then waits as a reader does, until their packets are finished. */
   async function paste(commands: string): Promise<string> {
-    const output = await pasteIntoShell(folder, commands);
+    const output = await pasteIntoShell(directory, commands);
     await network.until('no packet is open', async () =>
       (await Promise.all(nodes.map((node) => node.summary()))).every(({ packets }) => packets.length === 0),
     );

@@ -107,9 +107,9 @@ const TYPESCRIPT = {
 };
 
 describe('the package', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'potoroo-package-'));
-  const checkout = join(folder, 'checkout');
-  const installed = join(folder, "Zoë's node");
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-package-'));
+  const checkout = join(directory, 'checkout');
+  const installed = join(directory, "Zoë's node");
   let files: string[] = [];
   let tarball = '';
 
@@ -131,7 +131,7 @@ describe('the package', () => {
     const env = withExtraCertificates();
     await run('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', ...packages], { cwd: installed, env });
   });
-  after(() => rmSync(folder, { recursive: true, force: true }));
+  after(() => rmSync(directory, { recursive: true, force: true }));
 
   it('contains the product and nothing else', () => {
     const others = files.filter((path) => !PRODUCT.some((pattern) => pattern.test(path)));

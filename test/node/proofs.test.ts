@@ -30,8 +30,8 @@ before(async () => {
 after(() => node?.stop());
 
 /** Requests a proof from the node, and saves it to a file. */
-async function save(route: string, question: object, change: object = {}): Promise<string> {
-  const { status, body } = await node.post(`/v1/proof/${route}`, question);
+async function save(route: string, request: object, change: object = {}): Promise<string> {
+  const { status, body } = await node.post(`/v1/proof/${route}`, request);
   assert.equal(status, 200, JSON.stringify(body));
   const path = join(directory, 'proof.json');
   writeFileSync(path, JSON.stringify({ ...body, ...change }));
@@ -41,22 +41,22 @@ async function save(route: string, question: object, change: object = {}): Promi
 describe('a proof from a running node', () => {
   it('is verified offline against the genesis file, and against the hash from another route', async () => {
     const { validators } = JSON.parse(readFileSync(genesis, 'utf8'));
-    const questions: [string, object][] = [
+    const requests: [string, object][] = [
       ['account', { address: account }],
       ['account', { address: '00'.repeat(20) }],
       ['actor', { actor_type: 'validator', address: validators[0].address }],
       ['param', { param_name: 'message_send_fee', height: 1 }],
     ];
-    for (const [route, question] of questions) {
-      const path = await save(route, question);
+    for (const [route, request] of requests) {
+      const path = await save(route, request);
       const { code, stdout, stderr } = await potoroo('verify', path, '--genesis', genesis, '--json');
       assert.equal(code, 0, stderr);
       const { height, decoded, block_hash } = JSON.parse(stdout);
       const answer = await node.post('/v1/query/block', { height });
       const { block } = answer.body as { block: { block_header: { block_hash: string } } };
       assert.equal(block.block_header.block_hash, block_hash);
-      if (route === 'account' && 'address' in question) {
-        const query = await node.post('/v1/query/account', { ...question, height });
+      if (route === 'account' && 'address' in request) {
+        const query = await node.post('/v1/query/account', { ...request, height });
         const coins = query.body.coins as { amount: string }[];
         assert.equal(decoded?.amount ?? '0', coins[0]?.amount);
       }
@@ -90,9 +90,9 @@ describe('a proof from a running node', () => {
   it('is verified by the example program in the documentation, which passes the type check', async () => {
     const [, program] = /```js\n([\s\S]*?)```/.exec(readFileSync(PAGE, 'utf8')) ?? [];
     // Inside the checkout, where the package resolves by its name.
-    const folder = mkdtempSync(join(ROOT, 'dist', 'light-client-'));
+    const dir = mkdtempSync(join(ROOT, 'dist', 'light-client-'));
     try {
-      const path = join(folder, 'balance.mjs');
+      const path = join(dir, 'balance.mjs');
       writeFileSync(path, program ?? '');
       const { stdout } = await promisify(execFile)(process.execPath, [path, node.entry.rpc_url, genesis, account]);
       const { amount } = JSON.parse(readFileSync(genesis, 'utf8')).accounts.find(
@@ -103,7 +103,7 @@ describe('a proof from a running node', () => {
       const options = ['--allowJs', '--checkJs', '--strict', '--module', 'nodenext', '--target', 'es2023', '--noEmit'];
       execFileSync(process.execPath, [tsc, ...options, '--types', 'node', '--ignoreConfig', path], { cwd: ROOT });
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(dir, { recursive: true });
     }
   });
 });

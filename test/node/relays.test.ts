@@ -41,13 +41,13 @@ function readRecipe(page: string): { variables: string; commands: string } {
 }
 
 describe('relays on a real chain', () => {
-  const folder = temporaryDirectory();
+  const directory = temporaryDirectory();
   let network: LocalNetwork;
   /** The number of relays that were answered. */
   let answered = 0;
 
   before(async () => {
-    network = LocalNetwork.quickWithParams(join(folder, 'localnet'), PARAMS, '--validators', '1');
+    network = LocalNetwork.quickWithParams(join(directory, 'localnet'), PARAMS, '--validators', '1');
     await network.allRunning();
   });
   after(() => network.end());
@@ -112,8 +112,8 @@ describe('relays on a real chain', () => {
       const script = `${variables}SERVICE=0021\n${commands}`
         .replaceAll(/\b8900\b/g, `${servicerPort}`)
         .replaceAll(/\b8800\b/g, `${gatewayPort}`);
-      const env = { ...process.env, HOME: folder, PATH: PATH_WITH_POTOROO };
-      const shell = new RunningProcess(['sh', '-ec', script], { cwd: folder, env });
+      const env = { ...process.env, HOME: directory, PATH: PATH_WITH_POTOROO };
+      const shell = new RunningProcess(['sh', '-ec', script], { cwd: directory, env });
       t.after(() => shell.end());
       return shell;
     });
@@ -126,7 +126,7 @@ describe('relays on a real chain', () => {
     await network.until('a relay through the new gateway', () => shells.some((one) => one.hasExited) || isServed());
     for (const shell of shells) shell.assertRunning();
     const gatewayShell = shells[1]!;
-    const file = join(folder, 'gateway', 'config.json');
+    const file = join(directory, 'gateway', 'config.json');
     const { gateway } = JSON.parse(readFileSync(file, 'utf8'));
     writeFileSync(file, JSON.stringify({ gateway: { ...gateway, cors_origins: 5 } }));
     gatewayShell.child.kill('SIGHUP');
@@ -153,11 +153,11 @@ describe('relays on a real chain', () => {
       APPLICATION: gateway.address,
       GATEWAY: `http://127.0.0.1:${gateway.port}`,
     };
-    const env = { ...process.env, ...variables, HOME: folder, PATH: PATH_WITH_POTOROO };
+    const env = { ...process.env, ...variables, HOME: directory, PATH: PATH_WITH_POTOROO };
     const script = readRecipe('fisherman.md').commands;
-    const shell = new RunningProcess(['sh', '-ec', script], { cwd: folder, env });
+    const shell = new RunningProcess(['sh', '-ec', script], { cwd: directory, env });
     t.after(() => shell.end());
-    const { reports } = homeLayout(join(folder, 'fisherman'));
+    const { reports } = homeLayout(join(directory, 'fisherman'));
     const hasSamples = (): boolean => readHistory(reports).open.some(({ correct }) => correct > 0);
     await network.until('samples of the new fisherman', () => shell.hasExited || hasSamples());
     shell.assertRunning();

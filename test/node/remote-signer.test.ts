@@ -25,7 +25,7 @@ function ask(route: string): Promise<Response> {
 }
 
 /** Resolves when the health route's reason about the signer matches. It is empty if there is none. */
-async function saysOfSigner(expected: RegExp): Promise<void> {
+async function waitForSignerReason(expected: RegExp): Promise<void> {
   await until(`signer: ${expected}`, async () => {
     const { ready, reasons } = (await (await ask('/v1/health')).json()) as { ready: boolean; reasons: string[] };
     const reason = reasons.find((one) => one.startsWith('signer: ')) ?? '';
@@ -79,13 +79,13 @@ describe('a validator with a remote signer', () => {
   it('halts when its signer is killed, and resumes when the signer restarts', async () => {
     await signer.process.end('SIGKILL');
     await validator.says(/remote signer is unreachable/);
-    await saysOfSigner(/^signer: SIGNER_UNREACHABLE: /);
+    await waitForSignerReason(/^signer: SIGNER_UNREACHABLE: /);
     const stopped = await height();
     await sleep(3_000);
     assert.ok((await height()) <= stopped + 1, 'nothing is decided without signatures');
     signer.serve();
     await commits(3);
-    await saysOfSigner(/^$/);
+    await waitForSignerReason(/^$/);
     assert.equal(await validator.end('SIGTERM'), 0, 'the node shuts down gracefully');
     const { verdict, height: signed } = await signer.status();
     assert.equal(verdict, 'ready');

@@ -15,12 +15,12 @@ import { CACHE } from '../support/programs.ts';
 import { RunningProcess } from '../support/running-command.ts';
 
 const run = promisify(execFile);
-const folder = mkdtempSync(join(tmpdir(), 'peers-'));
+const directory = mkdtempSync(join(tmpdir(), 'peers-'));
 const chain = [FIRST, ...grow(FIRST, 300)];
 const branch = grow(chain[280]!, 40, 1);
 
 /** The output of a program, whatever its exit code. */
-async function say(program: string, ...args: readonly (string | number)[]): Promise<string> {
+async function outputOf(program: string, ...args: readonly (string | number)[]): Promise<string> {
   try {
     return (await run(program, args.map(String), { timeout: 30_000 })).stdout.trim();
   } catch (error) {
@@ -42,23 +42,23 @@ async function asClient(program: string): Promise<void> {
   const tcp = `127.0.0.1:${node.port}`;
   const hashes = chain.map(({ hash }) => toHex(hash));
   const body = `body ${chain.at(-1)!.bytes.length - 2}`;
-  assert.deepEqual((await say(program, 'follow', tcp, MAGIC, chain.length)).split('\n'), [...hashes, body]);
-  assert.deepEqual((await say(program, 'follow', node.socket, MAGIC, chain.length)).split('\n'), hashes);
-  assert.match(await say(program, 'follow', tcp, MAGIC + 1, 1), /^error/);
-  assert.match(await say(program, 'follow', node.socket, MAGIC + 1, 1), /^error/);
+  assert.deepEqual((await outputOf(program, 'follow', tcp, MAGIC, chain.length)).split('\n'), [...hashes, body]);
+  assert.deepEqual((await outputOf(program, 'follow', node.socket, MAGIC, chain.length)).split('\n'), hashes);
+  assert.match(await outputOf(program, 'follow', tcp, MAGIC + 1, 1), /^error/);
+  assert.match(await outputOf(program, 'follow', node.socket, MAGIC + 1, 1), /^error/);
 
   const [id, transaction] = payment(1_000_000n);
-  assert.equal(await say(program, 'offer', tcp, MAGIC, id, transaction), 'taken');
+  assert.equal(await outputOf(program, 'offer', tcp, MAGIC, id, transaction), 'taken');
   assert.equal(await pending(), 1);
   // A double spend.
   assert.match(
-    await say(program, 'submit', node.socket, MAGIC, payment(2_000_000n)[1]),
+    await outputOf(program, 'submit', node.socket, MAGIC, payment(2_000_000n)[1]),
     /^(rejected 8182008200820182|error)/,
   );
   await node.stop();
 
   const other = await startNode({ blocks: bytesOf(chain) });
-  assert.equal(await say(program, 'submit', other.socket, MAGIC, transaction), 'accepted');
+  assert.equal(await outputOf(program, 'submit', other.socket, MAGIC, transaction), 'accepted');
   assert.equal((await other.storage.ask('mempool', {})).count, 1);
   await other.stop();
 }
@@ -67,7 +67,7 @@ async function asClient(program: string): Promise<void> {
 async function asServer(program: string): Promise<void> {
   const line = ({ slot, number, hash }: Grown): string => `${slot} ${number} ${toHex(hash)}`;
   const withBlock = (one: Grown): string => `${line(one)} ${one.bytes[1]} ${toHex(one.bytes.subarray(2))}`;
-  const story = join(folder, 'story');
+  const story = join(directory, 'story');
   writeFileSync(story, [...chain.map(withBlock), line(chain[280]!), ...branch.map(withBlock)].join('\n'));
   const port = 3_999;
   const server = new RunningProcess([program, 'serve', `127.0.0.1:${port}`, String(MAGIC), story]);
@@ -77,18 +77,18 @@ async function asServer(program: string): Promise<void> {
     const tip = async (): Promise<string> => toHex((await node.storage.ask('tips', {})).tip.point.hash);
     await until('the chain of the program', async () => (await tip()) === toHex(branch.at(-1)!.hash));
     await node.stop();
-    const stranger = await startNode({ peers: [port], genesis: genesisText(MAGIC + 1) });
-    const refused = () => stranger.counted('potoroo_byron_network_ended_total', { with: 'node' });
+    const foreign = await startNode({ peers: [port], genesis: genesisText(MAGIC + 1) });
+    const refused = () => foreign.counted('potoroo_byron_network_ended_total', { with: 'node' });
     await until('the refusal of another network', async () => (await refused()) > 0);
-    assert.equal((await stranger.storage.ask('tips', {})).tip.blockNumber, 0n);
-    await stranger.stop();
+    assert.equal((await foreign.storage.ask('tips', {})).tip.blockNumber, 0n);
+    await foreign.stop();
   } finally {
     await server.end();
   }
 }
 
 const source = (name: string): string => new URL(`../../../test/peers/${name}`, import.meta.url).pathname;
-const gouroboros = join(folder, 'gouroboros');
+const gouroboros = join(directory, 'gouroboros');
 await run('go', ['build', '-o', gouroboros], { cwd: source('gouroboros') });
 const target = join(CACHE, 'pallas');
 await run('cargo', ['build', '--release', '--target-dir', target], { cwd: source('pallas'), maxBuffer: 10_000_000 });
@@ -96,16 +96,16 @@ const programs = { gouroboros, pallas: join(target, 'release/pallas-peer') };
 
 let [passed, failed] = [0, 0];
 for (const [name, program] of Object.entries(programs)) {
-  for (const trial of [asClient, asServer]) {
+  for (const test of [asClient, asServer]) {
     try {
-      await trial(program);
+      await test(program);
       passed++;
     } catch (error) {
       failed++;
-      console.error(`${name} ${trial.name}:`, error);
+      console.error(`${name} ${test.name}:`, error);
     }
   }
 }
-rmSync(folder, { recursive: true, force: true });
+rmSync(directory, { recursive: true, force: true });
 console.log(`${passed} passed, ${failed} failed`);
 process.exit(failed > 0 ? 1 : 0);

@@ -15,7 +15,7 @@ import { sha256 } from '../../wasm/hash/hash.ts';
 import { potoroo } from '../support/command.ts';
 import type { ServicerHome } from './deployment.ts';
 
-const LOOK_MS = 300;
+const POLL_MS = 300;
 const claimsSchema = z.object({ claims: z.array(z.object({ session_height: z.int(), root: z.string() })) });
 const accountSchema = z.object({ coins: z.array(z.object({ amount: z.string() })) });
 
@@ -33,7 +33,7 @@ export class Accounting {
     this.#node = new NodeClient(nodeUrl);
     this.#kept = join(servicer.home, 'kept');
     mkdirSync(this.#kept);
-    this.#timer = setInterval(() => void this.#look(), LOOK_MS);
+    this.#timer = setInterval(() => void this.#poll(), POLL_MS);
   }
 
   /** True once no session is open. */
@@ -82,7 +82,7 @@ export class Accounting {
     return { faults: faults.map((fault) => `${home}: ${fault}`), earnings };
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { relays } = homeLayout(this.#servicer.home);
     // Make hard links, because the miner deletes settled logs.
     for (const name of existsSync(relays) ? readdirSync(relays) : []) {

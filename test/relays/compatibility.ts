@@ -33,18 +33,18 @@ const backendUrl = await listenHttp(backend, { host: '127.0.0.1', port: 0, addre
 
 /** Runs a local network with its servicers from one program, and a gateway for it from the other. */
 async function run(networkBin: string, gatewayBin: string): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'potoroo-compatibility-'));
+  const scratch = mkdtempSync(join(tmpdir(), 'potoroo-compatibility-'));
   const children: RunningProcess[] = [];
   const start = (...parameters: string[]) => children.unshift(new RunningProcess([process.execPath, ...parameters]));
   const attempt = <T>(what: string, poll: Poll<T>) => retryUntil(what, poll, LIMIT_MS);
   try {
-    const directory = join(folder, 'net');
+    const directory = join(scratch, 'net');
     start(networkBin, 'localnet', '--validators', '1', '--dir', directory, '--service', `0021=${backendUrl}`);
     const { nodes, relays } = await attempt('the network', async () => {
       const status = readStatus(localnetLayout(directory));
       return status.nodes.every(({ state }) => state === 'running') && status;
     });
-    const [node, gateway] = [homeLayout(nodes[0]!.home), homeLayout(join(folder, 'gateway'))];
+    const [node, gateway] = [homeLayout(nodes[0]!.home), homeLayout(join(scratch, 'gateway'))];
     cpSync(node.gatewayKeys, gateway.gatewayKeys, { recursive: true });
     const section = { port: 0, node_url: nodes[0]!.rpc_url, applications: [{ address: relays!.gateway.address }] };
     writeFileSync(gateway.config, JSON.stringify({ gateway: section }));
@@ -68,7 +68,7 @@ async function run(networkBin: string, gatewayBin: string): Promise<void> {
     console.log(`${answered} relays were answered and settled`);
   } finally {
     for (const child of children) await child.end();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(scratch, { recursive: true, force: true });
   }
 }
 

@@ -16,7 +16,7 @@ export const MNEMONIC = 'test test test test test test test test test test test 
 const APPLICATION_STAKE_UPOKT = '1500000000000';
 const SERVICER_STAKE_UPOKT = '15000000000';
 /** The stake, and fees of claims and proofs. */
-const SERVICER_MONEY_UPOKT = '15100000000';
+const SERVICER_FUNDS_UPOKT = '15100000000';
 /** The session length. At one block a second, a killed servicer is back in time for its claims and proofs. */
 export const SESSION = 20;
 /** The longest that a session may take on a busy machine. */
@@ -170,7 +170,7 @@ function stakingIn(network: LocalNetwork, services: NonNullable<DeploymentOption
         ...[home, { servicer: { port, node_url: nodeUrl, services } }, homeLayout(home).servicerKeys],
       );
       const { address: output } = await createKey(join(home, 'output'), { unencrypted: true });
-      await submit('account', 'send', payers[index]!, address, SERVICER_MONEY_UPOKT);
+      await submit('account', 'send', payers[index]!, address, SERVICER_FUNDS_UPOKT);
       const url = `http://127.0.0.1:${port}`;
       await submit('servicer', 'stake', path, SERVICER_STAKE_UPOKT, serviceIds, url, '--output', output);
       return { home, address, output };

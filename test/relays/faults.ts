@@ -15,25 +15,25 @@ export interface Outage {
 }
 
 const LONGEST_PAUSE_MS = 4_000;
-const LONGEST_REST_MS = 2_000;
+const MAX_DOWNTIME_MS = 2_000;
 /** Long enough for claims to be made meanwhile, and shorter than the servicer's timeout. */
 const STALL_MS = 6_000;
 
 /** Kills and restarts each part in turn, at seeded times. It also suspends the backend. */
 export async function injectFault(
-  scene: Deployment,
+  deployment: Deployment,
   { seed, blows, say }: { seed: number; blows: number; say: (text: string) => void },
 ): Promise<Outage[]> {
   const random = seededRandom(BigInt(seed));
   const outages: Outage[] = [];
-  for (let blow = 0; blow < blows; blow++) {
-    const kind = KINDS[blow % KINDS.length]!;
+  for (let index = 0; index < blows; index++) {
+    const kind = KINDS[index % KINDS.length]!;
     await sleep(random.fraction() * LONGEST_PAUSE_MS);
-    if (kind === 'stall') await sessionEnds(scene);
+    if (kind === 'stall') await sessionEnds(deployment);
     const fromMs = performance.now();
-    await killAndStart(scene, kind, random);
+    await killAndStart(deployment, kind, random);
     const toMs = performance.now();
-    say(`${blow + 1}: ${kind} was away for ${((toMs - fromMs) / 1e3).toFixed(1)} s`);
+    say(`${index + 1}: ${kind} was away for ${((toMs - fromMs) / 1e3).toFixed(1)} s`);
     outages.push({ kind, fromMs, toMs });
   }
   return outages;
@@ -45,9 +45,9 @@ async function sessionEnds({ network }: Deployment): Promise<void> {
   await network.until('the end of a session', isEnding);
 }
 
-async function killAndStart(scene: Deployment, kind: Kind, random: Random): Promise<void> {
-  const { servicers, backend, gateway, network } = scene;
-  const restMs = random.fraction() * LONGEST_REST_MS;
+async function killAndStart(deployment: Deployment, kind: Kind, random: Random): Promise<void> {
+  const { servicers, backend, gateway, network } = deployment;
+  const downtimeMs = random.fraction() * MAX_DOWNTIME_MS;
   if (kind === 'node') {
     // The node that the servicers and the gateway use.
     for (const action of ['kill', 'start']) {
@@ -55,11 +55,11 @@ async function killAndStart(scene: Deployment, kind: Kind, random: Random): Prom
     }
     return;
   }
-  if (kind === 'stall') return backend.holdUp(STALL_MS);
+  if (kind === 'stall') return backend.suspend(STALL_MS);
   const servicer = servicers[Math.floor(random.fraction() * servicers.length)]!;
   const part = { backend, gateway, servicer }[kind];
   await part.end('SIGKILL');
-  await sleep(restMs);
+  await sleep(downtimeMs);
   await part.start();
 }
 

@@ -25,7 +25,7 @@ import {
 import { injectFault, isExplained } from './faults.ts';
 import { Requests } from './requests.ts';
 
-const ASKERS = 16;
+const CLIENT_COUNT = 16;
 /** A hundred blocks on a busy machine. */
 const SETTLEMENT_MS = 900_000;
 
@@ -106,19 +106,19 @@ function counted(texts: readonly string[]): Map<string, number> {
   return counts;
 }
 
-async function trial(directory: string): Promise<string[]> {
-  const scene = await createDeployment(directory, Number(flags.validators));
+async function runScenario(directory: string): Promise<string[]> {
+  const deployment = await createDeployment(directory, Number(flags.validators));
   let books: Accounting[] = [];
   let requests: Requests | undefined;
   try {
-    books = scene.homes.map((home) => new Accounting(home, scene.network.node(1).rpc_url));
-    await waitForFirstSession(scene);
-    requests = new Requests(scene.url, Number(flags.rate), ASKERS);
-    const faults = await changeSessions(scene, Number(flags.sessions));
+    books = deployment.homes.map((home) => new Accounting(home, deployment.network.node(1).rpc_url));
+    await waitForFirstSession(deployment);
+    requests = new Requests(deployment.url, Number(flags.rate), CLIENT_COUNT);
+    const faults = await changeSessions(deployment, Number(flags.sessions));
     const { failures, answered } = requests;
     say(`${answered.size} requests answered, ${failures.length} not`);
     faults.push(...failures.splice(0).map(({ what }) => `while sessions changed: ${what}`));
-    const outages = await injectFault(scene, { seed: Number(flags.seed), blows: Number(flags.blows), say });
+    const outages = await injectFault(deployment, { seed: Number(flags.seed), blows: Number(flags.blows), say });
     await requests.stop();
     say(`${answered.size} requests answered, ${failures.length} not`);
     for (const [what, times] of counted(failures.map((one) => one.what))) say(`  ${times} times ${what}`);
@@ -128,14 +128,14 @@ async function trial(directory: string): Promise<string[]> {
   } finally {
     await requests?.stop();
     for (const book of books) book.close();
-    await scene.end();
+    await deployment.end();
   }
 }
 
 say(`seed ${flags.seed}`);
 installClients();
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
-const broken = await trial(directory);
+const broken = await runScenario(directory);
 for (const [what, times] of counted(broken)) say(times === 1 ? what : `${times} times ${what}`);
 say(broken.length === 0 ? 'every answer was claimed and paid once' : `see ${directory}`);
 if (broken.length === 0) rmSync(directory, { recursive: true, force: true });

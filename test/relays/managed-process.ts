@@ -26,7 +26,7 @@ export class ManagedProcess {
   }
 
   /** Suspends the process for a while. Its connections stay open. */
-  async holdUp(timeMs: number): Promise<void> {
+  async suspend(timeMs: number): Promise<void> {
     this.#process?.child.kill('SIGSTOP');
     await sleep(timeMs);
     this.#process?.child.kill('SIGCONT');

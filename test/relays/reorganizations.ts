@@ -56,7 +56,7 @@ class Backend {
 
   async start(world: RelayWorld, number: number): Promise<void> {
     const command = [anvil(), '--port', new URL(this.url).port, '--no-mining', '--timestamp', String(GENESIS_S)];
-    const node = new ManagedProcess(command, { log: join(world.folder, `anvil-${number}.log`), url: this.url });
+    const node = new ManagedProcess(command, { log: join(world.directory, `anvil-${number}.log`), url: this.url });
     world.ending(() => node.end('SIGKILL'));
     await node.start();
     await this.call('anvil_setCode', CONTRACT, CODE);
@@ -153,8 +153,8 @@ async function run(world: RelayWorld): Promise<number> {
     reorganizations += Math.sign(replaced);
     steps.push(Array.from({ length: replaced + 1 }, () => below(3)));
     lags = lags.map((lag) => Math.min(lag + 1, below(MAX_LAG + 1)));
-    const [victim, fault] = [below(3), (['down', 'quota'] as const)[below(6)]];
-    for (const [i, backend] of backends.entries()) backend.fault = i === victim ? fault : undefined;
+    const [faulty, fault] = [below(3), (['down', 'quota'] as const)[below(6)]];
+    for (const [i, backend] of backends.entries()) backend.fault = i === faulty ? fault : undefined;
     await Promise.all([follow(lags), sleep(STEP_MS)]);
   }
   for (const backend of backends) backend.fault = undefined;

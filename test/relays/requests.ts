@@ -35,9 +35,9 @@ export class Requests {
   #id = 0;
 
   /** @param rate requests per second */
-  constructor(url: string, rate: number, askers: number) {
+  constructor(url: string, rate: number, clients: number) {
     this.#url = url;
-    this.#running = Array.from({ length: askers }, () => this.#askers((askers * 1_000) / rate));
+    this.#running = Array.from({ length: clients }, () => this.#runClient((clients * 1_000) / rate));
   }
 
   async stop(): Promise<void> {
@@ -46,7 +46,7 @@ export class Requests {
     this.#agent.destroy();
   }
 
-  async #askers(intervalMs: number): Promise<void> {
+  async #runClient(intervalMs: number): Promise<void> {
     while (!this.#isOver) {
       const next = sleep(Math.random() * 2 * intervalMs);
       await this.#ask();

@@ -148,10 +148,10 @@ async function transferAndStake(): Promise<void> {
 /** Claims the relays of a session, and never proves them. */
 async function claim(sessionHeight: bigint, units: bigint): Promise<void> {
   await advanceTo(sessionHeight + 10n);
-  const place = { application: APP.address, service: '0001' };
-  const { id, settings } = await ledger.persistence.ask.session({ ...place, height: sessionHeight + 1n });
+  const session = { application: APP.address, service: '0001' };
+  const { id, settings } = await ledger.persistence.ask.session({ ...session, height: sessionHeight + 1n });
   const served = serve(
-    { ...place, sessionHeight, sessionId: id, target: settings.target },
+    { ...session, sessionHeight, sessionId: id, target: settings.target },
     { servicer: SERVICER, gateway: APP },
     [units],
   );

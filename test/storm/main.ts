@@ -35,7 +35,7 @@ const NODES = 4;
 const SEEDS = 1_000_000;
 /** Generous, because one machine runs all four nodes. */
 const RECOVERY_MS = 180_000;
-const LOOK_MS = 20;
+const POLL_MS = 20;
 
 const { values: flags } = parseArgs({
   options: {
@@ -113,7 +113,7 @@ async function runCrashTest(directory: string, own: TestServer | null): Promise<
     await network.start();
     await waitForRecovery(network);
     const records = status.nodes.map(({ home }) => loadConfig(home).signer.record_file);
-    const watches = records.map((file) => new SafetyWatch(file, LOOK_MS));
+    const watches = records.map((file) => new SafetyWatch(file, POLL_MS));
     const load = loadOn(layout, urls, Number(flags.load));
     await load.start();
     for (const [index, fault] of planFaults(Number(flags.seed), Number(flags.blows), NODES).entries()) {
@@ -137,7 +137,7 @@ async function runCrashTest(directory: string, own: TestServer | null): Promise<
     );
     return [
       ...chainFaults,
-      ...watches.flatMap(({ contradictions }) => contradictions.map((place) => `signed twice: ${place}`)),
+      ...watches.flatMap(({ contradictions }) => contradictions.map((position) => `signed twice: ${position}`)),
       ...checks.filter(({ code }) => code !== 0).map(({ stdout, stderr }) => stdout + stderr),
     ];
   } finally {

@@ -1,11 +1,11 @@
 /** A network that looks again after a look has thrown, and tells what was thrown last when it gives up. */
-interface PatientNetwork {
-  until(what: string, look: () => Promise<boolean>): Promise<unknown>;
+interface PollingNetwork {
+  until(what: string, poll: () => Promise<boolean>): Promise<unknown>;
 }
 
 /** Repeats assertions about a network until they hold. If they never do, the error shows what they saw. */
 export async function eventually(
-  network: PatientNetwork,
+  network: PollingNetwork,
   what: string,
   check: () => void | Promise<void>,
 ): Promise<void> {

@@ -12,10 +12,10 @@ const PASTE_LIMIT_MS = 120_000;
 
 /** The README, the manual and the deployment files, as paths relative to the root. */
 export function pages(): string[] {
-  const below = (folder: string, ending: RegExp) =>
-    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
+  const below = (directory: string, ending: RegExp) =>
+    readdirSync(join(ROOT, directory), { recursive: true, encoding: 'utf8' })
       .filter((name) => ending.test(name))
-      .map((name) => join(folder, name));
+      .map((name) => join(directory, name));
   const manual = below('docs', /\.md$/).filter((page) => !page.startsWith(join('docs', 'reference')));
   return ['README.md', 'CONTRIBUTING.md', ...manual, ...below('deploy', /\.(service|yaml)$|Dockerfile$/)];
 }

@@ -33,9 +33,9 @@ const [released] = process.argv.slice(2);
 if (released === undefined)
   throw new Error('usage: npm run test:e2e -- upgrade -- <built checkout of an earlier release>');
 const checkout = resolve(process.env.INIT_CWD ?? '.', released);
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-upgrade-'));
-const directory = join(folder, 'net');
-const follower = join(folder, 'follower');
+const scratch = mkdtempSync(join(tmpdir(), 'potoroo-upgrade-'));
+const directory = join(scratch, 'net');
+const follower = join(scratch, 'follower');
 
 async function run(bin: string, ...parameters: string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, [bin, ...parameters], { timeout: COMMAND_LIMIT_MS })).stdout;
@@ -61,7 +61,7 @@ function editConfigs(entries: NodeConfigInput): void {
 
 /** Has the earlier release write blocks, and configures the switch from version 1. `owner` is an address or a file. */
 async function writeOlderChain(): Promise<{ owner: string; version: number }> {
-  const quick = join(folder, 'quick.json');
+  const quick = join(scratch, 'quick.json');
   writeFileSync(quick, JSON.stringify({ block_interval_ms: 250, empty_block_interval_ms: 500 }));
   const bin = join(checkout, 'bin', 'potoroo');
   await run(bin, 'localnet', '--dir', directory, '--genesis', quick, '--blocks', '8', '--load', '5');
@@ -201,7 +201,7 @@ async function syncFromGenesis(network: LocalNetwork): Promise<void> {
   const { sound, height: reached, state_from } = await json('db', 'check', '--home', follower);
   assert.deepEqual([sound, Number(reached), Number(state_from)], [true, height, 0]);
   const exported = (home: string, name: string) =>
-    json('genesis', 'export', join(folder, name), '--home', home, '--height', String(height), '--chain-id', 'again');
+    json('genesis', 'export', join(scratch, name), '--home', home, '--height', String(height), '--chain-id', 'again');
   const [own, theirs] = [await exported(follower, 'own.json'), await exported(network.node(1).home, 'theirs.json')];
   assert.deepEqual([own.block_hash, own.genesis_sha256], [theirs.block_hash, theirs.genesis_sha256]);
   console.log(`a new node synced from genesis to its halt height ${height}, with the same hashes`);
@@ -224,7 +224,7 @@ async function restart(homes: readonly string[], stop: number): Promise<void> {
     stderr: new RegExp(`UPGRADE_NEEDED.*protocol version ${UNKNOWN_VERSION}`),
   });
   console.log(`all nodes stopped after block ${stop - 1}, also after a restart`);
-  const file = join(folder, 'restart.json');
+  const file = join(scratch, 'restart.json');
   await json('genesis', 'export', file, '--home', homes[0]!, '--chain-id', 'restarted');
   for (const home of homes) {
     const layout = homeLayout(`${home}-restarted`);
@@ -247,4 +247,4 @@ await restart(
   network.nodes.map(({ home }) => home),
   stop,
 );
-rmSync(folder, { recursive: true });
+rmSync(scratch, { recursive: true });

@@ -72,7 +72,7 @@ async function restore(schema: string): Promise<void> {
 }
 
 /** What `init --join` writes into the configuration of a new node. */
-async function toldToJoiners(): Promise<ActivationHeights> {
+async function joinerActivations(): Promise<ActivationHeights> {
   const node = await startNode(healthyPeers(), {}, server.url);
   const client = new NodeClient(node.url);
   try {
@@ -102,14 +102,14 @@ test('a chain from an earlier release continues, including past the activation h
   const former = await trees();
   while ((await tip()).height < BEGIN - 1n) await ledger.advance();
   assert.deepEqual(await trees(), former);
-  assert.deepEqual(await toldToJoiners(), {});
+  assert.deepEqual(await joinerActivations(), {});
   const [waiting] = await ledger.balances(leaver);
   assert.equal(waiting, undefined, 'nobody paid out applications');
   await ledger.advance();
   assert.deepEqual(await trees(), [...former, 'session'].sort());
   const [paid] = await ledger.balances(leaver);
   assert.equal(paid, STAKE, 'who was due long ago');
-  assert.deepEqual(await toldToJoiners(), { relays_from_height: Number(BEGIN) });
+  assert.deepEqual(await joinerActivations(), { relays_from_height: Number(BEGIN) });
 
   const signer = owner.address;
   const stake = { actorType: ACTOR_APP, publicKey: owner.publicKey, chains: ['0001'], amount: STAKE, serviceUrl: '' };
@@ -233,7 +233,7 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   await ledger.advance();
   const transfer = await ledger.advance([sign({ type: 'utility.MessageSend', from: signer, to: signer, amount: 1n })]);
   assert.equal((await ledger.balances(testKey(40)))[0], 7n);
-  assert.deepEqual(await toldToJoiners(), { relays_from_height: Number(BEGIN), ...config });
+  assert.deepEqual(await joinerActivations(), { relays_from_height: Number(BEGIN), ...config });
 
   const sql = connect(server.url, 'potoroo');
   const rows = async (query: Promise<readonly object[]>) => (await query).map((row) => Object.values(row).join());
@@ -292,7 +292,7 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   ledger = await RealLedger.start(server.url, { ...options, skipUpgrades: [180] });
   await ledger.advance();
   assert.deepEqual(await rows(sql`select * from v_protocol`), ['3,,']);
-  assert.deepEqual((await toldToJoiners()).skip_upgrades, [180]);
+  assert.deepEqual((await joinerActivations()).skip_upgrades, [180]);
   await ledger.stop();
 
   const [database, copy] = [openDatabase(server.url, 'potoroo'), openDatabase(server.url, 'restored')];

@@ -12,7 +12,7 @@ import { toHex } from '../../wasm/bytes.ts';
 
 /** A directory with mainnet blocks and genesis files, which are not part of the project. */
 const fixtures = process.env.BYRON_FIXTURES ?? '';
-const options = { skip: existsSync(join(fixtures, 'mainnet')) ? false : 'BYRON_FIXTURES names no folder of blocks' };
+const options = { skip: existsSync(join(fixtures, 'mainnet')) ? false : 'BYRON_FIXTURES names no directory of blocks' };
 
 test('2,301 mainnet objects are stored on disk in the known layout, and survive a restart', options, async (t) => {
   const genesis = readGenesis(readFileSync(join(fixtures, 'genesis/mainnet-byron-genesis.json'), 'utf8'));
@@ -20,8 +20,8 @@ test('2,301 mainnet objects are stored on disk in the known layout, and survive 
   const rows: [number, number, number, number, number, number, number, string][] = JSON.parse(
     readFileSync(join(fixtures, 'mainnet/epoch0.index.json'), 'utf8'),
   ).rows;
-  const folder = temporaryDirectory();
-  const chain = await openChain(folder, { genesis, blocksPerFile: 1_000 });
+  const directory = temporaryDirectory();
+  const chain = await openChain(directory, { genesis, blocksPerFile: 1_000 });
   const { added, refused } = await chain.add([...splitBlocks(run, true)]);
   assert.deepEqual({ added, refused }, { added: 2301, refused: null });
   assert.equal(toHex(chain.tip!.hash), rows.at(-1)?.[7]);
@@ -29,9 +29,9 @@ test('2,301 mainnet objects are stored on disk in the known layout, and survive 
 
   const final = rows.length - genesis.k;
   const length = rows[final]![0];
-  const chunk = new Uint8Array(readFileSync(join(folder, 'immutable/00000.chunk')));
+  const chunk = new Uint8Array(readFileSync(join(directory, 'immutable/00000.chunk')));
   assert(Buffer.compare(chunk, run.subarray(0, length)) === 0);
-  const secondary = readFileSync(join(folder, 'immutable/00000.secondary'));
+  const secondary = readFileSync(join(directory, 'immutable/00000.secondary'));
   assert.equal(secondary.length, 56 * final);
   for (const [i, [offset, , kind, slot, , headerSize, crc, hash]] of rows.slice(0, final).entries()) {
     const entry = secondary.subarray(56 * i, 56 * (i + 1));
@@ -42,9 +42,9 @@ test('2,301 mainnet objects are stored on disk in the known layout, and survive 
     assert.equal(entry.readBigUInt64BE(48), kind === 0 ? 0n : BigInt(slot));
   }
   const lastSlot = rows[final - 1]![3];
-  assert.equal(statSync(join(folder, 'immutable/00000.primary')).size, 1 + 4 * (lastSlot + 3));
+  assert.equal(statSync(join(directory, 'immutable/00000.primary')).size, 1 + 4 * (lastSlot + 3));
 
-  const again = await openChain(folder, { genesis, blocksPerFile: 1_000 });
+  const again = await openChain(directory, { genesis, blocksPerFile: 1_000 });
   t.after(() => again.close());
   assert.equal(toHex(again.tip!.hash), rows.at(-1)?.[7]);
   const reader = new ChainReader(again.blocks);

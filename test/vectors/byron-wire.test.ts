@@ -24,10 +24,10 @@ const MAIN_MAGIC = 764_824_073;
 
 /** A directory with mainnet blocks and genesis files, which are not part of the project. */
 const fixtures = process.env.BYRON_FIXTURES ?? '';
-const options = { skip: existsSync(join(fixtures, 'mainnet')) ? false : 'BYRON_FIXTURES names no folder of blocks' };
+const options = { skip: existsSync(join(fixtures, 'mainnet')) ? false : 'BYRON_FIXTURES names no directory of blocks' };
 
 /** Everything that one side sent in a protocol, in hex. */
-function said(frames: readonly Recorded[], from: Recorded['from'], protocol: number): string {
+function sentBy(frames: readonly Recorded[], from: Recorded['from'], protocol: number): string {
   const chosen = frames.filter((frame) => frame.from === from && frame.protocol === protocol);
   return chosen.map(({ payload }) => payload).join('');
 }
@@ -51,7 +51,7 @@ async function replay(
     for (const { protocol, payload } of reader.push(piece as Uint8Array)) {
       answers.set(protocol, answered(protocol) + toHex(payload));
     }
-    if (protocols.every((protocol) => answered(protocol).length >= said(frames, 'server', protocol).length)) break;
+    if (protocols.every((protocol) => answered(protocol).length >= sentBy(frames, 'server', protocol).length)) break;
   }
   return protocols.map(answered);
 }
@@ -67,7 +67,7 @@ test('a third-party client gets the recorded responses: headers, blocks, keep-al
   const protocols = [0, 2, 3, 8];
   assert.deepEqual(
     await replay(node.port, frames, protocols),
-    protocols.map((protocol) => said(frames, 'server', protocol)),
+    protocols.map((protocol) => sentBy(frames, 'server', protocol)),
   );
 });
 
@@ -75,5 +75,8 @@ test('a transaction whose input is spent is refused with the published reason', 
   const { frames } = sessions[1];
   const node = await startNode({ genesis: genesisText(MAIN_MAGIC) });
   t.after(() => node.stop());
-  assert.deepEqual(await replay(node.socket, frames, [0, 6]), [said(frames, 'server', 0), said(frames, 'server', 6)]);
+  assert.deepEqual(await replay(node.socket, frames, [0, 6]), [
+    sentBy(frames, 'server', 0),
+    sentBy(frames, 'server', 6),
+  ]);
 });

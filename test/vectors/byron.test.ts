@@ -20,13 +20,15 @@ import { toHex } from '../../wasm/bytes.ts';
 import { verify } from '../../wasm/ed25519/ed25519.ts';
 
 /** A directory with mainnet blocks and genesis files, which are not part of the project. */
-const folder = process.env.BYRON_FIXTURES ?? '';
-const options = { skip: existsSync(join(folder, 'mainnet')) ? false : 'BYRON_FIXTURES names no folder of blocks' };
+const directory = process.env.BYRON_FIXTURES ?? '';
+const options = {
+  skip: existsSync(join(directory, 'mainnet')) ? false : 'BYRON_FIXTURES names no directory of blocks',
+};
 
-const bytesOf = (name: string): Uint8Array => new Uint8Array(readFileSync(join(folder, name)));
-const jsonOf = (name: string) => JSON.parse(readFileSync(join(folder, name), 'utf8'));
+const bytesOf = (name: string): Uint8Array => new Uint8Array(readFileSync(join(directory, name)));
+const jsonOf = (name: string) => JSON.parse(readFileSync(join(directory, name), 'utf8'));
 const genesisOf = (network: string) =>
-  readGenesis(readFileSync(join(folder, 'genesis', `${network}-byron-genesis.json`), 'utf8'));
+  readGenesis(readFileSync(join(directory, 'genesis', `${network}-byron-genesis.json`), 'utf8'));
 
 test('the genesis of five networks', options, () => {
   const starts = { mainnet: '5f20df93', testnet: '96fceff9', preprod: 'd4b8de7a', preview: '83de1d73', sanchonet: '' };

@@ -170,8 +170,8 @@ function checkClaim({ claim, leaves, expected, ...vector }: SessionVectors['clai
   assert.equal(hex(claimedBytes(claimed)), expected.claim_bytes);
   const draw = computeDraw(claimed, bytes(vector.seed_block_hash));
   assert.equal(hex(draw), expected.draw);
-  const chance = { proofThreshold: 1n, proofProbability_ppm: BigInt(vector.proof_probability_ppm) };
-  assert.equal(needsProof(0n, draw, chance), expected.proof_is_drawn);
+  const proofRules = { proofThreshold: 1n, proofProbability_ppm: BigInt(vector.proof_probability_ppm) };
+  assert.equal(needsProof(0n, draw, proofRules), expected.proof_is_drawn);
   const units = leaves.reduce((sum, leaf) => sum + BigInt(leaf.compute_units), 0n);
   assert.equal(readUnitSum(root), units);
   const position = drawnPosition(draw, units);

@@ -44,9 +44,9 @@ const many = Array.from({ length: 700 }, (_, i) =>
 );
 
 /** Makes the items at these indices invalid. */
-function spoiled(items: readonly SignedMessage[], places: readonly number[]): SignedMessage[] {
+function spoiled(items: readonly SignedMessage[], indices: readonly number[]): SignedMessage[] {
   return items.map((item, i) =>
-    places.includes(i) ? { ...item, message: Uint8Array.from([...item.message, 1]) } : item,
+    indices.includes(i) ? { ...item, message: Uint8Array.from([...item.message, 1]) } : item,
   );
 }
 
@@ -119,14 +119,14 @@ for (const build of BUILDS) {
   });
 
   test(`${build}: invalid signatures at random positions in batches of all sizes`, () => {
-    const places = fc.array(fc.nat({ max: many.length - 1 }), { maxLength: 6 });
+    const indices = fc.array(fc.nat({ max: many.length - 1 }), { maxLength: 6 });
     const size = fc.oneof(fc.nat({ max: 20 }), fc.nat({ max: many.length }));
     fc.assert(
-      fc.property(size, places, (size, places) => {
-        const items = spoiled(many, places).slice(0, size);
+      fc.property(size, indices, (size, indices) => {
+        const items = spoiled(many, indices).slice(0, size);
         assert.deepEqual(
           kernel.verifyBatch(items),
-          items.map((_, i) => !places.includes(i)),
+          items.map((_, i) => !indices.includes(i)),
         );
       }),
       { numRuns: 12 },
@@ -140,13 +140,13 @@ for (const build of BUILDS) {
       // An invalid signature whose S is below L.
       signature: Uint8Array.from(randomBytes(64), (byte, i) => (i === 63 ? 0 : byte)),
     }));
-    const places = [0, 1, ITEMS_MAX - 1, ITEMS_MAX, flood.length - 1];
-    places.forEach((place, i) => {
-      flood[place] = many[i] as (typeof flood)[number];
+    const indices = [0, 1, ITEMS_MAX - 1, ITEMS_MAX, flood.length - 1];
+    indices.forEach((index, i) => {
+      flood[index] = many[i] as (typeof flood)[number];
     });
     assert.deepEqual(
       kernel.verifyBatch(flood),
-      flood.map((_, i) => places.includes(i)),
+      flood.map((_, i) => indices.includes(i)),
     );
     assert.ok(kernel.verifyBatch(many).every(Boolean));
   });

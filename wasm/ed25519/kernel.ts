@@ -103,11 +103,11 @@ export class Ed25519Kernel {
    */
   verifyBatch(items: readonly SignedMessage[], random: (bytes: number) => Uint8Array = randomBytes): boolean[] {
     const verdicts = new Array<boolean>(items.length).fill(false);
-    const places = items.flatMap((item, i) => (hasLengths(item) ? [i] : []));
-    for (let from = 0; from < places.length; from += this.#itemsMax) {
-      const part = places.slice(from, from + this.#itemsMax);
+    const indices = items.flatMap((item, i) => (hasLengths(item) ? [i] : []));
+    for (let from = 0; from < indices.length; from += this.#itemsMax) {
+      const part = indices.slice(from, from + this.#itemsMax);
       const wellFormed = this.#prepare(
-        part.map((place) => items[place] as SignedMessage),
+        part.map((index) => items[index] as SignedMessage),
         random,
       );
       for (const item of this.#validItems(wellFormed)) verdicts[part[item] as number] = true;

@@ -86,18 +86,18 @@ test('a full queue rejects work, and signals this in advance', async (context) =
 
 /** A worker whose thread exits during the first `deaths` tasks, counted across restarts. */
 function dyingWorker(deaths: number): URL {
-  const folder = temporaryDirectory();
+  const directory = temporaryDirectory();
   const source = `
     import { mkdirSync } from 'node:fs';
     import runTask from ${JSON.stringify(new URL('./verify-worker.js', import.meta.url).href)};
     export default (task) => {
       for (let i = 0; i < ${deaths}; i++) {
-        try { mkdirSync(${JSON.stringify(folder)} + '/death-' + i); } catch { continue; }
+        try { mkdirSync(${JSON.stringify(directory)} + '/death-' + i); } catch { continue; }
         process.exit(1);
       }
       return runTask(task);
     };`;
-  const path = join(folder, 'worker.mjs');
+  const path = join(directory, 'worker.mjs');
   writeFileSync(path, source);
   return pathToFileURL(path);
 }

@@ -89,7 +89,7 @@ export class PlainTrie {
     while (node instanceof Branch) {
       const leaves = firstDifference(path, node.path);
       if (leaves < node.bit) {
-        walk.leave(node, leaves);
+        walk.diverge(node, leaves);
         return walk.proof(null);
       }
       node = walk.descend(node, path);
@@ -155,7 +155,7 @@ class Walk {
    * Leaves a branch's single-child levels at `level`. The position is empty, and the rest of the branch is its
    * sibling.
    */
-  leave(branch: Branch, level: number): void {
+  diverge(branch: Branch, level: number): void {
     this.#passEmpty(level - branch.start);
     this.#sideNodes.push(digestFrom(this.#spec, branch, level + 1));
     this.#lowest = { sibling: branch, start: level + 1 };

@@ -53,7 +53,7 @@ export class Merge {
 
   /** Changes `from` to `to - 1`, all of which share the first `start` bits with each other and with `node`. */
   #merge(node: Node | null, start: number, from: number, to: number): Node | null {
-    if (from === to) return node === null ? null : place(node, start);
+    if (from === to) return node === null ? null : withStart(node, start);
     const first = this.#path(from);
     const last = this.#path(to - 1);
     if (node === null) {
@@ -70,7 +70,7 @@ export class Merge {
     const middle = this.#middle(node.bit, from, to);
     const left = this.#merge(node.left, node.bit + 1, from, middle);
     const right = this.#merge(node.right, node.bit + 1, middle, to);
-    if (left === node.left && right === node.right) return place(node, start);
+    if (left === node.left && right === node.right) return withStart(node, start);
     return join(left, right, start, node.bit);
   }
 
@@ -125,13 +125,13 @@ function isSame(a: Node, b: Node): boolean {
 }
 
 function join(left: Node | null, right: Node | null, start: number, bit: number): Node | null {
-  if (left === null) return right === null ? null : place(right, start);
-  if (right === null) return place(left, start);
+  if (left === null) return right === null ? null : withStart(right, start);
+  if (right === null) return withStart(left, start);
   return new Branch(start, bit, left, right);
 }
 
 /** The same subtree with its one-child levels beginning at `start`. A leaf is the same at any depth. */
-function place(node: Node, start: number): Node {
+function withStart(node: Node, start: number): Node {
   if (node instanceof Leaf || node.start === start) return node;
   return new Branch(start, node.bit, node.left, node.right);
 }

@@ -101,14 +101,14 @@ export function checkProof(spec: TrieSpec, { sideNodes, nonMembershipLeafData, s
 export function runProofChecks(
   hasher: ProofHasher,
   root: Uint8Array,
-  questions: readonly (ProofCheck | CodedError)[],
+  checks: readonly (ProofCheck | CodedError)[],
 ): Verdict[] {
   const { spec } = hasher;
   const messages: (readonly Uint8Array[])[] = [];
-  for (const question of questions) {
-    if (question instanceof CodedError) continue;
-    if (question.leaf !== null) messages.push(question.leaf);
-    const sibling = hashedSibling(question.proof);
+  for (const check of checks) {
+    if (check instanceof CodedError) continue;
+    if (check.leaf !== null) messages.push(check.leaf);
+    const sibling = hashedSibling(check.proof);
     if (sibling !== null) messages.push([sibling]);
   }
   const hashes = hasher.sha256(messages)[Symbol.iterator]();
@@ -116,10 +116,10 @@ export function runProofChecks(
     digestOf(spec, hashes.next().value as Uint8Array, encoding.at(-1) as Uint8Array);
   const verdicts: Verdict[] = [];
   const folds: { index: number; path: Uint8Array; digest: Uint8Array; sideNodes: readonly Uint8Array[] }[] = [];
-  for (const [index, question] of questions.entries()) {
-    verdicts.push(question instanceof CodedError ? question : false);
-    if (question instanceof CodedError) continue;
-    const { proof, path, leaf, isVoid } = question;
+  for (const [index, check] of checks.entries()) {
+    verdicts.push(check instanceof CodedError ? check : false);
+    if (check instanceof CodedError) continue;
+    const { proof, path, leaf, isVoid } = check;
     const digest = leaf === null ? spec.placeholder : nextDigest(leaf);
     const sibling = hashedSibling(proof);
     const found = sibling === null ? climbed(hasher, proof) : nextDigest([sibling]);

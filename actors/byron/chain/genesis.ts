@@ -160,9 +160,9 @@ function delegations(file: z.infer<typeof FILE>, magic: number): Map<string, Cer
   return certificates;
 }
 
-function base64(text: string, length: number, place: string): Uint8Array {
+function base64(text: string, length: number, field: string): Uint8Array {
   const bytes = Buffer.from(text, 'base64');
-  if (bytes.length !== length) throw wrong(`${place}: ${text.slice(0, 80)} is not a key of ${length} bytes in base64`);
+  if (bytes.length !== length) throw wrong(`${field}: ${text.slice(0, 80)} is not a key of ${length} bytes in base64`);
   return new Uint8Array(bytes);
 }
 

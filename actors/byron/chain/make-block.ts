@@ -32,7 +32,7 @@ export interface BlockParts {
   /** The genesis key that the block is issued for. */
   readonly genesisKey: Uint8Array;
   /** The delegation certificate from that key to the signer. */
-  readonly mandate: Uint8Array;
+  readonly delegationCertificate: Uint8Array;
   readonly version: Version;
   readonly application: { readonly name: string; readonly version: number };
   readonly transactions: readonly Pick<SignedTransaction, 'bytes' | 'witnesses'>[];
@@ -68,7 +68,7 @@ export function makeBlock(parts: BlockParts, sign: (message: Uint8Array) => Uint
     ),
   ] as const;
   const signature = sign(blockMessage(genesisKey, signedParts, magic));
-  const signed = record(uint(2), record(parts.mandate, blob(signature)));
+  const signed = record(uint(2), record(parts.delegationCertificate, blob(signature)));
   const consensus = record(signedParts[1], blob(genesisKey), signedParts[2], signed);
   // Previous hash and proof are two fields.
   const header = join(head(4, 5), uint(magic), signedParts[0], consensus, signedParts[3]);
@@ -83,8 +83,8 @@ export function makeBlock(parts: BlockParts, sign: (message: Uint8Array) => Uint
  */
 export function makeBoundaryBlock(magic: number, previous: Uint8Array, epoch: bigint, number: bigint): ForgedBlock {
   const leaders = list();
-  const place = record(uint(epoch), record(uint(number)));
-  const header = record(uint(magic), blob(previous), blob(digest(leaders)), place, record(EMPTY_MAP));
+  const consensusData = record(uint(epoch), record(uint(number)));
+  const header = record(uint(magic), blob(previous), blob(digest(leaders)), consensusData, record(EMPTY_MAP));
   return made(0, header, record(header, leaders, record(EMPTY_MAP)));
 }
 

@@ -33,16 +33,16 @@ function clockAt(slot: number): VirtualClock {
 }
 
 /** A block producer's directory, with its keys. */
-function makerFolder(): string {
-  const folder = temporaryDirectory();
-  writeFileSync(join(folder, 'key.json'), formatKeyFile(MAKER.seed, MAKER.key.subarray(32)));
+function producerDirectory(): string {
+  const directory = temporaryDirectory();
+  writeFileSync(join(directory, 'key.json'), formatKeyFile(MAKER.seed, MAKER.key.subarray(32)));
   const name = [...certificates.keys()].sort()[TURN] as string;
-  writeFileSync(join(folder, 'certificate.json'), JSON.stringify(JSON.parse(genesis).heavyDelegation[name]));
-  return folder;
+  writeFileSync(join(directory, 'certificate.json'), JSON.stringify(JSON.parse(genesis).heavyDelegation[name]));
+  return directory;
 }
 
 /** A producer with an empty chain. An earlier run may have left its record in the directory. */
-class Maker {
+class Producer {
   readonly storage: Behaviour<StorageProtocol>;
   readonly #clock: VirtualClock;
 
@@ -51,14 +51,14 @@ class Maker {
     this.#clock = clock;
   }
 
-  static async start(t: TestContext, folder: string, clock: VirtualClock): Promise<Maker> {
+  static async start(t: TestContext, directory: string, clock: VirtualClock): Promise<Producer> {
     const database = temporaryDirectory();
     const storage = await startActor(storageActor, { database, genesis, signatureShare: 0.22 }, {}, clock);
     const start = {
       genesis,
-      key_file: join(folder, 'key.json'),
-      certificate_file: join(folder, 'certificate.json'),
-      record_file: join(folder, 'record'),
+      key_file: join(directory, 'key.json'),
+      certificate_file: join(directory, 'certificate.json'),
+      record_file: join(directory, 'record'),
       version: [0, 0, 0] as const,
       application: { name: 'test', version: 1 },
     };
@@ -67,11 +67,11 @@ class Maker {
       await forge.stop();
       await storage.stop();
     });
-    return new Maker(storage, clock);
+    return new Producer(storage, clock);
   }
 
   /** Runs it for this many slots. */
-  async look(slots: number): Promise<void> {
+  async runSlots(slots: number): Promise<void> {
     for (let i = 0; i < slots; i++) {
       assert(this.#clock.step());
       while (this.#clock.next() === undefined) await turn();
@@ -90,61 +90,61 @@ class Maker {
 }
 
 test('a delegate forges a block from pending items in each of its slots, starting at network launch', async (t) => {
-  const maker = await Maker.start(t, makerFolder(), clockAt(-5));
-  await maker.look(MAKERS);
-  assert.deepEqual(await maker.slots(), [TURN]);
+  const producer = await Producer.start(t, producerDirectory(), clockAt(-5));
+  await producer.runSlots(MAKERS);
+  assert.deepEqual(await producer.slots(), [TURN]);
   const outputs = [{ address: addressOf(RICH), lovelace: RICH_INPUT.lovelace - 200_000n }];
   const { bytes, witnesses } = pay({ inputs: [RICH_INPUT], outputs, signers: [RICH] });
   const items = [{ kind: 0, bytes: record(bytes, witnesses) }];
-  const { verdicts } = await maker.storage.ask.submit({ items, wait: false }, ENVELOPE);
+  const { verdicts } = await producer.storage.ask.submit({ items, wait: false }, ENVELOPE);
   assert.equal(verdicts[0]?.code, '');
-  await maker.look(MAKERS);
-  const [, last] = await maker.blocks();
+  await producer.runSlots(MAKERS);
+  const [, last] = await producer.blocks();
   assert.equal(last?.slot, TURN + MAKERS);
   assert(last?.block.kind === 'main');
   assert.deepEqual(
     last.block.transactions.map((one) => Buffer.from(one.bytes)),
     [Buffer.from(bytes)],
   );
-  assert.equal((await maker.storage.ask.mempool({}, ENVELOPE)).count, 0);
+  assert.equal((await producer.storage.ask.mempool({}, ENVELOPE)).count, 0);
 });
 
 test('a slot is never forged twice: after a restart, without the slot record, or when the clock moves backward', async (t) => {
-  const folder = makerFolder();
+  const directory = producerDirectory();
   const clock = clockAt(TURN);
-  const first = await Maker.start(t, folder, clock);
+  const first = await Producer.start(t, directory, clock);
   // Without a record, the current slot may already have been signed.
-  await first.look(MAKERS);
+  await first.runSlots(MAKERS);
   assert.deepEqual(await first.slots(), [TURN + MAKERS]);
 
-  const second = await Maker.start(t, folder, clockAt(TURN + MAKERS));
-  await second.look(MAKERS);
+  const second = await Producer.start(t, directory, clockAt(TURN + MAKERS));
+  await second.runSlots(MAKERS);
   assert.deepEqual(await second.slots(), [TURN + 2 * MAKERS]);
 
-  const past = await Maker.start(t, folder, clockAt(0));
-  await past.look(MAKERS);
+  const past = await Producer.start(t, directory, clockAt(0));
+  await past.runSlots(MAKERS);
   assert.deepEqual(await past.slots(), [TURN + 3 * MAKERS]);
 
-  rmSync(join(folder, 'record'));
-  const forgetful = await Maker.start(t, folder, clockAt(TURN + 3 * MAKERS));
-  await forgetful.look(MAKERS - 1);
+  rmSync(join(directory, 'record'));
+  const forgetful = await Producer.start(t, directory, clockAt(TURN + 3 * MAKERS));
+  await forgetful.runSlots(MAKERS - 1);
   assert.deepEqual(await forgetful.slots(), []);
 });
 
 test('the current slot is skipped if the slot record is truncated', async (t) => {
-  const folder = makerFolder();
-  const first = await Maker.start(t, folder, clockAt(-1));
-  await first.look(2 * MAKERS);
+  const directory = producerDirectory();
+  const first = await Producer.start(t, directory, clockAt(-1));
+  await first.runSlots(2 * MAKERS);
   assert.deepEqual(await first.slots(), [TURN, TURN + MAKERS]);
-  const path = join(folder, 'record');
+  const path = join(directory, 'record');
   truncateSync(path, statSync(path).size - 10);
-  const second = await Maker.start(t, folder, clockAt(TURN + MAKERS));
-  await second.look(MAKERS);
+  const second = await Producer.start(t, directory, clockAt(TURN + MAKERS));
+  await second.runSlots(MAKERS);
   assert.deepEqual(await second.slots(), [TURN + 2 * MAKERS]);
 });
 
 test('a lone block producer stops before it exceeds its signature threshold', async (t) => {
-  const maker = await Maker.start(t, makerFolder(), clockAt(-1));
-  await maker.look(15 * MAKERS);
-  assert.equal((await maker.slots()).length, Math.floor(0.22 * K));
+  const producer = await Producer.start(t, producerDirectory(), clockAt(-1));
+  await producer.runSlots(15 * MAKERS);
+  assert.equal((await producer.slots()).length, Math.floor(0.22 * K));
 });

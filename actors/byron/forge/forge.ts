@@ -85,7 +85,7 @@ export class Forge {
     const waitMs = Math.max(0, slotStartMs(this.#genesis, slot) - clock.now());
     this.#cancel = clock.after(Math.min(waitMs, LONGEST_WAIT_MS), () => {
       if (waitMs > LONGEST_WAIT_MS) this.start();
-      else void this.#look(slot).finally(() => this.start());
+      else void this.#checkSlot(slot).finally(() => this.start());
     });
   }
 
@@ -101,21 +101,21 @@ export class Forge {
     return slot < 0n ? -1n : slot;
   }
 
-  async #look(slot: bigint): Promise<void> {
+  async #checkSlot(slot: bigint): Promise<void> {
     const metrics = this.#metrics;
     metrics.missed.inc(Number(slot - this.#last - 1n));
     metrics.aboutToLead.inc();
     this.#last = slot;
     try {
-      const prospect = await this.#prospect(slot);
+      const template = await this.#requestTemplate(slot);
       if (this.#isStopped) return;
-      if (prospect.standing === 'not_leader') {
+      if (template.standing === 'not_leader') {
         metrics.notLeader.inc();
         return;
       }
       metrics.leader.inc();
-      if (prospect.standing === 'leader') await this.#make(slot, prospect);
-      else this.#fail(slot, prospect.standing);
+      if (template.standing === 'leader') await this.#make(slot, template);
+      else this.#fail(slot, template.standing);
     } catch (error) {
       const { code, message } = toErrorRecord(error);
       if (!this.#isStopped) this.#fail(slot, `${code}: ${message}`);
@@ -123,25 +123,25 @@ export class Forge {
   }
 
   /** Requests the block template. On an empty private chain, first adds the boundary block that all nodes create. */
-  async #prospect(slot: bigint): Promise<BlockTemplate> {
+  async #requestTemplate(slot: bigint): Promise<BlockTemplate> {
     const { storage } = this.#environment;
     const { magic, hash } = this.#genesis;
     const delegate = hashKey(this.#keys.delegate);
-    const prospect = await storage.ask('prospect', { slot, delegate });
-    if (prospect.standing !== 'empty' || magic === MAIN_MAGIC) return prospect;
+    const template = await storage.ask('prospect', { slot, delegate });
+    if (template.standing !== 'empty' || magic === MAIN_MAGIC) return template;
     await storage.ask('add', { blocks: [makeBoundaryBlock(magic, hash, 0n, 0n).bytes] });
     return storage.ask('prospect', { slot, delegate });
   }
 
-  async #make(slot: bigint, prospect: BlockTemplate): Promise<void> {
+  async #make(slot: bigint, template: BlockTemplate): Promise<void> {
     const { storage, log } = this.#environment;
-    const { bytes, hash } = this.#sign(slot, prospect);
+    const { bytes, hash } = this.#sign(slot, template);
     this.#metrics.forged.inc();
     this.#metrics.lastForged.set(Number(slot));
     const { tip, refused } = await storage.ask('add', { blocks: [bytes] });
     const isAdopted = equalBytes(tip.point.hash, hash);
     this.#metrics[isAdopted ? 'adopted' : 'notAdopted'].inc();
-    const facts = { slot, number: prospect.number, hash: toHex(hash), items: prospect.items.length };
+    const facts = { slot, number: template.number, hash: toHex(hash), items: template.items.length };
     if (isAdopted) log.info(facts, 'forged a block');
     else log.warn({ ...facts, refused }, 'forged a block that was not adopted');
   }
@@ -149,7 +149,7 @@ export class Forge {
   /** The slot is synced to disk before the signature is made. */
   #sign(slot: bigint, { previous, number, items }: BlockTemplate): ForgedBlock {
     const { version, application } = this.#config;
-    const { sign, genesisKey, mandate } = this.#keys;
+    const { sign, genesisKey, delegationCertificate } = this.#keys;
     const { magic, k } = this.#genesis;
     const bytesOf = (kind: number): Uint8Array[] =>
       items.filter((item) => item.kind === kind).map(({ bytes }) => bytes);
@@ -160,7 +160,7 @@ export class Forge {
       slot,
       number,
       genesisKey,
-      mandate,
+      delegationCertificate,
       version,
       application,
       transactions: bytesOf(0).map((item) => {

@@ -17,7 +17,7 @@ import { initiateHandshake } from './io/mux/handshake.ts';
 
 /** Pipelined requests, so that the next blocks arrive while one is processed. */
 const AHEAD = 50;
-const LONGEST_REST_MS = 5_000;
+const MAX_BACKOFF_MS = 5_000;
 
 export type ChainEvent =
   /** The next block, as [kind, block] for `decodeBlock`. */
@@ -60,7 +60,7 @@ export async function* followChain({ socket, magic, k, from }: FollowOptions): A
       // A block that cannot be decoded, such as one of a later era, would be sent again after reconnecting.
       if (!hasBegun || hasCode(error, 'PEER_REFUSED') || hasCode(error, 'BYRON_MALFORMED')) throw error;
       if (failures === 0) yield { type: 'lost', reason: (error as Error).message };
-      await sleep(systemClock, backoffMs(failures, systemRandom.fraction(), LONGEST_REST_MS));
+      await sleep(systemClock, backoffMs(failures, systemRandom.fraction(), MAX_BACKOFF_MS));
     } finally {
       connection.close(new CodedError('PEER_CLOSED', 'the client closed the connection'));
     }

@@ -9,7 +9,7 @@ import { ChangeNotifier } from './change-notifier.ts';
 import { sleep } from './wait.ts';
 
 /** Longer than a restart of storage. */
-const PATIENCE_MS = 30_000;
+const WAIT_LIMIT_MS = 30_000;
 const PASSING = ['ACTOR_RESTARTED', 'MAILBOX_FULL'];
 
 type Asks = StorageProtocol['ask'];
@@ -23,7 +23,7 @@ export class StorageClient {
   readonly chain = new ChangeNotifier();
   readonly mempool = new ChangeNotifier();
   /** Counts storage restarts. Mempool tickets are valid only within one instance. */
-  #lives = 1;
+  #incarnations = 1;
 
   constructor(peer: Peer<StorageProtocol>, clock: Clock, random: Random) {
     this.#peer = peer;
@@ -31,18 +31,18 @@ export class StorageClient {
     this.#random = random;
   }
 
-  get lives(): number {
-    return this.#lives;
+  get incarnations(): number {
+    return this.#incarnations;
   }
 
   replaced(): void {
-    this.#lives++;
+    this.#incarnations++;
     this.chain.notify();
     this.mempool.notify();
   }
 
   async ask<K extends keyof Asks & string>(type: K, body: RequestOf<Asks[K]>): Promise<ReplyOf<Asks[K]>> {
-    const deadlineMs = this.#clock.monotonicMs() + PATIENCE_MS;
+    const deadlineMs = this.#clock.monotonicMs() + WAIT_LIMIT_MS;
     for (let failures = 0; ; failures++) {
       try {
         return await this.#peer.ask(type, body);

@@ -16,7 +16,7 @@ import type { Point, Rejection, TaggedHeader } from './protocol.ts';
 /** Allowed clock skew. */
 const TOLERANCE_MS = 2_000;
 /** Cache size for delegates named by certificates in blocks outside the selected chain. */
-const HEIRS_KEPT = 1_024;
+const DELEGATES_KEPT = 1_024;
 /** Limit on blocks outside the selected chain: a multiple of k, with a minimum. */
 const BRANCH_BLOCKS_MIN = 1_000;
 const BRANCH_BLOCKS_PER_K = 5;
@@ -40,7 +40,7 @@ export class BlockPrecheck {
   readonly #blocks: ChainState;
   readonly #makers: () => readonly string[];
   readonly #clock: Clock;
-  readonly #heirs = new LruMap<string, true>(HEIRS_KEPT);
+  readonly #recentDelegates = new LruMap<string, true>(DELEGATES_KEPT);
   /** Blocks outside the selected chain at startup, which wait for missing parents. */
   #waiting = 0;
 
@@ -92,7 +92,7 @@ export class BlockPrecheck {
         return { fresh, refused: refusalOf(index, error) };
       }
       if (checked.block.kind === 'main')
-        for (const { delegate } of checked.block.certificates) this.#heirs.set(hashKey(delegate), true);
+        for (const { delegate } of checked.block.certificates) this.#recentDelegates.set(hashKey(delegate), true);
       fresh.push({ index, bytes, header, checked });
     }
     return { fresh, refused };
@@ -133,9 +133,9 @@ export class BlockPrecheck {
     const { branches, immutable } = this.#blocks;
     const block = branches.get(latin1(hash));
     if (block !== undefined) return endOf(block);
-    const place = immutable.find(slot, hash);
-    if (place === undefined) throw unknownPoint(point);
-    return immutable.tipAt(place);
+    const location = immutable.find(slot, hash);
+    if (location === undefined) throw unknownPoint(point);
+    return immutable.tipAt(location);
   }
 
   /** Whether the block is in the ImmutableDB or the VolatileDB. */
@@ -172,7 +172,7 @@ export class BlockPrecheck {
   #checkMaker({ delegate }: Header, makers: ReadonlySet<string>): void {
     if (delegate === undefined) return;
     const name = hashKey(delegate);
-    if (makers.has(name) || this.#heirs.get(name) !== undefined) return;
+    if (makers.has(name) || this.#recentDelegates.get(name) !== undefined) return;
     throw new CodedError(
       'BYRON_DELEGATE',
       `The block was signed by ${name}, which is not the delegate of a genesis key.`,

@@ -62,11 +62,11 @@ test('a fork rolls back at most k blocks', async (t) => {
   const [final, deepest] = trunk.slice(3, 5) as [Grown, Grown];
   const tooDeep = grow(final, 1, 1);
   assert.equal((await chain.add(bytesOf(tooDeep))).refused?.code, 'BYRON_PREVIOUS');
-  assert.equal(chain.examiner.wanted(pointOf(final), headersOf(tooDeep)).refused?.code, 'BYRON_FORK_TOO_DEEP');
+  assert.equal(chain.precheck.wanted(pointOf(final), headersOf(tooDeep)).refused?.code, 'BYRON_FORK_TOO_DEEP');
   const fork = grow(deepest, K + 1, 1);
-  assert.deepEqual(chain.examiner.wanted(pointOf(deepest), headersOf(fork)).wanted, Array(K + 1).fill(true));
+  assert.deepEqual(chain.precheck.wanted(pointOf(deepest), headersOf(fork)).wanted, Array(K + 1).fill(true));
   assert.deepEqual(await chain.add(bytesOf(fork)), { added: K + 1, refused: null });
-  assert.deepEqual(chain.examiner.wanted(pointOf(deepest), headersOf(fork)).wanted, Array(K + 1).fill(false));
+  assert.deepEqual(chain.precheck.wanted(pointOf(deepest), headersOf(fork)).wanted, Array(K + 1).fill(false));
   assertTip(chain, fork[K]!);
 });
 

@@ -31,20 +31,20 @@ const BATCH = 512;
 /** Minimum number of immutable blocks between ledger snapshots. Replaying them takes a tenth of a second. */
 const SNAPSHOT_BLOCKS = 2_000;
 /** Minimum time between snapshots, as a multiple of the last one's duration, so large ones do not slow the node. */
-const SNAPSHOT_REST = 20;
+const SNAPSHOT_PAUSE_FACTOR = 20;
 const PROGRESS_MS = 5_000;
 /** Rolled-back blocks whose hashes are kept: more than the largest rollback on mainnet. */
 const FORKS_KEPT = 10_000;
 
 export interface ChainDbOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly genesis: Genesis;
   /** The fraction of the last k blocks that one genesis key may sign. */
   readonly signatureShare: number;
   readonly clock: Clock;
   readonly log: Logger;
   /** Called when the selected chain changes, with the blocks that were rolled back. */
-  readonly onChange?: (takenBack: readonly VolatileBlock[]) => void;
+  readonly onChange?: (rolledBack: readonly VolatileBlock[]) => void;
   readonly blocksPerFile?: number;
 }
 
@@ -66,10 +66,10 @@ type Known = ReadonlyMap<string, CheckedBlock>;
 export class ChainDb {
   readonly blocks: ChainState;
   readonly #options: ChainDbOptions;
-  readonly #folder: DatabaseDirectory;
+  readonly #directory: DatabaseDirectory;
   readonly #snapshots: Snapshots;
   readonly #ledger: Ledger;
-  readonly examiner: BlockPrecheck;
+  readonly precheck: BlockPrecheck;
   /** One for each block in the fragment. */
   readonly #undos: Undo[] = [];
   /** The snapshot that is being written. */
@@ -82,17 +82,17 @@ export class ChainDb {
 
   private constructor(
     options: ChainDbOptions,
-    folder: DatabaseDirectory,
+    directory: DatabaseDirectory,
     snapshots: Snapshots,
     ledger: Ledger,
     blocks: ChainState,
   ) {
     this.#options = options;
-    this.#folder = folder;
+    this.#directory = directory;
     this.#snapshots = snapshots;
     this.#ledger = ledger;
     this.blocks = blocks;
-    this.examiner = new BlockPrecheck(blocks, () => this.#makers(), options.clock);
+    this.precheck = new BlockPrecheck(blocks, () => this.#makers(), options.clock);
   }
 
   /**
@@ -101,20 +101,20 @@ export class ChainDb {
    */
   static async open(options: ChainDbOptions): Promise<ChainDb> {
     const { genesis, log, signatureShare } = options;
-    const folder = await lockDirectory(options.folder, genesis, log);
+    const directory = await lockDirectory(options.directory, genesis, log);
     const open: { close(): void }[] = [];
     try {
-      const volatile = new VolatileDb(join(options.folder, 'volatile'), options.blocksPerFile);
+      const volatile = new VolatileDb(join(options.directory, 'volatile'), options.blocksPerFile);
       open.push(volatile);
       const immutable = ImmutableDb.open({
-        folder: join(options.folder, 'immutable'),
+        directory: join(options.directory, 'immutable'),
         genesis,
-        isThorough: !folder.isClean,
+        isThorough: !directory.isClean,
         adopt: (path, from) => volatile.adopt(path, from),
         log,
       });
       open.push(immutable);
-      const snapshots = new Snapshots(join(options.folder, 'ledger'), genesis);
+      const snapshots = new Snapshots(join(options.directory, 'ledger'), genesis);
       const state = snapshots.newest(
         ({ tip }) => tip !== undefined && immutable.find(tip.slot, tip.hash) !== undefined,
         (path) => log.warn({ path }, 'removed a ledger snapshot that is corrupt or from another chain'),
@@ -126,13 +126,13 @@ export class ChainDb {
       };
       const blocks = { genesis, immutable, volatile, ...empty };
       const ledger = new Ledger(genesis, state, signatureShare);
-      const chain = new ChainDb(options, folder, snapshots, ledger, blocks);
-      await chain.#replay().catch((error) => Promise.reject(withReplayAdvice(error, options.folder)));
+      const chain = new ChainDb(options, directory, snapshots, ledger, blocks);
+      await chain.#replay().catch((error) => Promise.reject(withReplayAdvice(error, options.directory)));
       await chain.#collect();
       return chain;
     } catch (error) {
       for (const one of open) one.close();
-      folder.release(false);
+      directory.release(false);
       throw error;
     }
   }
@@ -175,16 +175,16 @@ export class ChainDb {
 
   async #add(stored: readonly Uint8Array[]): Promise<AddBlocksResult> {
     this.#settle();
-    const { fresh, refused } = this.examiner.examine(stored);
-    const places = fresh.length === 0 ? [] : this.blocks.volatile.append(fresh.map(({ bytes }) => bytes));
+    const { fresh, refused } = this.precheck.examine(stored);
+    const locations = fresh.length === 0 ? [] : this.blocks.volatile.append(fresh.map(({ bytes }) => bytes));
     for (const [i, { header, checked }] of fresh.entries())
       this.blocks.branches.add(
-        toVolatileBlock(header, checked.hash, this.#slots, places[i] as (typeof places)[number]),
+        toVolatileBlock(header, checked.hash, this.#slots, locations[i] as (typeof locations)[number]),
       );
     const known = new Map(fresh.map(({ checked }) => [latin1(checked.hash), checked]));
     const invalid = await this.#choose(known.keys(), known);
     const index = invalid === undefined ? -1 : fresh.findIndex(({ checked }) => latin1(checked.hash) === invalid.hash);
-    const added = fresh.filter(({ header, checked }) => this.examiner.isKnown(header, checked.hash)).length;
+    const added = fresh.filter(({ header, checked }) => this.precheck.isKnown(header, checked.hash)).length;
     if (invalid === undefined || index < 0) return { added, refused };
     return { added, refused: { index: fresh[index]!.index, code: invalid.error.code, message: invalid.error.message } };
   }
@@ -198,7 +198,7 @@ export class ChainDb {
     immutable.sync();
     immutable.close();
     volatile.close();
-    this.#folder.release(true);
+    this.#directory.release(true);
   }
 
   get #slots(): bigint {
@@ -210,12 +210,12 @@ export class ChainDb {
     const { immutable } = this.blocks;
     const { clock, log } = this.#options;
     const { tip } = this.#ledger.state;
-    let place = immutable.next(tip && immutable.find(tip.slot, tip.hash));
+    let location = immutable.next(tip && immutable.find(tip.slot, tip.hash));
     let shownMs = clock.monotonicMs();
-    for (let blocks = 0; place !== undefined; await turn()) {
+    for (let blocks = 0; location !== undefined; await turn()) {
       const batch: Uint8Array[] = [];
-      for (; place !== undefined && batch.length < BATCH; place = immutable.next(place))
-        batch.push(immutable.read(place));
+      for (; location !== undefined && batch.length < BATCH; location = immutable.next(location))
+        batch.push(immutable.read(location));
       for (const checked of checkBlocks(batch.map(decodeBlock), this.blocks.genesis.magic)) this.#ledger.apply(checked);
       blocks += batch.length;
       this.#finalSinceSnapshot += batch.length;
@@ -232,15 +232,15 @@ export class ChainDb {
     const oldest = immutable.tip?.slot ?? 0n;
     const cut = ({ path, bytes }: { path: string; bytes: number }): void =>
       log.warn({ path, bytes }, 'truncated a torn VolatileDB file after its last complete block');
-    for (const { header, place } of volatile.blocks(cut)) {
-      const block = toVolatileBlock(header, hashOfHeader(header), this.#slots, place);
-      if (block.slot < oldest || branches.get(block.hash) !== undefined) volatile.forget([place]);
+    for (const { header, location } of volatile.blocks(cut)) {
+      const block = toVolatileBlock(header, hashOfHeader(header), this.#slots, location);
+      if (block.slot < oldest || branches.get(block.hash) !== undefined) volatile.forget([location]);
       else branches.add(block);
     }
     immutable.sync();
     volatile.collect();
     await this.#choose([baseOf(this.blocks)], new Map());
-    this.examiner.begin();
+    this.precheck.begin();
     log.info(
       { slot: this.tip?.slot, block: this.tip?.number, final: immutable.tip?.number },
       'opened the chain database',
@@ -277,29 +277,29 @@ export class ChainDb {
     const { fragment, branches, volatile } = this.blocks;
     const former = this.tip;
     const shared = (fragment.indexOf((path[0] as VolatileBlock).previous) ?? -1) + 1;
-    const takenBack = fragment.slice(shared);
+    const rolledBack = fragment.slice(shared);
     this.#takeBack(shared);
     const fork = asTip(this.tip).point;
     const isAhead = (): boolean => this.tip !== undefined && isPreferred(this.tip, former);
     let invalid: Invalid | undefined;
-    let isNews = takenBack.length > 0;
+    let isNews = rolledBack.length > 0;
     for (let at = 0; at < path.length && invalid === undefined; at += BATCH) {
       if (this.#isClosing && at > 0 && isAhead()) break;
       invalid = this.#apply(path.slice(at, at + BATCH), known);
       // Do not yield while the chain is worse than before: readers must not see it.
       if (!isAhead()) continue;
-      if (isNews) for (const { hash } of takenBack) this.blocks.forks.set(hash, fork);
-      this.#options.onChange?.(isNews ? takenBack : []);
+      if (isNews) for (const { hash } of rolledBack) this.blocks.forks.set(hash, fork);
+      this.#options.onChange?.(isNews ? rolledBack : []);
       isNews = false;
       this.#settle();
       if (at + BATCH < path.length) await turn();
     }
-    if (invalid !== undefined) volatile.forget(branches.prune(invalid.hash).map(({ place }) => place));
+    if (invalid !== undefined) volatile.forget(branches.prune(invalid.hash).map(({ location }) => location));
     if (!isAhead()) {
       this.#takeBack(shared);
-      this.#apply(takenBack, known);
-    } else if (takenBack.length > 0)
-      this.#options.log.info({ takenBack: takenBack.length, slot: this.tip?.slot }, 'switched to a fork');
+      this.#apply(rolledBack, known);
+    } else if (rolledBack.length > 0)
+      this.#options.log.info({ takenBack: rolledBack.length, slot: this.tip?.slot }, 'switched to a fork');
     return invalid;
   }
 
@@ -331,7 +331,7 @@ export class ChainDb {
   /** Reads the blocks from disk unless they were just received. */
   #checked(path: readonly VolatileBlock[], known: Known): CheckedBlock[] {
     const read = path.filter(({ hash }) => !known.has(hash));
-    const blocks = read.map(({ place }) => decodeBlock(this.blocks.volatile.read(place)));
+    const blocks = read.map(({ location }) => decodeBlock(this.blocks.volatile.read(location)));
     const checked = checkBlocks(blocks, this.blocks.genesis.magic);
     const found = new Map(read.map(({ hash }, i) => [hash, checked[i] as CheckedBlock]));
     return path.map(({ hash }) => (known.get(hash) ?? found.get(hash)) as CheckedBlock);
@@ -348,8 +348,8 @@ export class ChainDb {
     try {
       immutable.append(
         fragment.slice(0, count).map((block) => {
-          const { headerSize, place } = block;
-          return { ...endOf(block), headerSize, stored: volatile.read(place) };
+          const { headerSize, location } = block;
+          return { ...endOf(block), headerSize, stored: volatile.read(location) };
         }),
       );
     } finally {
@@ -359,7 +359,7 @@ export class ChainDb {
       this.#finalSinceSnapshot += final;
     }
     const gone = branches.forgetBefore(immutable.tip?.slot ?? 0n);
-    if (volatile.forget(gone.map(({ place }) => place))) {
+    if (volatile.forget(gone.map(({ location }) => location))) {
       // From here on the ImmutableDB has the only copy.
       immutable.sync();
       volatile.collect();
@@ -384,7 +384,7 @@ export class ChainDb {
       )
       .finally(() => {
         const endMs = clock.monotonicMs();
-        this.#nextSnapshotMs = endMs + SNAPSHOT_REST * (endMs - startMs);
+        this.#nextSnapshotMs = endMs + SNAPSHOT_PAUSE_FACTOR * (endMs - startMs);
         this.#snapshot = undefined;
       });
     this.#snapshot = { former, done };

@@ -26,27 +26,27 @@ export default defineActor<StorageProtocol, StorageStart>({
     const genesis = readGenesis(config.genesis, config.requiresMagic);
     const metrics = storageMetrics(context.metrics);
     const traces = openTraces(log, config.traces);
-    let follow: (takenBack: readonly VolatileBlock[]) => void = () => undefined;
+    let follow: (rolledBack: readonly VolatileBlock[]) => void = () => undefined;
     const chain = await ChainDb.open({
-      folder: config.database,
+      directory: config.database,
       genesis,
       clock,
       log,
       signatureShare: config.signatureShare,
-      onChange: (takenBack) => follow(takenBack),
+      onChange: (rolledBack) => follow(rolledBack),
     });
     const draft = () => chain.draft((chain.tip?.slot ?? -1n) + 1n);
-    const intake = new MempoolAdmission({ genesis, clock, trace: traces.Mempool, metrics, draft: draft() });
+    const admission = new MempoolAdmission({ genesis, clock, trace: traces.Mempool, metrics, draft: draft() });
     const reader = new ChainReader(chain.blocks);
     const hashIndex = new HashIndex(chain.blocks);
     measure(chain, metrics);
 
-    follow = (takenBack) => {
-      intake.follow(
+    follow = (rolledBack) => {
+      admission.follow(
         draft(),
-        takenBack.map(({ place }) => chain.blocks.volatile.read(place)),
+        rolledBack.map(({ location }) => chain.blocks.volatile.read(location)),
       );
-      if (takenBack.length > 0) metrics.forks.inc();
+      if (rolledBack.length > 0) metrics.forks.inc();
       measure(chain, metrics);
       const tip = reader.tip();
       traces.ChainDB?.info({ slot: tip.point.slot, block: tip.blockNumber, hash: toHex(tip.point.hash) }, 'new tip');
@@ -74,7 +74,7 @@ export default defineActor<StorageProtocol, StorageStart>({
         headersAfter: ({ after, limit }) => reader.headersAfter(after, limit),
         blocksAfter: ({ after, limit }) => reader.blocksAfter(after, limit),
         range: ({ from, to, after, limit }) => reader.range(from, to, after, limit),
-        wanted: ({ after, headers }) => noted(chain.examiner.wanted(after, headers)),
+        wanted: ({ after, headers }) => noted(chain.precheck.wanted(after, headers)),
         add: async ({ blocks }) => {
           try {
             return { ...noted(await chain.add(blocks)), tip: reader.tip() };
@@ -84,26 +84,26 @@ export default defineActor<StorageProtocol, StorageStart>({
             throw error;
           }
         },
-        prospect: ({ slot, delegate }) => buildBlockTemplate(chain, intake.mempool, slot, delegate),
+        prospect: ({ slot, delegate }) => buildBlockTemplate(chain, admission.mempool, slot, delegate),
         submit: async ({ items, wait }) => {
-          const { ticket } = intake.mempool;
-          const verdicts = await intake.submit(items, wait);
-          if (intake.mempool.ticket > ticket) context.emit('pending', { ticket: intake.mempool.ticket });
+          const { ticket } = admission.mempool;
+          const verdicts = await admission.submit(items, wait);
+          if (admission.mempool.ticket > ticket) context.emit('pending', { ticket: admission.mempool.ticket });
           return { verdicts };
         },
         pendingAfter: ({ ticket, limit }) => ({
-          entries: intake.mempool.after(ticket, limit).map(({ item: { kind, id, bytes }, ticket }) => {
+          entries: admission.mempool.after(ticket, limit).map(({ item: { kind, id, bytes }, ticket }) => {
             return { kind, id, size: bytes.length, ticket };
           }),
         }),
         pendingItems: ({ ids }) => ({
           items: ids.map((id) => {
-            const item = intake.mempool.get(id);
+            const item = admission.mempool.get(id);
             return item === undefined ? null : { kind: item.kind, bytes: item.bytes };
           }),
         }),
         mempool: () => {
-          const { capacity, bytes, count, draft } = intake.mempool;
+          const { capacity, bytes, count, draft } = admission.mempool;
           return { slot: draft.slot, capacity, bytes, count };
         },
       },

@@ -13,7 +13,7 @@ import { genesis } from './testing/chains.ts';
 
 test('a transaction whose signature has a small-order component is not admitted to the mempool', async () => {
   const draft = new Ledger(genesis).draft(0n);
-  const intake = new MempoolAdmission({
+  const admission = new MempoolAdmission({
     genesis,
     draft,
     clock: systemClock,
@@ -25,7 +25,7 @@ test('a transaction whose signature has a small-order component is not admitted 
     const outputs = [{ address: addressOf(RICH), lovelace: 1_000_000n }];
     const spent = { inputs: [RICH_INPUT], outputs, spenders: [{ key: RICH.key, sign }] };
     const { bytes, witnesses } = makeTransaction(spent, MAGIC);
-    const [verdict] = await intake.submit([{ kind: 0, bytes: record(bytes, witnesses) }], false);
+    const [verdict] = await admission.submit([{ kind: 0, bytes: record(bytes, witnesses) }], false);
     return verdict?.code;
   };
   assert.equal(await submit(Y8), 'BYRON_TX_SIGNATURE');

@@ -45,22 +45,22 @@ export class MempoolAdmission {
     const verdicts: SubmitResult[] = [];
     for (const [i, { kind, bytes }] of items.entries()) {
       if (i % TURN_ITEMS === TURN_ITEMS - 1) await turn();
-      verdicts.push(await this.#judge(kind, bytes, wait));
+      verdicts.push(await this.#validate(kind, bytes, wait));
     }
     this.#measure();
     return verdicts;
   }
 
-  /** Handles a chain change. @param takenBack the rolled-back blocks, oldest first */
-  follow(draft: PendingState, takenBack: readonly Uint8Array[]): void {
-    const removed = this.mempool.renew(draft, takenBack.flatMap(itemsOf));
+  /** Handles a chain change. @param rolledBack the rolled-back blocks, oldest first */
+  follow(draft: PendingState, rolledBack: readonly Uint8Array[]): void {
+    const removed = this.mempool.renew(draft, rolledBack.flatMap(itemsOf));
     for (const { kind, id } of removed) this.#trace('removed from the mempool', kind, id);
     this.#options.metrics.processed.inc(removed.length);
     this.#measure();
     for (const wake of this.#waiting) wake();
   }
 
-  async #judge(kind: number, bytes: Uint8Array, wait: boolean): Promise<SubmitResult> {
+  async #validate(kind: number, bytes: Uint8Array, wait: boolean): Promise<SubmitResult> {
     let item: Item;
     try {
       item = decodeItem(kind, bytes);

@@ -73,7 +73,7 @@ function isBoundary({ bytes }: Grown): boolean {
 }
 
 /** Puts a transfer in some blocks, so that a rollback has to restore what they spent. */
-class Purses {
+class Wallets {
   readonly #purses = new Map<Grown, { transaction: Uint8Array; index: number; lovelace: bigint }>([
     [FIRST, RICH_INPUT],
   ]);
@@ -102,18 +102,18 @@ function stateOf({ genesis: of, state }: Pick<Ledger, 'genesis' | 'state'>): unk
   return JSON.parse(saveState({ genesis: of, state }), (key, value) => (key === 'outputs' ? [...value].sort() : value));
 }
 
-function tear(folder: string, choice: number): void {
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  const files = names.map((name) => join(folder, name)).filter((path) => statSync(path).isFile());
+function tear(directory: string, choice: number): void {
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+  const files = names.map((name) => join(directory, name)).filter((path) => statSync(path).isFile());
   const path = files[choice % files.length] as string;
   truncateSync(path, Math.max(0, statSync(path).size - 10));
 }
 
-async function run(folder: string, events: readonly Event[]): Promise<void> {
+async function run(directory: string, events: readonly Event[]): Promise<void> {
   const model = new Model();
-  const purses = new Purses();
+  const purses = new Wallets();
   const all = new Map<string, Grown>();
-  let chain: ChainDb = await openChain(folder);
+  let chain: ChainDb = await openChain(directory);
   await chain.add([FIRST.bytes]);
   for (const one of events) {
     if (one.kind === 'grow') {
@@ -124,8 +124,8 @@ async function run(folder: string, events: readonly Event[]): Promise<void> {
       await chain.add(bytesOf(branch));
     } else {
       // A killed process leaves its files and releases its lock.
-      if (one.kind === 'tear') tear(folder, one.file);
-      chain = await openChain(folder);
+      if (one.kind === 'tear') tear(directory, one.file);
+      chain = await openChain(directory);
       if (one.kind === 'tear') await chain.add(bytesOf(model.line));
       // After a branch loses its last block, another branch of the same length may win the tie.
       const equal = all.get(toHex(chain.tip!.hash));

@@ -152,13 +152,13 @@ export class ChainReader {
 
   #block(found: Found): [StoredBlock, number] {
     const bytes =
-      'final' in found ? this.#blocks.immutable.read(found.final) : this.#blocks.volatile.read(found.recent.place);
+      'final' in found ? this.#blocks.immutable.read(found.final) : this.#blocks.volatile.read(found.recent.location);
     return [{ point: this.#point(found), bytes }, bytes.length];
   }
 
   #header(found: Found): Uint8Array {
     if ('final' in found) return this.#blocks.immutable.header(found.final);
-    return this.#blocks.volatile.read(found.recent.place, HEADER_OFFSET, found.recent.headerSize);
+    return this.#blocks.volatile.read(found.recent.location, HEADER_OFFSET, found.recent.headerSize);
   }
 
   #point(found: Found): Point {
@@ -171,7 +171,7 @@ export class ChainReader {
   }
 
   #size(found: Found): number {
-    return 'final' in found ? this.#blocks.immutable.size(found.final) : found.recent.place.size;
+    return 'final' in found ? this.#blocks.immutable.size(found.final) : found.recent.location.size;
   }
 }
 

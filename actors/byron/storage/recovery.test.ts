@@ -19,7 +19,7 @@ const WRITER = fileURLToPath(new URL('testing/writer-process.js', import.meta.ur
 const TORN_BYTES = 10;
 
 /** The parts of a chain that must survive. */
-function factsOf(chain: ChainDb): unknown {
+function summaryOf(chain: ChainDb): unknown {
   return JSON.parse(saveState({ genesis, state: chain.state }), (key, value) =>
     key === 'outputs' ? [...value].sort() : value,
   );
@@ -31,59 +31,59 @@ async function fetchMissing(chain: ChainDb, line: readonly Grown[]): Promise<num
     const { isBoundary, bytes: header } = headerOf(bytes);
     return { kind: isBoundary ? 0 : 1, header };
   });
-  const { wanted, refused } = chain.examiner.wanted({ slot: 0n, hash: new Uint8Array() }, headers);
+  const { wanted, refused } = chain.precheck.wanted({ slot: 0n, hash: new Uint8Array() }, headers);
   assert.equal(refused, null);
   const missing = line.filter((_, i) => wanted[i]);
   await chain.add(bytesOf(missing));
   return missing.length;
 }
 
-function filesOf(folder: string): string[] {
-  return readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    statSync(join(folder, name)).isFile(),
+function filesOf(directory: string): string[] {
+  return readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    statSync(join(directory, name)).isFile(),
   );
 }
 
 test('the chain recovers from any truncated file, reports it, and refetches at most one block', async () => {
-  const folder = temporaryDirectory();
+  const directory = temporaryDirectory();
   // Two and a half epochs, with some ledger snapshots.
   const line = [FIRST, ...grow(FIRST, 25 * K)];
-  const first = await openChain(folder);
+  const first = await openChain(directory);
   await first.add(bytesOf(line));
-  const expected = factsOf(first);
+  const expected = summaryOf(first);
   await first.close();
-  const names = filesOf(folder);
+  const names = filesOf(directory);
   for (const part of ['00000.chunk', '00001.primary', '00002.secondary', 'protocolMagicId', 'blocks-'])
     assert(
       names.some((name) => name.includes(part)),
       part,
     );
-  const said: string[] = [];
-  const log = pino({ level: 'warn' }, { write: (line) => void said.push(line) });
+  const logged: string[] = [];
+  const log = pino({ level: 'warn' }, { write: (line) => void logged.push(line) });
   for (const isClean of [true, false])
     for (const name of names) {
-      const path = join(folder, name);
+      const path = join(directory, name);
       const { size } = statSync(path, { throwIfNoEntry: false }) ?? { size: 0 };
       if (size === 0) continue;
       truncateSync(path, Math.max(0, size - TORN_BYTES));
-      if (!isClean) rmSync(join(folder, 'clean'), { force: true });
-      said.length = 0;
-      const chain = await openChain(folder, { log });
+      if (!isClean) rmSync(join(directory, 'clean'), { force: true });
+      logged.length = 0;
+      const chain = await openChain(directory, { log });
       assert(
-        said.some((line) => line.includes(name.replace(/\.(primary|secondary)$/, ''))),
-        `${name}: ${said}`,
+        logged.some((line) => line.includes(name.replace(/\.(primary|secondary)$/, ''))),
+        `${name}: ${logged}`,
       );
       const fetched = await fetchMissing(chain, line);
       assert(fetched <= 1, `${name}: ${fetched} blocks`);
-      assert.deepEqual(factsOf(chain), expected, name);
+      assert.deepEqual(summaryOf(chain), expected, name);
       await chain.close();
     }
 });
 
 test('a killed process loses no data', async (t) => {
-  const folder = temporaryDirectory();
+  const directory = temporaryDirectory();
   const line = [FIRST, ...grow(FIRST, 3 * K)];
-  const child = fork(WRITER, [folder]);
+  const child = fork(WRITER, [directory]);
   await once(child, 'message');
   let acknowledged = -1;
   const half = new Promise<void>((resolve) =>
@@ -94,10 +94,10 @@ test('a killed process loses no data', async (t) => {
   );
   for (const { bytes } of line) child.send(Buffer.from(bytes).toString('base64'));
   await half;
-  await assert.rejects(openChain(folder), { code: 'BYRON_DATABASE_LOCKED' });
+  await assert.rejects(openChain(directory), { code: 'BYRON_DATABASE_LOCKED' });
   child.kill('SIGKILL');
   await once(child, 'exit');
-  const chain = await openChain(folder);
+  const chain = await openChain(directory);
   t.after(() => chain.close());
   assert(Number(chain.tip?.number) >= acknowledged);
   await fetchMissing(chain, line);
@@ -105,32 +105,32 @@ test('a killed process loses no data', async (t) => {
 });
 
 test('a database from another network is rejected and left unchanged', async () => {
-  const folder = temporaryDirectory();
-  const chain = await openChain(folder);
+  const directory = temporaryDirectory();
+  const chain = await openChain(directory);
   await chain.add(bytesOf([FIRST, ...grow(FIRST, 2 * K)]));
   await chain.close();
   const text = genesisText();
   const later = readGenesis(text.replace('1600000000', '1600000001'));
-  await assert.rejects(openChain(folder, { genesis: later }), { code: 'BYRON_DATABASE_FOREIGN' });
-  await assert.rejects(openChain(folder, { genesis: { ...genesis, magic: 7 } }), { code: 'BYRON_DATABASE_FOREIGN' });
-  const again = await openChain(folder);
+  await assert.rejects(openChain(directory, { genesis: later }), { code: 'BYRON_DATABASE_FOREIGN' });
+  await assert.rejects(openChain(directory, { genesis: { ...genesis, magic: 7 } }), { code: 'BYRON_DATABASE_FOREIGN' });
+  const again = await openChain(directory);
   assert.equal(again.tip?.number, BigInt(2 * K));
   await again.close();
 });
 
 test('blocks are rejected with a coded error while the disk is full, and accepted once space is available', async (t) => {
-  const folder = temporaryDirectory();
+  const directory = temporaryDirectory();
   const line = [FIRST, ...grow(FIRST, 5)];
-  const chain = await openChain(folder, { blocksPerFile: 3 });
+  const chain = await openChain(directory, { blocksPerFile: 3 });
   await chain.add(bytesOf(line.slice(0, 3)));
   // Every write to the next file fails.
-  const next = join(folder, 'volatile/blocks-1.dat');
+  const next = join(directory, 'volatile/blocks-1.dat');
   symlinkSync('/dev/full', next);
   await assert.rejects(chain.add(bytesOf(line.slice(3))), { code: 'BYRON_DATABASE_FULL' });
   assert.equal(chain.tip?.number, 2n);
   rmSync(next);
   await chain.close();
-  const again = await openChain(folder, { blocksPerFile: 3 });
+  const again = await openChain(directory, { blocksPerFile: 3 });
   t.after(() => again.close());
   assert.deepEqual(await again.add(bytesOf(line.slice(3))), { added: 3, refused: null });
 });

@@ -51,11 +51,11 @@ const schedule = (task: () => void): void => void setImmediate(task);
 
 export async function startNode(options: Partial<TestNodeOptions> = {}): Promise<TestNode> {
   const { peers = [], port = 0, genesis = genesisText(), blocks = [], traces = [] } = options;
-  const folder = mkdtempSync(join(tmpdir(), 'byron-'));
-  const topologyFile = join(folder, 'topology.json');
+  const directory = mkdtempSync(join(tmpdir(), 'byron-'));
+  const topologyFile = join(directory, 'topology.json');
   const accessPoints = peers.map((port) => ({ address: '127.0.0.1', port }));
   writeFileSync(topologyFile, JSON.stringify({ localRoots: [{ accessPoints }] }));
-  const socket = join(folder, 'node.socket');
+  const socket = join(directory, 'node.socket');
   const config = networkConfigSchema.parse({ port, socket, topology_file: topologyFile, retry_ms: 100 });
 
   const logged: Record<string, unknown>[] = [];
@@ -67,11 +67,11 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
 
   const clock = stoppableClock();
   const shared = { log, clock };
-  const asker = new Asker();
-  const chain = hosted(storage, { database: join(folder, 'db'), genesis, signatureShare: 0.22, traces }, shared);
+  const requester = new Requester();
+  const chain = hosted(storage, { database: join(directory, 'db'), genesis, signatureShare: 0.22, traces }, shared);
   const peering = hosted(network, { network: config, genesis, traces }, shared);
-  const test = hosted(asker.definition, {}, shared);
-  const addressFile = join(folder, 'legacy.url');
+  const test = hosted(requester.definition, {}, shared);
+  const addressFile = join(directory, 'legacy.url');
   const defaults = { listen: { host: '127.0.0.1', port: 0 }, peers: [], firstBlock: undefined, maxConnections: 64 };
   const proxy =
     options.legacy && hosted(legacy, { ...defaults, retryMs: 100, addressFile, genesis, ...options.legacy }, shared);
@@ -85,18 +85,18 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
   ];
   await Promise.all(pairs.flat());
   await chain.host.ready();
-  await asker.storage.ask('add', { blocks: [...blocks] });
+  await requester.storage.ask('add', { blocks: [...blocks] });
   await peering.host.ready();
   await proxy?.host.ready();
 
-  const { listen } = await asker.network.ask('peers', {});
+  const { listen } = await requester.network.ask('peers', {});
   return {
     port: Number(listen.split(':').at(-1)),
     legacyPort: proxy ? Number(new URL(readFileSync(addressFile, 'utf8')).port) : 0,
     socket,
     logged,
-    storage: asker.storage,
-    network: asker.network,
+    storage: requester.storage,
+    network: requester.network,
     async counted(metric, labels) {
       const found = peering.host.registry.getSingleMetric(metric) ?? proxy?.host.registry.getSingleMetric(metric);
       const { values = [] } = (await found?.get()) ?? {};
@@ -107,7 +107,7 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
     async stop() {
       for (const { host } of members.toReversed()) await host.stop();
       clock.stop();
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }
@@ -132,7 +132,7 @@ function stoppableClock(): Clock & { stop(): void } {
 }
 
 /** Stands in for the rest of a node, so that a test can send its requests. */
-class Asker {
+class Requester {
   storage!: Peer<StorageProtocol>;
   network!: Peer<NetworkProtocol>;
   readonly definition = defineActor({

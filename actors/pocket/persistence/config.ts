@@ -33,7 +33,7 @@ export const databaseConfigSchema = z
       ),
     programs: z
       .string()
-      .refine((folder) => folder === '' || isAbsolute(folder), 'an absolute path')
+      .refine((directory) => directory === '' || isAbsolute(directory), 'an absolute path')
       .default('')
       .describe(
         'Directory with the initdb and postgres programs for the embedded server, such as /usr/lib/postgresql/15/bin. If empty, the bundled programs are used',

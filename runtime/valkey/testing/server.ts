@@ -60,9 +60,9 @@ export class ValkeyServer {
 
   /** Starts the process, and resolves once it accepts connections. */
   async restart(): Promise<void> {
-    const place = ['--bind', '127.0.0.1', '--port', String(this.port), '--dir', this.#directory];
+    const options = ['--bind', '127.0.0.1', '--port', String(this.port), '--dir', this.#directory];
     const storage = ['--save', '', '--appendonly', 'yes', '--appendfsync', 'no'];
-    const child = spawn(PROGRAM!, [...place, ...storage, ...this.#options], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawn(PROGRAM!, [...options, ...storage, ...this.#options], { stdio: ['ignore', 'pipe', 'inherit'] });
     this.#child = child;
     let output = '';
     await new Promise<void>((resolve, reject) => {

@@ -9,7 +9,7 @@ import { withLocalnet } from '../../../cli/commands/localnet/open.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import type { Actor } from '../../../sdk/client/queries/types.ts';
 import { BIN, until } from '../../support/command.ts';
-import { cli, PATIENCE_MS } from './cli.ts';
+import { cli, WAIT_LIMIT_MS } from './cli.ts';
 
 /** Validator 1 gets most of the stake and later unstakes. It signs false checkpoints with 2. Validator 3 is honest. */
 const VALIDATORS = 3;
@@ -27,7 +27,7 @@ export class Network {
     this.layout = layout;
     this.localnet = localnet;
     this.url = localnet.status.nodes.at(-1)!.rpc_url;
-    this.client = new NodeClient(this.url, { timeoutMs: PATIENCE_MS });
+    this.client = new NodeClient(this.url, { timeoutMs: WAIT_LIMIT_MS });
   }
 
   /** Runs a command that sends a transaction, until that has succeeded in a block. */
@@ -58,7 +58,7 @@ export class Network {
     const hasIbc = async (): Promise<boolean> => (await this.client.params()).has('ibc_recovery_address');
     assert.equal(await hasIbc(), false);
     await this.submit('governance', 'feature', owner, 'ibc', 'on', 'next');
-    await until('the feature is on', hasIbc, PATIENCE_MS);
+    await until('the feature is on', hasIbc, WAIT_LIMIT_MS);
     await this.submit('governance', 'change-parameter', owner, 'ibc_recovery_address', address);
   }
 }

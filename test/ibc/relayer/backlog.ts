@@ -11,7 +11,7 @@ import { type LoadedKey, listKeys, loadKey } from '../../../actors/pocket/keys/k
 import { updateIbcConfig } from '../../../config/ibc.ts';
 import { until } from '../../support/command.ts';
 import { step } from '../../support/step.ts';
-import { cli, PATIENCE_MS } from '../cosmos/cli.ts';
+import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
 import { type Leg, outbound, send } from '../cosmos/leg.ts';
 import { Link } from '../cosmos/link.ts';
 import { cosmosUser, potorooUser } from '../cosmos/users.ts';
@@ -54,7 +54,11 @@ export async function testBacklog({ network, program, keyFile, relayerAddress, d
       Object.assign(content.chains[cosmos.user.chain]!, { url: dead.url, fallback_urls: [proxies[1].url] });
       return content;
     });
-    await until('old heights are hidden', async () => (await peer.chain.head()).height > KEPT_BLOCKS + 2, PATIENCE_MS);
+    await until(
+      'old heights are hidden',
+      async () => (await peer.chain.head()).height > KEPT_BLOCKS + 2,
+      WAIT_LIMIT_MS,
+    );
     const findings = await cli<Finding[]>('ibc', 'check', '--config', link.config);
     const warnings = findings.filter(({ status }) => status !== 'ok').map(({ check }) => check);
     assert.deepEqual(warnings, ['node', 'history'], JSON.stringify(findings));
@@ -71,7 +75,7 @@ export async function testBacklog({ network, program, keyFile, relayerAddress, d
       'backlog: the link survives a change of the Cosmos validators that the endpoint then prunes',
       async () => {
         const hiddenAt = (await replaceValidator(peer)) + BigInt(KEPT_BLOCKS);
-        await until('the change is hidden', async () => (await peer.chain.head()).height > hiddenAt, PATIENCE_MS);
+        await until('the change is hidden', async () => (await peer.chain.head()).height > hiddenAt, WAIT_LIMIT_MS);
         await Promise.all(legs.map((leg) => send(leg, 1n)));
         await untilCleared(direct, legs);
         await assertTotals(direct, legs, PACKETS + 1);
@@ -97,7 +101,7 @@ async function sendFromPotoroo(node: PotorooNode, { address, seed }: LoadedKey, 
       seed,
     );
     await node.submit(signed);
-    assert.equal((await until('a receipt', () => node.receipt(signed), PATIENCE_MS))?.code, 0);
+    assert.equal((await until('a receipt', () => node.receipt(signed), WAIT_LIMIT_MS))?.code, 0);
   };
   for (let i = 0; i < PACKETS; i += TRANSFERS_AT_ONCE)
     await Promise.all(Array.from({ length: TRANSFERS_AT_ONCE }, sendOne));
@@ -114,7 +118,7 @@ async function untilCleared({ potoroo, cosmos }: Direct, [there, back]: readonly
     (await cosmos.chain.commitments(back.from.channel, null, PACKETS)).items.length +
     (await potoroo.entries(`commitments/ports/transfer/channels/${there.from.channel}/`)).size;
   for (let open = await countOpen(); open > 0; open = await countOpen()) {
-    await until(`fewer than ${open} packets are open`, async () => (await countOpen()) < open, PATIENCE_MS);
+    await until(`fewer than ${open} packets are open`, async () => (await countOpen()) < open, WAIT_LIMIT_MS);
   }
 }
 
@@ -147,6 +151,6 @@ async function replaceValidator({ chain, address }: CosmosPeer): Promise<bigint>
     amount,
   });
   await (await chain.account()).send([{ typeUrl: MsgDelegate.typeUrl, value: delegate.finish() }]);
-  await until('the other validator proposes', async () => (await proposer()) !== before, PATIENCE_MS);
+  await until('the other validator proposes', async () => (await proposer()) !== before, WAIT_LIMIT_MS);
   return (await chain.head()).height;
 }

@@ -7,7 +7,7 @@ import { relayerProcess } from '../../../cli/commands/localnet/ibc/relayer.ts';
 import { loadIbcConfig } from '../../../config/ibc.ts';
 import { BIN, until } from '../../support/command.ts';
 import { step } from '../../support/step.ts';
-import { cli, PATIENCE_MS } from '../cosmos/cli.ts';
+import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
 import { type FaultyProxy, startCosmosProxy } from './proxy.ts';
 import type { Setup } from './setup.ts';
 
@@ -79,7 +79,7 @@ export async function testChecks({ network, program, keyFile, relayerAddress, di
     const files = { directory, relayerConfig: file, relayerLog: join(directory, 'relayer.log') };
     const relayer = relayerProcess(files, { script: BIN, note: console.log });
     const logs = (text: string) =>
-      until(text, () => readFileSync(files.relayerLog, 'utf8').includes(text), PATIENCE_MS);
+      until(text, () => readFileSync(files.relayerLog, 'utf8').includes(text), WAIT_LIMIT_MS);
     proxy.alter = () => '<html>Bad Gateway</html>';
     try {
       await relayer.start();

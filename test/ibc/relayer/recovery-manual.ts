@@ -9,7 +9,7 @@ import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
 import { BIN, until } from '../../support/command.ts';
 import { codeBlocks, pasteIntoShell } from '../../support/pages.ts';
 import { step } from '../../support/step.ts';
-import { cli, PATIENCE_MS } from '../cosmos/cli.ts';
+import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
 import { deliver, homebound, outbound, send, watchBalances } from '../cosmos/leg.ts';
 import { Link, openSequences } from '../cosmos/link.ts';
 import { cosmosUser, potorooUser } from '../cosmos/users.ts';
@@ -49,7 +49,7 @@ export async function testRecoveryManual({ network, program, keyFile, relayerAdd
   await step('recovery: the unstaking time changes, and the client on ibc-go expires', async () => {
     await deliver(there, 50n);
     await network.submit('governance', 'change-parameter', ownerKey, 'validator_unstaking_blocks', UNSTAKING_BLOCKS);
-    await until('the client expires', async () => clientStatus(await client.load()) === 'expired', PATIENCE_MS);
+    await until('the client expires', async () => clientStatus(await client.load()) === 'expired', WAIT_LIMIT_MS);
     assert.match(await follow('Find the client'), /--like 07-tendermint-0/);
   });
   const assertChanges = await watchBalances(there);
@@ -60,7 +60,7 @@ export async function testRecoveryManual({ network, program, keyFile, relayerAdd
       const id = (await follow('Create a substitute')).trim();
       const substitute = new LightClient(client.host, client.source, id);
       const firstExpiryNs = expiryNs(await substitute.load());
-      await until('the vote ends', async () => (await peer.chain.head()).timeNs > firstExpiryNs, PATIENCE_MS);
+      await until('the vote ends', async () => (await peer.chain.head()).timeNs > firstExpiryNs, WAIT_LIMIT_MS);
       assert.equal(clientStatus(await substitute.load()), 'active');
       assert.match(await follow('Keep the substitute active'), /^07-tendermint-1 on hub is at height \d+/);
     });
@@ -71,7 +71,7 @@ export async function testRecoveryManual({ network, program, keyFile, relayerAdd
     await step("recovery: the manual's proposal passes, and the waiting transfer arrives", async () => {
       await assertChanges(-7n, 0n);
       await executeProposal(peer);
-      await until('the acknowledgement', async () => (await openSequences(there.from)).length === 0, PATIENCE_MS);
+      await until('the acknowledgement', async () => (await openSequences(there.from)).length === 0, WAIT_LIMIT_MS);
       await assertChanges(-7n, 7n);
     });
   });

@@ -18,7 +18,7 @@ export const VOUCHER = denomOf(`transfer/${CHANNEL}/${NATIVE_DENOM}`);
 
 const POLL_MS = 1_000;
 /** Covers a halt of the chain, and the restart of its nodes on a busy machine. */
-const PATIENCE_MS = 180_000;
+const WAIT_LIMIT_MS = 180_000;
 const MAX_ATTEMPTS = 20;
 /** The result code of a transfer whose timeout passed before it was committed. */
 const IBC_TIMEOUT = 278;
@@ -40,7 +40,7 @@ export class Users {
   /** Tries random nodes until one gives a result other than undefined. */
   async ask<T>(what: string, request: (node: PotorooNode) => Promise<T | undefined>): Promise<T> {
     let lastError = 'none';
-    for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs; await sleep(POLL_MS)) {
+    for (const endMs = performance.now() + WAIT_LIMIT_MS; performance.now() < endMs; await sleep(POLL_MS)) {
       try {
         const result = await request(this.nodes[randomInt(this.nodes.length)]!);
         if (result !== undefined) return result;
@@ -48,7 +48,7 @@ export class Users {
         lastError = toErrorRecord(error).message;
       }
     }
-    throw new Error(`not within ${PATIENCE_MS} ms: ${what}. Last error: ${lastError}`);
+    throw new Error(`not within ${WAIT_LIMIT_MS} ms: ${what}. Last error: ${lastError}`);
   }
 
   balances(): Promise<Map<string, bigint>[]> {

@@ -39,7 +39,7 @@ export class Cheaters {
   readonly #application: TestKey;
   readonly #honest: TestKey;
   /** Staked for another service. */
-  readonly #stranger: TestKey;
+  readonly #otherService: TestKey;
   readonly #cheats: readonly TestKey[];
 
   /** @param keys CHEATERS funded keys */
@@ -51,7 +51,7 @@ export class Cheaters {
     const [application, honest, stranger, ...cheats] = keys;
     this.#application = application!;
     this.#honest = honest!;
-    this.#stranger = stranger!;
+    this.#otherService = stranger!;
     this.#cheats = cheats;
     this.outputs = new Map([honest!, ...cheats].map((key) => [key, Uint8Array.from(randomBytes(20))]));
   }
@@ -76,22 +76,22 @@ export class Cheaters {
       if (refusal !== null) throw new Error(`a stake was refused with ${refusal.code}, ${refusal.message}`);
     };
     await stake(this.#application, ACTOR_APP, SERVICE, APPLICATION_STAKE_UPOKT);
-    await stake(this.#stranger, ACTOR_SERVICER, OTHER_SERVICE, SERVICER_STAKE_UPOKT);
+    await stake(this.#otherService, ACTOR_SERVICER, OTHER_SERVICE, SERVICER_STAKE_UPOKT);
     for (const key of this.outputs.keys()) await stake(key, ACTOR_SERVICER, SERVICE, SERVICER_STAKE_UPOKT);
   }
 
   /** Runs the session of this height until its claims are settled. Returns the honest servicer's reward in uPOKT. */
   async play(height: number): Promise<bigint> {
-    const [application, honest, stranger] = [this.#application, this.#honest, this.#stranger];
+    const [application, honest, stranger] = [this.#application, this.#honest, this.#otherService];
     const session = await fetchSession(this.#api, application.hex, SERVICE, BigInt(height));
     const { session_height: sessionHeight, num_session_blocks: blocks, session_id: sessionId } = session;
     const windows = sessionWindows({ height: sessionHeight, blocks }, this.#rules.offsets);
-    const place = { application: application.address, service: SERVICE, sessionHeight, sessionId };
+    const claimId = { application: application.address, service: SERVICE, sessionHeight, sessionId };
     const units = FALSE_UNITS + sessionHeight;
-    const truth = serve(place, { servicer: honest, gateway: application }, [units, 1n]);
+    const truth = serve(claimId, { servicer: honest, gateway: application }, [units, 1n]);
     const lies = Object.entries(CHEATS).map(([how, cheat], index) => {
       const key = this.#cheats[index]!;
-      return { how, key, lie: cheat(place, key, application) };
+      return { how, key, lie: cheat(claimId, key, application) };
     });
 
     await this.#reaches(windows.claimOpen);

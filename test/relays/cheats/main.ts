@@ -112,15 +112,15 @@ async function audit(
   await network.reaches(await network.height(1));
   const books = await Promise.all(network.nodes.map(({ psql_url }) => readBalances(psql_url!, first)));
   const [{ heights }] = books as [(typeof books)[number]];
-  for (const [index, money] of books.entries()) {
-    const wrong = [...findBalanceFaults(money), ...findStateFaults(money, heights)];
+  for (const [index, balances] of books.entries()) {
+    const wrong = [...findBalanceFaults(balances), ...findStateFaults(balances, heights)];
     const [honest] = outputs.keys();
     for (const [key, output] of outputs) {
-      const got = money.accounts.get(toHex(output)) ?? 0n;
+      const got = balances.accounts.get(toHex(output)) ?? 0n;
       if (got !== (key === honest ? earned : 0n)) wrong.push(`${key.hex} got ${got} uPOKT`);
     }
     faults.push(...wrong.map((fault) => `node ${index + 1}: ${fault}`));
-    say(`node ${index + 1}: the money at ${money.heights.length} heights`);
+    say(`node ${index + 1}: the money at ${balances.heights.length} heights`);
   }
   const burned = BigInt(heights[0]!.staked) - BigInt(heights.at(-1)!.staked);
   if (burned !== fines * BigInt(sessions)) faults.push(`${burned} uPOKT were burned, not ${sessions} times ${fines}`);

@@ -18,29 +18,29 @@ const DATA = ['db', 'forge'];
  * and finally all must have the same chain with every transfer.
  */
 export async function runCrashTest(
-  folder: string,
+  directory: string,
   { blows: count, seed }: RandomSource,
   say: Reporter,
 ): Promise<string[]> {
   const random = seededRandom(BigInt(seed));
-  let blow = 0;
-  const strike = async (network: ByronLocalnet): Promise<void> => {
-    blow++;
+  let fault = 0;
+  const injectFault = async (network: ByronLocalnet): Promise<void> => {
+    fault++;
     const { node } = network.member(1 + Math.floor(random.fraction() * NODES));
     const { home } = node.status;
     await node.kill();
     const files = DATA.filter((name) => existsSync(join(home, name))).flatMap((name) =>
       filesByKind(join(home, name)).map((file) => join(name, file)),
     );
-    const torn = files[blow % files.length];
+    const torn = files[fault % files.length];
     if (torn !== undefined) truncateFile(join(home, torn));
-    say(`blow ${blow}: node ${node.number}, torn: ${torn ?? 'nothing'}`);
+    say(`blow ${fault}: node ${node.number}, torn: ${torn ?? 'nothing'}`);
     await node.start();
   };
   const plan = { nodes: NODES, k: 20, slotMs: SLOT_MS, isLine: false, slots: (count + 5) * PAUSE_SLOTS };
-  const { chain, broken } = await runNetwork(folder, plan, say, (network, slot) =>
-    slot % PAUSE_SLOTS === 0 && blow < count && slot > 0 ? strike(network) : undefined,
+  const { chain, broken } = await runNetwork(directory, plan, say, (network, slot) =>
+    slot % PAUSE_SLOTS === 0 && fault < count && slot > 0 ? injectFault(network) : undefined,
   );
-  say(`${blow} blows, ${chain.length} blocks up to slot ${chain.at(-1)?.slot}`);
+  say(`${fault} blows, ${chain.length} blocks up to slot ${chain.at(-1)?.slot}`);
   return broken;
 }

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 const TORN_BYTES = 10;
 
 /** The last non-empty file of each kind in a directory. Names that differ only in numbers are of one kind. */
-export function filesByKind(folder: string): string[] {
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
+export function filesByKind(directory: string): string[] {
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort();
   const full = names.filter((name) => {
-    const found = statSync(join(folder, name), { throwIfNoEntry: false });
+    const found = statSync(join(directory, name), { throwIfNoEntry: false });
     return found?.isFile() === true && found.size > 0;
   });
   return [...new Map(full.map((name) => [name.replaceAll(/\d+/g, 'N'), name])).values()];

@@ -20,13 +20,13 @@ export interface LeaderScheduleOptions {
  * transfers go to the first node and must appear in the blocks of every other, even in a line topology.
  */
 export async function runLeaderScheduleTest(
-  folder: string,
+  directory: string,
   { nodes, slots, isLine }: LeaderScheduleOptions,
   say: Reporter,
 ): Promise<string[]> {
   const down: number[] = [];
   const plan = { nodes, k: EPOCH_SLOTS / 10, slotMs: 1_000, slots, isLine };
-  const { chain, broken, makers } = await runNetwork(folder, plan, say, (network, slot) => {
+  const { chain, broken, makers } = await runNetwork(directory, plan, say, (network, slot) => {
     const { node } = network.member(nodes);
     if (slot !== KILLED_AT && slot !== BACK_AT) return undefined;
     down.push(Number(network.slot));

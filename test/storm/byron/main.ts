@@ -30,22 +30,22 @@ const { values: flags, positionals } = parseArgs({
 });
 const say: Reporter = (text) => void process.stderr.write(`${text}\n`);
 const [nodes, slots] = [Number(flags.nodes), Number(flags.slots)];
-const chance = { blows: Number(flags.blows), seed: Number(flags.seed) };
+const faults = { blows: Number(flags.blows), seed: Number(flags.seed) };
 
 /** Each returns the violated guarantees. */
-const TRIALS: Readonly<Record<string, (folder: string) => Promise<string[]>>> = {
-  turns: (folder) => runLeaderScheduleTest(folder, { nodes, slots, isLine: flags.line }, say),
-  blows: (folder) => runCrashTest(folder, chance, say),
-  sync: (folder) => runSyncTest(folder, chance, say),
+const SCENARIOS: Readonly<Record<string, (directory: string) => Promise<string[]>>> = {
+  turns: (directory) => runLeaderScheduleTest(directory, { nodes, slots, isLine: flags.line }, say),
+  blows: (directory) => runCrashTest(directory, faults, say),
+  sync: (directory) => runSyncTest(directory, faults, say),
 };
 
 const [name = ''] = positionals;
-const trial = Object.hasOwn(TRIALS, name) ? TRIALS[name] : undefined;
-if (trial === undefined) throw new Error(`name one of these trials: ${Object.keys(TRIALS).join(', ')}`);
+const scenario = Object.hasOwn(SCENARIOS, name) ? SCENARIOS[name] : undefined;
+if (scenario === undefined) throw new Error(`name one of these trials: ${Object.keys(SCENARIOS).join(', ')}`);
 say(`seed ${flags.seed}`);
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-byron-'));
-const broken = await trial(folder);
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-'));
+const broken = await scenario(directory);
 for (const what of broken) say(what);
-say(broken.length === 0 ? 'all held' : `see ${folder}`);
-if (broken.length === 0) rmSync(folder, { recursive: true, force: true });
+say(broken.length === 0 ? 'all held' : `see ${directory}`);
+if (broken.length === 0) rmSync(directory, { recursive: true, force: true });
 process.exit(broken.length === 0 ? 0 : 1);

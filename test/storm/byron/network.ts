@@ -34,12 +34,12 @@ export interface StoppedNetwork {
  * Finally every transfer must be committed, the chains must be equal, and each block must be by its slot's leader.
  */
 export async function runNetwork(
-  folder: string,
+  directory: string,
   plan: NetworkPlan & { readonly slots: number },
   say: Reporter,
   act: (network: ByronLocalnet, slot: number) => Promise<void> | undefined,
 ): Promise<StoppedNetwork> {
-  const layout = localnetLayout(folder);
+  const layout = localnetLayout(directory);
   const network = new ByronLocalnet(layout, await prepareNetwork(layout, plan), BIN, say);
   const lastResort = (): void => network.killNow();
   process.once('exit', lastResort);
@@ -74,9 +74,9 @@ async function pay(network: ByronLocalnet, slot: number, say: Reporter): Promise
   const [member] = current;
   if (member === undefined) return;
   const from = (slot % payments.accounts) + 1;
-  const wish = { from, to: (from % payments.accounts) + 1, lovelace: AMOUNT };
+  const transfer = { from, to: (from % payments.accounts) + 1, lovelace: AMOUNT };
   await network.repeat(member).catch(() => undefined);
-  await network.pay(wish, member).catch((error: Error) => say(`slot ${slot}: no payment: ${error.message}`));
+  await network.pay(transfer, member).catch((error: Error) => say(`slot ${slot}: no payment: ${error.message}`));
 }
 
 /** Reads the nodes' chains from disk. */
@@ -90,13 +90,13 @@ async function examine({ members, genesis }: ByronLocalnet): Promise<StoppedNetw
   const hashes = (one: readonly BlockSummary[]): string => one.map(({ hash }) => hash).join();
   const different = others.findIndex((one) => hashes(one) !== hashes(chain));
   const turns = [...makers.keys()].sort();
-  const usurped = chain.filter(({ slot, genesisKey }) => genesisKey !== turns[slot % turns.length]);
+  const outOfTurn = chain.filter(({ slot, genesisKey }) => genesisKey !== turns[slot % turns.length]);
   return {
     chain,
     makers,
     broken: [
       ...(different < 0 ? [] : [`nodes 1 and ${different + 2} have different chains`]),
-      ...usurped.map(({ slot }) => `the block of slot ${slot} is by a node whose turn it was not`),
+      ...outOfTurn.map(({ slot }) => `the block of slot ${slot} is by a node whose turn it was not`),
       ...members.flatMap(({ node }) => signedTwice(node.status.log).map((slot) => `node ${node.number}: ${slot}`)),
     ],
   };

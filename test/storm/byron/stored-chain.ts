@@ -22,8 +22,8 @@ export interface BlockSummary {
 /** The chain in a stopped node's home. @throws if its database is damaged */
 export async function readStoredChain(home: string, genesis: Genesis): Promise<BlockSummary[]> {
   const log = pino({ level: 'silent' });
-  const folder = join(home, 'db');
-  const chain = await ChainDb.open({ folder, genesis, signatureShare: 1, clock: systemClock, log });
+  const directory = join(home, 'db');
+  const chain = await ChainDb.open({ directory, genesis, signatureShare: 1, clock: systemClock, log });
   const reader = new ChainReader(chain.blocks);
   const made: BlockSummary[] = [];
   for (let after: Point | undefined = { slot: 0n, hash: new Uint8Array() }; after !== undefined; ) {

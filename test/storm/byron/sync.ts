@@ -15,7 +15,7 @@ import type { Reporter } from './network.ts';
 /** Takes a few seconds to fetch, and is long enough for ledger snapshots. */
 const CHAIN_BLOCKS = 60_000;
 /** Counted from the end of the node's start. */
-const LONGEST_LIFE_MS = 1_000;
+const MAX_UPTIME_MS = 1_000;
 
 /** Decides when each fault occurs. The same seed gives the same faults. */
 export interface RandomSource {
@@ -27,27 +27,31 @@ export interface RandomSource {
  * A node is killed repeatedly while it fetches a long chain. Then each kind of database file loses its last ten bytes.
  * It must always restart with all that it had, log what it repaired, and fetch again only what was truncated.
  */
-export async function runSyncTest(folder: string, { blows, seed }: RandomSource, say: Reporter): Promise<string[]> {
+export async function runSyncTest(
+  directory: string,
+  { blows: faultCount, seed }: RandomSource,
+  say: Reporter,
+): Promise<string[]> {
   const server = await startNode({ blocks: bytesOf([FIRST, ...grow(FIRST, CHAIN_BLOCKS)]) });
-  const follower = new Follower(join(folder, 'node'), server.port, say);
+  const follower = new Follower(join(directory, 'node'), server.port, say);
   const random = seededRandom(BigInt(seed));
   const broken: string[] = [];
   let had = 0;
-  const begin = async (what: string): Promise<Life> => {
-    const life = await follower.start();
-    say(`${what}: it had ${had} blocks, opened with ${life.blocks}. ${life.repaired.join('; ')}`);
-    return life;
+  const begin = async (what: string): Promise<Startup> => {
+    const startup = await follower.start();
+    say(`${what}: it had ${had} blocks, opened with ${startup.blocks}. ${startup.repaired.join('; ')}`);
+    return startup;
   };
-  for (let blow = 1; blow <= blows && had < CHAIN_BLOCKS; blow++) {
-    const { blocks } = await begin(`kill ${blow}`);
-    if (blocks < had) broken.push(`kill ${blow}: ${had - blocks} blocks were lost`);
-    await sleep(random.fraction() * LONGEST_LIFE_MS);
-    had = (await follower.look()).blocks;
+  for (let fault = 1; fault <= faultCount && had < CHAIN_BLOCKS; fault++) {
+    const { blocks } = await begin(`kill ${fault}`);
+    if (blocks < had) broken.push(`kill ${fault}: ${had - blocks} blocks were lost`);
+    await sleep(random.fraction() * MAX_UPTIME_MS);
+    had = (await follower.readProgress()).blocks;
     await follower.kill();
   }
   await begin('the last kill');
   const complete = async (): Promise<number | undefined> => {
-    const { blocks, fetched } = await follower.look();
+    const { blocks, fetched } = await follower.readProgress();
     return blocks === CHAIN_BLOCKS ? fetched : undefined;
   };
   await until('the whole chain', complete);
@@ -66,7 +70,7 @@ export async function runSyncTest(folder: string, { blows, seed }: RandomSource,
   return broken;
 }
 
-interface Life {
+interface Startup {
   /** The number of the last block when the chain was opened. */
   readonly blocks: number;
   /** The warnings logged until then. */
@@ -96,7 +100,7 @@ class Follower {
     this.#node = new LocalNode({ script: BIN, command: ['byron'], status, changed: () => undefined, note: say });
   }
 
-  async start(): Promise<Life> {
+  async start(): Promise<Startup> {
     writeFileSync(this.#log, '');
     await this.#node.start();
     const lines = readFileSync(this.#log, 'utf8')
@@ -113,7 +117,7 @@ class Follower {
   }
 
   /** The number of its last block, and the blocks fetched since it started. */
-  async look(): Promise<{ readonly blocks: number; readonly fetched: number }> {
+  async readProgress(): Promise<{ readonly blocks: number; readonly fetched: number }> {
     const url = readFileSync(homeLayout(this.#home).metricsAddress, 'utf8').trim();
     const text = await (await fetch(`${url}/metrics`)).text();
     return {

@@ -9,7 +9,7 @@ import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 const PAUSE_MS = 25;
 
 /** API clients that retry as the documentation says: after a retryable error, with the same bytes. */
-export class PatientClients {
+export class RetryingClients {
   /** The hashes of accepted transactions. */
   readonly accepted: string[] = [];
   /** The number of retryable errors, by code. */
@@ -40,7 +40,7 @@ export class PatientClients {
 
   async #submit({ bytes, hash }: SignedTransaction): Promise<void> {
     const body = { raw_hex_bytes: bytes };
-    const answer = await this.#patiently(() => this.#client.postJson('/v1/client/broadcast_tx_sync', body));
+    const answer = await this.#withRetries(() => this.#client.postJson('/v1/client/broadcast_tx_sync', body));
     const { code } = answer as { code: number };
     if (isAccepted(code)) this.accepted.push(hash);
     else this.unexpected.push(`result ${code}`);
@@ -48,17 +48,17 @@ export class PatientClients {
   }
 
   async #reads(): Promise<void> {
-    for (; !this.#stopped; await sleep(PAUSE_MS)) await this.#patiently(() => this.#client.get('/v1/query/height'));
+    for (; !this.#stopped; await sleep(PAUSE_MS)) await this.#withRetries(() => this.#client.get('/v1/query/height'));
   }
 
-  async #patiently<T>(request: () => Promise<T>): Promise<T> {
+  async #withRetries<T>(request: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         return await request();
       } catch (error) {
         const { code, message, data } = toErrorRecord(error);
-        const maybe = code === 'NODE_UNREACHABLE' || (isPassing(data.status) && isPassing(getHttpStatus(code)));
-        if (!maybe) {
+        const canRetry = code === 'NODE_UNREACHABLE' || (isRetryable(data.status) && isRetryable(getHttpStatus(code)));
+        if (!canRetry) {
           this.unexpected.push(`${code}: ${message}`);
           throw new CodedError('UNEXPECTED', message, {}, { cause: error });
         }
@@ -70,6 +70,6 @@ export class PatientClients {
 }
 
 /** The statuses that the API documents as retryable. */
-function isPassing(status: unknown): boolean {
+function isRetryable(status: unknown): boolean {
   return status === 503 || status === 504;
 }

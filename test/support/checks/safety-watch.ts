@@ -16,7 +16,7 @@ export class SafetyWatch {
 
   constructor(file: string, intervalMs: number) {
     this.#file = file;
-    this.#timer = setInterval(() => this.#look(), intervalMs);
+    this.#timer = setInterval(() => this.#poll(), intervalMs);
   }
 
   /** Signatures seen so far. */
@@ -28,7 +28,7 @@ export class SafetyWatch {
     clearInterval(this.#timer);
   }
 
-  #look(): void {
+  #poll(): void {
     const bytes = readFileSync(this.#file);
     for (const slot of [bytes.subarray(0, SLOT_BYTES), bytes.subarray(SLOT_BYTES)]) {
       // A slot that is being written does not decode.
@@ -40,9 +40,9 @@ export class SafetyWatch {
     }
   }
 
-  #note(place: string, digest: string): void {
-    const earlier = this.#signed.get(place);
-    if (earlier !== undefined && earlier !== digest) this.contradictions.push(place);
-    this.#signed.set(place, digest);
+  #note(position: string, digest: string): void {
+    const earlier = this.#signed.get(position);
+    if (earlier !== undefined && earlier !== digest) this.contradictions.push(position);
+    this.#signed.set(position, digest);
   }
 }

@@ -35,21 +35,21 @@ export class MovedSigner {
   }
 
   /** Moves the signer out of a stopped node's home. Resolves when it listens and the node is configured to use it. */
-  static async from(node: HomeLayout, folder: string): Promise<MovedSigner> {
-    const home = homeLayout(folder);
+  static async from(node: HomeLayout, directory: string): Promise<MovedSigner> {
+    const home = homeLayout(directory);
     for (const name of ['config.json', 'genesis.json', 'keys']) {
       cpSync(join(node.home, name), join(home.home, name), { recursive: true });
     }
     // A node that has never run has no signer directory.
     if (existsSync(node.signer)) renameSync(node.signer, home.signer);
     rmSync(node.validatorKey);
-    const lookAt = (remote: string): void => editConfig(node, (config) => ({ ...config, signer: { remote } }));
+    const useSigner = (remote: string): void => editConfig(node, (config) => ({ ...config, signer: { remote } }));
     // Any address will do until the node's peer ID is known.
-    lookAt(`/ip4/127.0.0.1/tcp/1/p2p/${NOBODY}`);
+    useSigner(`/ip4/127.0.0.1/tcp/1/p2p/${NOBODY}`);
     const signer = new MovedSigner(home, (await statusIn(node)).peer_id);
     const [address, port] = await signer.process.says(/\/ip4\/127\.0\.0\.1\/tcp\/(\d+)\/p2p\/12D3KooW\w+/);
     signer.#port = port!;
-    lookAt(address);
+    useSigner(address);
     return signer;
   }
 

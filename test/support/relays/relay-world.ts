@@ -40,7 +40,7 @@ export interface TestGateway {
 /** A stub node, backends, servicers and gateways in this thread. All listen on loopback until `stop`. */
 export class RelayWorld {
   readonly node: StandInNode;
-  readonly folder = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
+  readonly directory = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
   readonly #staked = new Set<number>();
   readonly #ends: (() => Promise<unknown>)[] = [];
 
@@ -67,7 +67,7 @@ export class RelayWorld {
     config: z.input<typeof servicerConfigSchema> = {},
   ): Promise<TestServicer> {
     const key = testKey(number);
-    const home = mkdtempSync(join(this.folder, `servicer-${number}-`));
+    const home = mkdtempSync(join(this.directory, `servicer-${number}-`));
     const keys = join(home, 'keys');
     await createKey(keys, { seed: key.seed, unencrypted: true });
     const section = servicerConfigSchema.parse({
@@ -109,7 +109,7 @@ export class RelayWorld {
   /** @param home the home of a stopped gateway, to restart it */
   async startGateway(
     config: GatewayInput = {},
-    home = mkdtempSync(join(this.folder, 'gateway-')),
+    home = mkdtempSync(join(this.directory, 'gateway-')),
   ): Promise<TestGateway> {
     const [keys, addressFile] = [join(home, 'keys'), join(home, 'url')];
     if (!existsSync(keys)) await createKey(keys, { seed: this.node.delegate.seed, unencrypted: true });
@@ -149,6 +149,6 @@ export class RelayWorld {
 
   async stop(): Promise<void> {
     for (const end of this.#ends.reverse()) await end();
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }

@@ -10,7 +10,7 @@ import { Code } from './code.mjs';
 import { Narrow } from './narrow.mjs';
 import { Wide } from './wide.mjs';
 
-const folder = join(dirname(fileURLToPath(import.meta.url)), 'generated');
+const directory = join(dirname(fileURLToPath(import.meta.url)), 'generated');
 
 /** Carries a value if it is too large for the left or right operand of a multiplication. */
 const asLeft = (field, code, x) => (field.fitsLeft(x.bound) ? x : field.carry(code, x));
@@ -133,9 +133,9 @@ function textOf(field) {
 
 /** Writes only the files that changed. The others keep their timestamps, so the kernels are not rebuilt. */
 export function generateField() {
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
   for (const field of [new Narrow(false), new Narrow(true), new Wide()]) {
-    const file = join(folder, `${field.name}.ts`);
+    const file = join(directory, `${field.name}.ts`);
     const text = textOf(field);
     if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileSync(file, text);
   }

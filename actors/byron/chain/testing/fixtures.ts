@@ -102,7 +102,7 @@ export function mainBlock(draft: Draft): ForgedBlock {
     magic: MAGIC,
     slots: BigInt(10 * K),
     genesisKey,
-    mandate: record(uint(0), blob(genesisKey), blob(maker.key), blob(new Uint8Array(64))),
+    delegationCertificate: record(uint(0), blob(genesisKey), blob(maker.key), blob(new Uint8Array(64))),
     version: [0, 0, 0] as const,
     application: { name: 'test', version: 1 },
     transactions: [],

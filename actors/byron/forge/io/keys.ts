@@ -45,7 +45,7 @@ const CERTIFICATE = z.object({
 export interface LeaderCredentials extends SigningKey {
   readonly genesisKey: Uint8Array;
   /** The delegation certificate, in its block encoding. */
-  readonly mandate: Uint8Array;
+  readonly delegationCertificate: Uint8Array;
 }
 
 /** The text of a key file. */
@@ -62,7 +62,11 @@ export function readLeaderCredentials(keyFile: string, certificateFile: string, 
     throw wrong(certificateFile, `it names another key than the one in ${keyFile}`);
   if (!verify(issuerPk.subarray(0, ED25519_BYTES), certificateMessage(delegatePk, BigInt(omega), magic), cert))
     throw wrong(certificateFile, 'it is not signed by its issuer for this network');
-  return { ...key, genesisKey: issuerPk, mandate: record(uint(omega), blob(issuerPk), blob(delegatePk), blob(cert)) };
+  return {
+    ...key,
+    genesisKey: issuerPk,
+    delegationCertificate: record(uint(omega), blob(issuerPk), blob(delegatePk), blob(cert)),
+  };
 }
 
 function readSigningKey(name: string): SigningKey {

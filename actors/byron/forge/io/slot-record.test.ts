@@ -13,21 +13,21 @@ const SIGNER = fileURLToPath(new URL('../testing/advancing-process.js', import.m
 test('a killed process has persisted every slot that it reported as recorded', async () => {
   const path = join(temporaryDirectory(), 'forge/record');
   let last = 0n;
-  for (let life = 0; life < 3; life++) {
+  for (let run = 0; run < 3; run++) {
     const child = fork(SIGNER, [path, last.toString()]);
     const ended = once(child, 'exit');
-    let told = 0n;
+    let reported = 0n;
     await new Promise<void>((resolve) =>
       child.on('message', (slot: string) => {
-        told = BigInt(slot);
-        if (told === last + 20n) resolve();
+        reported = BigInt(slot);
+        if (reported === last + 20n) resolve();
       }),
     );
     assert.throws(() => SlotRecord.open(path), { code: 'FORGE_RECORD_LOCKED' });
     child.kill('SIGKILL');
     await ended;
     const record = SlotRecord.open(path);
-    assert(record.last !== undefined && record.last >= told, `${record.last} after ${told}`);
+    assert(record.last !== undefined && record.last >= reported, `${record.last} after ${reported}`);
     last = record.last;
     assert.throws(() => record.advance(last), { code: 'FORGE_SLOT_SIGNED' });
     record.close();

@@ -42,9 +42,9 @@ export class SlotRecord {
         throw new CodedError('FORGE_RECORD_LOCKED', message, { path, pid: attempt.holder });
       }
       const fd = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600);
-      const folder = openSync(dirname(path), 'r');
-      fsyncSync(folder);
-      closeSync(folder);
+      const directory = openSync(dirname(path), 'r');
+      fsyncSync(directory);
+      closeSync(directory);
       return new SlotRecord(path, fd, attempt.release);
     });
   }

@@ -4,13 +4,13 @@ import { ledgerError } from './ledger-error.ts';
 
 /** The delegation state, by key hash. Immutable: a block produces a new one. */
 export interface Delegation {
-  readonly active: readonly Mandate[];
-  readonly scheduled: readonly Mandate[];
+  readonly active: readonly DelegationEntry[];
+  readonly scheduled: readonly DelegationEntry[];
   /** Certificates issued, by issuer and epoch. Only one per pair is allowed. */
   readonly issued: readonly { readonly epoch: bigint; readonly issuer: string }[];
 }
 
-interface Mandate {
+interface DelegationEntry {
   readonly issuer: string;
   readonly delegate: string;
   /** The slot in which it becomes active. */
@@ -34,13 +34,13 @@ export function initialDelegation(certificates: ReadonlyMap<string, Certificate>
 
 /** The genesis key that a delegate signs for. */
 export function issuerOf({ active }: Delegation, delegate: string): string | undefined {
-  return active.find((mandate) => mandate.delegate === delegate)?.issuer;
+  return active.find((delegationEntry) => delegationEntry.delegate === delegate)?.issuer;
 }
 
 /** The slot leader: round-robin over the genesis keys, sorted by hash. Blocks from other delegates are still valid. */
-export function leaderAt({ active }: Delegation, slot: bigint): Mandate {
+export function leaderAt({ active }: Delegation, slot: bigint): DelegationEntry {
   const keys = [...active].sort((a, b) => (a.issuer < b.issuer ? -1 : 1));
-  return keys[Number(slot % BigInt(keys.length))] as Mandate;
+  return keys[Number(slot % BigInt(keys.length))] as DelegationEntry;
 }
 
 /** Activates the delegations that are due at a slot and prunes obsolete entries. */
@@ -50,12 +50,14 @@ export function activateDelegations(delegation: Delegation, slot: bigint, epoch:
   const past = delegation.issued.some((one) => one.epoch < epoch);
   if (!due && !past) return delegation;
   let { active } = delegation;
-  for (const mandate of delegation.scheduled) {
-    if (mandate.since > slot) continue;
-    const isBusy = active.some(({ delegate }) => delegate === mandate.delegate);
-    const isOlder = active.some(({ issuer, since }) => issuer === mandate.issuer && since >= mandate.since);
-    if (isBusy || (isOlder && mandate.since !== 0n)) continue;
-    active = active.map((old) => (old.issuer === mandate.issuer ? mandate : old));
+  for (const delegationEntry of delegation.scheduled) {
+    if (delegationEntry.since > slot) continue;
+    const isBusy = active.some(({ delegate }) => delegate === delegationEntry.delegate);
+    const isOlder = active.some(
+      ({ issuer, since }) => issuer === delegationEntry.issuer && since >= delegationEntry.since,
+    );
+    if (isBusy || (isOlder && delegationEntry.since !== 0n)) continue;
+    active = active.map((old) => (old.issuer === delegationEntry.issuer ? delegationEntry : old));
   }
   return {
     active,
@@ -79,13 +81,15 @@ export function scheduleDelegation(
       issuer,
       epoch: certificate.epoch,
     });
-  if (!delegation.active.some((mandate) => mandate.issuer === issuer))
+  if (!delegation.active.some((delegationEntry) => delegationEntry.issuer === issuer))
     throw refuse('issuer', 'was not issued by a genesis key');
   if (certificate.epoch !== epoch && certificate.epoch !== epoch + 1n)
     throw refuse('epoch', `is for epoch ${certificate.epoch}, which is neither the current epoch nor the next`);
   if (delegation.issued.some((one) => one.epoch === certificate.epoch && one.issuer === issuer))
     throw refuse('once_an_epoch', "is the issuer's second certificate for the epoch");
-  if (delegation.scheduled.some((mandate) => mandate.issuer === issuer && mandate.since === since))
+  if (
+    delegation.scheduled.some((delegationEntry) => delegationEntry.issuer === issuer && delegationEntry.since === since)
+  )
     throw refuse('once_a_slot', "is the issuer's second certificate in the slot");
   if (!isSigned) throw refuse('signature', 'has an invalid signature');
   return {

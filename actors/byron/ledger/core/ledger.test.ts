@@ -172,16 +172,16 @@ test('changing any byte of a block causes that block or its successor to be reje
 
 test('a delegation certificate takes effect after 2k slots, and the old delegate can no longer produce blocks', () => {
   const chain = new Chain();
-  const heir = signer(150);
-  chain.refuses('BYRON_DELEGATION', chain.next({ certificates: [certificate(0, heir, 2n)] }));
-  const forged = certificate(0, heir, 0n);
+  const successor = signer(150);
+  chain.refuses('BYRON_DELEGATION', chain.next({ certificates: [certificate(0, successor, 2n)] }));
+  const forged = certificate(0, successor, 0n);
   forged[forged.length - 1] = (forged.at(-1) as number) ^ 1;
   chain.refuses('BYRON_DELEGATION', chain.next({ certificates: [forged] }));
-  chain.add(chain.next({ certificates: [certificate(0, heir, 0n)] }));
+  chain.add(chain.next({ certificates: [certificate(0, successor, 0n)] }));
   chain.refuses('BYRON_DELEGATION', chain.next({ certificates: [certificate(0, POOR, 0n)] }));
   chain.until(BigInt(2 * K - 1));
   chain.refuses('BYRON_DELEGATE', chain.next({ maker: delegateOf(0) }));
-  chain.add(chain.next({ maker: heir }));
+  chain.add(chain.next({ maker: successor }));
 });
 
 test('an update is proposed, voted on, endorsed and adopted at the epoch boundary, also from a restored state', () => {

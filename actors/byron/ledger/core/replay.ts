@@ -57,7 +57,7 @@ function located<T>(object: number, block: Block | undefined, act: () => T): T {
     if (!(error instanceof CodedError)) throw error;
     const { code, message, data } = toErrorRecord(error);
     const slot = block?.kind === 'main' ? `, slot ${block.slotInEpoch}` : '';
-    const place = block === undefined ? '' : ` (epoch ${block.epoch}${slot})`;
-    throw new CodedError(code, `Object ${object}${place}: ${message}`, { ...data, object }, { cause: error });
+    const position = block === undefined ? '' : ` (epoch ${block.epoch}${slot})`;
+    throw new CodedError(code, `Object ${object}${position}: ${message}`, { ...data, object }, { cause: error });
   }
 }

@@ -20,7 +20,7 @@ const bytes = z
 const hash = bytes.refine((value) => value.length === 32, 'not a 32-byte hash');
 const version = z.tuple([z.int(), z.int(), z.int()]);
 const parameters = z.record(z.enum(PARAMETERS), natural).transform((values) => values as Parameters);
-const mandate = z.object({ issuer: z.string(), delegate: z.string(), since: natural });
+const delegationEntry = z.object({ issuer: z.string(), delegate: z.string(), since: natural });
 /** Earlier releases saved neither installers nor releases. */
 const installers = z.array(z.object({ system: z.string(), hash: z.string() })).default([]);
 
@@ -30,8 +30,8 @@ const FILE = z.object({
   requiresMagic: z.boolean().optional(),
   tip: z.object({ hash, slot: natural, number: natural, isBoundary: z.boolean() }).optional(),
   delegation: z.object({
-    active: z.array(mandate),
-    scheduled: z.array(mandate),
+    active: z.array(delegationEntry),
+    scheduled: z.array(delegationEntry),
     issued: z.array(z.object({ epoch: natural, issuer: z.string() })),
   }),
   updates: z.object({

@@ -131,9 +131,9 @@ function checkAttributes({ unknownBytes, outputs }: Transaction, transaction: st
   }
 }
 
-/** @param place has no index for the transaction's own attributes */
-function checkUnknown(bytes: number, place: { transaction: string; index?: number }): void {
+/** @param location has no index for the transaction's own attributes */
+function checkUnknown(bytes: number, location: { transaction: string; index?: number }): void {
   if (bytes < UNKNOWN_BYTES_MAX) return;
-  const message = `Transaction ${place.transaction} has an attribute map with ${bytes} bytes of unknown attributes.`;
-  throw ledgerError('BYRON_TX_ATTRIBUTES', message, place);
+  const message = `Transaction ${location.transaction} has an attribute map with ${bytes} bytes of unknown attributes.`;
+  throw ledgerError('BYRON_TX_ATTRIBUTES', message, location);
 }

@@ -5,7 +5,7 @@ import type { LegacyMetrics } from '../metrics.ts';
 
 /** What the conversations with one peer need. */
 export interface LegacyContext {
-  readonly storage: Pick<StorageClient, 'ask' | 'lives'>;
+  readonly storage: Pick<StorageClient, 'ask' | 'incarnations'>;
   readonly clock: Clock;
   /** Names the peer in every line. */
   readonly log: Logger;

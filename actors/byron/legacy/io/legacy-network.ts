@@ -177,8 +177,8 @@ export class LegacyNetwork {
 function takingTurns(storage: StorageClient, connection: Connection): LegacyContext['storage'] {
   return {
     ask: (type, body) => connection.inTurn(() => storage.ask(type, body)),
-    get lives() {
-      return storage.lives;
+    get incarnations() {
+      return storage.incarnations;
     },
   };
 }

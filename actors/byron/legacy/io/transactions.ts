@@ -20,7 +20,7 @@ export class TransactionExchange {
   readonly #context: LegacyContext;
   readonly #offeredByPeer = new LruMap<string, true>(OFFERED_KEPT);
   /** The last mempool entry that was offered, and the instance of storage that numbered it. */
-  #cursor = { ticket: 0n, lives: 0 };
+  #cursor = { ticket: 0n, incarnations: 0 };
 
   constructor(connection: Connection, context: LegacyContext) {
     this.#connection = connection;
@@ -31,7 +31,8 @@ export class TransactionExchange {
   async offerPending(): Promise<void> {
     const { storage } = this.#context;
     for (;;) {
-      if (this.#cursor.lives !== storage.lives) this.#cursor = { ticket: 0n, lives: storage.lives };
+      if (this.#cursor.incarnations !== storage.incarnations)
+        this.#cursor = { ticket: 0n, incarnations: storage.incarnations };
       const { entries } = await storage.ask('pendingAfter', { ticket: this.#cursor.ticket, limit: PAGE_ENTRIES });
       if (entries.length === 0) return;
       for (const { kind, id, ticket } of entries) {

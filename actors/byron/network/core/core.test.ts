@@ -100,17 +100,17 @@ test('ranges are bounded in blocks and bytes, and contain each block once', () =
 
 test('legacy and current topology files are parsed, and invalid ones are rejected with the error location', () => {
   const old = '{"Producers": [{"addr": "127.0.0.1", "port": 3001, "valency": 2}]}';
-  const places = [{ address: '127.0.0.1', port: 3001 }];
-  assert.deepEqual(readTopology(old).local, [{ places, hot: 2, warm: 2, advertise: false }]);
+  const accessPoints = [{ address: '127.0.0.1', port: 3001 }];
+  assert.deepEqual(readTopology(old).local, [{ accessPoints, hot: 2, warm: 2, advertise: false }]);
   const today = readTopology(
     JSON.stringify({
-      localRoots: [{ accessPoints: places, advertise: true, hotValency: 1, warmValency: 3 }],
+      localRoots: [{ accessPoints, advertise: true, hotValency: 1, warmValency: 3 }],
       publicRoots: [{ accessPoints: [{ address: 'relay.example.org', port: 3001 }], advertise: false }],
       bootstrapPeers: null,
       useLedgerAfterSlot: -1,
     }),
   );
-  assert.deepEqual(today.local, [{ places, hot: 1, warm: 3, advertise: true }]);
+  assert.deepEqual(today.local, [{ accessPoints, hot: 1, warm: 3, advertise: true }]);
   assert.deepEqual(today.public, [{ address: 'relay.example.org', port: 3001 }]);
   const wrong = '{"localRoots": [{"accessPoints": [{"address": "127.0.0.1", "port": 70000}]}]}';
   assert.throws(() => readTopology(wrong), {

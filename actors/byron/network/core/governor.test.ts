@@ -43,7 +43,7 @@ test('the configured number of peers from each local group is always followed', 
 });
 
 test('a failing peer is backed off for longer each time; a discovered peer is forgotten, a configured one never', () => {
-  const rests = (isLocal: boolean): number[] => {
+  const backoffs = (isLocal: boolean): number[] => {
     const governor = new Governor(TARGETS, 0);
     if (isLocal) governor.setLocal([{ peers: [peer(1)], hot: 1, warm: 1, advertise: false }], 0);
     else governor.learn([peer(1)], 0);
@@ -57,8 +57,8 @@ test('a failing peer is backed off for longer each time; a discovered peer is fo
     }
     return times;
   };
-  assert.deepEqual(rests(false), [0, 5, 10, 20, 40, 80]);
-  assert.deepEqual(rests(true), [0, 5, 10, 20, 40, 80, 160, 160, 160, 160, 160]);
+  assert.deepEqual(backoffs(false), [0, 5, 10, 20, 40, 80]);
+  assert.deepEqual(backoffs(true), [0, 5, 10, 20, 40, 80, 160, 160, 160, 160, 160]);
 });
 
 test('a successful connection resets failures, and a faulty peer is avoided for its full penalty period', () => {
@@ -94,11 +94,11 @@ test('a fifth of the peers is replaced periodically', () => {
   const governor = new Governor(TARGETS, 0);
   governor.learn(peers(1, 20), 0);
   settle(governor, 0);
-  const leave = governor.decide(3_300_000, fraction).filter((action) => action.do === 'leave');
-  assert.equal(leave.length, 1);
+  const disconnects = governor.decide(3_300_000, fraction).filter((action) => action.do === 'leave');
+  assert.equal(disconnects.length, 1);
   settle(governor, 3_300_000);
   assert.equal(governor.count('hot'), 4);
-  const left = governor.list().find(({ address }) => address.port === leave[0]?.peer.port);
+  const left = governor.list().find(({ address }) => address.port === disconnects[0]?.peer.port);
   assert.equal(left?.phase, 'cold');
 });
 

@@ -34,7 +34,7 @@ interface Known {
   proven: boolean;
   failures: number;
   /** Earliest next dial. */
-  restMs: number;
+  retryAtMs: number;
   /** Start of the current phase. */
   sinceMs: number;
 }
@@ -46,8 +46,8 @@ export interface Action {
 }
 
 /** Bounds of the exponential backoff. */
-const FIRST_REST_MS = 5_000;
-const LONGEST_REST_MS = 160_000;
+const FIRST_BACKOFF_MS = 5_000;
+const MAX_BACKOFF_MS = 160_000;
 const SPREAD_MS = 2_000;
 const FAILURES_MAX = 5;
 /** A connection that lasts this long resets the failure count. */
@@ -60,14 +60,14 @@ const CHURNED_PART = 5;
 /** The peer selection governor: decides which peers to dial, promote and drop. Time and randomness are parameters. */
 export class Governor {
   readonly #targets: Targets;
-  readonly #firstRestMs: number;
+  readonly #firstBackoffMs: number;
   readonly #known = new Map<string, Known>();
   #groups: readonly LocalRootGroup[] = [];
   #churnMs: number;
 
-  constructor(targets: Targets, nowMs: number, firstRestMs = FIRST_REST_MS) {
+  constructor(targets: Targets, nowMs: number, firstBackoffMs = FIRST_BACKOFF_MS) {
     this.#targets = targets;
-    this.#firstRestMs = firstRestMs;
+    this.#firstBackoffMs = firstBackoffMs;
     this.#churnMs = nowMs + CHURN_MS;
   }
 
@@ -84,7 +84,7 @@ export class Governor {
 
   /** Adds an inbound duplex connection, over which the peer can be followed. */
   onInbound(peer: PeerAddress, nowMs: number): void {
-    const fresh = { advertise: false, isInbound: true, proven: false, failures: 0, restMs: 0 };
+    const fresh = { advertise: false, isInbound: true, proven: false, failures: 0, retryAtMs: 0 };
     this.#known.set(idOf(peer), { ...fresh, address: peer, phase: 'warm', sinceMs: nowMs });
   }
 
@@ -110,9 +110,9 @@ export class Governor {
       this.#known.delete(idOf(peer));
       return;
     }
-    const doubledMs = exponentialDelayMs(known.failures - 1, this.#firstRestMs, LONGEST_REST_MS);
+    const doubledMs = exponentialDelayMs(known.failures - 1, this.#firstBackoffMs, MAX_BACKOFF_MS);
     const spreadMs = Math.min(SPREAD_MS, doubledMs / 2) * (2 * fraction - 1);
-    known.restMs = nowMs + Math.max(leastMs, doubledMs + spreadMs);
+    known.retryAtMs = nowMs + Math.max(leastMs, doubledMs + spreadMs);
     this.#enter(known, 'cold', nowMs);
   }
 
@@ -122,14 +122,14 @@ export class Governor {
     const act = (what: Action['do'], peers: readonly Known[], most: number): void => {
       for (const peer of peers.slice(0, Math.max(0, most))) {
         actions.push({ do: what, peer: peer.address });
-        if (what === 'leave') peer.restMs = nowMs + LONGEST_REST_MS;
+        if (what === 'leave') peer.retryAtMs = nowMs + MAX_BACKOFF_MS;
         this.#enter(peer, what === 'dial' ? 'dialling' : what === 'heat' ? 'hot' : 'cold', nowMs);
       }
     };
     for (const group of this.#groups) {
       const members = group.peers.flatMap((peer) => this.#known.get(idOf(peer)) ?? []);
       // Longest wait first: otherwise a few dead addresses take turns and the rest of the group is never tried.
-      const due = rested(members, nowMs).sort((a, b) => a.restMs - b.restMs);
+      const due = dueForRetry(members, nowMs).sort((a, b) => a.retryAtMs - b.retryAtMs);
       act('dial', due, group.warm - members.filter(({ phase }) => phase !== 'cold').length);
       act('heat', inPhase(members, 'warm'), group.hot - inPhase(members, 'hot').length);
     }
@@ -144,7 +144,7 @@ export class Governor {
     }
     const { established, active } = this.#targets;
     const up = this.list().filter(({ phase, isInbound }) => phase !== 'cold' && !isInbound).length;
-    act('dial', rested(outbound, nowMs), Math.min(established - up, DIALS_AT_ONCE - this.count('dialling')));
+    act('dial', dueForRetry(outbound, nowMs), Math.min(established - up, DIALS_AT_ONCE - this.count('dialling')));
     act('heat', inPhase(outbound, 'warm'), active - this.count('hot'));
     // Inbound peers never get more than half of the hot slots.
     act(
@@ -180,7 +180,7 @@ export class Governor {
     const known = this.#known.get(idOf(address));
     if (known && isLocal) known.advertise = advertise;
     if (known || (!isLocal && !this.needsMorePeers)) return;
-    const fresh = { isInbound: false, proven: false, failures: 0, restMs: nowMs };
+    const fresh = { isInbound: false, proven: false, failures: 0, retryAtMs: nowMs };
     this.#known.set(idOf(address), { ...fresh, address, advertise, phase: 'cold', sinceMs: nowMs });
   }
 
@@ -201,6 +201,6 @@ function inPhase(peers: readonly Known[], phase: PeerStatus): Known[] {
 }
 
 /** Cold peers whose backoff has expired. */
-function rested(peers: readonly Known[], nowMs: number): Known[] {
-  return peers.filter(({ phase, restMs }) => phase === 'cold' && restMs <= nowMs);
+function dueForRetry(peers: readonly Known[], nowMs: number): Known[] {
+  return peers.filter(({ phase, retryAtMs }) => phase === 'cold' && retryAtMs <= nowMs);
 }

@@ -8,7 +8,7 @@ const cluster = [
   { nodeId: 0, nodeAddress: { addr: '127.0.0.1', port: 3000 }, producers },
   { nodeId: 1, nodeAddress: { addr: '127.0.0.1', port: 3001 }, producers: [] },
 ];
-const local = [{ places: accessPoints, hot: 1, warm: 1, advertise: false }];
+const local = [{ accessPoints, hot: 1, warm: 1, advertise: false }];
 
 test('every published topology format gives the same peers', () => {
   const texts = [

@@ -48,7 +48,7 @@ export interface AccessPoint {
 
 /** A group of local roots, with its hot and warm valencies. */
 interface LocalGroup {
-  readonly places: readonly AccessPoint[];
+  readonly accessPoints: readonly AccessPoint[];
   readonly hot: number;
   readonly warm: number;
   /** Whether they may be shared with other peers. */
@@ -113,13 +113,13 @@ function fromRoots(
   const dialled = groups.filter(({ behindFirewall }) => !behindFirewall);
   const local = dialled.map(({ accessPoints, advertise, valency, hotValency, warmValency }) => {
     const hot = hotValency ?? valency ?? accessPoints.length;
-    return { places: accessPoints, hot, warm: Math.max(hot, warmValency ?? hot), advertise };
+    return { accessPoints, hot, warm: Math.max(hot, warmValency ?? hot), advertise };
   });
   return { local, public: publicRoots.flatMap(({ accessPoints }) => accessPoints) };
 }
 
-function hasPeers({ places }: LocalGroup): boolean {
-  return places.length > 0;
+function hasPeers({ accessPoints }: LocalGroup): boolean {
+  return accessPoints.length > 0;
 }
 
 function checked<T>(schema: z.ZodType<T>, json: unknown): T {

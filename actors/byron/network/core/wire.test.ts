@@ -67,14 +67,14 @@ const value = fc.letrec<{ any: Uint8Array }>((tie) => {
 test('messages are split at their boundaries however the bytes arrive', () => {
   fc.assert(
     fc.property(fc.array(value, { minLength: 1, maxLength: 10 }), cuts, (messages, lengths) => {
-      const cutter = new MessageSplitter();
+      const splitter = new MessageSplitter();
       const got: string[] = [];
       for (const piece of pieces(join(...messages), lengths)) {
-        cutter.push(piece);
-        for (let message = cutter.next(100_000); message; message = cutter.next(100_000)) got.push(toHex(message));
+        splitter.push(piece);
+        for (let message = splitter.next(100_000); message; message = splitter.next(100_000)) got.push(toHex(message));
       }
       assert.deepEqual(got, messages.map(toHex));
-      assert.equal(cutter.waitingBytes, 0);
+      assert.equal(splitter.waitingBytes, 0);
     }),
     { seed: 9, numRuns: 500 },
   );
@@ -82,9 +82,9 @@ test('messages are split at their boundaries however the bytes arrive', () => {
 
 test('an oversized message is rejected by its declared length, and invalid CBOR is rejected', () => {
   const next = (bytes: Uint8Array) => () => {
-    const cutter = new MessageSplitter();
-    cutter.push(bytes);
-    return cutter.next(100);
+    const splitter = new MessageSplitter();
+    splitter.push(bytes);
+    return splitter.next(100);
   };
   assert.throws(next(head(2, 101)), FAULT);
   assert.throws(next(record(blob(new Uint8Array(99)))), FAULT);

@@ -13,7 +13,7 @@ export interface VolatileBlock {
   readonly number: bigint;
   readonly isBoundary: boolean;
   readonly headerSize: number;
-  readonly place: BlockLocation;
+  readonly location: BlockLocation;
 }
 
 /** Whether the chain that ends in one block is preferred to the chain that ends in the other. */
@@ -100,6 +100,6 @@ export class BlockTree {
   }
 }
 
-function cameBefore({ place: a }: VolatileBlock, { place: b }: VolatileBlock): number {
+function cameBefore({ location: a }: VolatileBlock, { location: b }: VolatileBlock): number {
   return a.file - b.file || a.offset - b.offset;
 }

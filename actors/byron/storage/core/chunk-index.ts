@@ -120,31 +120,32 @@ export class ChunkIndex {
   primary(): Uint8Array {
     const table = Buffer.alloc(1 + OFFSET_BYTES * (this.slots + 2));
     table[0] = VERSION;
-    let place = 0;
+    let position = 0;
     for (let i = 0; i < this.#count; i++)
-      for (const end = this.#place(i); place <= end; place++) table.writeUInt32BE(i * ENTRY_BYTES, placeAt(place));
-    for (; place < this.slots + 2; place++) table.writeUInt32BE(this.#count * ENTRY_BYTES, placeAt(place));
+      for (const end = this.#position(i); position <= end; position++)
+        table.writeUInt32BE(i * ENTRY_BYTES, positionAt(position));
+    for (; position < this.slots + 2; position++) table.writeUInt32BE(this.#count * ENTRY_BYTES, positionAt(position));
     return table;
   }
 
   /** Length of the primary index during the epoch: it ends after the last block. */
   get openPrimaryBytes(): number {
-    return placeAt(this.#count === 0 ? 1 : this.#place(this.#count - 1) + 2);
+    return positionAt(this.#count === 0 ? 1 : this.#position(this.#count - 1) + 2);
   }
 
   /** Checks that the slots are ascending and within the epoch. */
   #isSound(): boolean {
     let last = -1;
     for (let i = 0; i < this.#count; i++) {
-      const place = this.#place(i);
-      if (place <= last || place > this.slots || (i > 0 && this.offset(i) <= this.offset(i - 1))) return false;
-      last = place;
+      const position = this.#position(i);
+      if (position <= last || position > this.slots || (i > 0 && this.offset(i) <= this.offset(i - 1))) return false;
+      last = position;
     }
     return true;
   }
 
   /** A block's slot in the primary index. */
-  #place(position: number): number {
+  #position(position: number): number {
     return this.#isBoundary(position) ? 0 : Number(this.#slotOf(position) - this.epoch * BigInt(this.slots)) + 1;
   }
 
@@ -158,6 +159,6 @@ export class ChunkIndex {
   }
 }
 
-function placeAt(place: number): number {
-  return 1 + OFFSET_BYTES * place;
+function positionAt(position: number): number {
+  return 1 + OFFSET_BYTES * position;
 }

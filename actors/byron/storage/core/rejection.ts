@@ -11,7 +11,7 @@ import type { Item } from './mempool-item.ts';
 import { encodeVersion } from './update-state.ts';
 
 /** The context of a rejection. */
-interface Circumstances {
+interface RejectionContext {
   readonly draft: PendingState;
   readonly magic: number;
   readonly addressMagic: number | undefined;
@@ -19,11 +19,11 @@ interface Circumstances {
 }
 
 /** Encodes a rejection as Cardano nodes send it to wallets, which may parse it. @param error the ledger's error */
-export function encodeRejectReason(item: Item, error: CodedError, at: Circumstances): Uint8Array {
+export function encodeRejectReason(item: Item, error: CodedError, at: RejectionContext): Uint8Array {
   return record(record(uint(0), record(uint(item.kind), reasonOf(item, error, at))));
 }
 
-function reasonOf(item: Item, error: CodedError, at: Circumstances): Uint8Array {
+function reasonOf(item: Item, error: CodedError, at: RejectionContext): Uint8Array {
   const { rule } = error.data;
   if (item.kind === 0) return transactionReason(item.transaction, item.id, error, at);
   if (item.kind === 1) return certificateReason(item.certificate, rule as DelegationRule, at);
@@ -31,7 +31,12 @@ function reasonOf(item: Item, error: CodedError, at: Circumstances): Uint8Array 
   return record(uint(1), voteReason(item.vote, rule as VoteRule, error));
 }
 
-function transactionReason(transaction: Transaction, id: Uint8Array, error: CodedError, at: Circumstances): Uint8Array {
+function transactionReason(
+  transaction: Transaction,
+  id: Uint8Array,
+  error: CodedError,
+  at: RejectionContext,
+): Uint8Array {
   const { inputs, witnesses, outputs, size, bytes } = transaction;
   const { draft, magic, addressMagic } = at;
   const { data } = error;
@@ -53,8 +58,12 @@ function transactionReason(transaction: Transaction, id: Uint8Array, error: Code
     case 'BYRON_TX_SIGNATURE':
       return invalid(uint(2), encodeWitness(witnesses[data.witness as number] as Witness), uint(magic), blob(id));
     case 'BYRON_TX_KEY': {
-      const place = data.witness as number;
-      return invalid(uint(3), encodeWitness(witnesses[place] as Witness), spent[place]?.address as Uint8Array);
+      const witnessIndex = data.witness as number;
+      return invalid(
+        uint(3),
+        encodeWitness(witnesses[witnessIndex] as Witness),
+        spent[witnessIndex]?.address as Uint8Array,
+      );
     }
     case 'BYRON_SIZE':
       return invalid(uint(6), uint(size), uint(draft.parameters.maxTxSize));
@@ -80,7 +89,7 @@ function transactionReason(transaction: Transaction, id: Uint8Array, error: Code
   }
 }
 
-function certificateReason({ epoch, issuer }: Certificate, rule: DelegationRule, at: Circumstances): Uint8Array {
+function certificateReason({ epoch, issuer }: Certificate, rule: DelegationRule, at: RejectionContext): Uint8Array {
   const key = hex(hashKey(issuer));
   if (rule === 'signature') return record(uint(0));
   if (rule === 'once_an_epoch') return record(uint(1), uint(epoch), key);

@@ -12,7 +12,12 @@ export function slotOfHeader({ epoch, slotInEpoch }: Header, slots: bigint): big
 }
 
 /** Derives a stored block's position from its header. @param slots slots per epoch */
-export function toVolatileBlock(header: Header, hash: Uint8Array, slots: bigint, place: BlockLocation): VolatileBlock {
+export function toVolatileBlock(
+  header: Header,
+  hash: Uint8Array,
+  slots: bigint,
+  location: BlockLocation,
+): VolatileBlock {
   return {
     hash: latin1(hash),
     previous: latin1(header.previous),
@@ -20,7 +25,7 @@ export function toVolatileBlock(header: Header, hash: Uint8Array, slots: bigint,
     number: header.number,
     isBoundary: header.isBoundary,
     headerSize: header.bytes.length,
-    place,
+    location,
   };
 }
 

@@ -10,8 +10,8 @@ import { withDiskErrors } from './disk.ts';
 import { inspectDatabase, readMarker } from './inspect.ts';
 
 /** Lock attempts: a process that is exiting may still hold the lock. */
-const LOCK_LOOKS = 20;
-const LOOK_MS = 100;
+const LOCK_ATTEMPTS = 20;
+const POLL_MS = 100;
 /** How this program's lock files begin, even if they are torn. */
 const OWN_LOCK = '{"pid":';
 const SYSTEM_LOCKS = '/proc/locks';
@@ -61,16 +61,16 @@ export async function lockDirectory(path: string, genesis: Genesis, log: Logger)
 }
 
 async function lock(path: string): Promise<() => void> {
-  for (let look = 1; ; look++) {
+  for (let tries = 1; ; tries++) {
     const attempt = withDiskErrors(path, () => takeFileLock(join(path, 'lock')));
     if (attempt.taken) return attempt.release;
-    if (look === LOCK_LOOKS)
+    if (tries === LOCK_ATTEMPTS)
       throw new CodedError(
         'BYRON_DATABASE_LOCKED',
         `Process ${attempt.holder ?? 'unknown'} is using the database ${path}. Stop it, or use another directory.`,
         { path, pid: attempt.holder },
       );
-    await sleep(LOOK_MS);
+    await sleep(POLL_MS);
   }
 }
 

@@ -25,7 +25,7 @@ export interface ImmutableLocation {
 }
 
 export interface ImmutableDbOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly genesis: Genesis;
   /** Check every block, after an unclean shutdown. */
   readonly isThorough: boolean;
@@ -36,7 +36,7 @@ export interface ImmutableDbOptions {
 
 /** The ImmutableDB: one chunk per epoch, in cardano-node's format. */
 export class ImmutableDb {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #slots: number;
   /** Epochs that have blocks, in order. */
   readonly #epochs: number[];
@@ -45,8 +45,8 @@ export class ImmutableDb {
   #last: Chunk | undefined;
   #tip: Tip | undefined;
 
-  private constructor(folder: string, slots: number, epochs: number[], last: Chunk | undefined) {
-    this.#folder = folder;
+  private constructor(directory: string, slots: number, epochs: number[], last: Chunk | undefined) {
+    this.#directory = directory;
     this.#slots = slots;
     this.#epochs = epochs;
     this.#last = last;
@@ -54,13 +54,13 @@ export class ImmutableDb {
   }
 
   /** Opens the chain up to the first corruption, and repairs it. @throws CodedError BYRON_DATABASE_… */
-  static open({ folder, genesis, isThorough, adopt, log }: ImmutableDbOptions): ImmutableDb {
+  static open({ directory, genesis, isThorough, adopt, log }: ImmutableDbOptions): ImmutableDb {
     const slots = 10 * genesis.k;
-    const found = withDiskErrors(folder, () => {
-      mkdirSync(folder, { recursive: true });
-      const chunks = readdirSync(folder).flatMap((name) => NAME.exec(name)?.[1] ?? []);
+    const found = withDiskErrors(directory, () => {
+      mkdirSync(directory, { recursive: true });
+      const chunks = readdirSync(directory).flatMap((name) => NAME.exec(name)?.[1] ?? []);
       // cardano-node writes an empty chunk for an epoch without blocks. It is not a gap.
-      return chunks.filter((name) => statSync(join(folder, `${name}.chunk`)).size > 0);
+      return chunks.filter((name) => statSync(join(directory, `${name}.chunk`)).size > 0);
     });
     const names = found.sort((a, b) => Number(a) - Number(b));
     const epochs: number[] = [];
@@ -70,7 +70,7 @@ export class ImmutableDb {
       if (last?.writeIndex(isOver)) log.warn({ path: last.path }, 'rebuilt a corrupt or missing ImmutableDB index');
     };
     for (const [i, name] of names.entries()) {
-      const path = join(folder, name);
+      const path = join(directory, name);
       const { chunk, damagedBytes } = Chunk.open(path, { epoch: BigInt(name), slots, isThorough, adopt });
       if (damagedBytes > 0)
         log.warn(
@@ -90,8 +90,8 @@ export class ImmutableDb {
       if (rest.length > 0) break;
     }
     renewIndex(false);
-    setAside(folder, rest, adopt, log);
-    return new ImmutableDb(folder, slots, epochs, last);
+    setAside(directory, rest, adopt, log);
+    return new ImmutableDb(directory, slots, epochs, last);
   }
 
   /** The immutable tip, or `undefined` if the database is empty. */
@@ -131,10 +131,10 @@ export class ImmutableDb {
   }
 
   /** The next location, or the first one. `undefined` at the tip. */
-  next(place: ImmutableLocation | undefined): ImmutableLocation | undefined {
-    if (place !== undefined && place.position + 1 < this.#chunk(place.epoch).index.count)
-      return { epoch: place.epoch, position: place.position + 1 };
-    const epoch = this.#epochs[place === undefined ? 0 : this.#ordinal(place.epoch) + 1];
+  next(location: ImmutableLocation | undefined): ImmutableLocation | undefined {
+    if (location !== undefined && location.position + 1 < this.#chunk(location.epoch).index.count)
+      return { epoch: location.epoch, position: location.position + 1 };
+    const epoch = this.#epochs[location === undefined ? 0 : this.#ordinal(location.epoch) + 1];
     return epoch === undefined ? undefined : { epoch, position: 0 };
   }
 
@@ -155,9 +155,9 @@ export class ImmutableDb {
   }
 
   /** The block at a location, as a tip. */
-  tipAt(place: ImmutableLocation): Tip {
-    const { hash, slot, isBoundary } = this.at(place);
-    return { hash, slot, isBoundary, number: decodeHeader(isBoundary ? 0 : 1, this.header(place)).number };
+  tipAt(location: ImmutableLocation): Tip {
+    const { hash, slot, isBoundary } = this.at(location);
+    return { hash, slot, isBoundary, number: decodeHeader(isBoundary ? 0 : 1, this.header(location)).number };
   }
 
   /** Syncs the appended blocks to disk. */
@@ -215,15 +215,15 @@ export class ImmutableDb {
   }
 
   #path(epoch: number): string {
-    return join(this.#folder, epoch.toString().padStart(5, '0'));
+    return join(this.#directory, epoch.toString().padStart(5, '0'));
   }
 }
 
 /** Blocks after a gap become volatile again. They wait for the gap to be filled and need not be fetched again. */
-function setAside(folder: string, names: readonly string[], adopt: ImmutableDbOptions['adopt'], log: Logger): void {
+function setAside(directory: string, names: readonly string[], adopt: ImmutableDbOptions['adopt'], log: Logger): void {
   let kept = 0;
   for (const name of names) {
-    const path = join(folder, name);
+    const path = join(directory, name);
     if (kept < EPOCHS_KEPT && statSync(`${path}.chunk`).size > 0) {
       adopt(`${path}.chunk`, 0);
       kept++;

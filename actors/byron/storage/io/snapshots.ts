@@ -16,18 +16,18 @@ const KEPT = 2;
 
 /** Ledger snapshots at immutable blocks. On start, only the blocks after the snapshot are replayed. */
 export class Snapshots {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #genesis: Genesis;
 
   /** @throws CodedError BYRON_DATABASE_… */
-  constructor(folder: string, genesis: Genesis) {
-    this.#folder = folder;
+  constructor(directory: string, genesis: Genesis) {
+    this.#directory = directory;
     this.#genesis = genesis;
-    withDiskErrors(folder, () => {
-      mkdirSync(folder, { recursive: true });
+    withDiskErrors(directory, () => {
+      mkdirSync(directory, { recursive: true });
       // Remove partial files left by a killed process.
-      for (const name of readdirSync(folder))
-        if (name.endsWith(UNFINISHED)) rmSync(join(folder, name), { force: true });
+      for (const name of readdirSync(directory))
+        if (name.endsWith(UNFINISHED)) rmSync(join(directory, name), { force: true });
     });
   }
 
@@ -87,11 +87,11 @@ export class Snapshots {
 
   /** The newest first. */
   #slots(): bigint[] {
-    const slots = readdirSync(this.#folder).flatMap((name) => NAME.exec(name)?.[1] ?? []);
+    const slots = readdirSync(this.#directory).flatMap((name) => NAME.exec(name)?.[1] ?? []);
     return slots.map(BigInt).sort((a, b) => (a < b ? 1 : -1));
   }
 
   #path(slot: bigint): string {
-    return join(this.#folder, `${slot}.state`);
+    return join(this.#directory, `${slot}.state`);
   }
 }

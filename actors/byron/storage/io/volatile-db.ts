@@ -24,19 +24,19 @@ export interface Truncation {
 
 /** The VolatileDB: blocks in arrival order, in files of 1,000. */
 export class VolatileDb {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #files = new Map<number, VolatileFile>();
   /** The file that is written to. */
   #current = -1;
   readonly #blocksPerFile: number;
 
   /** @throws CodedError BYRON_DATABASE_… */
-  constructor(folder: string, blocksPerFile = BLOCKS_PER_FILE) {
-    this.#folder = folder;
+  constructor(directory: string, blocksPerFile = BLOCKS_PER_FILE) {
+    this.#directory = directory;
     this.#blocksPerFile = blocksPerFile;
-    withDiskErrors(folder, () => {
-      mkdirSync(folder, { recursive: true });
-      for (const name of readdirSync(folder)) {
+    withDiskErrors(directory, () => {
+      mkdirSync(directory, { recursive: true });
+      for (const name of readdirSync(directory)) {
         const match = NAME.exec(name);
         if (match !== null) this.#open(Number(match[1]));
       }
@@ -59,14 +59,14 @@ export class VolatileDb {
   }
 
   /** Yields all blocks in arrival order. An incomplete block at the end of a file is truncated and reported. */
-  *blocks(onCut: (cut: Truncation) => void): Generator<{ header: Header; place: BlockLocation }> {
+  *blocks(onCut: (cut: Truncation) => void): Generator<{ header: Header; location: BlockLocation }> {
     const numbers = [...this.#files.keys()].sort((a, b) => a - b);
     for (const number of numbers) {
       const one = this.#files.get(number) as VolatileFile;
       for (const { stored, header, offset } of readStoredBlocks(one.file, 0, onCut)) {
         one.wanted++;
         one.written++;
-        yield { header, place: { file: number, offset, size: stored.length } };
+        yield { header, location: { file: number, offset, size: stored.length } };
       }
     }
     this.#current = numbers.at(-1) ?? -1;
@@ -95,8 +95,8 @@ export class VolatileDb {
   }
 
   /** Marks blocks as no longer needed. Returns true if `collect` would now remove a file. */
-  forget(places: Iterable<BlockLocation>): boolean {
-    for (const { file } of places) (this.#files.get(file) as VolatileFile).wanted--;
+  forget(locations: Iterable<BlockLocation>): boolean {
+    for (const { file } of locations) (this.#files.get(file) as VolatileFile).wanted--;
     return this.#unwanted().length > 0;
   }
 
@@ -128,7 +128,7 @@ export class VolatileDb {
   }
 
   #path(number: number): string {
-    return join(this.#folder, `blocks-${number}.dat`);
+    return join(this.#directory, `blocks-${number}.dat`);
   }
 }
 

@@ -53,10 +53,10 @@ export function bytesOf(blocks: readonly ForgedBlock[]): Uint8Array[] {
   return blocks.map(({ bytes }) => bytes);
 }
 
-export function openChain(folder: string, options: Partial<ChainDbOptions> = {}): Promise<ChainDb> {
+export function openChain(directory: string, options: Partial<ChainDbOptions> = {}): Promise<ChainDb> {
   const log = pino({ level: 'silent' });
   return ChainDb.open({
-    folder,
+    directory,
     genesis,
     signatureShare: 0.22,
     clock: systemClock,

@@ -1,4 +1,4 @@
-/** Adds the blocks that its parent sends, one per message, until it is killed: `writer-process.js FOLDER`. */
+/** Adds the blocks that its parent sends, one per message, until it is killed: `writer-process.js DIRECTORY`. */
 
 import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { openChain } from './chains.ts';

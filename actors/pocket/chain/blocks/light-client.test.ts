@@ -40,12 +40,12 @@ test('skips headers while the validator set is unchanged, and stops where it cha
 });
 
 test('rejects a header unless more than two thirds of the validators signed that exact block', () => {
-  const believe = (qc: Uint8Array) => () => verifyHeader(trusted, second, qc, setOf(early));
-  assert.throws(believe(qcOf(second, early.slice(2))), { code: 'QC_TOO_FEW_SIGNERS' });
-  assert.throws(believe(qcOf(second, all.slice(4))), { code: 'QC_UNKNOWN_SIGNER' });
-  assert.throws(believe(qcOf(third, early)), { code: 'LIGHT_QC_FOREIGN' });
-  assert.throws(believe(qcOf(second, early, STEP_PREPARE)), { code: 'LIGHT_QC_FOREIGN' });
-  assert.throws(believe(Uint8Array.of(1)), { code: 'QC_MALFORMED' });
+  const verify = (qc: Uint8Array) => () => verifyHeader(trusted, second, qc, setOf(early));
+  assert.throws(verify(qcOf(second, early.slice(2))), { code: 'QC_TOO_FEW_SIGNERS' });
+  assert.throws(verify(qcOf(second, all.slice(4))), { code: 'QC_UNKNOWN_SIGNER' });
+  assert.throws(verify(qcOf(third, early)), { code: 'LIGHT_QC_FOREIGN' });
+  assert.throws(verify(qcOf(second, early, STEP_PREPARE)), { code: 'LIGHT_QC_FOREIGN' });
+  assert.throws(verify(Uint8Array.of(1)), { code: 'QC_MALFORMED' });
   const forged = { ...second, stateHash: new Uint8Array(32).fill(9) };
   assert.throws(() => verifyHeader(trusted, forged, qcOf(second, early), setOf(early)), { code: 'LIGHT_QC_FOREIGN' });
 });

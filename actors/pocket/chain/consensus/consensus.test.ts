@@ -180,14 +180,14 @@ test('a QC signed by more than two thirds of the validators is valid', () => {
 
 test('a QC that claims more than was signed is refused', () => {
   const good = testQc(validators.slice(1), VIEW);
-  const stranger = testValidators(9).find((v) => !set.byAddress(toHex(v.address)))!;
+  const outsider = testValidators(9).find((v) => !set.byAddress(toHex(v.address)))!;
   const [first, second] = good.signatures;
   const cases: [string, QuorumCertificate, string?][] = [
     ['QC_TOO_FEW_SIGNERS', testQc(validators.slice(2), VIEW)],
     ['QC_TOO_FEW_SIGNERS', { ...good, signatures: [] }],
     ['QC_DUPLICATE_SIGNER', { ...good, signatures: [first!, first!, second!] }],
     ['QC_DUPLICATE_SIGNER', { ...good, signatures: [...good.signatures, first!] }],
-    ['QC_UNKNOWN_SIGNER', testQc([...validators, stranger], VIEW)],
+    ['QC_UNKNOWN_SIGNER', testQc([...validators, outsider], VIEW)],
     ['QC_SIGNATURE_INVALID', { ...good, round: 4 }],
     ['QC_SIGNATURE_INVALID', { ...good, height: 8n }],
     ['QC_SIGNATURE_INVALID', { ...good, step: STEP_PRECOMMIT }],

@@ -208,9 +208,9 @@ test("weights are binomially distributed, with a mean of the stake's share of th
     counts[Math.min(weight, counts.length - 1)]!++;
   }
   const expected = counts.map((_, j) => {
-    let chance = Math.exp(-2);
-    for (let i = 1; i <= j; i++) chance *= 2 / i;
-    return draws * chance;
+    let probability = Math.exp(-2);
+    for (let i = 1; i <= j; i++) probability *= 2 / i;
+    return draws * probability;
   });
   expected[7] = draws - expected.slice(0, 7).reduce((sum, count) => sum + count, 0);
   // 7 degrees of freedom: a correct distribution exceeds 24.3 for one in a thousand choices of these names.

@@ -46,9 +46,9 @@ test('a quorum is more than two thirds of the voting power, counting duplicate v
 });
 
 test('non-validators have no vote', () => {
-  const [stranger, ...validators] = testValidators(5);
+  const [outsider, ...validators] = testValidators(5);
   const set = validatorSet(validators);
-  assert.ok(!isQuorumOf(set, [stranger!, ...validators.slice(0, 2)]));
+  assert.ok(!isQuorumOf(set, [outsider!, ...validators.slice(0, 2)]));
   assert.ok(isQuorumOf(set, validators.slice(0, 3)));
 });
 

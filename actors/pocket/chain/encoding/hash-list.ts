@@ -7,13 +7,13 @@ export type HashList = Uint8Array;
 
 export function joinHashes(hashes: readonly Uint8Array[]): HashList {
   const list = new Uint8Array(hashes.length * HASH_BYTES);
-  for (let place = 0; place < hashes.length; place++) list.set(hashes[place]!, place * HASH_BYTES);
+  for (let index = 0; index < hashes.length; index++) list.set(hashes[index]!, index * HASH_BYTES);
   return list;
 }
 
 /** A view into the list. */
-export function hashAt(list: HashList, place: number): Uint8Array {
-  return list.subarray(place * HASH_BYTES, (place + 1) * HASH_BYTES);
+export function hashAt(list: HashList, index: number): Uint8Array {
+  return list.subarray(index * HASH_BYTES, (index + 1) * HASH_BYTES);
 }
 
 export function hexHashes(list: HashList): string[] {

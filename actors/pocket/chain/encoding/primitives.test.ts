@@ -64,7 +64,7 @@ test('short and long byte arrays that differ in one position are not equal', () 
   for (const length of [1, 64, 65, 1_000]) {
     const bytes = new Uint8Array(length);
     assert.ok(equalBytes(bytes, Buffer.alloc(length)));
-    for (const place of [0, length - 1]) assert.ok(!equalBytes(bytes, bytes.with(place, 1)));
+    for (const index of [0, length - 1]) assert.ok(!equalBytes(bytes, bytes.with(index, 1)));
   }
 });
 
@@ -73,7 +73,7 @@ test('a hash list returns its hashes at any offset in a frame', () => {
     fc.property(fc.array(fc.uint8Array({ minLength: 32, maxLength: 32 })), (hashes) => {
       const list = Uint8Array.of(7, ...joinHashes(hashes), 7).subarray(1, -1);
       assert.deepEqual(hexHashes(list), hashes.map(toHex));
-      for (const [place, hash] of hashes.entries()) assert.deepEqual(hashAt(list, place), hash);
+      for (const [index, hash] of hashes.entries()) assert.deepEqual(hashAt(list, index), hash);
     }),
   );
 });

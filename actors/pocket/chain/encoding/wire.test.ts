@@ -67,7 +67,7 @@ function present(value: unknown): unknown {
 }
 
 /** The generic codec's decoding of the bytes, or null if they are not canonical. */
-function judged(schema: DescMessage, input: Uint8Array): unknown {
+function referenceDecoding(schema: DescMessage, input: Uint8Array): unknown {
   try {
     const message = fromBinary(schema, input, { readUnknownFields: false });
     return Buffer.compare(toBinary(schema, message), input) === 0 ? message : null;
@@ -83,8 +83,8 @@ const damages = fc.tuple(
   fc.constantFrom('flip', 'insert', 'drop', 'twice'),
 );
 
-function damaged(input: Uint8Array, [place, byte, how]: [number, number, string]): Uint8Array {
-  const at = place % (input.length + 1);
+function damaged(input: Uint8Array, [index, byte, how]: [number, number, string]): Uint8Array {
+  const at = index % (input.length + 1);
   const [head, tail] = [input.subarray(0, at), input.subarray(at)];
   if (how === 'insert') return Uint8Array.from([...head, byte, ...tail]);
   if (how === 'drop') return Uint8Array.from([...head, ...tail.subarray(1)]);
@@ -117,7 +117,7 @@ for (const schema of SCHEMAS) {
       fc.property(messages(schema), damages, (init, damage) => {
         const input = damaged(toBinary(schema, create(schema, init)), damage);
         const read = readCanonical(schema, input);
-        if (read !== null) assert.deepStrictEqual(present(read), judged(schema, input));
+        if (read !== null) assert.deepStrictEqual(present(read), referenceDecoding(schema, input));
       }),
       { numRuns: 1_000 },
     );

@@ -28,7 +28,7 @@ const MAX_DELEGATIONS = 1_000;
 const MAX_IBC_VALUE_BYTES = 262_144;
 
 /** Turns a function that names a broken rule into a check. */
-function obeying<T>(findProblem: (value: T) => string | null) {
+function satisfying<T>(findProblem: (value: T) => string | null) {
   return (value: T, context: z.RefinementCtx): void => {
     const message = findProblem(value);
     if (message !== null) context.addIssue({ code: 'custom', message });
@@ -54,7 +54,7 @@ export const delegations = z
 export const revenueShares = z
   .array(z.strictObject({ address: payee, basis_points: whole(1, 10_000) }))
   .transform((shares) => shares.map((one) => ({ address: one.address, basisPoints: one.basis_points })))
-  .superRefine(obeying(findSharesProblem));
+  .superRefine(satisfying(findSharesProblem));
 
 const TARGET_FIX = 'expected 64 hex digits, not all 0; omit it if every relay counts';
 
@@ -84,7 +84,7 @@ const service = z
       now: { ...parsePricesJson(prices), target },
     }),
   )
-  .superRefine(obeying(findServiceProblem));
+  .superRefine(satisfying(findServiceProblem));
 
 function findServiceProblem({ name, owner, now }: Service): string | null {
   if (owner !== null) return name === '' ? 'add a name' : findPricesProblem(now);
@@ -130,7 +130,7 @@ const group = z
   .transform(({ address, members, threshold, delay_blocks: delayBlocks, voting_blocks: votingBlocks }) =>
     newGroup(address, { members, threshold, delayBlocks, votingBlocks }),
   )
-  .superRefine(obeying(({ policy }: Group) => findPolicyProblem(policy)));
+  .superRefine(satisfying(({ policy }: Group) => findPolicyProblem(policy)));
 
 /** From protocol version 4. */
 export const groups = z

@@ -68,8 +68,8 @@ const noServiceUrl = z
   .refine(isStorableText, { error: 'remove the NUL character' })
   .default('');
 
-function only(who: string) {
-  return z.never(`remove it: only ${who} has it`).optional();
+function only(role: string) {
+  return z.never(`remove it: only ${role} has it`).optional();
 }
 
 function actor(type: number) {

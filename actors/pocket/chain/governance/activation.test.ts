@@ -8,7 +8,7 @@ import { decodeService, defaultService, encodeService } from '../state/service.t
 import { activatedAt, paramsAt, scheduleOf } from './activation.ts';
 import { protocolVersion } from './protocol-state.ts';
 
-const [validator, owner, keeper] = [testKey(1), testKey(2).hex, testKey(3).hex];
+const [validator, owner, operator] = [testKey(1), testKey(2).hex, testKey(3).hex];
 const genesisOf = (entries: object) => parseGenesis(genesisText([validator], [], entries));
 
 test('a genesis file without a version is version 1, and its canonical form does not name one', () => {
@@ -49,7 +49,7 @@ test('upgrade_v2 must be a session start of a version 1 network, and not before 
 });
 
 test('the switch to version 2 adds its parameters and replaces only the built-in default owner', () => {
-  const genesis = genesisOf({ params: { message_send_fee_owner: keeper, message_send_fee: 7 } });
+  const genesis = genesisOf({ params: { message_send_fee_owner: operator, message_send_fee: 7 } });
   const schedule = scheduleOf(genesis, { upgrade_v2: { height: 120, owner } });
   assert.equal(activatedAt(genesis.params, 119n, schedule).size, 0);
   const params = paramsAt(genesis.params, 120n, schedule);
@@ -60,7 +60,7 @@ test('the switch to version 2 adds its parameters and replaces only the built-in
   const names = ['protocol_version', 'acl_owner', 'session_grace_owner', 'message_send_fee_owner', 'message_send_fee'];
   assert.deepEqual(
     names.map((name) => params.get(name)),
-    ['2', owner, owner, keeper, '7'],
+    ['2', owner, owner, operator, '7'],
   );
 });
 
@@ -85,6 +85,6 @@ test('version 2 does not begin with so many open sessions that the terms of a se
 
 test('a genesis file can spell its list of fishermen in any case and order', () => {
   const listed = (list: string) => genesisOf({ protocol_version: 2, params: { fisherman_allow_list: list } }).params;
-  const sorted = [owner, keeper].sort();
+  const sorted = [owner, operator].sort();
   assert.deepEqual(listed(`0x${sorted[1]!.toUpperCase()}, ${sorted[0]}`), listed(sorted.join()));
 });

@@ -49,10 +49,10 @@ export function verifyRelayPath(
 
 /** The relay at a position, when relays are laid out in trie order, each as wide as its compute units. */
 export function relayAt<T extends ClaimedRelay>(relays: readonly T[], position: bigint): T | undefined {
-  const placed = relays.map((relay) => ({ relay, path: sha256(relay.digest) }));
-  placed.sort((a, b) => compareBytes(a.path, b.path));
+  const withPaths = relays.map((relay) => ({ relay, path: sha256(relay.digest) }));
+  withPaths.sort((a, b) => compareBytes(a.path, b.path));
   let end = 0n;
-  for (const { relay } of placed) {
+  for (const { relay } of withPaths) {
     end += relay.computeUnits;
     if (end > position) return relay;
   }

@@ -145,8 +145,13 @@ function checkTogether(rules: RelayRules): void {
     `expected at least claims_per_block, ${claimsPerBlock}`,
   );
   const { proofProbability_ppm: ppm, proofThreshold, missingProofPenalty } = rules;
-  const isDear = missingProofPenalty * ppm >= proofThreshold * (MILLION - ppm);
-  refuse(isDear, 'proof_missing_penalty', missingProofPenalty, 'raise it so that a false claim is not profitable');
+  const isPenaltyEnough = missingProofPenalty * ppm >= proofThreshold * (MILLION - ppm);
+  refuse(
+    isPenaltyEnough,
+    'proof_missing_penalty',
+    missingProofPenalty,
+    'raise it so that a false claim is not profitable',
+  );
 }
 
 function invalid(name: string, value: string, fix: string): CodedError {

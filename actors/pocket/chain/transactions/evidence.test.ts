@@ -29,7 +29,7 @@ const [alice, bob] = testValidators(2) as [ReturnType<typeof testValidators>[0],
 const hash = (byte: number) => new Uint8Array(32).fill(byte);
 
 /** A message as a validator sends it, signed. */
-function said(change: Partial<ConsensusMessage> = {}, by = alice): ConsensusMessage {
+function signedMessage(change: Partial<ConsensusMessage> = {}, by = alice): ConsensusMessage {
   const message: ConsensusMessage = {
     type: MESSAGE_VOTE,
     height: 7n,
@@ -56,11 +56,11 @@ function proof(a: ConsensusMessage, b: ConsensusMessage): Evidence {
 }
 
 const proposal = (block: number, justify: Uint8Array | null = null) =>
-  said({ type: MESSAGE_PROPOSE, blockHash: hash(block), block: Uint8Array.of(block), justify });
+  signedMessage({ type: MESSAGE_PROPOSE, blockHash: hash(block), block: Uint8Array.of(block), justify });
 
 test('two votes or proposals for different blocks at the same view and step are evidence, in canonical order', () => {
   for (const step of [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT]) {
-    const [a, b] = [said({ step, blockHash: hash(9) }), said({ step, blockHash: hash(3) })];
+    const [a, b] = [signedMessage({ step, blockHash: hash(9) }), signedMessage({ step, blockHash: hash(3) })];
     const evidence = proof(a, b);
     assert.deepEqual(evidence, proof(b, a));
     assert.deepEqual(evidence.first.blockHash, hash(3));
@@ -73,26 +73,26 @@ test('two votes or proposals for different blocks at the same view and step are 
 });
 
 test('messages that an honest validator may send are not evidence', () => {
-  const vote = said();
+  const vote = signedMessage();
   const others: [string, ConsensusMessage][] = [
-    ['the same vote again', said()],
-    ['another height', said({ height: 8n, blockHash: hash(2) })],
-    ['another round', said({ round: 3, blockHash: hash(2) })],
-    ['another step', said({ step: STEP_COMMIT, blockHash: hash(2) })],
+    ['the same vote again', signedMessage()],
+    ['another height', signedMessage({ height: 8n, blockHash: hash(2) })],
+    ['another round', signedMessage({ round: 3, blockHash: hash(2) })],
+    ['another step', signedMessage({ step: STEP_COMMIT, blockHash: hash(2) })],
     ['a proposal', proposal(2)],
-    ['another network', said({ networkId: 'other', blockHash: hash(2) })],
-    ['another validator', said({ blockHash: hash(2) }, bob)],
-    ['a NEWROUND', said({ step: STEP_NEWROUND, blockHash: null })],
+    ['another network', signedMessage({ networkId: 'other', blockHash: hash(2) })],
+    ['another validator', signedMessage({ blockHash: hash(2) }, bob)],
+    ['a NEWROUND', signedMessage({ step: STEP_NEWROUND, blockHash: null })],
   ];
   for (const [name, other] of others) assert.equal(evidenceOf(vote, other), null, name);
   const decide = (block: number) =>
-    said({ type: MESSAGE_PROPOSE, step: STEP_DECIDE, blockHash: hash(block), justify: Uint8Array.of(block) });
+    signedMessage({ type: MESSAGE_PROPOSE, step: STEP_DECIDE, blockHash: hash(block), justify: Uint8Array.of(block) });
   assert.equal(evidenceOf(decide(1), decide(2)), null, 'certificates speak there, not the leader');
   assert.equal(evidenceOf(proposal(1), proposal(1, Uint8Array.of(5))), null, 'one block with two certificates');
 });
 
 test('forged evidence does not verify', () => {
-  const evidence = proof(said(), said({ blockHash: hash(2) }));
+  const evidence = proof(signedMessage(), signedMessage({ blockHash: hash(2) }));
   const { first, second } = evidence;
   assert.ok(!verifyEvidence(evidence, bob.publicKey, TEST_NETWORK));
   assert.ok(!verifyEvidence(evidence, alice.publicKey, 'other'));
@@ -108,9 +108,12 @@ test('forged evidence does not verify', () => {
 const EVIDENCE_HASH = '660bede28ab787e93da2c93f4474dc62b3907e15a9b89cffd79664f51bdbf475';
 
 test('one piece of evidence is one transaction, without a signature of its own', () => {
-  const evidence = proof(said(), said({ blockHash: hash(2) }));
+  const evidence = proof(signedMessage(), signedMessage({ blockHash: hash(2) }));
   const bytes = evidenceTransaction(evidence, TEST_NETWORK, 8n);
-  assert.deepEqual(bytes, evidenceTransaction(proof(said({ blockHash: hash(2) }), said()), TEST_NETWORK, 8n));
+  assert.deepEqual(
+    bytes,
+    evidenceTransaction(proof(signedMessage({ blockHash: hash(2) }), signedMessage()), TEST_NETWORK, 8n),
+  );
   const transaction = decodeTransaction(bytes);
   assert.deepEqual(transaction.message, { ...evidence, type: 'utility.MessageDoubleSign' });
   assert.equal(transaction.validUntilHeight, 15n);
@@ -122,7 +125,7 @@ test('one piece of evidence is one transaction, without a signature of its own',
 });
 
 test('an evidence transaction in any other form is rejected', () => {
-  const evidence = proof(said(), said({ blockHash: hash(2) }));
+  const evidence = proof(signedMessage(), signedMessage({ blockHash: hash(2) }));
   const good = decodeTransaction(evidenceTransaction(evidence, TEST_NETWORK, 8n));
   const message = (change: Partial<Evidence>) => ({
     ...evidence,
@@ -165,7 +168,7 @@ test('for any two messages, evidence is either canonically ordered or not produc
     blockHash: fc.option(fc.nat(2).map(hash)),
     justify: fc.option(fc.constant(Uint8Array.of(1))),
   });
-  const base = said();
+  const base = signedMessage();
   let found = 0;
   fc.assert(
     fc.property(anyMessage, anyMessage, (one, other) => {

@@ -73,9 +73,9 @@ function countDigits(limb: number): number {
 }
 
 function writeDigits(limb: number, digits: number, target: Uint8Array, at: number): number {
-  for (let place = at + digits - 1, rest = limb | 0; place >= at; place--) {
+  for (let position = at + digits - 1, rest = limb | 0; position >= at; position--) {
     const next = (rest / 10) | 0;
-    target[place] = ZERO_DIGIT + rest - 10 * next;
+    target[position] = ZERO_DIGIT + rest - 10 * next;
     rest = next;
   }
   return at + digits;

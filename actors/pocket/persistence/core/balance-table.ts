@@ -26,10 +26,10 @@ export class BalanceTable {
     const source = viewOf(list);
     const [high, low] = [Number(height >> 32n), Number(height & 0xffff_ffffn)];
     for (let at = 0; at < list.length; at += BALANCE_BYTES) {
-      const place = this.#placeOf(list, at);
-      copyWords(source, at + ADDRESS_BYTES, this.#view, place, AMOUNT_BYTES);
-      this.#view.setUint32(place + AMOUNT_BYTES, high);
-      this.#view.setUint32(place + AMOUNT_BYTES + 4, low);
+      const position = this.#positionOf(list, at);
+      copyWords(source, at + ADDRESS_BYTES, this.#view, position, AMOUNT_BYTES);
+      this.#view.setUint32(position + AMOUNT_BYTES, high);
+      this.#view.setUint32(position + AMOUNT_BYTES + 4, low);
     }
   }
 
@@ -37,8 +37,8 @@ export class BalanceTable {
   load(rows: DatedBalances): void {
     const source = viewOf(rows);
     for (let at = 0; at < rows.length; at += DATED_BYTES) {
-      const place = this.#placeOf(rows, at);
-      copyWords(source, at + ADDRESS_BYTES, this.#view, place, VALUE_BYTES);
+      const position = this.#positionOf(rows, at);
+      copyWords(source, at + ADDRESS_BYTES, this.#view, position, VALUE_BYTES);
     }
   }
 
@@ -85,13 +85,13 @@ export class BalanceTable {
   }
 
   /** Where the value of an address goes. It may replace `#values`. */
-  #placeOf(rows: Uint8Array, at: number): number {
-    const place = this.#addresses.add(rows, at) * VALUE_BYTES;
-    if (place === this.#values.length) {
+  #positionOf(rows: Uint8Array, at: number): number {
+    const position = this.#addresses.add(rows, at) * VALUE_BYTES;
+    if (position === this.#values.length) {
       this.#values = fitted(this.#values, this.#addresses.capacity * VALUE_BYTES);
       this.#view = viewOf(this.#values);
     }
-    return place;
+    return position;
   }
 
   /** Entries keep their numbers, so the addresses need no copy. */

@@ -5,7 +5,7 @@ import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 
 /** The expected header fields, derived from the block's parent and execution. */
-export interface HeaderFacts {
+export interface HeaderFields {
   readonly height: bigint;
   readonly networkId: string;
   readonly prevStateHash: Uint8Array;
@@ -21,7 +21,7 @@ const FILLED_IN = ['prevStateHash', 'valSetHash', 'nextValSetHash'] as const;
  * Fills in a draft (a header without state hash), or checks a complete header.
  * @throws HEADER_INVALID, STATE_HASH_MISMATCH
  */
-export function completeHeader(header: Header, facts: HeaderFacts): Header {
+export function completeHeader(header: Header, facts: HeaderFields): Header {
   if (header.height !== facts.height) throw invalid('height', String(facts.height), String(header.height));
   if (header.networkId !== facts.networkId) throw invalid('network_id', facts.networkId, header.networkId);
   const isDraft = header.stateHash.length === 0;
@@ -45,7 +45,7 @@ export function requireBeacon(header: Header, parent: Header, validators: Valida
   if (!hasValidBeaconProof(header, validators)) throw invalid('beacon_proof', "the proposer's VRF proof", toHex(proof));
 }
 
-function requireState(header: Header, facts: HeaderFacts): void {
+function requireState(header: Header, facts: HeaderFields): void {
   const differing = findDifferingTrees(facts.stateTreeHashes, header.stateTreeHashes);
   if (equalBytes(header.stateHash, facts.stateHash) && differing.length === 0) return;
   throw new CodedError(

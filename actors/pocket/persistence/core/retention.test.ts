@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planRetention, pruningStep, type RetentionFacts } from './retention.ts';
+import { planRetention, pruningStep, type RetentionInputs } from './retention.ts';
 
-const plan = (facts: Partial<RetentionFacts>, snapshot: bigint | null = null) =>
+const plan = (inputs: Partial<RetentionInputs>, snapshot: bigint | null = null) =>
   Object.values(
     planRetention(
-      { keep: 50n, latest: 300n, blocksFrom: 0n, proofHeights: 0n, oldestSession: null, ...facts },
+      { keep: 50n, latest: 300n, blocksFrom: 0n, proofHeights: 0n, oldestSession: null, ...inputs },
       snapshot,
     ),
   );

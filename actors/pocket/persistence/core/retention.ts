@@ -8,7 +8,7 @@ const STEPS_PER_RETENTION = 10n;
 /** A reason to keep more blocks than requested. */
 export type Hold = 'minimum' | 'proofs' | 'sessions' | 'snapshot';
 
-export interface RetentionFacts {
+export interface RetentionInputs {
   /** The requested number of latest blocks. */
   readonly keep: bigint;
   readonly latest: bigint;
@@ -34,8 +34,8 @@ export interface RetentionPlan {
  * @param newestSnapshot limits the plan if no later snapshot can be created. A joining node needs the snapshot's own
  * block.
  */
-export function planRetention(facts: RetentionFacts, newestSnapshot: bigint | null = null): RetentionPlan {
-  const { keep, latest, blocksFrom: stored, proofHeights, oldestSession } = facts;
+export function planRetention(inputs: RetentionInputs, newestSnapshot: bigint | null = null): RetentionPlan {
+  const { keep, latest, blocksFrom: stored, proofHeights, oldestSession } = inputs;
   const limits: [Hold, bigint | null][] = [
     ['minimum', latest - MIN_KEEP_BLOCKS + 1n],
     ['proofs', latest - proofHeights + 2n],

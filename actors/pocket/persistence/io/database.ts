@@ -55,7 +55,7 @@ export class Database {
   readonly #writes = new SerialQueue();
   #downSinceMs: number | null = null;
   /** The time of the server's last response. */
-  #heardMs = Number.NEGATIVE_INFINITY;
+  #lastResponseMs = Number.NEGATIVE_INFINITY;
   #closed = false;
   #fault = '';
 
@@ -89,13 +89,13 @@ export class Database {
   ): Promise<T> {
     const { schema } = this.#options;
     const isLong = attemptMs > ATTEMPT_TIMEOUT_MS;
-    const patient = async (tx: Transaction): Promise<T> => {
+    const withIdleTimeout = async (tx: Transaction): Promise<T> => {
       // Hashing a large state between two statements must not end the transaction.
       if (isLong) await tx().unsafe(`set local idle_in_transaction_session_timeout = ${LONG_ATTEMPT_MS}`);
       return work(tx);
     };
     const once = () =>
-      this.#writer.use(attemptMs, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, patient));
+      this.#writer.use(attemptMs, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, withIdleTimeout));
     // A long operation is expected to be silent for a long time.
     return this.#queueWrite(deadlineMs, isLong ? once : () => this.#noticing(once));
   }
@@ -163,7 +163,7 @@ export class Database {
     const { clock } = this.#options;
     const beganMs = clock.monotonicMs();
     const cancel = afterAwake(clock, SILENCE_MS, () => {
-      if (this.#heardMs <= beganMs) this.#down({ code: 'NO_ANSWER' }, beganMs);
+      if (this.#lastResponseMs <= beganMs) this.#down({ code: 'NO_ANSWER' }, beganMs);
     });
     try {
       return await work();
@@ -179,7 +179,7 @@ export class Database {
   }
 
   #up(): void {
-    this.#heardMs = this.#options.clock.monotonicMs();
+    this.#lastResponseMs = this.#options.clock.monotonicMs();
     if (this.#downSinceMs === null) return;
     const waitedMs = this.#options.clock.monotonicMs() - this.#downSinceMs;
     this.#downSinceMs = null;

@@ -125,8 +125,8 @@ HXe8QkzMI1+b24rbLhiIEgc=
 describe('a server over TCP that does not sync', () => {
   let server: TestServer;
   let port: number;
-  const folder = temporaryDirectory();
-  const [keyFile, certificateFile] = [join(folder, 'key.pem'), join(folder, 'certificate.pem')];
+  const directory = temporaryDirectory();
+  const [keyFile, certificateFile] = [join(directory, 'key.pem'), join(directory, 'certificate.pem')];
   before(async () => {
     const probe = createServer().listen(0, '127.0.0.1');
     await once(probe, 'listening');
@@ -134,7 +134,7 @@ describe('a server over TCP that does not sync', () => {
     probe.close();
     writeFileSync(certificateFile, CERTIFICATE);
     writeFileSync(keyFile, KEY, { mode: 0o600 });
-    if (process.getuid?.() === 0) for (const path of [folder, keyFile]) chownSync(path, UNPRIVILEGED, UNPRIVILEGED);
+    if (process.getuid?.() === 0) for (const path of [directory, keyFile]) chownSync(path, UNPRIVILEGED, UNPRIVILEGED);
     const tls = { ssl: 'on', ssl_key_file: keyFile, ssl_cert_file: certificateFile };
     server = await testServer({ fsync: 'off', listen_addresses: '127.0.0.1', port: String(port), ...tls });
   });
@@ -168,7 +168,7 @@ describe('a server over TCP that does not sync', () => {
   });
 
   it('is refused if its certificate is revoked or for another host', async () => {
-    const crl = join(folder, 'crl.pem');
+    const crl = join(directory, 'crl.pem');
     const query = `sslmode=verify-full&sslrootcert=${certificateFile}&sslcrl=${crl}`;
     const url = `postgresql://potoroo@127.0.0.1:${port}/potoroo?${query}`;
     writeFileSync(crl, EMPTY_CRL);

@@ -46,8 +46,8 @@ export interface TestServer {
 }
 
 export async function testServer(settings: Readonly<Record<string, string>> = {}): Promise<TestServer> {
-  const folder = mkdtempSync(join(tmpdir(), 'potoroo-test-'));
-  const home = join(folder, 'home');
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-test-'));
+  const home = join(directory, 'home');
   const embedded = await startEmbedded({ home, log: silent, settings });
   return {
     url: embedded.url,
@@ -55,7 +55,7 @@ export async function testServer(settings: Readonly<Record<string, string>> = {}
     home,
     async stop() {
       await embedded.stop();
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }

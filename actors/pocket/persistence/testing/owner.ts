@@ -1,11 +1,11 @@
-/** A process that owns an embedded server, for tests that kill it: `owner.js HOME STATE_FOLDER`. */
+/** A process that owns an embedded server, for tests that kill it: `owner.js HOME STATE_DIRECTORY`. */
 import { pino } from 'pino';
 import { startEmbedded } from '../io/server/embedded.ts';
 
-const [home, stateFolder] = process.argv.slice(2);
-if (home === undefined || stateFolder === undefined) throw new Error('owner.js HOME STATE_FOLDER');
+const [home, stateDirectory] = process.argv.slice(2);
+if (home === undefined || stateDirectory === undefined) throw new Error('owner.js HOME STATE_DIRECTORY');
 try {
-  const { url, pid, stop } = await startEmbedded({ home, stateFolder, log: pino({ level: 'silent' }) });
+  const { url, pid, stop } = await startEmbedded({ home, stateDirectory, log: pino({ level: 'silent' }) });
   console.log(JSON.stringify({ url, pid }));
   process.stdin.resume();
   process.stdin.on('end', () => {

@@ -35,6 +35,6 @@ export async function readRows(
   return {
     ...rest,
     accounts: rows.filter(({ amount }) => amount > 0n),
-    replayed: replayed.map((place) => hashAt(request.replayKeys, place)),
+    replayed: replayed.map((index) => hashAt(request.replayKeys, index)),
   };
 }

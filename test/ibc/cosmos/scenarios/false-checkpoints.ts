@@ -20,7 +20,7 @@ import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { until } from '../../../support/command.ts';
 import { step } from '../../../support/step.ts';
-import { PATIENCE_MS } from '../cli.ts';
+import { WAIT_LIMIT_MS } from '../cli.ts';
 import { outbound, send } from '../leg.ts';
 import type { Route } from '../link.ts';
 import type { Network } from '../network.ts';
@@ -60,7 +60,7 @@ async function expose(network: Network, route: Route, { isTruthFirst, isSlashed 
     const newest = await client.source.latestHeader();
     return newest.header.height > view.latest.height + 1n && newest;
   };
-  const truth = await until('a new checkpoint', findTruth, PATIENCE_MS);
+  const truth = await until('a new checkpoint', findTruth, WAIT_LIMIT_MS);
   if (isTruthFirst) await client.host.submit(await client.updatesTo(view, truth));
 
   // At the client's first height the forgers had most of the stake, even if they have unstaked since.
@@ -73,9 +73,9 @@ async function expose(network: Network, route: Route, { isTruthFirst, isSlashed 
   assert.equal(clientStatus(await client.load()), isTruthFirst ? 'frozen' : 'active');
 
   await link.withRelayer(async () => {
-    await until('the client is frozen', async () => clientStatus(await client.load()) === 'frozen', PATIENCE_MS);
+    await until('the client is frozen', async () => clientStatus(await client.load()) === 'frozen', WAIT_LIMIT_MS);
     const areSlashed = async () => (await readStakes()).every((stake, i) => i >= FORGERS.length || stake < before[i]!);
-    if (isSlashed) await until('the signers are slashed', areSlashed, PATIENCE_MS);
+    if (isSlashed) await until('the signers are slashed', areSlashed, WAIT_LIMIT_MS);
   });
   const percent = BigInt((await network.client.params()).get('double_sign_burn_percentage')!);
   const expected = before.map((stake, i) =>

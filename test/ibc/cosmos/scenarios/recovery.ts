@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { clientStatus } from '../../../../actors/pocket/ibc-relayer/core/client.ts';
 import { until } from '../../../support/command.ts';
-import { cli, PATIENCE_MS } from '../cli.ts';
+import { cli, WAIT_LIMIT_MS } from '../cli.ts';
 import { deliver, homebound, outbound, send, watchBalances } from '../leg.ts';
 import { stepWithEach, type World } from '../world.ts';
 
@@ -16,7 +16,7 @@ export function testRecovery(world: World): Promise<void> {
     const { client } = there.from;
     await deliver(there, 50n);
 
-    await until('the client expires', async () => clientStatus(await client.load()) === 'expired', PATIENCE_MS);
+    await until('the client expires', async () => clientStatus(await client.load()) === 'expired', WAIT_LIMIT_MS);
     assert.equal(await link.clientStatus(there.from), 'expired');
     await assert.rejects(send(there, 1n), /IBC_CLIENT_EXPIRED/);
     const assertChanges = await watchBalances(back);

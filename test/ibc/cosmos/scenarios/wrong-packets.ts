@@ -5,7 +5,7 @@ import { encodeAck, encodeTransferData, parseTransferData } from '../../../../ac
 import { isProven, keyToProve, packetMessage } from '../../../../actors/pocket/ibc-relayer/core/packet-messages.ts';
 import type { Task } from '../../../../actors/pocket/ibc-relayer/core/plan.ts';
 import { until } from '../../../support/command.ts';
-import { PATIENCE_MS } from '../cli.ts';
+import { WAIT_LIMIT_MS } from '../cli.ts';
 import { type Leg, outbound, SHORT_TIMEOUT_MS, send, watchBalances } from '../leg.ts';
 import { type End, openSequences, type Route } from '../link.ts';
 import { stepWithEach, type World } from '../world.ts';
@@ -39,10 +39,10 @@ async function relayByHand(leg: Leg, other: Route): Promise<void> {
     const found = await from.client.host.packets(from.channel, sequences);
     return found.length === 2 && (found.sort((a, b) => Number(a.sequence - b.sequence)) as [Packet, Packet]);
   };
-  const [packet, late] = await until('both packets are indexed', findPackets, PATIENCE_MS);
+  const [packet, late] = await until('both packets are indexed', findPackets, WAIT_LIMIT_MS);
   assert.equal(parseTransferData(packet.data)!.sender, from.user.address);
   const isLate = async () => (await to.client.host.head()).timeNs > late.timeoutTimestamp;
-  await until('the timeout passes', isLate, PATIENCE_MS);
+  await until('the timeout passes', isLate, WAIT_LIMIT_MS);
   const debit = -AMOUNT - LATE_AMOUNT;
 
   const [receiveLate, receive] = await prove(
@@ -92,11 +92,11 @@ type Builder = (changes?: Partial<Packet>, acknowledgement?: Uint8Array) => IbcM
 /** Waits for a header that proves the first task, updates these ends' clients to it, and proves all tasks there. */
 async function prove(ends: readonly End[], tasks: readonly Task[]): Promise<Builder[]> {
   const views = await Promise.all(ends.map(({ client }) => client.load()));
-  const look = async () => {
+  const poll = async () => {
     const proofs = await ends[0]!.client.prove(tasks.map(keyToProve));
     return isProven(tasks[0]!, proofs.values[0]!, proofs.signedHeader.header) && proofs;
   };
-  const { signedHeader, values } = await until('the packets can be proven', look, PATIENCE_MS);
+  const { signedHeader, values } = await until('the packets can be proven', poll, WAIT_LIMIT_MS);
   const updates = await Promise.all(ends.map(({ client }, i) => client.updatesTo(views[i]!, signedHeader)));
   if (updates.flat().length > 0) await ends[0]!.client.host.submit(updates.flat());
   return tasks.map(

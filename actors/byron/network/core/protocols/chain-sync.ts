@@ -8,7 +8,7 @@ import { encodePoint, encodeTip, readList, readPoint, readTip } from './point.ts
 
 /** The era index. Byron is the only era on this chain. */
 /** The peer's chain will not change, so there is no hurry to dial it again. */
-const LATER_ERA_REST_MS = 600_000;
+const LATER_ERA_BACKOFF_MS = 600_000;
 const BYRON = 0;
 const HEADER_BYTES_MAX = 65_535;
 
@@ -112,7 +112,7 @@ export function readHeader(content: Uint8Array): TaggedHeader & { readonly size:
   if (era !== BYRON)
     throw chainError(
       `the peer's chain continues in a later era (${eraName(era)}). Only Byron is supported`,
-      LATER_ERA_REST_MS,
+      LATER_ERA_BACKOFF_MS,
     );
   reader.record(2);
   reader.record(2);

@@ -67,7 +67,7 @@ export const txSubmission: MiniProtocol<TxSubmissionMessage> = {
     const start = reader.at;
     const length = reader.array();
     const tag = reader.small();
-    if (length === 4 && tag === 0) return readQuestion(reader);
+    if (length === 4 && tag === 0) return readRequest(reader);
     if (length === 2 && tag === 1) return { type: 'ids', ids: readList(reader, () => readOffered(reader)) };
     if (length === 2 && tag === 2) return { type: 'request', ids: readList(reader, () => reader.value()) };
     if (length === 2 && tag === 3) return { type: 'items', items: readList(reader, () => reader.value()) };
@@ -77,7 +77,7 @@ export const txSubmission: MiniProtocol<TxSubmissionMessage> = {
   },
 };
 
-function readQuestion(reader: CborReader): TxSubmissionMessage {
+function readRequest(reader: CborReader): TxSubmissionMessage {
   const type = reader.flag() ? 'waitForIds' : 'askForIds';
   return { type, acknowledged: reader.small(0xffff), wanted: reader.small(0xffff) };
 }

@@ -16,8 +16,8 @@ const HEADERS_AT_ONCE = 1_000;
 const RANGES_AHEAD = 3;
 /** A peer that lacks the block for a header it sent is about to announce a rollback. This is the wait for it. */
 const SWITCH_MS = 10_000;
-const INVALID_REST_MS = 200_000;
-const FORGOTTEN_REST_MS = 180_000;
+const INVALID_BACKOFF_MS = 200_000;
+const FORGOTTEN_BACKOFF_MS = 180_000;
 
 /** Fetches and stores the missing blocks of a peer's chain until stopped. */
 export async function fetchBlocks(
@@ -59,15 +59,15 @@ async function findMissing(followed: ChainSyncState, shared: NetworkContext): Pr
     .ask('wanted', { after: candidate.after, headers: offered })
     .catch((error: Error) => {
       if (!hasCode(error, 'BYRON_POINT_UNKNOWN')) throw error;
-      throw chainError("the peer's chain does not continue from a block that this node has", FORGOTTEN_REST_MS);
+      throw chainError("the peer's chain does not continue from a block that this node has", FORGOTTEN_BACKOFF_MS);
     });
   if (refused && refused.code !== 'BYRON_FORK_TOO_DEEP')
-    throw chainError(`the peer sent an invalid header. ${refused.code}: ${refused.message}`, INVALID_REST_MS);
+    throw chainError(`the peer sent an invalid header. ${refused.code}: ${refused.message}`, INVALID_BACKOFF_MS);
   const first = wanted.indexOf(true);
   const known = first < 0 ? wanted.length : first;
   const last = headers[known - 1];
   if (last) candidate.stored(last);
-  if (refused) return leaveStray(followed, shared);
+  if (refused) return dropStray(followed, shared);
   const missing = headers.slice(known);
   if (earlyMs <= 0) return missing;
   // The last header's slot has not started yet.
@@ -77,7 +77,7 @@ async function findMissing(followed: ChainSyncState, shared: NetworkContext): Pr
 }
 
 /** Waits for the peer to leave a chain that forks too deeply to be selected. */
-async function leaveStray(followed: ChainSyncState, { clock }: NetworkContext): Promise<readonly OfferedHeader[]> {
+async function dropStray(followed: ChainSyncState, { clock }: NetworkContext): Promise<readonly OfferedHeader[]> {
   const { candidate, news } = followed;
   const [stray] = candidate.headers;
   const endMs = clock.monotonicMs() + STRAY_MS;
@@ -145,7 +145,8 @@ async function receiveRange(
 async function store(blocks: Uint8Array[], { storage, metrics }: NetworkContext): Promise<void> {
   const { refused } = await storage.ask('add', { blocks });
   metrics.blocks.inc({ direction: 'in' }, refused?.index ?? blocks.length);
-  if (refused) throw chainError(`the peer sent an invalid block. ${refused.code}: ${refused.message}`, INVALID_REST_MS);
+  if (refused)
+    throw chainError(`the peer sent an invalid block. ${refused.code}: ${refused.message}`, INVALID_BACKOFF_MS);
 }
 
 const first = (range: readonly OfferedHeader[]): OfferedHeader => range[0] as OfferedHeader;

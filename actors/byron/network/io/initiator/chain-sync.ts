@@ -13,10 +13,10 @@ import type { Channel } from '../mux/channel.ts';
 const AHEAD = 200;
 /** Slots that a peer's chain may stall. Randomized, so that not all peers are dropped at once. */
 const SILENCE_SLOTS = { least: 135, more: 134 };
-const NO_INTERSECTION_REST_MS = 120_000;
+const NO_INTERSECTION_BACKOFF_MS = 120_000;
 /** Time that a peer on a deep fork has to switch to this node's chain. */
 export const STRAY_MS = 120_000;
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 /**
  * Finds the intersection with the peer's chain. A peer that was offline may be on a deep fork, so this waits while it
@@ -31,7 +31,7 @@ export async function findIntersection(
     await channel.send({ type: 'find', points });
     return (await channel.receive()) as Extract<ChainSyncMessage, { tip: Tip }>;
   };
-  for (const endMs = clock.monotonicMs() + STRAY_MS; clock.monotonicMs() < endMs; await sleep(clock, LOOK_MS)) {
+  for (const endMs = clock.monotonicMs() + STRAY_MS; clock.monotonicMs() < endMs; await sleep(clock, POLL_MS)) {
     const recent = await find((await storage.ask('checkpoints', {})).points);
     if (recent.type === 'found') return recent.point;
     // The peer may instead be far behind on the same chain.
@@ -39,7 +39,7 @@ export async function findIntersection(
     const last = point && (await find([point]));
     if (last?.type === 'found') return last.point;
   }
-  throw chainError("the peer's chain does not intersect this node's last k blocks", NO_INTERSECTION_REST_MS);
+  throw chainError("the peer's chain does not intersect this node's last k blocks", NO_INTERSECTION_BACKOFF_MS);
 }
 
 /** The state that chain-sync and block-fetch share for one hot peer. */

@@ -17,7 +17,7 @@ export async function offerTransactions(
   dialect: PeerEncoding,
 ): Promise<void> {
   await channel.send({ type: 'init' });
-  const place = { ticket: 0n, life: storage.lives };
+  const cursor = { ticket: 0n, incarnation: storage.incarnations };
   let offered: readonly MempoolEntry[] = [];
   for (;;) {
     const message = await channel.receive();
@@ -33,7 +33,7 @@ export async function offerTransactions(
       await channel.send({ type: 'items', items: present.map((item) => encodeItem(item, dialect.form)) });
     } else if (message.type === 'waitForIds' || message.type === 'askForIds') {
       offered = acknowledge(offered, message);
-      const fresh = await pending(storage, place, message.wanted, message.type === 'waitForIds', dialect);
+      const fresh = await pending(storage, cursor, message.wanted, message.type === 'waitForIds', dialect);
       if (fresh.length > 0) dialect.offer ??= 'sent';
       offered = [...offered, ...fresh];
       for (const { id } of fresh) transactions.add(id);
@@ -62,22 +62,23 @@ function acknowledge(
   return rest;
 }
 
-/** The next mempool items. @param place the last offered position; it resets when storage restarts */
+/** The next mempool items. @param cursor the last offered position; it resets when storage restarts */
 async function pending(
   storage: StorageClient,
-  place: { ticket: bigint; life: number },
+  cursor: { ticket: bigint; incarnation: number },
   limit: number,
-  isPatient: boolean,
+  isBlocking: boolean,
   dialect: PeerEncoding,
 ): Promise<readonly MempoolEntry[]> {
   for (;;) {
     const { count } = storage.mempool;
-    if (place.life !== storage.lives) Object.assign(place, { ticket: 0n, life: storage.lives });
-    const { entries } = await storage.ask('pendingAfter', { ticket: place.ticket, limit });
-    place.ticket = entries.at(-1)?.ticket ?? place.ticket;
+    if (cursor.incarnation !== storage.incarnations)
+      Object.assign(cursor, { ticket: 0n, incarnation: storage.incarnations });
+    const { entries } = await storage.ask('pendingAfter', { ticket: cursor.ticket, limit });
+    cursor.ticket = entries.at(-1)?.ticket ?? cursor.ticket;
     // The embedded encoding has no form for certificates, proposals and votes.
     const sendable = entries.filter(({ kind }) => kind === 0 || dialect.form === 'kind');
-    if (sendable.length > 0 || !isPatient) return sendable;
+    if (sendable.length > 0 || !isBlocking) return sendable;
     if (entries.length === 0) await storage.mempool.after(count);
   }
 }

@@ -12,7 +12,7 @@ export class Channel<M extends Message> {
   readonly #clock: Clock;
   readonly #write: (bytes: Uint8Array) => Promise<void>;
   readonly #conversation: ProtocolStateMachine<M>;
-  readonly #cutter = new MessageSplitter();
+  readonly #splitter = new MessageSplitter();
   #ended: Error | undefined;
   /** Wakes the pending receive. */
   #wake: () => void = () => undefined;
@@ -49,11 +49,11 @@ export class Channel<M extends Message> {
   async receive(mostMs = FOREVER): Promise<M> {
     const awaited = this.#conversation.awaited;
     if (!awaited) throw new TypeError(`${this.#protocol.name}: the peer does not have agency`);
-    const patienceMs = Math.min(mostMs, awaited.timeoutMs);
-    const deadlineMs = this.#clock.monotonicMs() + patienceMs;
+    const limitMs = Math.min(mostMs, awaited.timeoutMs);
+    const deadlineMs = this.#clock.monotonicMs() + limitMs;
     for (;;) {
       if (this.#ended) throw this.#ended;
-      const bytes = this.#cutter.next(awaited.maxBytes);
+      const bytes = this.#splitter.next(awaited.maxBytes);
       if (bytes) {
         const reader = new CborReader(bytes);
         const message = this.#protocol.decode(reader);
@@ -61,13 +61,13 @@ export class Channel<M extends Message> {
         this.#conversation.received(message.type);
         return message;
       }
-      if (!(await this.#arrival(deadlineMs))) throw this.#late(patienceMs);
+      if (!(await this.#arrival(deadlineMs))) throw this.#late(limitMs);
     }
   }
 
   /** Waits, without a timeout, for the peer's first bytes. */
   async begun(): Promise<void> {
-    while (this.#cutter.waitingBytes === 0) {
+    while (this.#splitter.waitingBytes === 0) {
       if (this.#ended) throw this.#ended;
       await this.#arrival(FOREVER);
     }
@@ -77,10 +77,10 @@ export class Channel<M extends Message> {
   push(payload: Uint8Array): void {
     const { name, queueBytes } = this.#protocol;
     if (this.#role === 'client' && !this.#conversation.awaited) throw protocolViolation(`unsolicited ${name} data`);
-    if (this.#cutter.waitingBytes + payload.length > queueBytes) {
+    if (this.#splitter.waitingBytes + payload.length > queueBytes) {
       throw protocolViolation(`more than ${queueBytes} bytes of unread ${name} data`);
     }
-    this.#cutter.push(payload);
+    this.#splitter.push(payload);
     this.#wake();
   }
 
@@ -103,8 +103,8 @@ export class Channel<M extends Message> {
     });
   }
 
-  #late(patienceMs: number): CodedError {
+  #late(limitMs: number): CodedError {
     const { name } = this.#protocol;
-    return new CodedError('PEER_TIMEOUT', `no ${name} message within ${Math.round(patienceMs / 1_000)} s`);
+    return new CodedError('PEER_TIMEOUT', `no ${name} message within ${Math.round(limitMs / 1_000)} s`);
   }
 }

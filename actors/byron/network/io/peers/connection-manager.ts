@@ -20,7 +20,7 @@ const TICK_MS = 1_000;
 /** Intervals of DNS resolution and of peer-sharing requests. */
 const RESOLVE_MS = 60_000;
 const ASK_MS = 60_000;
-const ASKED_PEERS = 10;
+const REQUESTED_PEERS = 10;
 /** Above this fraction of the connection limit, new connections are delayed so that old ones can close. */
 const BUSY_PART = 0.75;
 const BUSY_WAIT_MS = 5_000;
@@ -50,7 +50,7 @@ export class ConnectionManager {
   #isStopped = false;
   #cancelTick: () => void = () => undefined;
   #resolvedMs = Number.NEGATIVE_INFINITY;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  #requestedMs = Number.NEGATIVE_INFINITY;
 
   constructor(config: NetworkConfig, topology: Topology, offer: VersionData, shared: NetworkContext, log: Logger) {
     this.#config = config;
@@ -184,7 +184,7 @@ export class ConnectionManager {
 
   #begin(connection: Connection, agreement: NegotiatedVersion, peer: PeerAddress, isInbound: boolean): void {
     const knownPeers = (count: number): readonly PeerAddress[] =>
-      this.#governor.advertised(Math.min(count, ASKED_PEERS), () => this.#shared.random.fraction());
+      this.#governor.advertised(Math.min(count, REQUESTED_PEERS), () => this.#shared.random.fraction());
     const session = new PeerSession({ peer, connection, agreement, isInbound, shared: this.#shared, knownPeers });
     this.#sessions.set(idOf(peer), session);
     this.#log.info({ peer: formatAddress(peer), isInbound, version: agreement.version }, 'peer connected');
@@ -218,15 +218,15 @@ export class ConnectionManager {
 
   async #askForPeers(): Promise<void> {
     const nowMs = this.#shared.clock.monotonicMs();
-    if (!this.#config.peer_sharing || !this.#governor.needsMorePeers || nowMs - this.#askedMs < ASK_MS) return;
+    if (!this.#config.peer_sharing || !this.#governor.needsMorePeers || nowMs - this.#requestedMs < ASK_MS) return;
     const sharing = [...this.#sessions.values()].filter((session) => session.sharesPeers);
     const session = sharing[Math.floor(this.#shared.random.fraction() * sharing.length)];
     if (!session) return;
-    this.#askedMs = nowMs;
-    const told = await session.requestPeers(ASKED_PEERS);
+    this.#requestedMs = nowMs;
+    const shared = await session.requestPeers(REQUESTED_PEERS);
     const least = reachOf(session.peer.host) ?? 0;
     // An address with a narrower scope than its source would point to a different machine here.
-    const usable = told.filter((peer) => peer.port > 0 && (reachOf(peer.host) ?? -1) >= least && !this.#isSelf(peer));
+    const usable = shared.filter((peer) => peer.port > 0 && (reachOf(peer.host) ?? -1) >= least && !this.#isSelf(peer));
     this.#governor.learn(usable, this.#shared.clock.monotonicMs());
     this.#govern();
   }

@@ -12,9 +12,9 @@ export interface Roots {
 
 /** Resolves every name in the topology to all its addresses. A name that fails to resolve has none. */
 export async function resolveRoots(topology: Topology, log: Logger): Promise<Roots> {
-  const addressesOf = async (places: readonly AccessPoint[]): Promise<PeerAddress[]> =>
-    (await Promise.all(places.map((place) => resolve(place, log)))).flat();
-  const local = topology.local.map(async (group) => ({ ...group, peers: await addressesOf(group.places) }));
+  const addressesOf = async (accessPoints: readonly AccessPoint[]): Promise<PeerAddress[]> =>
+    (await Promise.all(accessPoints.map((accessPoint) => resolve(accessPoint, log)))).flat();
+  const local = topology.local.map(async (group) => ({ ...group, peers: await addressesOf(group.accessPoints) }));
   return { local: await Promise.all(local), public: await addressesOf(topology.public) };
 }
 

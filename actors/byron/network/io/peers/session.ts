@@ -58,10 +58,10 @@ export class PeerSession {
     const isDuplex = !agreement.initiatorOnly;
     if (isInbound || isDuplex) this.#serve(agreement, knownPeers);
     if (!isInbound || isDuplex) {
-      const asking = runKeepAlive(connection.open(keepAlive, 'client'), shared.clock, (roundTripMs) => {
+      const keepAliveTask = runKeepAlive(connection.open(keepAlive, 'client'), shared.clock, (roundTripMs) => {
         this.roundTripMs = roundTripMs;
       });
-      connection.run(asking);
+      connection.run(keepAliveTask);
       if (agreement.peerSharing) this.#sharing = connection.open(peerSharing, 'client');
     }
     connection.settled();

@@ -25,7 +25,7 @@ export class Follower {
   /** The last point sent. */
   #at = ORIGIN;
   /** A follower's first message is a rollback to its intersection. */
-  #isTold = false;
+  #isRollbackSent = false;
   #ahead: Entry[] = [];
   #tip: Tip = { point: ORIGIN, blockNumber: 0n };
   /** The chain's change count when `ahead` was read. */
@@ -45,7 +45,7 @@ export class Follower {
     const { point, tip } = await this.#storage.ask('intersect', { points: [...points] });
     if (point !== null) {
       this.#at = point;
-      this.#isTold = false;
+      this.#isRollbackSent = false;
       this.#ahead = [];
     }
     return { point, tip };
@@ -53,9 +53,9 @@ export class Follower {
 
   /** `undefined` at the tip. */
   async next(): Promise<Step | undefined> {
-    if (!this.#isTold) {
+    if (!this.#isRollbackSent) {
       const { tip } = await this.#storage.ask('tips', {});
-      this.#isTold = true;
+      this.#isRollbackSent = true;
       return { type: 'backward', point: this.#at, tip };
     }
     // Entries read before the chain changed may have been rolled back.

@@ -11,8 +11,8 @@ import { stateProofJsonSchema } from './state-proof-schema.ts';
  * @throws PROOF_MALFORMED, PROOF_MISMATCH, HEADER_*, STATE_*
  */
 export function parseStateProof(json: unknown): StateProof {
-  const said = checkForm(json);
-  const { tree, key, value, proof, header, commit_qc, validators } = said;
+  const claimed = checkForm(json);
+  const { tree, key, value, proof, header, commit_qc, validators } = claimed;
   const read: StateProof = {
     tree,
     key: keyBytes(tree, key),
@@ -23,7 +23,7 @@ export function parseStateProof(json: unknown): StateProof {
     validators: parseVoters(validators),
   };
   // The bytes may hold values that a document cannot represent, such as a height too large for a JSON number.
-  requireSame(said, checkForm(stateProofJson(read)));
+  requireSame(claimed, checkForm(stateProofJson(read)));
   return read;
 }
 
@@ -68,9 +68,9 @@ function keyBytes(tree: ProvableTree, key: string): Uint8Array {
 }
 
 /** Both were parsed by the schema, so their keys are in the same order. */
-function requireSame(said: StateProofJson, meant: StateProofJson): void {
+function requireSame(claimed: StateProofJson, meant: StateProofJson): void {
   for (const field of Object.keys(meant) as (keyof StateProofJson)[]) {
-    if (JSON.stringify(said[field]) === JSON.stringify(meant[field])) continue;
+    if (JSON.stringify(claimed[field]) === JSON.stringify(meant[field])) continue;
     throw new CodedError('PROOF_MISMATCH', `${field}: does not match the bytes of the proof. Fetch it again`, {
       field,
     });

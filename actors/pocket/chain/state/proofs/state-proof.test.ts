@@ -28,7 +28,7 @@ import { encodeTrieProof, type StateProof, type Trust, trustGenesis, verifyState
 import { stateProofJson } from './state-proof-json.ts';
 
 const validators = testValidators(4);
-const strangers = testValidators(8).slice(4);
+const outsiders = testValidators(8).slice(4);
 const setHash = validatorSetHash(validatorSet(validators));
 const address = (number: number) => new Uint8Array(20).fill(number);
 const name = (text: string) => new TextEncoder().encode(text);
@@ -221,7 +221,7 @@ describe('a state proof', () => {
     const undecided = { ...proof, commitQc: new Uint8Array() };
     assert.equal(check(text(undecided), { kind: 'block', hash: blockHash(genesis) }).header.header.height, 0n);
     assert.throws(() => check(text(undecided)), { code: 'LIGHT_UNDECIDED' });
-    const other = { ...undecided, validators: strangers };
+    const other = { ...undecided, validators: outsiders };
     assert.throws(() => check(text(other), { kind: 'block', hash: blockHash(genesis) }), { code: 'PROOF_MALFORMED' });
   });
 
@@ -229,14 +229,14 @@ describe('a state proof', () => {
     const header = headerAt(7n);
     const forged: [Partial<StateProof>, string][] = [
       [{ commitQc: qcOf(header, validators.slice(2)) }, 'QC_TOO_FEW_SIGNERS'],
-      [{ commitQc: qcOf(header, strangers) }, 'QC_UNKNOWN_SIGNER'],
+      [{ commitQc: qcOf(header, outsiders) }, 'QC_UNKNOWN_SIGNER'],
       [{ commitQc: qcOf(header, validators, STEP_PRECOMMIT) }, 'LIGHT_QC_FOREIGN'],
       [{ commitQc: qcOf(headerAt(6n)) }, 'LIGHT_QC_FOREIGN'],
       [{ commitQc: new Uint8Array() }, 'LIGHT_UNDECIDED'],
-      [{ validators: strangers, commitQc: qcOf(header, strangers) }, 'LIGHT_VALIDATORS_UNKNOWN'],
+      [{ validators: outsiders, commitQc: qcOf(header, outsiders) }, 'LIGHT_VALIDATORS_UNKNOWN'],
       // Replace each validator's key with a key of the forger.
       [
-        { validators: validators.map((one, n) => ({ ...one, publicKey: strangers[n]!.publicKey })) },
+        { validators: validators.map((one, n) => ({ ...one, publicKey: outsiders[n]!.publicKey })) },
         'LIGHT_VALIDATORS_UNKNOWN',
       ],
       [{ validators: validators.map((one) => ({ ...one, power: 2n })) }, 'LIGHT_VALIDATORS_UNKNOWN'],

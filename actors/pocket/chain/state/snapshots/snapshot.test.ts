@@ -61,13 +61,13 @@ describe('a snapshot', () => {
     const listed = { tree: 'pool' as const, hash: sha256(chunk), bytes: chunk.length, rows: 2 };
     const refusal = /^(SNAPSHOT|HEADER|BLOCK|QC|VALIDATORS)_/;
     fc.assert(
-      fc.property(fc.nat(), fc.integer({ min: 1, max: 255 }), (place, bits) => {
+      fc.property(fc.nat(), fc.integer({ min: 1, max: 255 }), (index, bits) => {
         for (const [bytes, again] of [
           [manifest, (read: Uint8Array) => reencode(decodeSnapshotManifest(read))],
           [chunk, (read: Uint8Array) => encodeSnapshotChunk(decodeSnapshotChunk(read))],
         ] as const) {
           const changed = bytes.slice();
-          changed[place % changed.length]! ^= bits;
+          changed[index % changed.length]! ^= bits;
           assert.equal(isSnapshotChunk(listed, changed), false);
           try {
             assert.deepEqual(again(changed), changed);

@@ -4,7 +4,7 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import type { DatabaseConfig } from '../../config.ts';
-import { planRetention, type RetentionFacts, type RetentionPlan } from '../../core/retention.ts';
+import { planRetention, type RetentionInputs, type RetentionPlan } from '../../core/retention.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { isLockTimeout } from '../database-errors.ts';
 import { compactIndex } from '../history/merge.ts';
@@ -83,8 +83,8 @@ export interface PruneResult extends PrunePlan {
 
 /** What `prune` would keep now. */
 export async function planPrune(sql: Sql, target: PruneTarget, request: PruneRequest): Promise<PrunePlan> {
-  const facts = await readFacts(sql, target, request);
-  return { ...planRetention(facts), latest: facts.latest };
+  const inputs = await readInputs(sql, target, request);
+  return { ...planRetention(inputs), latest: inputs.latest };
 }
 
 /**
@@ -100,10 +100,14 @@ export function prune(target: PruneTarget, options: PruneOptions): Promise<Prune
 function pruneAlone(target: PruneTarget, options: PruneOptions): Promise<PruneResult> {
   return withMaintenance({ ...options, settings: target.settings }, async (maintenance) => {
     await requireChangeRecord(maintenance.sql);
-    const facts = await readFacts(maintenance.sql, target, options);
+    const inputs = await readInputs(maintenance.sql, target, options);
     const store = new SnapshotStore(target.snapshots);
-    const { plan, snapshot } = await planWithSnapshot(maintenance, store, { target, facts, options });
-    const { transactions: removedTransactions } = await countBlocks(maintenance.sql, facts.blocksFrom, plan.blocksFrom);
+    const { plan, snapshot } = await planWithSnapshot(maintenance, store, { target, facts: inputs, options });
+    const { transactions: removedTransactions } = await countBlocks(
+      maintenance.sql,
+      inputs.blocksFrom,
+      plan.blocksFrom,
+    );
     if (plan.removedBlocks > 0n) {
       await deleteHistory(maintenance, target.genesis, plan.blocksFrom - 1n, options.onProgress);
       // A peer cannot go on from a snapshot whose next block is gone.
@@ -111,7 +115,7 @@ function pruneAlone(target: PruneTarget, options: PruneOptions): Promise<PruneRe
     }
     const isIdle = plan.removedBlocks === 0n && options.mode === 'periodic';
     const isCompacted = isIdle || (await returnSpace(maintenance, target, options));
-    return { ...plan, latest: facts.latest, removedTransactions, snapshot, isCompacted };
+    return { ...plan, latest: inputs.latest, removedTransactions, snapshot, isCompacted };
   });
 }
 
@@ -123,11 +127,11 @@ async function requireChangeRecord(sql: Sql): Promise<void> {
   throw new CodedError('DATABASE_SCHEMA_OLDER', message);
 }
 
-async function readFacts(
+async function readInputs(
   sql: Sql,
   { settings }: PruneTarget,
   { keep, isRunning }: PruneRequest,
-): Promise<RetentionFacts> {
+): Promise<RetentionInputs> {
   const { latest, blocksFrom } = await readExtent(sql);
   // Sessions start on every network, but without servicers nobody has relays to claim or report.
   const [sessions] = await sql<{ oldest: bigint | null }[]>`
@@ -140,18 +144,18 @@ async function readFacts(
 async function planWithSnapshot(
   { transaction }: Maintenance,
   store: SnapshotStore,
-  { target, facts, options }: { target: PruneTarget; facts: RetentionFacts; options: PruneOptions },
+  { target, facts: inputs, options }: { target: PruneTarget; facts: RetentionInputs; options: PruneOptions },
 ): Promise<{ plan: RetentionPlan; snapshot: bigint | null }> {
   const { settings, genesis } = target;
   const { clock, log, signal } = options;
-  const plan = planRetention(facts);
+  const plan = planRetention(inputs);
   if (plan.removedBlocks === 0n || settings.snapshot_interval_blocks === 0) return { plan, snapshot: null };
   await store.list();
-  const newest = store.heights.findLast((height) => height < facts.latest) ?? 0n;
+  const newest = store.heights.findLast((height) => height < inputs.latest) ?? 0n;
   if (newest >= plan.blocksFrom) return { plan, snapshot: null };
   // The node may be writing the snapshot of its own schedule.
-  const isScheduled = (facts.latest - 1n) % BigInt(settings.snapshot_interval_blocks) === 0n;
-  const height = facts.latest - (isScheduled ? 2n : 1n);
+  const isScheduled = (inputs.latest - 1n) % BigInt(settings.snapshot_interval_blocks) === 0n;
+  const height = inputs.latest - (isScheduled ? 2n : 1n);
   options.onProgress(`creating a snapshot of height ${height} for joining nodes`);
   const pause = options.mode === 'periodic' ? createPacer(clock, () => signal.aborted) : async () => undefined;
   const request = { height, rules: validatorRules(genesis), windowBlocks: genesis.txWindowBlocks, pause };
@@ -161,7 +165,7 @@ async function planWithSnapshot(
   } catch (error) {
     signal.throwIfAborted();
     log.warn({ err: error, height }, 'failed to create a snapshot: keeping the blocks since the last one');
-    return { plan: planRetention(facts, newest), snapshot: null };
+    return { plan: planRetention(inputs, newest), snapshot: null };
   }
 }
 

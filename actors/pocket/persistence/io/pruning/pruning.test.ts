@@ -129,10 +129,10 @@ describe('a pruned chain', () => {
   };
 
   it('shrinks while blocks go on, and answers for the kept heights as before', async () => {
-    const answers = async (folder: string) => {
-      await createSnapshot(database, join(home, folder), { height: 80n, genesis });
+    const answers = async (directory: string) => {
+      await createSnapshot(database, join(home, directory), { height: 80n, genesis });
       return {
-        snapshot: readFileSync(join(home, folder, 'manifest')),
+        snapshot: readFileSync(join(home, directory, 'manifest')),
         exported: await exportAt(80n),
         accounts: [...(await sql`select * from accounts_at(80) order by 1`)],
         pools: [...(await sql`select * from pools_at(80) order by 1`)],
@@ -355,11 +355,11 @@ describe('a pruned chain', () => {
       keys.push(...draft(await node.ask.tip({}), { payments }).receipts.map(({ replayKey }) => replayKey));
       await advance(node, { payments });
     }
-    const answers = async (folder: string) => {
-      await createSnapshot(other, join(home, folder), { height: 8n, genesis: parseGenesis(text) });
+    const answers = async (directory: string) => {
+      await createSnapshot(other, join(home, directory), { height: 8n, genesis: parseGenesis(text) });
       const { replayed } = await node.ask.read({ at: null, accounts: [], pools: [], replayKeys: Buffer.concat(keys) });
       const notes = [...(await own`select ctid, * from note`)];
-      return { snapshot: readFileSync(join(home, folder, 'manifest')), replayed: replayed.map(toHex), notes };
+      return { snapshot: readFileSync(join(home, directory, 'manifest')), replayed: replayed.map(toHex), notes };
     };
     await own.unsafe(`
       create table note as select n, repeat('x', 500) from generate_series(1, 1000) n; delete from note where n < 1000`);

@@ -44,9 +44,9 @@ type Extent = Pick<DatabaseStats, 'pruned' | 'state_from' | 'blocks_from' | 'hei
 
 export async function readStats(
   database: Database,
-  place: Pick<DatabaseStats, 'retention'> & { snapshots: string; dataDirectory: string | undefined },
+  storage: Pick<DatabaseStats, 'retention'> & { snapshots: string; dataDirectory: string | undefined },
 ): Promise<DatabaseStats> {
-  const { retention, snapshots, dataDirectory } = place;
+  const { retention, snapshots, dataDirectory } = storage;
   return readLong(database, async (sql) => {
     const [extent] = await sql<Extent[]>`select pruned, state_from, blocks_from, latest as height from v_retention`;
     const { blocks, transactions } = await countBlocks(sql, 0n, extent!.height + 1n);

@@ -11,9 +11,9 @@ const ANCHOR = 'anchor';
 export const ORPHANED_LINK_COUNT = 1;
 
 /** Links a home to the directory of its data. */
-export function createAnchor(home: string, folder: string): void {
-  if (isAnchored(home, folder)) return;
-  const [own, other] = namesOf(home, folder);
+export function createAnchor(home: string, directory: string): void {
+  if (isAnchored(home, directory)) return;
+  const [own, other] = namesOf(home, directory);
   for (const path of [own, other]) rmSync(path, { force: true });
   writeFileSync(own, '');
   try {
@@ -24,16 +24,16 @@ export function createAnchor(home: string, folder: string): void {
 }
 
 /** True if the directory holds the data of this home. */
-export function isAnchored(home: string, folder: string): boolean {
-  const [own, other] = namesOf(home, folder).map((path) => lstatSync(path, { throwIfNoEntry: false }));
+export function isAnchored(home: string, directory: string): boolean {
+  const [own, other] = namesOf(home, directory).map((path) => lstatSync(path, { throwIfNoEntry: false }));
   return own !== undefined && own.ino === other?.ino && own.dev === other.dev;
 }
 
 /** The link count of the anchor in a directory, or 0 if there is none. */
-export function countAnchorLinks(folder: string): number {
-  return lstatSync(join(folder, ANCHOR), { throwIfNoEntry: false })?.nlink ?? 0;
+export function countAnchorLinks(directory: string): number {
+  return lstatSync(join(directory, ANCHOR), { throwIfNoEntry: false })?.nlink ?? 0;
 }
 
-function namesOf(home: string, folder: string): [string, string] {
-  return [join(home, 'database', ANCHOR), join(folder, ANCHOR)];
+function namesOf(home: string, directory: string): [string, string] {
+  return [join(home, 'database', ANCHOR), join(directory, ANCHOR)];
 }

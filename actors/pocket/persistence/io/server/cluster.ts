@@ -13,7 +13,7 @@ export const DATABASE_USER = 'potoroo';
 export const DATABASE_NAME = 'potoroo';
 
 /** How long to wait for another node to create the template cluster, before running initdb for this home. */
-const PATIENCE_MS = 30_000;
+const WAIT_LIMIT_MS = 30_000;
 const POLL_MS = 20;
 
 /**
@@ -23,7 +23,7 @@ const POLL_MS = 20;
  * @throws EMBEDDED_INIT
  */
 export async function makeCluster(context: ServerContext): Promise<void> {
-  const { data } = context.place;
+  const { data } = context.location;
   if (existsSync(data)) return;
   context.log.info({ data }, 'creating the database (first start only)');
   const own = (): Promise<void> => makeWhole(data, (partial) => initialise(context, partial));
@@ -46,21 +46,21 @@ const making = new Map<string, Promise<void>>();
  * The template cluster, created on first use.
  * @throws EMBEDDED_*, or a file system error if it cannot be stored
  */
-async function keptCluster(context: ServerContext, folder: string): Promise<string> {
-  const data = join(folder, 'data');
+async function keptCluster(context: ServerContext, directory: string): Promise<string> {
+  const data = join(directory, 'data');
   if (existsSync(data)) return data;
-  const made = making.get(folder) ?? makeKept(context, folder, data).finally(() => making.delete(folder));
-  making.set(folder, made);
+  const made = making.get(directory) ?? makeKept(context, directory, data).finally(() => making.delete(directory));
+  making.set(directory, made);
   await made;
   return data;
 }
 
-async function makeKept(context: ServerContext, folder: string, data: string): Promise<void> {
+async function makeKept(context: ServerContext, directory: string, data: string): Promise<void> {
   const { identity } = context;
-  if (identity !== undefined) prepareStateDirectory(dirname(folder));
-  const release = await whenFree(`${folder}.lock`);
+  if (identity !== undefined) prepareStateDirectory(dirname(directory));
+  const release = await whenFree(`${directory}.lock`);
   try {
-    ensurePrivateDirectory(folder, identity);
+    ensurePrivateDirectory(directory, identity);
     if (!existsSync(data)) await makeWhole(data, (partial) => initialise(context, partial));
   } finally {
     release();
@@ -72,12 +72,12 @@ async function makeKept(context: ServerContext, folder: string, data: string): P
  * @returns a function that releases it
  */
 async function whenFree(path: string): Promise<() => void> {
-  for (let waitedMs = 0; waitedMs < PATIENCE_MS; waitedMs += POLL_MS) {
+  for (let waitedMs = 0; waitedMs < WAIT_LIMIT_MS; waitedMs += POLL_MS) {
     const attempt = takeFileLock(path);
     if (attempt.taken) return attempt.release;
     await sleep(POLL_MS);
   }
-  throw new CodedError('EMBEDDED_BUSY', `${path} is held for ${PATIENCE_MS / 1_000} s`);
+  throw new CodedError('EMBEDDED_BUSY', `${path} is held for ${WAIT_LIMIT_MS / 1_000} s`);
 }
 
 async function makeWhole(data: string, make: (partial: string) => Promise<void>): Promise<void> {

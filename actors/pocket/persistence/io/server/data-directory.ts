@@ -19,7 +19,7 @@ export function prepareDataDirectory(data: string, binaries: Binaries, identity:
   if (version !== String(binaries.version)) {
     throw new CodedError(
       'EMBEDDED_VERSION',
-      `${data} was created by PostgreSQL ${version}, but the programs in ${binaries.folder} are version ${binaries.version}. ` +
+      `${data} was created by PostgreSQL ${version}, but the programs in ${binaries.directory} are version ${binaries.version}. ` +
         `Set database.programs to the programs of version ${version}, or delete the home's database directory to sync from peers.`,
       { data, found: version, version: binaries.version },
     );

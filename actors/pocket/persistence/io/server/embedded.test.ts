@@ -34,20 +34,20 @@ const DIST = fileURLToPath(new URL('../../../../../', import.meta.url));
 const isRoot = process.getuid?.() === 0;
 const NOBODY = { uid: 65_534, gid: 65_534 };
 
-const folders: string[] = [];
+const directories: string[] = [];
 const owners: ChildProcess[] = [];
 after(async () => {
   for (const owner of owners) if (owner.exitCode === null) owner.kill('SIGKILL');
   await sleep(200);
-  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+  for (const directory of directories) rmSync(directory, { recursive: true, force: true });
 });
 
 /** A directory private to this user (mkdtemp gives 0700), with a home in it and a state directory next to it. */
-function place(): { home: string; stateFolder: string } {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-test-')));
-  const stateFolder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-state-')));
-  folders.push(folder, stateFolder);
-  return { home: join(folder, 'home'), stateFolder };
+function createDirectories(): { home: string; stateDirectory: string } {
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-test-')));
+  const stateDirectory = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-state-')));
+  directories.push(directory, stateDirectory);
+  return { home: join(directory, 'home'), stateDirectory };
 }
 
 interface Report {
@@ -58,11 +58,11 @@ interface Report {
 }
 
 async function own(
-  at: { home: string; stateFolder: string },
+  at: { home: string; stateDirectory: string },
   options: Parameters<typeof spawn>[2] = {},
   script = OWNER,
 ): Promise<{ owner: ChildProcess; report: Report }> {
-  const owner = spawn(process.execPath, [script, at.home, at.stateFolder], {
+  const owner = spawn(process.execPath, [script, at.home, at.stateDirectory], {
     ...options,
     stdio: ['pipe', 'pipe', 'inherit'],
   });
@@ -90,7 +90,7 @@ async function identifierOf(url: string): Promise<unknown> {
 }
 
 it('serves a home from a directory that only its user can access, and keeps its data', async () => {
-  const at = place();
+  const at = createDirectories();
   const first = await startEmbedded({ ...at, log: silent });
   await run(first.url, 'create table kept (id int)');
   const uid = statSync(`/proc/${first.pid}`, { throwIfNoEntry: false })?.uid;
@@ -98,7 +98,7 @@ it('serves a home from a directory that only its user can access, and keeps its 
   assert.equal(statSync(first.socketDirectory).mode & 0o777, 0o700);
   const record = JSON.parse(readFileSync(join(at.home, 'database', 'place.json'), 'utf8'));
   assert.equal(record.url, first.url);
-  assert.equal(record.data.startsWith(isRoot ? at.stateFolder : at.home), true);
+  assert.equal(record.data.startsWith(isRoot ? at.stateDirectory : at.home), true);
   await first.stop();
   const words = readFileSync(join(at.home, 'logs', 'postgres.log'), 'utf8');
   assert.match(words, /received fast shutdown request.*database system is shut down\s*$/s);
@@ -111,7 +111,7 @@ it('serves a home from a directory that only its user can access, and keeps its 
 });
 
 it('runs operator-supplied binaries on data created by other binaries of the same version', async () => {
-  const at = place();
+  const at = createDirectories();
   const packaged = await startEmbedded({ ...at, log: silent });
   await run(packaged.url, 'create table kept (id int)');
   await packaged.stop();
@@ -126,8 +126,8 @@ it('runs operator-supplied binaries on data created by other binaries of the sam
 });
 
 it('runs initdb once for nodes that are started at the same time', async () => {
-  const { home, stateFolder } = place();
-  const at = (name: string) => ({ home: join(home, name), stateFolder });
+  const { home, stateDirectory } = createDirectories();
+  const at = (name: string) => ({ home: join(home, name), stateDirectory });
   const [nodes, servers] = await Promise.all([
     Promise.all(['one', 'two'].map((name) => own(at(name)))),
     Promise.all(['three', 'four'].map((name) => startEmbedded({ ...at(name), log: silent }))),
@@ -142,33 +142,33 @@ it('runs initdb once for nodes that are started at the same time', async () => {
 });
 
 it('creates a database when no template can be cached for copying', { skip: !isRoot }, async () => {
-  const at = place();
+  const at = createDirectories();
   await (await startEmbedded({ ...at, log: silent })).stop();
-  const kept = readdirSync(at.stateFolder).find((name) => name.startsWith('cluster-'))!;
-  rmSync(join(at.stateFolder, kept), { recursive: true });
-  writeFileSync(join(at.stateFolder, kept), '');
+  const kept = readdirSync(at.stateDirectory).find((name) => name.startsWith('cluster-'))!;
+  rmSync(join(at.stateDirectory, kept), { recursive: true });
+  writeFileSync(join(at.stateDirectory, kept), '');
   const server = await startEmbedded({ ...at, home: `${at.home}-2`, log: silent });
   assert.equal(await run(server.url, 'select 1'), 1);
   await server.stop();
 });
 
 it('accepts a path of any length', async () => {
-  const at = place();
+  const at = createDirectories();
   const home = join(at.home, 'long'.repeat(30));
-  chmodSync(at.stateFolder, 0o755);
+  chmodSync(at.stateDirectory, 0o755);
   const server = await startEmbedded({
     ...at,
-    stateFolder: join(at.stateFolder, 'long'.repeat(30)),
+    stateDirectory: join(at.stateDirectory, 'long'.repeat(30)),
     home,
     log: silent,
   });
-  folders.push(server.socketDirectory);
+  directories.push(server.socketDirectory);
   assert.equal(await run(server.url, 'select 1'), 1);
   await server.stop();
 });
 
 it('refuses a second process on the same home', async () => {
-  const at = place();
+  const at = createDirectories();
   const { owner } = await own(at);
   await assert.rejects(startEmbedded({ ...at, log: silent }), (error) => hasCode(error, 'EMBEDDED_BUSY'));
   owner.stdin!.end();
@@ -177,7 +177,7 @@ it('refuses a second process on the same home', async () => {
 });
 
 it('restarts a server that crashed on its own', async () => {
-  const at = place();
+  const at = createDirectories();
   const server = await startEmbedded({ ...at, log: silent });
   const { pid } = server;
   process.kill(pid, 'SIGKILL');
@@ -188,13 +188,13 @@ it('restarts a server that crashed on its own', async () => {
 
 const hasSetpriv = spawnSync('setpriv', ['--pdeathsig', 'INT', 'true']).status === 0;
 it('stops when its node is killed', { skip: hasSetpriv ? false : 'no setpriv here' }, async () => {
-  const { owner, report } = await own(place());
+  const { owner, report } = await own(createDirectories());
   owner.kill('SIGKILL');
   await until('the end of the server', () => !isRunning(report.pid));
 });
 
 it('stops a server that outlived its node, and continues with its data', async () => {
-  const at = place();
+  const at = createDirectories();
   // This PATH has no setpriv, as on macOS.
   const { owner, report } = await own(at, { env: { PATH: '/nowhere' } });
   await run(report.url, 'create table kept (id int)');
@@ -212,7 +212,7 @@ const isWithoutPtrace = isRoot && spawnSync('setpriv', ['--bounding-set', '-sys_
 it("stops that server without permission to inspect other users' processes, as root in a container", {
   skip: !isWithoutPtrace,
 }, async () => {
-  const at = place();
+  const at = createDirectories();
   const { owner, report } = await own(at, { env: { PATH: '/nowhere' } });
   owner.kill('SIGKILL');
   await once(owner, 'exit');
@@ -222,7 +222,7 @@ it("stops that server without permission to inspect other users' processes, as r
     process.execPath,
     OWNER,
     at.home,
-    at.stateFolder,
+    at.stateDirectory,
   ]);
   owners.push(confined);
   const [line] = (await once(createInterface({ input: confined.stdout }), 'line')) as [string];
@@ -234,7 +234,7 @@ it("stops that server without permission to inspect other users' processes, as r
 });
 
 it('waits for a server that it cannot see to exit', async () => {
-  const at = place();
+  const at = createDirectories();
   const { owner, report } = await own(at, { env: { PATH: '/nowhere' } });
   owner.kill('SIGKILL');
   await once(owner, 'exit');
@@ -253,7 +253,7 @@ it('waits for a server that it cannot see to exit', async () => {
 });
 
 it('starts despite a reused process ID', async () => {
-  const at = place();
+  const at = createDirectories();
   await (await startEmbedded({ ...at, log: silent })).stop();
   const { data } = JSON.parse(readFileSync(join(at.home, 'database', 'place.json'), 'utf8'));
   const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { ...(isRoot ? NOBODY : {}), cwd: '/' });
@@ -271,7 +271,7 @@ it('starts despite a reused process ID', async () => {
 });
 
 it('starts after fsGroup changed the modes, and names what is wrong with a data directory', async () => {
-  const at = place();
+  const at = createDirectories();
   await (await startEmbedded({ ...at, log: silent })).stop();
   const { data } = JSON.parse(readFileSync(join(at.home, 'database', 'place.json'), 'utf8'));
   execFileSync('chmod', ['-R', 'g+rwXs', dirname(data)]);
@@ -291,14 +291,14 @@ const distribution = [14, 15, 16, 17].map((version) => `/usr/lib/postgresql/${ve
 it('runs the programs of an older version', {
   skip: !distribution && 'needs the package postgresql, 14 to 17',
 }, async () => {
-  const server = await startEmbedded({ ...place(), programs: distribution!, log: silent });
+  const server = await startEmbedded({ ...createDirectories(), programs: distribution!, log: silent });
   assert.equal(await run(server.url, 'select 1').finally(() => server.stop()), 1);
 });
 
 it('runs as a user without a name if nss_wrapper is installed, and otherwise asks for it', {
   skip: !isRoot,
 }, async () => {
-  const [at, user] = [place(), { uid: 1_000_650_000, gid: 0 }];
+  const [at, user] = [createDirectories(), { uid: 1_000_650_000, gid: 0 }];
   chownSync(dirname(at.home), user.uid, user.gid);
   const copy = copyProduct();
   execFileSync('chmod', ['-R', 'a+rX', copy]);
@@ -317,8 +317,8 @@ it('runs as a user without a name if nss_wrapper is installed, and otherwise ask
 });
 
 it('runs as an ordinary user, everything in the home', { skip: !isRoot }, async () => {
-  const at = place();
-  for (const folder of [dirname(at.home), at.stateFolder]) chownSync(folder, NOBODY.uid, NOBODY.gid);
+  const at = createDirectories();
+  for (const directory of [dirname(at.home), at.stateDirectory]) chownSync(directory, NOBODY.uid, NOBODY.gid);
   // A checkout may be in a directory that only root can access.
   const copy = copyProduct();
   execFileSync('chown', ['-R', `${NOBODY.uid}:${NOBODY.gid}`, copy]);
@@ -328,11 +328,11 @@ it('runs as an ordinary user, everything in the home', { skip: !isRoot }, async 
   owner.stdin!.end();
   await once(owner, 'exit');
   assert.equal(isRunning(report.pid), false);
-  assert.deepEqual(readdirSync(at.stateFolder), []);
+  assert.deepEqual(readdirSync(at.stateDirectory), []);
 });
 
 it('removes what a deleted home left in the state directory', { skip: !isRoot }, async () => {
-  const at = place();
+  const at = createDirectories();
   await (await startEmbedded({ ...at, log: silent })).stop();
   const { data } = JSON.parse(readFileSync(join(at.home, 'database', 'place.json'), 'utf8'));
   const other = { ...at, home: `${at.home}-2` };
@@ -346,9 +346,9 @@ it('removes what a deleted home left in the state directory', { skip: !isRoot },
 const OTHER_DISK = '/dev/shm';
 const hasOtherDisk = existsSync(OTHER_DISK) && statSync(OTHER_DISK).dev !== statSync(tmpdir()).dev;
 it('keeps the data of a home whose disk is not mounted', { skip: !isRoot || !hasOtherDisk }, async () => {
-  const at = place();
+  const at = createDirectories();
   const disk = mkdtempSync(join(OTHER_DISK, 'potoroo-test-'));
-  folders.push(disk);
+  directories.push(disk);
   const away = { ...at, home: join(disk, 'mounted', 'home') };
   const first = await startEmbedded({ ...away, log: silent });
   await run(first.url, 'create table kept (id int)');
@@ -362,7 +362,7 @@ it('keeps the data of a home whose disk is not mounted', { skip: !isRoot || !has
 });
 
 it('keeps the data of a renamed home, whichever node starts first', { skip: !isRoot }, async () => {
-  const at = place();
+  const at = createDirectories();
   const first = await startEmbedded({ ...at, log: silent });
   await run(first.url, 'create table kept (id int)');
   await first.stop();
@@ -376,7 +376,7 @@ it('keeps the data of a renamed home, whichever node starts first', { skip: !isR
 });
 
 it('does not give a copied home the data of the original', { skip: !isRoot }, async () => {
-  const at = place();
+  const at = createDirectories();
   await (await startEmbedded({ ...at, log: silent })).stop();
   const copy = { ...at, home: `${at.home}-copy` };
   cpSync(at.home, copy.home, { recursive: true });
@@ -389,19 +389,19 @@ it('does not give a copied home the data of the original', { skip: !isRoot }, as
 it("starts fresh if the home's database directory was deleted, and leaves nothing behind", {
   skip: !isRoot,
 }, async () => {
-  const at = place();
+  const at = createDirectories();
   const first = await startEmbedded({ ...at, log: silent });
   await run(first.url, 'create table gone (id int)');
   await first.stop();
   rmSync(join(at.home, 'database'), { recursive: true });
   const second = await startEmbedded({ ...at, log: silent });
   assert.equal(await run(second.url, "select from pg_tables where tablename = 'gone'"), 0);
-  assert.equal(readdirSync(join(at.stateFolder, 'homes')).length, 1);
+  assert.equal(readdirSync(join(at.stateDirectory, 'homes')).length, 1);
   await second.stop();
 });
 
 it('finds data stored elsewhere even if the location record is corrupted', { skip: !isRoot }, async () => {
-  const at = place();
+  const at = createDirectories();
   const first = await startEmbedded({ ...at, log: silent });
   await run(first.url, 'create table kept (id int)');
   await first.stop();
@@ -412,14 +412,14 @@ it('finds data stored elsewhere even if the location record is corrupted', { ski
 });
 
 it('copies binaries that its user cannot read', { skip: !isRoot }, async () => {
-  const at = place();
+  const at = createDirectories();
   const copy = copyProduct();
   // As npm installs it for root under umask 077.
   chmodSync(copy, 0o700);
   const { owner, report } = await own(at, {}, join(copy, 'dist', 'owner.mjs'));
   assert.equal(report.code, undefined, report.message);
   assert.equal(await run(report.url, 'select 1'), 1);
-  assert.equal(readdirSync(at.stateFolder).filter((name) => name.startsWith('postgres-')).length, 1);
+  assert.equal(readdirSync(at.stateDirectory).filter((name) => name.startsWith('postgres-')).length, 1);
   owner.stdin!.end();
   await once(owner, 'exit');
 });
@@ -427,16 +427,16 @@ it('copies binaries that its user cannot read', { skip: !isRoot }, async () => {
 it('reports that the package is missing, or that its links cannot be created', async () => {
   const copy = copyCode();
   const script = join(copy, 'dist', 'owner.mjs');
-  const missing = await own(place(), {}, script);
+  const missing = await own(createDirectories(), {}, script);
   assert.equal(missing.report.code, 'EMBEDDED_UNAVAILABLE');
-  const folder = join(copy, 'node_modules', PACKAGE);
-  mkdirSync(join(folder, 'native'), { recursive: true });
-  mkdirSync(join(folder, 'dist'));
-  writeFileSync(join(folder, 'package.json'), '{"version":"1.0.0","exports":"./dist/index.js"}');
-  writeFileSync(join(folder, 'dist', 'index.js'), '');
+  const directory = join(copy, 'node_modules', PACKAGE);
+  mkdirSync(join(directory, 'native'), { recursive: true });
+  mkdirSync(join(directory, 'dist'));
+  writeFileSync(join(directory, 'package.json'), '{"version":"1.0.0","exports":"./dist/index.js"}');
+  writeFileSync(join(directory, 'dist', 'index.js'), '');
   // There is no native/lib directory to put it in. Root can write everywhere else.
-  writeFileSync(join(folder, 'native', 'pg-symlinks.json'), '[{"source":"native/lib/a.1","target":"native/lib/a"}]');
-  const unlinked = await own(place(), {}, script);
+  writeFileSync(join(directory, 'native', 'pg-symlinks.json'), '[{"source":"native/lib/a.1","target":"native/lib/a"}]');
+  const unlinked = await own(createDirectories(), {}, script);
   assert.equal(unlinked.report.code, 'EMBEDDED_INCOMPLETE');
   assert.match(unlinked.report.message, /npm rebuild/);
 });
@@ -444,11 +444,11 @@ it('reports that the package is missing, or that its links cannot be created', a
 it('runs if the package was installed with scripts ignored', async () => {
   const copy = copyCode();
   const source = dirname(dirname(fileURLToPath(import.meta.resolve(PACKAGE))));
-  const folder = join(copy, 'node_modules', PACKAGE);
+  const directory = join(copy, 'node_modules', PACKAGE);
   const isLink = (path: string): boolean => lstatSync(path).isSymbolicLink();
-  cpSync(source, folder, { recursive: true, filter: (path) => !isLink(path) });
+  cpSync(source, directory, { recursive: true, filter: (path) => !isLink(path) });
   chmodSync(copy, 0o755);
-  const { owner, report } = await own(place(), {}, join(copy, 'dist', 'owner.mjs'));
+  const { owner, report } = await own(createDirectories(), {}, join(copy, 'dist', 'owner.mjs'));
   assert.equal(report.code, undefined, report.message);
   assert.equal(await run(report.url, 'select 1'), 1);
   owner.stdin!.end();
@@ -467,8 +467,8 @@ function copyProduct(): string {
 
 /** The compiled modules of the embedded server in a directory without packages. */
 function copyCode(): string {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-code-')));
-  folders.push(folder);
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-code-')));
+  directories.push(directory);
   const io = 'actors/pocket/persistence/io/server';
   const modules = readdirSync(join(DIST, io))
     .filter((name) => name.endsWith('.js') && !name.endsWith('.test.js'))
@@ -477,11 +477,11 @@ function copyCode(): string {
   const shared = ['errors', 'files/file-lock', 'files/process-identity', 'files/atomic-write'].map(
     (name) => `runtime/${name}.js`,
   );
-  for (const path of [...modules, ...shared]) cpSync(join(DIST, path), join(folder, 'dist', path));
-  writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
+  for (const path of [...modules, ...shared]) cpSync(join(DIST, path), join(directory, 'dist', path));
+  writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
   const script = readFileSync(OWNER, 'utf8')
     .replace(/^import \{ pino \}.*$/m, 'const pino = () => ({ debug() {}, info() {}, warn() {}, error() {} });')
     .replace('../io/server/embedded.js', `./${io}/embedded.js`);
-  writeFileSync(join(folder, 'dist', 'owner.mjs'), script);
-  return folder;
+  writeFileSync(join(directory, 'dist', 'owner.mjs'), script);
+  return directory;
 }

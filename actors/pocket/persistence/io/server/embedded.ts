@@ -22,7 +22,7 @@ import { launch, type ServerContext, shutDown, stopOrphanedServer } from './serv
 /** `nobody`, because PostgreSQL refuses to run as root. A numeric ID works without changing any system file. */
 const UNPRIVILEGED: Identity = { uid: 65_534, gid: 65_534 };
 /** When running as root, this holds the data of homes that the unprivileged user cannot enter. */
-const STATE_FOLDER = '/var/lib/potoroo';
+const STATE_DIRECTORY = '/var/lib/potoroo';
 /** A crashed server is restarted almost immediately. The delay doubles with each recent crash. */
 const RESTART_DELAY_MS = 50;
 /** Well below the 25 s for which a command waits: on a full disk, `db prune` frees the space for a restart. */
@@ -52,11 +52,11 @@ export async function startEmbedded(options: {
   log: Logger;
   /** The directory with the operator's own initdb and postgres. If empty or absent, the bundled ones are used. */
   programs?: string;
-  stateFolder?: string;
+  stateDirectory?: string;
   /** Server settings that override the defaults. */
   settings?: Readonly<Record<string, string>>;
 }): Promise<EmbeddedDatabase> {
-  const { log, programs = '', stateFolder = STATE_FOLDER, settings = {} } = options;
+  const { log, programs = '', stateDirectory = STATE_DIRECTORY, settings = {} } = options;
   const identity = process.getuid?.() === 0 ? UNPRIVILEGED : undefined;
   mkdirSync(join(options.home, 'database'), { recursive: true });
   mkdirSync(join(options.home, 'logs'), { recursive: true });
@@ -64,21 +64,21 @@ export async function startEmbedded(options: {
   const release = claim(home);
   try {
     const binaries =
-      programs === '' ? findBinaries(identity, stateFolder, log) : findConfiguredBinaries(programs, identity);
-    const place = prepareLocation(home, identity, stateFolder, log);
-    recordLocation(place, { url: urlOf(place), binaries: binaries.folder });
+      programs === '' ? findBinaries(identity, stateDirectory, log) : findConfiguredBinaries(programs, identity);
+    const location = prepareLocation(home, identity, stateDirectory, log);
+    recordLocation(location, { url: urlOf(location), binaries: binaries.directory });
     // Only now, because a home that was moved to another disk has just been linked to its data again.
-    if (identity !== undefined) await removeOrphans(stateFolder, log);
+    if (identity !== undefined) await removeOrphans(stateDirectory, log);
     const logFile = join(home, 'logs', 'postgres.log');
-    const context: ServerContext = { binaries, identity, place, settings, logFile, log };
-    await stopOrphanedServer(place, log);
+    const context: ServerContext = { binaries, identity, location, settings, logFile, log };
+    await stopOrphanedServer(location, log);
     await makeCluster(context);
-    prepareDataDirectory(place.data, binaries, identity);
+    prepareDataDirectory(location.data, binaries, identity);
     const server = new ServerSupervisor(context, await launch(context));
-    log.info({ server_pid: server.pid, socket: place.socket }, 'embedded PostgreSQL is up');
+    log.info({ server_pid: server.pid, socket: location.socket }, 'embedded PostgreSQL is up');
     return {
-      url: urlOf(place),
-      socketDirectory: place.socket,
+      url: urlOf(location),
+      socketDirectory: location.socket,
       user: DATABASE_USER,
       database: DATABASE_NAME,
       get pid() {
@@ -92,16 +92,16 @@ export async function startEmbedded(options: {
   }
 }
 
-function urlOf(place: ServerLocation): string {
-  return `postgresql://${DATABASE_USER}@${encodeURIComponent(place.socket)}/${DATABASE_NAME}`;
+function urlOf(location: ServerLocation): string {
+  return `postgresql://${DATABASE_USER}@${encodeURIComponent(location.socket)}/${DATABASE_NAME}`;
 }
 
-async function removeOrphans(stateFolder: string, log: Logger): Promise<void> {
-  for (const place of findOrphanedLocations(stateFolder)) {
-    log.info({ home: place.home, data: place.data }, 'removing the database of a deleted home');
+async function removeOrphans(stateDirectory: string, log: Logger): Promise<void> {
+  for (const location of findOrphanedLocations(stateDirectory)) {
+    log.info({ home: location.home, data: location.data }, 'removing the database of a deleted home');
     try {
-      await stopOrphanedServer(place, log);
-      removeLocation(place);
+      await stopOrphanedServer(location, log);
+      removeLocation(location);
     } catch (error) {
       if (!hasCode(error, 'EMBEDDED_BUSY')) throw error;
       log.warn({ error: toErrorRecord(error) }, 'keeping the database of a deleted home: a server still uses it');
@@ -164,7 +164,7 @@ class ServerSupervisor {
     try {
       await sleep(delayMs);
       if (this.#stopping) return;
-      await stopOrphanedServer(this.#context.place, this.#context.log);
+      await stopOrphanedServer(this.#context.location, this.#context.log);
       this.#child = await launch(this.#context);
       this.#watch();
       this.#context.log.info({ server_pid: this.pid }, 'embedded PostgreSQL is up again');

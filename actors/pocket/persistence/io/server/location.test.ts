@@ -19,22 +19,22 @@ import { temporaryDirectory } from '../../../../../runtime/testing/temporary-dir
 import { findOrphanedLocations, prepareLocation, recordLocation, removeLocation } from './location.ts';
 import { stopOrphanedServer } from './server.ts';
 
-const folder = realpathSync(temporaryDirectory());
+const directory = realpathSync(temporaryDirectory());
 
 describe('a corrupted database location record', () => {
-  const home = join(folder, 'home');
+  const home = join(directory, 'home');
   const lines: string[] = [];
   const log = pino({ level: 'warn' }, { write: (line) => lines.push(line) });
-  const prepare = () => prepareLocation(home, undefined, join(folder, 'state'), log);
+  const prepare = () => prepareLocation(home, undefined, join(directory, 'state'), log);
   const damage = () => writeFileSync(join(home, 'database', 'place.json'), '{"version":');
 
   it('is rewritten and logged if the database can be found without it', () => {
     mkdirSync(home);
-    const place = prepare();
-    mkdirSync(place.data);
-    recordLocation(place, { url: '', binaries: '' });
+    const location = prepare();
+    mkdirSync(location.data);
+    recordLocation(location, { url: '', binaries: '' });
     damage();
-    assert.deepEqual(prepare(), place);
+    assert.deepEqual(prepare(), location);
     assert.match(lines.join(), /damaged/);
   });
 
@@ -47,24 +47,24 @@ describe('a corrupted database location record', () => {
 
 describe('a path planted by another user where the server can write', () => {
   const log = pino({ level: 'silent' });
-  const kept = join(folder, 'kept');
+  const kept = join(directory, 'kept');
   const file = join(kept, 'file');
   mkdirSync(kept, { mode: 0o755 });
   writeFileSync(file, 'kept');
 
   it('is not written through', () => {
-    const home = join(folder, 'written');
-    const place = prepareLocation(home, undefined, join(folder, 'state'), log);
+    const home = join(directory, 'written');
+    const location = prepareLocation(home, undefined, join(directory, 'state'), log);
     const record = join(home, 'database', 'place.json');
     symlinkSync(file, `${record}.${process.pid}.new`);
-    recordLocation(place, { url: '', binaries: '' });
+    recordLocation(location, { url: '', binaries: '' });
     assert.ok(lstatSync(record).isFile());
     assert.equal(readFileSync(file, 'utf8'), 'kept');
   });
 
   it('is not mistaken for a server directory', () => {
-    const home = join(folder, 'linked');
-    const state = join(folder, 'state');
+    const home = join(directory, 'linked');
+    const state = join(directory, 'state');
     const { socket } = prepareLocation(home, undefined, state, log);
     rmSync(socket, { recursive: true });
     symlinkSync(kept, socket);
@@ -76,18 +76,18 @@ describe('a path planted by another user where the server can write', () => {
   });
 
   it('is not mistaken for a file that the server wrote', async () => {
-    const home = join(folder, 'listed');
-    const place = prepareLocation(home, undefined, join(folder, 'state'), log);
-    mkdirSync(place.data);
+    const home = join(directory, 'listed');
+    const location = prepareLocation(home, undefined, join(directory, 'state'), log);
+    mkdirSync(location.data);
     const other = join(kept, 'postmaster.pid');
     writeFileSync(other, `${process.pid}\n`);
-    symlinkSync(other, join(place.data, 'postmaster.pid'));
-    await stopOrphanedServer(place, log);
+    symlinkSync(other, join(location.data, 'postmaster.pid'));
+    await stopOrphanedServer(location, log);
     assert.equal(readFileSync(other, 'utf8'), `${process.pid}\n`);
   });
 
   it('is neither waited for nor followed when old databases are removed', () => {
-    const state = join(folder, 'planted');
+    const state = join(directory, 'planted');
     const orphan = join(state, 'homes', 'abc');
     mkdirSync(orphan, { recursive: true });
     execFileSync('mkfifo', [join(orphan, 'place.json')]);

@@ -42,44 +42,52 @@ const MAX_SOCKET_DIRECTORY_BYTES = 85;
 export function prepareLocation(
   home: string,
   identity: Identity | undefined,
-  stateFolder: string,
+  stateDirectory: string,
   log: Logger,
 ): ServerLocation {
-  const folder = join(home, 'database');
-  mkdirSync(folder, { recursive: true, mode: 0o755 });
+  const directory = join(home, 'database');
+  mkdirSync(directory, { recursive: true, mode: 0o755 });
   const real = realpathSync(home);
-  const recorded = readPlace(recordOf(real));
-  const place = recorded === undefined ? newPlace(real, identity, stateFolder, log) : recordedPlace(recorded, real);
-  if (recorded !== undefined && !existsSync(place.data)) {
-    log.warn({ data: place.data }, 'the data directory is missing: starting with an empty database');
+  const recorded = readLocation(recordOf(real));
+  const location =
+    recorded === undefined ? newLocation(real, identity, stateDirectory, log) : recordedLocation(recorded, real);
+  if (recorded !== undefined && !existsSync(location.data)) {
+    log.warn({ data: location.data }, 'the data directory is missing: starting with an empty database');
   }
-  for (const directory of [dirname(place.data), place.socket]) ensurePrivateDirectory(directory, identity);
-  if (!isInside(place)) createAnchor(real, dirname(place.data));
-  return place;
+  for (const directory of [dirname(location.data), location.socket]) ensurePrivateDirectory(directory, identity);
+  if (!isInside(location)) createAnchor(real, dirname(location.data));
+  return location;
 }
 
 /** Writes the record into the home and, where the data is elsewhere, beside the data. */
-export function recordLocation(place: ServerLocation, connection: { url: string; binaries: string }): void {
-  const record = `${JSON.stringify({ ...place, ...connection }, null, 2)}\n`;
-  writeFileAtomically(recordOf(place.home), record);
-  if (!isInside(place)) writeFileAtomically(join(dirname(place.data), 'place.json'), record);
+export function recordLocation(location: ServerLocation, connection: { url: string; binaries: string }): void {
+  const record = `${JSON.stringify({ ...location, ...connection }, null, 2)}\n`;
+  writeFileAtomically(recordOf(location.home), record);
+  if (!isInside(location)) writeFileAtomically(join(dirname(location.data), 'place.json'), record);
 }
 
-function isInside(place: ServerLocation): boolean {
-  return place.data.startsWith(`${place.home}/`);
+function isInside(location: ServerLocation): boolean {
+  return location.data.startsWith(`${location.home}/`);
 }
 
 /** The data directory of a home's embedded server, if it has one. */
 export function findDataDirectory(home: string): string | undefined {
-  return readPlace(recordOf(home))?.data;
+  return readLocation(recordOf(home))?.data;
 }
 
 function recordOf(home: string): string {
   return join(home, 'database', 'place.json');
 }
 
-function newPlace(home: string, identity: Identity | undefined, stateFolder: string, log: Logger): ServerLocation {
-  return existsSync(recordOf(home)) ? lostPlace(home, stateFolder, log) : choosePlace(home, identity, stateFolder);
+function newLocation(
+  home: string,
+  identity: Identity | undefined,
+  stateDirectory: string,
+  log: Logger,
+): ServerLocation {
+  return existsSync(recordOf(home))
+    ? lostLocation(home, stateDirectory, log)
+    : chooseLocation(home, identity, stateDirectory);
 }
 
 /**
@@ -87,11 +95,11 @@ function newPlace(home: string, identity: Identity | undefined, stateFolder: str
  * neither has a database, it may still exist elsewhere, and starting with an empty one would look like data loss.
  * @throws EMBEDDED_PLACE
  */
-function lostPlace(home: string, stateFolder: string, log: Logger): ServerLocation {
+function lostLocation(home: string, stateDirectory: string, log: Logger): ServerLocation {
   const record = recordOf(home);
-  const folder = foldersIn(stateFolder).find((one) => isAnchored(home, one));
-  const place = folder === undefined ? inside(home) : outside(home, folder);
-  if (!existsSync(place.data)) {
+  const directory = directoriesIn(stateDirectory).find((one) => isAnchored(home, one));
+  const location = directory === undefined ? inside(home) : outside(home, directory);
+  if (!existsSync(location.data)) {
     throw new CodedError(
       'EMBEDDED_PLACE',
       `${record} is damaged, so the location of the database is unknown. ` +
@@ -99,42 +107,46 @@ function lostPlace(home: string, stateFolder: string, log: Logger): ServerLocati
       { record },
     );
   }
-  log.warn({ record, data: place.data }, 'place.json was damaged: rewriting it');
-  return place;
+  log.warn({ record, data: location.data }, 'place.json was damaged: rewriting it');
+  return location;
 }
 
 /**
  * An external location is always a new directory. An existing one for the same path may belong to a renamed home, or
  * another node may be about to remove it.
  */
-function choosePlace(home: string, identity: Identity | undefined, stateFolder: string): ServerLocation {
+function chooseLocation(home: string, identity: Identity | undefined, stateDirectory: string): ServerLocation {
   if (identity === undefined || canEnter(join(home, 'database'), identity)) return inside(home);
-  prepareStateDirectory(stateFolder);
-  return outside(home, join(homesIn(stateFolder), randomBytes(6).toString('hex')));
+  prepareStateDirectory(stateDirectory);
+  return outside(home, join(homesIn(stateDirectory), randomBytes(6).toString('hex')));
 }
 
 function inside(home: string): ServerLocation {
-  return placeIn(join(home, 'database', 'server'), home, createHash('sha256').update(home).digest('hex').slice(0, 12));
+  return locationIn(
+    join(home, 'database', 'server'),
+    home,
+    createHash('sha256').update(home).digest('hex').slice(0, 12),
+  );
 }
 
-function outside(home: string, folder: string): ServerLocation {
-  return placeIn(folder, home, basename(folder));
+function outside(home: string, directory: string): ServerLocation {
+  return locationIn(directory, home, basename(directory));
 }
 
 /** @param name makes the socket directory unique if it has to be in the temporary directory */
-function placeIn(folder: string, home: string, name: string): ServerLocation {
-  const near = join(folder, 'socket');
+function locationIn(directory: string, home: string, name: string): ServerLocation {
+  const near = join(directory, 'socket');
   const fits = Buffer.byteLength(near) <= MAX_SOCKET_DIRECTORY_BYTES;
   const socket = fits ? near : join(shortTemporary(), `potoroo-${name}`);
-  return { version: 1, home, data: join(folder, 'data'), socket };
+  return { version: 1, home, data: join(directory, 'data'), socket };
 }
 
-function homesIn(stateFolder: string): string {
-  return join(stateFolder, 'homes');
+function homesIn(stateDirectory: string): string {
+  return join(stateDirectory, 'homes');
 }
 
-function foldersIn(stateFolder: string): string[] {
-  const homes = homesIn(stateFolder);
+function directoriesIn(stateDirectory: string): string[] {
+  const homes = homesIn(stateDirectory);
   return existsSync(homes) ? readdirSync(homes).map((name) => join(homes, name)) : [];
 }
 
@@ -142,44 +154,44 @@ function foldersIn(stateFolder: string): string[] {
  * A home may be renamed: its data stays where it is, or moves with it. A copy of a home must not share data.
  * @throws EMBEDDED_PLACE
  */
-function recordedPlace(place: ServerLocation, home: string): ServerLocation {
-  if (isInside(place)) return place.home === home ? place : inside(home);
-  if (isElsewhere(place, home)) {
+function recordedLocation(location: ServerLocation, home: string): ServerLocation {
+  if (isInside(location)) return location.home === home ? location : inside(home);
+  if (isElsewhere(location, home)) {
     throw new CodedError(
       'EMBEDDED_PLACE',
-      `${home} is a copy of another home (${place.home} at its last start) and points to the same ` +
+      `${home} is a copy of another home (${location.home} at its last start) and points to the same ` +
         `database. Delete ${home}/database to give the copy a database of its own.`,
-      { home, original: place.home },
+      { home, original: location.home },
     );
   }
-  return { ...place, home };
+  return { ...location, home };
 }
 
 /** True if the data belongs to a home that exists and is not this one. */
-function isElsewhere(place: ServerLocation, home: string): boolean {
-  const folder = dirname(place.data);
-  if (isAnchored(home, folder)) return false;
-  return countAnchorLinks(folder) > ORPHANED_LINK_COUNT || (place.home !== home && isClaimed(place));
+function isElsewhere(location: ServerLocation, home: string): boolean {
+  const directory = dirname(location.data);
+  if (isAnchored(home, directory)) return false;
+  return countAnchorLinks(directory) > ORPHANED_LINK_COUNT || (location.home !== home && isClaimed(location));
 }
 
 /** True if a home still exists at the recorded path and its record points to this data. */
-function isClaimed(place: ServerLocation): boolean {
-  return readPlace(recordOf(place.home))?.data === place.data;
+function isClaimed(location: ServerLocation): boolean {
+  return readLocation(recordOf(location.home))?.data === location.data;
 }
 
 /** The server's user must be able to traverse it, whatever the umask of this process. */
-export function prepareStateDirectory(stateFolder: string): void {
+export function prepareStateDirectory(stateDirectory: string): void {
   try {
-    for (const directory of [stateFolder, homesIn(stateFolder)]) {
+    for (const directory of [stateDirectory, homesIn(stateDirectory)]) {
       mkdirSync(directory, { recursive: true });
       chmodSync(directory, 0o755);
     }
   } catch (cause) {
     throw new CodedError(
       'EMBEDDED_PLACE',
-      `A node that runs as root needs ${stateFolder} for its embedded PostgreSQL (${(cause as Error).message}). ` +
+      `A node that runs as root needs ${stateDirectory} for its embedded PostgreSQL (${(cause as Error).message}). ` +
         'Run the node as another user, or make that directory writable.',
-      { directory: stateFolder },
+      { directory: stateDirectory },
       { cause },
     );
   }
@@ -234,31 +246,31 @@ export function ensurePrivateDirectory(directory: string, identity: Identity | u
 }
 
 /** The record, or undefined if there is none that can be read. */
-function readPlace(path: string): ServerLocation | undefined {
+function readLocation(path: string): ServerLocation | undefined {
   try {
-    const place = JSON.parse(withHandle(path, constants.O_RDONLY, readSmallFile)) as ServerLocation;
-    const complete = [place.home, place.data, place.socket].every((value) => typeof value === 'string');
-    return place.version === 1 && complete ? place : undefined;
+    const location = JSON.parse(withHandle(path, constants.O_RDONLY, readSmallFile)) as ServerLocation;
+    const complete = [location.home, location.data, location.socket].every((value) => typeof value === 'string');
+    return location.version === 1 && complete ? location : undefined;
   } catch {
     return undefined;
   }
 }
 
 /** Finds data in the state directory whose home was deleted or now uses another database. */
-export function findOrphanedLocations(stateFolder: string): ServerLocation[] {
-  const places: ServerLocation[] = [];
-  for (const folder of foldersIn(stateFolder)) {
-    const place = readPlace(join(folder, 'place.json'));
+export function findOrphanedLocations(stateDirectory: string): ServerLocation[] {
+  const locations: ServerLocation[] = [];
+  for (const directory of directoriesIn(stateDirectory)) {
+    const location = readLocation(join(directory, 'place.json'));
     // A home that was restored from a backup is not anchored until it is started.
-    if (place === undefined || countAnchorLinks(folder) !== ORPHANED_LINK_COUNT || isClaimed(place)) continue;
+    if (location === undefined || countAnchorLinks(directory) !== ORPHANED_LINK_COUNT || isClaimed(location)) continue;
     // Do not use the paths in the record for removal, because the server's user can modify it.
-    places.push(outside(place.home, folder));
+    locations.push(outside(location.home, directory));
   }
-  return places;
+  return locations;
 }
 
 /** Deletes an orphaned location, whose server must be stopped. Several nodes can do this concurrently. */
-export function removeLocation(place: ServerLocation): void {
+export function removeLocation(location: ServerLocation): void {
   // The directory that marks it as an orphan is removed last, so an interrupted removal is retried.
-  removeDirectories(place.socket, place.data, dirname(place.data));
+  removeDirectories(location.socket, location.data, dirname(location.data));
 }

@@ -27,7 +27,7 @@ const MAX_LOG_BYTES = 10_000_000;
 
 export interface ServerContext extends ProgramContext {
   readonly binaries: Binaries;
-  readonly place: ServerLocation;
+  readonly location: ServerLocation;
   readonly settings: Readonly<Record<string, string>>;
 }
 
@@ -59,17 +59,17 @@ export async function launch(context: ServerContext): Promise<ChildProcess> {
 }
 
 function spawnServer(context: ServerContext): ChildProcess {
-  const { binaries, place } = context;
+  const { binaries, location } = context;
   const platform = { version: binaries.version, system: process.platform, sharedMemoryBytes: measureSharedMemory() };
   const settings = Object.entries({
     ...serverSettings(platform),
     ...context.settings,
-    unix_socket_directories: place.socket,
+    unix_socket_directories: location.socket,
   });
   const server = [
     binaries.postgres,
     '-D',
-    place.data,
+    location.data,
     ...settings.flatMap(([key, value]) => ['-c', `${key}=${value}`]),
   ];
   const [program, ...options] = [...diesWithParent(), ...server];
@@ -90,7 +90,7 @@ function diesWithParent(): string[] {
 async function untilReady(context: ServerContext, child: ChildProcess, until: number): Promise<'ready' | 'ended'> {
   let waitedMs = 0;
   while (child.exitCode === null && child.signalCode === null && child.pid !== undefined) {
-    const state = readPidFile(context.place.data);
+    const state = readPidFile(context.location.data);
     if (state?.pid === child.pid && ['ready', 'standby'].includes(state.status)) return 'ready';
     if (performance.now() > until) {
       child.kill('SIGKILL');
@@ -108,10 +108,10 @@ async function untilReady(context: ServerContext, child: ChildProcess, until: nu
 export async function shutDown(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const ended = waitForExit(child);
-  for (const [signal, patienceMs] of STOP_STEPS) {
+  for (const [signal, limitMs] of STOP_STEPS) {
     child.kill(signal);
     const timer = new AbortController();
-    const outcome = await Promise.race([ended, sleep(patienceMs, 'patience', { signal: timer.signal })]);
+    const outcome = await Promise.race([ended, sleep(limitMs, 'patience', { signal: timer.signal })]);
     timer.abort();
     if (outcome !== 'patience') return;
   }
@@ -132,9 +132,9 @@ export async function stopOrphanedServer({ data, socket }: ServerLocation, log: 
   const state = readPidFile(data);
   if (state !== undefined && isServerOn(state.pid, data)) {
     log.info({ server_pid: state.pid }, 'stopping a PostgreSQL server left by a killed node');
-    for (const [signal, patienceMs] of STOP_STEPS) {
+    for (const [signal, limitMs] of STOP_STEPS) {
       signalProcess(state.pid, signal);
-      if (await gone(state.pid, data, patienceMs)) return;
+      if (await gone(state.pid, data, limitMs)) return;
     }
   }
   await unserved(socket);
@@ -188,8 +188,8 @@ function signalProcess(pid: number, signal: NodeJS.Signals): void {
   }
 }
 
-async function gone(pid: number, data: string, patienceMs: number): Promise<boolean> {
-  for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += POLL_MS) {
+async function gone(pid: number, data: string, limitMs: number): Promise<boolean> {
+  for (let waitedMs = 0; waitedMs < limitMs; waitedMs += POLL_MS) {
     if (!isServerOn(pid, data)) return true;
     await sleep(POLL_MS);
   }

@@ -85,7 +85,7 @@ export class SnapshotDirectory implements SnapshotSource {
  */
 export async function createSnapshot(
   database: Database,
-  folder: string,
+  directory: string,
   { height, genesis }: { height: bigint; genesis: Genesis },
 ): Promise<SnapshotDirectory> {
   const { stateFrom, latest } = await database.run(Number.POSITIVE_INFINITY, readExtent);
@@ -94,13 +94,13 @@ export async function createSnapshot(
   const chosen = height === 0n ? last : height;
   if (height > 0n) requireUnpruned(height, stateFrom);
   if (chosen < first || chosen > last) throw noHeight(first, last);
-  const unfinished = await mkdtemp(`${folder}.`);
+  const unfinished = await mkdtemp(`${directory}.`);
   try {
     await exportChanges(database, unfinished, chosen);
     const finish = async () => {
       await syncDirectory(unfinished);
-      await rename(unfinished, folder);
-      await syncDirectory(dirname(folder));
+      await rename(unfinished, directory);
+      await syncDirectory(dirname(directory));
     };
     const request = {
       height: chosen,
@@ -108,9 +108,9 @@ export async function createSnapshot(
       windowBlocks: genesis.txWindowBlocks,
       pause: async () => undefined,
     };
-    const place = { begin: async () => new UnfinishedSnapshot(unfinished, finish) };
-    await database.transaction(Number.POSITIVE_INFINITY, (tx) => writeSnapshot(tx, place, request), LONG_ATTEMPT_MS);
-    return await SnapshotDirectory.open(folder);
+    const target = { begin: async () => new UnfinishedSnapshot(unfinished, finish) };
+    await database.transaction(Number.POSITIVE_INFINITY, (tx) => writeSnapshot(tx, target, request), LONG_ATTEMPT_MS);
+    return await SnapshotDirectory.open(directory);
   } finally {
     await rm(unfinished, { recursive: true, force: true });
   }

@@ -53,12 +53,12 @@ export class SnapshotStore {
 
   /** Canonical bytes; null where there is no such snapshot. */
   async manifest(height: bigint): Promise<Uint8Array | null> {
-    return this.#heights.includes(height) ? readIfExists(manifestFile(this.#place(height))) : null;
+    return this.#heights.includes(height) ? readIfExists(manifestFile(this.#directoryOf(height))) : null;
   }
 
   async chunk(height: bigint, index: number): Promise<Uint8Array | null> {
     const isIndex = Number.isInteger(index) && index >= 0 && index < MAX_SNAPSHOT_CHUNKS;
-    return isIndex && this.#heights.includes(height) ? readIfExists(chunkFile(this.#place(height), index)) : null;
+    return isIndex && this.#heights.includes(height) ? readIfExists(chunkFile(this.#directoryOf(height), index)) : null;
   }
 
   /** Reads a manifest. Returns null if it is damaged or has another version. */
@@ -74,8 +74,8 @@ export class SnapshotStore {
 
   /** Starts a new snapshot. */
   async begin(height: bigint): Promise<UnfinishedSnapshot> {
-    const place = this.#place(height);
-    const unfinished = `${place}${UNFINISHED}`;
+    const directory = this.#directoryOf(height);
+    const unfinished = `${directory}${UNFINISHED}`;
     await rm(unfinished, { recursive: true, force: true });
     await mkdir(unfinished);
     return new UnfinishedSnapshot(unfinished, () => this.adopt(unfinished, height));
@@ -84,8 +84,8 @@ export class SnapshotStore {
   /** Adds a complete directory as the snapshot of a height, and prunes the oldest snapshots. */
   async adopt(complete: string, height: bigint): Promise<void> {
     await syncDirectory(complete);
-    await rm(this.#place(height), { recursive: true, force: true });
-    await rename(complete, this.#place(height));
+    await rm(this.#directoryOf(height), { recursive: true, force: true });
+    await rename(complete, this.#directoryOf(height));
     await syncDirectory(this.#directory);
     this.#heights = [...this.#heights.filter((one) => one !== height), height].sort(ascending);
     for (const old of this.#heights.slice(0, -KEPT)) await this.remove(old);
@@ -96,7 +96,7 @@ export class SnapshotStore {
     await this.#delete(String(height));
   }
 
-  #place(height: bigint): string {
+  #directoryOf(height: bigint): string {
     return join(this.#directory, String(height));
   }
 

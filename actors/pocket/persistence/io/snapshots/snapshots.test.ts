@@ -133,7 +133,7 @@ async function shown(actor: TestActor) {
   const accounts = [1, 2, 3, 5, 6, 7, 7_001, 50, ACCOUNTS].map(address);
   const read = await actor.ask.read({ at: null, accounts, pools: [POOL_DAO], replayKeys: Buffer.concat(keys) });
   // The voters' service URLs are not needed.
-  const decided = voters.map(({ address: who, power }) => `${toHex(who)} ${power}`);
+  const decided = voters.map(({ address: voter, power }) => `${toHex(voter)} ${power}`);
   const amounts = read.accounts.map((row) => `${toHex(row.address)} ${row.amount}`).sort();
   const replayed = read.replayed.map(toHex).sort();
   return JSON.stringify({ tip, decided, actors, amounts, replayed, pools: read.pools }, (_key, value: unknown) => {
@@ -145,7 +145,7 @@ async function shown(actor: TestActor) {
 
 describe('snapshots', () => {
   let server: TestServer;
-  const folder = temporaryDirectory();
+  const directory = temporaryDirectory();
   let nodes = 0;
   const actors: TestActor[] = [];
 
@@ -154,9 +154,9 @@ describe('snapshots', () => {
     readonly schema: string;
     readonly snapshots: string;
   }
-  const start = async (place?: { schema: string; snapshots: string }, interval = INTERVAL): Promise<Node> => {
+  const start = async (storage?: { schema: string; snapshots: string }, interval = INTERVAL): Promise<Node> => {
     nodes += 1;
-    const { schema, snapshots } = place ?? { schema: `node_${nodes}`, snapshots: join(folder, `node-${nodes}`) };
+    const { schema, snapshots } = storage ?? { schema: `node_${nodes}`, snapshots: join(directory, `node-${nodes}`) };
     const actor = await startActor(server.url, { schema, snapshots, interval, genesis: GENESIS, timeoutMs: 60_000 });
     actors.push(actor);
     return { actor, schema, snapshots };
@@ -375,7 +375,7 @@ describe('snapshots', () => {
     await begin(manifest);
     await assert.rejects(actor.ask.restoreEnd({}), coded('SNAPSHOT_INCOMPLETE'));
     const first = await chunkOf(origin.actor, 0);
-    const flipped = Uint8Array.from(first, (byte, place) => (place === 100 ? byte ^ 1 : byte));
+    const flipped = Uint8Array.from(first, (byte, storage) => (storage === 100 ? byte ^ 1 : byte));
     for (const [index, chunk] of [
       [0, flipped],
       [1, first],
@@ -417,9 +417,10 @@ describe('snapshots', () => {
       lie(chunk);
       chunks[index] = encodeSnapshotChunk(chunk);
       const info = { hash: sha256(chunks[index]), bytes: chunks[index].length, rows: chunk.values.length };
-      const listed = read.chunks.map((one, place) => (place === index ? { ...one, ...info } : one));
+      const listed = read.chunks.map((one, storage) => (storage === index ? { ...one, ...info } : one));
       await node.actor.ask.restoreBegin({ manifest: encoded({ ...read, chunks: listed }) });
-      for (const [place, bytes] of chunks.entries()) await node.actor.ask.restoreChunk({ index: place, chunk: bytes });
+      for (const [storage, bytes] of chunks.entries())
+        await node.actor.ask.restoreChunk({ index: storage, chunk: bytes });
       await assert.rejects(node.actor.ask.restoreEnd({}), coded(code));
       assert.equal(await shown(node.actor), untouched);
       assert.deepEqual(readdirSync(node.snapshots), []);
@@ -471,13 +472,13 @@ describe('snapshots', () => {
     assert.deepEqual((await node.actor.ask.snapshots({})).heights, [4n, 6n]);
     await shows(node.actor, /potoroo_persistence_snapshot_height 6/);
     await node.actor.stop();
-    const anew = await start({ schema: `${node.schema}_anew`, snapshots: node.snapshots }, 0);
-    assert.deepEqual((await anew.actor.ask.snapshots({})).heights, []);
+    const restarted = await start({ schema: `${node.schema}_anew`, snapshots: node.snapshots }, 0);
+    assert.deepEqual((await restarted.actor.ask.snapshots({})).heights, []);
     assert.deepEqual(readdirSync(node.snapshots), []);
   });
 
   it('do not affect a node that has nowhere to store them', async () => {
-    const snapshots = join(folder, 'a-file');
+    const snapshots = join(directory, 'a-file');
     writeFileSync(snapshots, '');
     const { actor } = await start({ schema: 'placeless', snapshots });
     await grow(actor, HEIGHT + 2n);
@@ -519,12 +520,12 @@ describe('snapshots', () => {
     ];
     for (const { at, waits, restored } of points) {
       it(`after "${at}"${waits ? `, where it writes ${waits}` : ''}: the state is the old or the new one`, async () => {
-        const place = await emptyNode();
-        const lock = waits === undefined ? null : await lockTable(place.schema, waits);
-        const child = await restorer(place, at);
+        const storage = await emptyNode();
+        const lock = waits === undefined ? null : await lockTable(storage.schema, waits);
+        const child = await restorer(storage, at);
         await lock?.waitedFor();
         await kill(child);
-        const starting = start(place);
+        const starting = start(storage);
         await lock?.release();
         const { actor } = await starting;
         assert.equal((await actor.ask.tip({})).height, restored ? HEIGHT : 0n);
@@ -535,11 +536,11 @@ describe('snapshots', () => {
 
     it('at any point in the transaction: the state is the old or the new one', async () => {
       for (const delayMs of [5, 50, 200]) {
-        const place = await emptyNode();
-        const child = await restorer(place, 'ending');
+        const storage = await emptyNode();
+        const child = await restorer(storage, 'ending');
         await new Promise((resolve) => setTimeout(resolve, delayMs));
         await kill(child);
-        const { actor } = await start(place);
+        const { actor } = await start(storage);
         const { height } = await actor.ask.tip({});
         assert.ok(height === 0n || height === HEIGHT, `height ${height}`);
         if (height === 0n) {
@@ -555,21 +556,21 @@ describe('snapshots', () => {
 
   /** A stopped node at genesis. */
   async function emptyNode(): Promise<{ schema: string; snapshots: string }> {
-    const { actor, ...place } = await start();
+    const { actor, ...storage } = await start();
     await actor.stop();
-    return place;
+    return storage;
   }
 
   /** A process that restores a snapshot, run until it prints the given line. */
-  async function restorer(place: { schema: string; snapshots: string }, until: string): Promise<ChildProcess> {
-    const genesis = join(folder, 'genesis.json');
+  async function restorer(storage: { schema: string; snapshots: string }, until: string): Promise<ChildProcess> {
+    const genesis = join(directory, 'genesis.json');
     writeFileSync(genesis, GENESIS);
     // The origin may be writing to its own directory, and opening a store removes unfinished snapshots.
-    const source = join(folder, 'source');
-    if (!readdirSync(folder).includes('source')) await copySnapshot(source);
+    const source = join(directory, 'source');
+    if (!readdirSync(directory).includes('source')) await copySnapshot(source);
     const child = spawn(
       process.execPath,
-      [RESTORER, server.url, place.schema, place.snapshots, source, String(HEIGHT), genesis],
+      [RESTORER, server.url, storage.schema, storage.snapshots, source, String(HEIGHT), genesis],
       { stdio: ['ignore', 'pipe', 'inherit'] },
     );
     for await (const line of createInterface({ input: child.stdout })) if (line === until) return child;

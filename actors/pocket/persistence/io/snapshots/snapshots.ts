@@ -23,7 +23,7 @@ import { SnapshotScheduler } from './snapshot-scheduler.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 
 /** A downloaded snapshot that fails with one of these errors is discarded. */
-const CONDEMNED = ['SNAPSHOT_INVALID', 'STATE_HASH_MISMATCH', 'SNAPSHOT_NOT_NEEDED', 'SNAPSHOT_FORBIDDEN'];
+const PERMANENT_CODES = ['SNAPSHOT_INVALID', 'STATE_HASH_MISMATCH', 'SNAPSHOT_NOT_NEEDED', 'SNAPSHOT_FORBIDDEN'];
 
 export interface SnapshotsOptions {
   /** `<home>/snapshots`. */
@@ -189,7 +189,7 @@ export class Snapshots {
         );
         return state;
       } catch (error) {
-        if (CONDEMNED.some((code) => hasCode(error, code))) await this.#incoming.discard();
+        if (PERMANENT_CODES.some((code) => hasCode(error, code))) await this.#incoming.discard();
         throw error;
       }
     });

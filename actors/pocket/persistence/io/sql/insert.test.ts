@@ -36,7 +36,7 @@ const row = fc.tuple(
 );
 
 type Write = (tx: Transaction, rows: ColumnValue[][]) => Promise<void>;
-const WAYS: Record<string, Write> = {
+const METHODS: Record<string, Write> = {
   COPY: (tx, rows) => copyRows(tx, TARGET, rows),
   'one statement': (tx, rows) =>
     insertRows(
@@ -70,8 +70,8 @@ describe('writing rows', () => {
       select bytes, words, small, large, amount, flag, to_json(list)::text as list, facts::text from sample order by id`,
     );
 
-  for (const [way, write] of Object.entries(WAYS))
-    describe(`by ${way}`, () => {
+  for (const [method, write] of Object.entries(METHODS))
+    describe(`by ${method}`, () => {
       const copy = (rows: ColumnValue[][]) =>
         database.transaction(Number.POSITIVE_INFINITY, async (tx) => {
           await tx()`truncate sample`;

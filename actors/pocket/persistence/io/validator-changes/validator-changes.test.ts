@@ -214,16 +214,16 @@ describe('the record of validator set changes', () => {
   });
 
   it('travels with an exported snapshot, and is verified when that is restored', async () => {
-    const folder = join(server.home, 'exported');
+    const directory = join(server.home, 'exported');
     const snapshot = await withDatabase(server.url, 'potoroo', (one) =>
-      createSnapshot(one, folder, { height: 20n, genesis }),
+      createSnapshot(one, directory, { height: 20n, genesis }),
     );
     const actor = await start('copied');
     await grow(actor, 4n);
     await stop(actor);
     const restore = () =>
       withDatabase(server.url, 'copied', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
-    const file = join(folder, 'validator-changes-0');
+    const file = join(directory, 'validator-changes-0');
     const intact = readFileSync(file);
     writeFileSync(file, encodeSyncResponse({ kind: 'headers', headers: forge(await changesOf(origin)) }));
     await assert.rejects(restore(), { code: 'LIGHT_QC_FOREIGN' });
@@ -233,9 +233,9 @@ describe('the record of validator set changes', () => {
   });
 
   it('keeps a set that was replaced by its predecessor when an exported snapshot is restored', async () => {
-    const folder = join(server.home, 'early');
+    const directory = join(server.home, 'early');
     const snapshot = await withDatabase(server.url, 'potoroo', (one) =>
-      createSnapshot(one, folder, { height: 8n, genesis }),
+      createSnapshot(one, directory, { height: 8n, genesis }),
     );
     await stop(await start('early'));
     await withDatabase(server.url, 'early', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
