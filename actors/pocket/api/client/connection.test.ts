@@ -147,6 +147,13 @@ it("a URL's login and query are sent, and never shown", async () => {
   );
 });
 
+it("hiding a URL's query does not damage the node's error", async () => {
+  const searched = { from: 1, to: 12_345 };
+  const transport = scriptedTransport(() => ({ status: 404, json: { code: 'TX_NOT_FOUND', message: '', searched } }));
+  const error = await new Connection('http://a.invalid?key=1234', { transport }).height().catch((thrown) => thrown);
+  assert.deepEqual([error.code, error.data.searched], ['TX_NOT_FOUND', searched]);
+});
+
 describe('paging', () => {
   const list = defineRoute({
     ...ABOUT,

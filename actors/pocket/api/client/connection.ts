@@ -267,10 +267,11 @@ export class Connection {
       const { status } = response;
       const reported = positionOf(response);
       if (status < 200 || status >= 300) {
-        const text = endpoint.redact(textOf(await this.#read(response, {})));
+        const text = textOf(await this.#read(response, {}));
         const retryAfter = headerOf(response, 'retry-after');
         position = reported;
-        throw responseError(text, { status, url: endpoint.name, ...(retryAfter !== undefined && { retryAfter }) });
+        const data = { status, url: endpoint.name, ...(retryAfter !== undefined && { retryAfter }) };
+        throw responseError(text, data, (quoted) => endpoint.redact(quoted));
       }
       const value = await read(response, endpoint, deadline);
       if (exchange.close) deadline.pause();

@@ -4,10 +4,14 @@ const MAX_MESSAGE_CHARACTERS = 500;
 const MAX_QUOTED_CHARACTERS = 200;
 
 /** The error in a node's JSON, or null. The node may be someone else's, and its text reaches logs and terminals. */
-export function parseNodeError(json: unknown, data: Record<string, unknown> = {}): CodedError | null {
+export function parseNodeError(
+  json: unknown,
+  data: Record<string, unknown> = {},
+  redact = (text: string) => text,
+): CodedError | null {
   const { code, message, searched } = Object(json) as Record<string, unknown>;
   if (typeof code !== 'string' || typeof message !== 'string' || !/^[A-Z][A-Z0-9_]{0,63}$/.test(code)) return null;
-  return new CodedError(code, printable(message, MAX_MESSAGE_CHARACTERS), {
+  return new CodedError(code, printable(redact(message), MAX_MESSAGE_CHARACTERS), {
     ...data,
     ...(searched !== undefined && { searched }),
   });
@@ -17,14 +21,15 @@ export function parseNodeError(json: unknown, data: Record<string, unknown> = {}
 export function responseError(
   text: string,
   data: { readonly url: string; readonly status: number; readonly retryAfter?: string },
+  redact: (text: string) => string,
 ): CodedError {
   try {
-    const error = parseNodeError(JSON.parse(text), data);
+    const error = parseNodeError(JSON.parse(text), data, redact);
     if (error !== null) return error;
   } catch {
     // Not a node's error body: reported as such.
   }
-  const quoted = printable(text, MAX_QUOTED_CHARACTERS);
+  const quoted = printable(redact(text), MAX_QUOTED_CHARACTERS);
   return new CodedError('NODE_ANSWER', `${data.url} returned HTTP status ${data.status}: ${quoted}`, data);
 }
 
