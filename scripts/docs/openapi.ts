@@ -25,7 +25,7 @@ export async function openapiReference(built: string): Promise<string> {
   };
   const { app } = await createApi({
     tip,
-    position: new NodePosition('', tip),
+    position: new NodePosition('', tip, systemClock, async () => false),
     config,
     version,
     genesis: keptText(''),

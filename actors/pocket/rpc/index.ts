@@ -34,9 +34,14 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     metrics,
   });
   exportStandbyMetrics(context.metrics, () => database.standbys);
+  const consensus = context.peer(consensusProtocol);
+  const checkSyncing = async (): Promise<boolean> => {
+    const { syncing, aloneSeconds } = await consensus.ask('state', {});
+    return syncing || aloneSeconds > 0;
+  };
   const parts = {
     tip,
-    position: new NodePosition(networkId, tip),
+    position: new NodePosition(networkId, tip, clock, checkSyncing),
     config,
     version,
     genesis,
@@ -53,7 +58,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     metrics,
     database,
     utility: context.peer(utilityProtocol),
-    consensus: context.peer(consensusProtocol),
+    consensus,
     p2p: context.peer(p2pProtocol),
     persistence: context.peer(persistenceProtocol),
     checkpointer: context.peer(checkpointerProtocol),

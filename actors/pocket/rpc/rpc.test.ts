@@ -408,7 +408,10 @@ test('every response names the network, and the height once it is known, also to
   assert.deepEqual(await positions(), ['test null']);
   const open = await start(healthyPeers(), { cors_origins: ['*'] });
   const { headers } = await call(`${open.url}/v1/version`, { headers: { origin: 'https://explorer.example' } });
-  assert.equal(headers.get('access-control-expose-headers'), 'potoroo-network, potoroo-height, retry-after');
+  assert.equal(
+    headers.get('access-control-expose-headers'),
+    'potoroo-network, potoroo-height, potoroo-syncing, retry-after',
+  );
 });
 
 test('the server has exactly the routes of the table', async () => {

@@ -48,6 +48,7 @@ test('a node that is syncing is refused, with its progress', async (context) => 
     sync: { ...well.sync, state: 'sync_mode', target: 340n },
   }));
   await assert.rejects(client.waitUntilReady(NO_WAIT), { code: 'NODE_SYNCING', message: /of 340\. .*another node/ });
+  assert.equal((await fetch(`${client.url}/v1/version`)).headers.get('potoroo-syncing'), 'true');
 });
 
 test('a node whose consensus does not respond is not taken to be in sync', async (context) => {

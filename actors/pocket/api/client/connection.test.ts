@@ -76,6 +76,12 @@ describe('behind one URL', () => {
     assert.deepEqual([await node.height(), await node.height()], [9n, 10n]);
   });
 
+  it('a new client passes over a node that says that it is syncing, unless there is no other', async () => {
+    const syncing = { json: { height: 2 }, headers: { 'potoroo-syncing': 'true' } };
+    assert.equal(await balancer([syncing, atHeight(9)]).height(), 9n);
+    assert.equal(await balancer([syncing]).height(), 2n);
+  });
+
   it('a chain that was rolled back or replaced is followed, but never another than the configured network', async () => {
     const node = balancer([atHeight(9), atHeight(2, 'new')], { retries: 1 });
     assert.deepEqual([await node.height(), await node.height()], [9n, 2n]);

@@ -6,6 +6,7 @@ import {
   type ResponseOf,
   type ResponseSchema,
   type Route,
+  SYNCING_HEADER,
 } from '../routes/route.ts';
 import { type Abortable, Deadline, sleep } from './abort.ts';
 import type { Endpoint } from './endpoint.ts';
@@ -219,7 +220,9 @@ export class Connection {
         objection =
           unfit ??
           this.#pool.check(endpoint.name, position, minHeight) ??
-          (isInsufficient?.(result) ? new CodedError('NODE_BEHIND', `${endpoint.name} lacks what is needed.`) : null);
+          (isInsufficient?.(result) || this.#pool.doubts(position)
+            ? new CodedError('NODE_BEHIND', `${endpoint.name} lacks what is needed.`)
+            : null);
         const error = objection ?? ('error' in outcome ? outcome.error : null);
         if (error === null || !retries.onFailure(endpoint, error)) return unwrap(outcome);
         endpoint.isAvoided ||= objection !== null || isOutage(error) || error.code === 'NODE_ANSWER';
@@ -335,7 +338,11 @@ function timeoutError({ name }: Endpoint, path: string, ms: number): CodedError 
 }
 
 function positionOf(response: TransportResponse): NodePosition {
-  return { network: headerOf(response, NETWORK_HEADER), height: toHeight(headerOf(response, HEIGHT_HEADER)) };
+  return {
+    network: headerOf(response, NETWORK_HEADER),
+    height: toHeight(headerOf(response, HEIGHT_HEADER)),
+    isSyncing: headerOf(response, SYNCING_HEADER) !== undefined,
+  };
 }
 
 function toHeight(value: unknown): number | undefined {

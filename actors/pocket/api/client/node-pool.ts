@@ -8,6 +8,8 @@ const MAX_URLS = 32;
 const SURVEY_INTERVAL_MS = 10_000;
 /** Nodes that are in sync differ by this many blocks while their responses travel. */
 const SURVEY_LAG_BLOCKS = 2;
+/** Every node may be syncing, so in each such interval only this many responses are passed over for that reason. */
+const MAX_DOUBTS = 4;
 
 /** The URLs of a client, and the network and height that their responses must have. */
 export class NodePool {
@@ -19,6 +21,7 @@ export class NodePool {
   #height = 0;
   #survey: Promise<void> | undefined;
   #surveyedMs = Number.NEGATIVE_INFINITY;
+  #doubts = { count: 0, sinceMs: Number.NEGATIVE_INFINITY };
 
   /** @throws ARGUMENT_INVALID */
   constructor(urls: NodeUrls, network: string | undefined) {
@@ -57,6 +60,14 @@ export class NodePool {
     this.#network ??= network;
     if ((network ?? this.#network) === this.#network) this.#height = Math.max(this.#height, height ?? 0);
     return checkPosition(url, { network, height }, this.#network, minHeight);
+  }
+
+  /** True if another node is worth a try, because this one says that it is syncing. A new client has no other sign. */
+  doubts({ isSyncing }: NodePosition): boolean {
+    if (!isSyncing) return false;
+    const nowMs = performance.now();
+    if (nowMs - this.#doubts.sinceMs > SURVEY_INTERVAL_MS) this.#doubts = { count: 0, sinceMs: nowMs };
+    return ++this.#doubts.count <= MAX_DOUBTS;
   }
 
   /** False for another network, unless it may have replaced the client's: a single URL that names no network. */

@@ -64,8 +64,9 @@ export function headerOf({ headers }: TransportResponse, name: string): string |
 /** One URL, several in order of preference, or a function that returns the current ones before every request. */
 export type NodeUrls = string | readonly string[] | (() => string | readonly string[]);
 
-/** What a response says about the node that gave it. Nodes of earlier releases report neither part. */
+/** What a response says about the node that gave it. Nodes of earlier releases report none of it. */
 export interface NodePosition {
   readonly network?: string | undefined;
   readonly height?: number | undefined;
+  readonly isSyncing?: boolean | undefined;
 }

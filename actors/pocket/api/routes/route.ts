@@ -4,6 +4,8 @@
 export const NETWORK_HEADER = 'potoroo-network';
 /** The node's latest height when the request arrived. The response reflects at least that block. */
 export const HEIGHT_HEADER = 'potoroo-height';
+/** Present while the node knows that it is not in sync. */
+export const SYNCING_HEADER = 'potoroo-syncing';
 
 /** Validates and converts a response. A zod schema is one. */
 export interface ResponseSchema<T> {

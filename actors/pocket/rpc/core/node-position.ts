@@ -1,14 +1,24 @@
-import { HEIGHT_HEADER, NETWORK_HEADER } from '../../api/routes/route.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
 import type { SharedTip } from '../../chain/blocks/shared-tip.ts';
 
-/** The response headers that name the node's network and height. They need no SQL. */
+/** Requests make the node check its sync state at most this often. None waits for the result. */
+const SYNC_CHECK_MS = 1_000;
+
+/** The response headers that name the node's network and height, and say if it is syncing. They need no SQL. */
 export class NodePosition {
   readonly #tip: SharedTip;
   readonly #networkId: string;
   /** Invariant: never above the stored chain. It stands in while persistence hides the tip. */
   #height: bigint | null = null;
+  readonly #clock: Clock;
+  readonly #checkSyncing: () => Promise<boolean>;
+  #isSyncing = false;
+  #checkedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(networkId: string, tip: SharedTip) {
+  constructor(networkId: string, tip: SharedTip, clock: Clock, checkSyncing: () => Promise<boolean>) {
+    this.#clock = clock;
+    this.#checkSyncing = checkSyncing;
     this.#networkId = networkId;
     this.#tip = tip;
   }
@@ -16,8 +26,11 @@ export class NodePosition {
   /** Call it before the request is served, so that the response reflects at least this height. */
   headers(): Record<string, string> {
     this.#height = this.#tip.height ?? this.#height;
-    if (this.#height === null) return { [NETWORK_HEADER]: this.#networkId };
-    return { [NETWORK_HEADER]: this.#networkId, [HEIGHT_HEADER]: String(this.#height) };
+    if (this.#clock.monotonicMs() - this.#checkedMs >= SYNC_CHECK_MS) void this.#check();
+    const headers: Record<string, string> = { [NETWORK_HEADER]: this.#networkId };
+    if (this.#height !== null) headers[HEIGHT_HEADER] = String(this.#height);
+    if (this.#isSyncing) headers[SYNCING_HEADER] = 'true';
+    return headers;
   }
 
   onCommit(height: bigint): void {
@@ -27,5 +40,12 @@ export class NodePosition {
   /** Forgets the height, because the database may now hold a shorter chain. */
   clear(): void {
     this.#height = null;
+  }
+
+  /** The last result stands while consensus does not respond. */
+  async #check(): Promise<void> {
+    this.#checkedMs = Number.POSITIVE_INFINITY;
+    this.#isSyncing = await this.#checkSyncing().catch(() => this.#isSyncing);
+    this.#checkedMs = this.#clock.monotonicMs();
   }
 }

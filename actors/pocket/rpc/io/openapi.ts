@@ -1,11 +1,11 @@
 import swagger from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
-import { HEIGHT_HEADER, NETWORK_HEADER } from '../../api/routes/route.ts';
+import { HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
 
 const DESCRIPTION =
   'Pocket Network V1 routes and shapes. Every error is {code, message}; the codes are in errors.md. ' +
-  `The response header ${NETWORK_HEADER} names the network, and ${HEIGHT_HEADER} a height that the node had committed when the request arrived.`;
+  `The response header ${NETWORK_HEADER} names the network, and ${HEIGHT_HEADER} a height that the node had committed when the request arrived. ${SYNCING_HEADER} is present while the node knows that it is not in sync.`;
 
 /** Serves the OpenAPI document, generated from the route table. */
 export async function registerOpenApi(app: FastifyInstance, version: string): Promise<void> {

@@ -5,7 +5,7 @@ import type * as z from 'zod';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/http/listen.ts';
-import { HEIGHT_HEADER, NETWORK_HEADER } from '../../api/routes/route.ts';
+import { HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
 import type { NodePosition } from '../core/node-position.ts';
@@ -76,7 +76,7 @@ export async function createServer(parts: ServerParts, gate: RequestGate): Promi
   );
   beginRequests(app, gate, parts.position);
   const { cors_origins: origins } = config;
-  const exposedHeaders = [NETWORK_HEADER, HEIGHT_HEADER, 'retry-after'];
+  const exposedHeaders = [NETWORK_HEADER, HEIGHT_HEADER, SYNCING_HEADER, 'retry-after'];
   if (origins.length > 0) await app.register(cors, { origin: origins.includes('*') ? '*' : origins, exposedHeaders });
   // This must follow CORS, because a cross-origin page can read a rejection only if it has the CORS headers.
   admitRequests(app, gate);

@@ -4,7 +4,7 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { genesisStatePath } from '../../../../../runtime/files/home-layout.ts';
 import { type PinnedText, readPinnedText } from '../../../../../runtime/files/pinned-text.ts';
 import { getGenesis, getGenesisState } from '../../../api/routes/node.ts';
-import { HEIGHT_HEADER } from '../../../api/routes/route.ts';
+import { HEIGHT_HEADER, SYNCING_HEADER } from '../../../api/routes/route.ts';
 import { Limiter } from '../../core/limiter.ts';
 import { RPC_ERRORS } from '../../errors.ts';
 import { registerRaw } from '../register.ts';
@@ -31,6 +31,7 @@ function genesisRoute(app: FastifyInstance, genesis: PinnedText): void {
     const bytes = read();
     return reply
       .removeHeader(HEIGHT_HEADER)
+      .removeHeader(SYNCING_HEADER)
       .headers({ etag, 'cache-control': 'public, max-age=3600', 'content-type': 'application/json; charset=utf-8' })
       .send(bytes);
   });
