@@ -69,6 +69,8 @@ export interface CallOptions extends RequestOptions {
   readonly requiredNetwork?: string | undefined;
   /** Refuses the response of a node that reports a lower height. */
   readonly requiredHeight?: bigint | number | undefined;
+  /** Refuses a response or error whose content shows that its node is behind. Released nodes report no height. */
+  readonly isBehind?: ((result: unknown) => boolean) | undefined;
   /** Looks for a node with a better result than this response or error. If there is none, this one stands. */
   readonly isInsufficient?: ((result: unknown) => boolean) | undefined;
   /** Called with the response or error of each try, even if another try replaces it. */
@@ -198,7 +200,7 @@ export class Connection {
   }
 
   async #request<T>(exchange: Exchange<T>): Promise<T> {
-    const { signal, isInsufficient, onTry, close } = exchange;
+    const { signal, isBehind, isInsufficient, onTry, close } = exchange;
     const retries = new Retries(checkRetries(exchange.retries ?? this.#retries));
     const rank = (): Promise<Endpoint[]> => this.#pool.ranked((endpoint) => this.#probe(endpoint));
     const drop = (outcome: Outcome<T> | undefined): void =>
@@ -216,13 +218,14 @@ export class Connection {
         const position: NodePosition = outcome.position;
         const result: unknown = 'value' in outcome ? outcome.value : outcome.error;
         onTry?.(result, position);
-        const unfit = checkPosition(endpoint.name, position, exchange.requiredNetwork, exchange.requiredHeight);
+        const lacking = () => new CodedError('NODE_BEHIND', `${endpoint.name} lacks what is needed.`);
+        const unfit =
+          checkPosition(endpoint.name, position, exchange.requiredNetwork, exchange.requiredHeight) ??
+          (isBehind?.(result) ? lacking() : null);
         objection =
           unfit ??
           this.#pool.check(endpoint.name, position, minHeight) ??
-          (isInsufficient?.(result) || this.#pool.doubts(position)
-            ? new CodedError('NODE_BEHIND', `${endpoint.name} lacks what is needed.`)
-            : null);
+          (isInsufficient?.(result) || this.#pool.doubts(position) ? lacking() : null);
         const error = objection ?? ('error' in outcome ? outcome.error : null);
         if (error === null || !retries.onFailure(endpoint, error)) return unwrap(outcome);
         endpoint.isAvoided ||= objection !== null || isOutage(error) || error.code === 'NODE_ANSWER';
@@ -265,6 +268,7 @@ export class Connection {
         },
         body: json,
         signal: deadline.signal,
+        maxBytes: exchange.maxBytes,
       });
       endpoint.hasResponded = true;
       const { status } = response;

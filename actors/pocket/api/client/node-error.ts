@@ -11,7 +11,7 @@ export function parseNodeError(
 ): CodedError | null {
   const { code, message, searched } = Object(json) as Record<string, unknown>;
   if (typeof code !== 'string' || typeof message !== 'string' || !/^[A-Z][A-Z0-9_]{0,63}$/.test(code)) return null;
-  return new CodedError(code, printable(redact(message), MAX_MESSAGE_CHARACTERS), {
+  return new CodedError(code, printable(redact(message)), {
     ...data,
     ...(searched !== undefined && { searched }),
   });
@@ -42,6 +42,7 @@ export function parseAnswer(url: string, text: string): unknown {
   }
 }
 
-function printable(text: string, maxCharacters: number): string {
+/** Makes a node's text fit for a log or a terminal. */
+export function printable(text: string, maxCharacters = MAX_MESSAGE_CHARACTERS): string {
   return text.slice(0, maxCharacters).replace(/\p{Cc}/gu, ' ');
 }

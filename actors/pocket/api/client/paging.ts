@@ -16,6 +16,11 @@ interface CursorPage {
 
 type CursorRoute = Route<Schema, Schema<unknown, CursorPage>>;
 
+export interface PageOptions extends CallOptions {
+  /** Later pages are left out. Default: no limit. */
+  readonly maxPages?: number | undefined;
+}
+
 export interface CursorOptions extends CallOptions {
   /** Ends without an error where the node's history ends, if it was pruned or started from a snapshot. */
   readonly allowPruned?: boolean | undefined;
@@ -49,7 +54,7 @@ export async function readAllPages<R extends NumberedRoute, Item>(
   route: R,
   request: RequestOf<R>,
   itemsOf: (page: ResponseOf<R>) => readonly Item[],
-  options?: CallOptions,
+  options?: PageOptions,
 ): Promise<Item[]> {
   const { height, per_page = PAGE_ITEMS } = request as { height?: number | bigint; per_page?: number };
   const isAtLatest = !height && 'height' in ((route.request as { shape?: object }).shape ?? {});
@@ -63,7 +68,7 @@ export async function readAllPages<R extends NumberedRoute, Item>(
     }
     const items = itemsOf(response);
     all.push(...items);
-    if (items.length === 0 || page >= total_pages) return all;
+    if (items.length === 0 || page >= total_pages || page === options?.maxPages) return all;
   }
 }
 

@@ -7,6 +7,8 @@ export interface TransportRequest {
   readonly body: Uint8Array | string | null;
   /** Must end the request, and the reading of its response. */
   readonly signal: Signal;
+  /** This request's own limit for its response, for a transport that buffers. */
+  readonly maxBytes?: number | undefined;
 }
 
 export interface TransportResponse {
