@@ -113,9 +113,9 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
   };
 }
 
-/** A backend's URL may have a key anywhere in it. */
+/** The URL of a backend or a node may have a key anywhere in it. */
 const SECRET_KEY =
-  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url$|\.api_keys|^chains(?:\.[^.]+|\..+\.url)?$|^fisherman\.gateways(?!.*application$)/;
+  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url|\.node_url|\.api_keys|^chains(?:\.[^.]+|\..+\.url)?$|^fisherman\.gateways(?!.*application$)/;
 
 /** True if the value at this path must never be printed. Other values only lose the password of a URL. */
 export function isSecret(path: readonly PropertyKey[], overrides: readonly Override[]): boolean {
