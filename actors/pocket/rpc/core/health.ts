@@ -1,8 +1,7 @@
 import type { ActorHealth } from '../../../../runtime/actor/main-protocol.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
 import type { Health, StandbyStatus } from '../../api/routes/node.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
 import { describeUnsupported } from '../../chain/governance/halt.ts';
+import { hashParams } from '../../chain/governance/params-hash.ts';
 import { findUnsupported, type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import type { SyncStatus } from '../../consensus/protocol.ts';
 import type { DeliveryStatus, PendingCause } from '../../utility/protocol.ts';
@@ -154,19 +153,6 @@ function describeDelivery({ overdue, dropped }: DeliveryStatus, syncing: boolean
   if (dropped.length > 0)
     reasons.push(`transactions: DROPPED ${dropped.map(([reason, count]) => `${count} ${reason}`).join(', ')}`);
   return reasons;
-}
-
-function hashParams(params: Params): string {
-  return toHex(
-    sha256(
-      new TextEncoder().encode(
-        [...params]
-          .map(([name, value]) => `${name}=${value}`)
-          .sort()
-          .join('\n'),
-      ),
-    ),
-  );
 }
 
 function answered<T>(finding: ProbeResult<T>): T | undefined {
