@@ -1,7 +1,6 @@
 import type { Transport } from '../../actors/pocket/api/client/transport.ts';
 import { TargetPolicy } from '../../actors/pocket/gateway/io/target-policy.ts';
 import type { LoadedKey } from '../../actors/pocket/keys/keystore.ts';
-import type { NodeApi } from '../../actors/pocket/node-api/node-api.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { HttpClient } from '../../runtime/http/client.ts';
@@ -44,8 +43,7 @@ export async function relayOnce(key: LoadedKey, service: string, options: SendRe
   const node = new NodeClient(url);
   try {
     const session = await node.session(options.application ?? key.address, service);
-    const api: Pick<NodeApi, 'ask'> = { ask: (route, body, schema) => node.requestJson(route, body, schema) };
-    const transport = guardedTransport(new TargetPolicy({ api, clock: systemClock, allowList: allowPrivate }));
+    const transport = guardedTransport(new TargetPolicy({ api: node, clock: systemClock, allowList: allowPrivate }));
     const servicer = options.servicer ?? session.servicers[0]?.address;
     const begunMs = performance.now();
     const request = { service, method, path, body: data };

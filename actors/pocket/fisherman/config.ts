@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { nodeUrlSchema } from '../node-api/config.ts';
 
 const httpUrlSchema = z
   .string()
@@ -90,10 +91,7 @@ export const fishermanConfigSchema = z.strictObject({
     .describe(
       "TCP port of /metrics under `potoroo fisherman start`. 0 selects a free port. Inside a node, the fisherman uses the node's metrics port.",
     ),
-  node_url: httpUrlSchema
-    .or(z.literal(''))
-    .default('')
-    .describe('URL of the node to query and to send reports to. If empty, the node of this home is used.'),
+  node_url: nodeUrlSchema('to query and to send reports to'),
   password_file: z
     .string()
     .default('')

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { Registry } from 'prom-client';
 import { RealLedger } from '../../../test/support/real-ledger.ts';
+import { LaggingBalancer } from '../../../test/support/relays/lagging-balancer.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { NodeApi } from '../node-api/node-api.ts';
 import { silent, testServer } from '../persistence/testing/harness.ts';
@@ -20,7 +21,7 @@ import { Reporter } from './reporter.ts';
 const GENESIS = serviceGenesis({ message_report_fee: '0', message_report_proof_fee: '0' });
 const ID = { fisherman: FISHERMAN.hex, application: APP.hex, service: '0001', session_height: '0' };
 
-test('a report survives a restart at every block, and the history agrees with the chain', async (t) => {
+async function startChain(t: TestContext) {
   const server = await testServer();
   const ledger = await RealLedger.start(server.url, { genesis: GENESIS });
   const pending: Uint8Array[] = [];
@@ -30,14 +31,20 @@ test('a report survives a restart at every block, and the history agrees with th
     return submitReply([{ code: 0, message: '', hash: '' }]);
   };
   Object.assign(peers.persistence, { session: ledger.persistence.ask.session });
-  const node = await startNode(peers, {}, server.url);
-  const api = new NodeApi({ url: node.url, address_file: '' });
+  const node = await startNode(peers, {}, server.url, '', parseGenesis(GENESIS).networkId);
   t.after(async () => {
-    await api.close();
     await node.behaviour.stop();
     await ledger.stop();
     await server.stop();
   });
+  return { server, ledger, pending, node };
+}
+
+test('a report survives a restart at every block, and the history agrees with the chain although a node is behind', async (t) => {
+  const [{ server, ledger, pending, node }, lagging] = await Promise.all([startChain(t), startChain(t)]);
+  const balancer = await LaggingBalancer.start(node.url, lagging.node.url);
+  const api = new NodeApi({ url: balancer.url, address_file: '' });
+  t.after(() => Promise.all([api.close(), balancer.stop()]));
   const seat = { application: APP.address, service: '0001' };
   const { id: sessionId } = await ledger.persistence.ask.session({ ...seat, height: 0n });
   // Each directory has the samples of one servicer: two answers, of which one is correct, and one failure.
@@ -64,8 +71,9 @@ test('a report survives a restart at every block, and the history agrees with th
     }).follow({ height, params });
   for (let height = 1n; height <= 22n; height++) {
     await ledger.advance(pending.splice(0));
+    if (height <= 10n) await lagging.ledger.advance([]);
     await runOnce(restarted, height);
-    if (height <= 11n || height === 22n) await runOnce(downForProof, height);
+    if (height <= 12n || height === 22n) await runOnce(downForProof, height);
     if (height === 22n) await runOnce(downForReport, height);
     if (height !== 10n) continue;
     const late = new Map([[SERVICERS[0].hex, { record: null, isCorrect: false, latencyMs: 0 }]]);

@@ -1,19 +1,20 @@
 import type { Logger } from 'pino';
 import { toErrorRecord } from '../../../runtime/errors.ts';
+import { readAllPages } from '../api/client/paging.ts';
+import { listReports } from '../api/routes/services.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { decodeCountedRelay } from '../chain/relays/counted-relay.ts';
 import { missingProofFine } from '../chain/relays/payment.ts';
 import { decodeRelayMeta } from '../chain/relays/relay.ts';
 import { buildReport, buildReportProof, needsReportProof, reportPay } from '../chain/relays/report-proof.ts';
-import { settlementHeight } from '../chain/relays/windows.ts';
+import type { ReportJson } from '../chain/state/record-json.ts';
 import type { MessageReport } from '../chain/transactions/service-messages.ts';
 import { FeeBudget } from '../node-api/fee-budget.ts';
-import type { NodeApi } from '../node-api/node-api.ts';
+import { type NodeApi, PINNED } from '../node-api/node-api.ts';
 import { type ChainTip, type SessionTerms, termsFinder } from '../node-api/session-terms.ts';
 import { type SignedSubmission, Submitter } from '../node-api/submitter.ts';
 import { type History, isFinished, keyOf, NO_HISTORY, type ReportEntry, withFinished } from './core/history.ts';
 import { readHistory, writeHistory } from './io/history-file.ts';
-import { fetchOpenReports, type OpenReport } from './io/report-api.ts';
 import type { SampleStore, SessionSamples } from './io/sample-store.ts';
 import type { FishermanMetrics } from './metrics.ts';
 
@@ -64,13 +65,15 @@ export class Reporter {
     const findTerms = termsFinder(tip);
     const termsOf = ({ id }: SessionSamples): SessionTerms => findTerms(BigInt(id.session_height));
     const due = store.sessions.filter((session) => tip.height + 1n >= termsOf(session).windows.claimOpen);
-    const open = new Map<string, OpenReport>();
+    const open = new Map<string, ReportJson>();
     for (const fisherman of new Set(due.map(({ id }) => id.fisherman))) {
-      for (const report of await fetchOpenReports(api, fisherman)) open.set(keyOf(report), report);
+      // The reports and balances are those of this height, whichever node responds.
+      const listed = readAllPages(api, listReports, { fisherman, height: tip.height }, (page) => page.reports, PINNED);
+      for (const report of await listed) open.set(keyOf(report), report);
     }
     const reports: PendingReport[] = [];
     for (const session of due) reports.push(...(await this.#close(session)).filter(({ entry }) => !isFinished(entry)));
-    const budget = new FeeBudget('report', tip.params, (address) => this.#submitter.balance(address));
+    const budget = new FeeBudget('report', tip.params, (address) => this.#submitter.balance(address, tip.height));
     for (const { session, entry, isSent } of reports) {
       const { claimClose, proofClose } = termsOf(session).windows;
       const committed = open.get(keyOf(entry));
@@ -103,14 +106,14 @@ export class Reporter {
 
   async #advance(
     report: PendingReport,
-    open: OpenReport | undefined,
+    open: ReportJson | undefined,
     height: bigint,
     terms: SessionTerms,
     budget: FeeBudget,
   ): Promise<void> {
     const { claimClose, proofOpen, proofClose } = terms.windows;
     if (open === undefined) {
-      if (height >= claimClose) return this.#settle(report, height, terms);
+      if (height >= claimClose) return this.#settle(report, terms);
       report.isSent ||= await this.#canProve(report, budget);
       if (report.isSent) await this.#send(report, await this.#signReport(report, terms));
       return;
@@ -139,17 +142,16 @@ export class Reporter {
   }
 
   /** The report is not in the state and can no longer enter it. Works out what became of it. */
-  async #settle(report: PendingReport, height: bigint, terms: SessionTerms): Promise<void> {
-    const reportedAt = await this.#submitter.heightOf((await this.#signReport(report, terms)).hash);
-    if (reportedAt === null) {
+  async #settle(report: PendingReport, terms: SessionTerms): Promise<void> {
+    const { claimOpen, claimClose, proofOpen, proofClose } = terms.windows;
+    const { hash } = await this.#signReport(report, terms);
+    if ((await this.#submitter.heightOf(hash, claimOpen, claimClose)) === null) {
       const reason = report.entry.reason || 'the report was not committed before its window closed';
       return this.#finish(report, { state: 'missed', upokt: '0', reason });
     }
-    // Still open: the pages of reports shifted between two requests, or it has just been committed.
-    if (height < settlementHeight(reportedAt, terms.windows)) return;
     const pay = reportPay(report.message);
     const proof = await this.#signProof(report, terms);
-    if (proof === null || (await this.#submitter.heightOf(proof.hash)) !== null) {
+    if (proof === null || (await this.#submitter.heightOf(proof.hash, proofOpen, proofClose)) !== null) {
       return this.#finish(report, { state: 'paid', upokt: String(pay), reason: '' });
     }
     const reason = report.entry.reason || 'the proof was not committed before its window closed';

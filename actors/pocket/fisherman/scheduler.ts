@@ -2,15 +2,16 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import type { Random } from '../../../runtime/random.ts';
+import { readAllPages } from '../api/client/paging.ts';
+import { listFishermanSessions } from '../api/routes/relays.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Sample } from '../chain/relays/report-proof.ts';
 import type { NodeApi } from '../node-api/node-api.ts';
-import { fetchSession, type Session } from '../node-api/session-api.ts';
+import { fetchSession, OPEN_SESSION, type Session } from '../node-api/session-api.ts';
 import type { FishermanConfig } from './config.ts';
 import { runRound } from './core/round.ts';
 import { type Sampler, toSampler } from './core/samplers.ts';
 import { GatewayClient } from './io/gateway-client.ts';
-import { fetchAssignments } from './io/report-api.ts';
 import type { SampleStore, SessionSamples } from './io/sample-store.ts';
 import type { FishermanMetrics } from './metrics.ts';
 
@@ -108,14 +109,17 @@ export class Scheduler {
     const assignments: Assignment[] = [];
     const counts = { sampled: 0, no_gateway: 0, no_sampler: 0, one_servicer: 0 };
     for (const fisherman of fishermen) {
-      for (const { application, service } of await fetchAssignments(api, fisherman, height)) {
+      const request = { address: fisherman, session_height: height };
+      const listed = await readAllPages(api, listFishermanSessions, request, (page) => page.sessions, OPEN_SESSION);
+      for (const { application, service } of listed) {
         const gateway = this.#gatewayOf(application);
-        const settings = this.#config.services[service];
+        const { services } = this.#config;
+        const settings = Object.hasOwn(services, service) ? services[service] : undefined;
         if (gateway === undefined || settings === undefined) {
           counts[gateway === undefined ? 'no_gateway' : 'no_sampler']++;
           continue;
         }
-        const session = await fetchSession(api, application, service, height).catch((error: unknown) => {
+        const session = await fetchSession(api, application, service, height, OPEN_SESSION).catch((error: unknown) => {
           if (!hasCode(error, 'SESSION_EMPTY')) throw error;
         });
         if (session === undefined || session.servicers.length < 2) {

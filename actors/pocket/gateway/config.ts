@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { parseAddressRule } from '../../../runtime/http/ip-address.ts';
 import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
 import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
+import { nodeUrlSchema } from '../node-api/config.ts';
 import {
   addressSchema,
   batchCallsSchema,
@@ -71,10 +72,7 @@ export const gatewayConfigSchema = z.strictObject({
     .describe(
       "TCP port of /metrics under `potoroo gateway start`. 0 selects a free port. Inside a node, the gateway uses the node's metrics port.",
     ),
-  node_url: z
-    .string()
-    .default('')
-    .describe('URL of the node to query for sessions. If empty, the node of this home is used.'),
+  node_url: nodeUrlSchema('to query for sessions'),
   password_file: z
     .string()
     .default('')

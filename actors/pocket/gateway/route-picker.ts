@@ -12,7 +12,7 @@ import { type Candidate, type SelectionOptions, selectServicer, type Wishes } fr
 import type { ServiceSettings, Settings } from './core/settings.ts';
 import { GATEWAY_ERRORS } from './errors.ts';
 import type { Route } from './io/batch-sender.ts';
-import type { SessionCache } from './io/session-cache.ts';
+import { isNodeOutage, type SessionCache } from './io/session-cache.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { BackendView } from './tracker/core/backend-view.ts';
 import { ChainTracker } from './tracker/core/chain-tracker.ts';
@@ -202,12 +202,11 @@ export class RoutePicker {
         );
       } catch (error) {
         const { code, message } = toErrorRecord(error);
-        const canRetry =
-          code.startsWith('HTTP_') && clock.monotonicMs() + NODE_RETRY_MS < (untilMs ?? 0) && !signal?.aborted;
+        const canRetry = isNodeOutage(code) && clock.monotonicMs() + NODE_RETRY_MS < (untilMs ?? 0) && !signal?.aborted;
+        // The client's own messages contain the node's URL, which is not for the gateway's clients.
+        const reason = code.startsWith('NODE_') ? code : `${code}: ${message}`;
         if (!canRetry)
-          throw new CodedError('GATEWAY_NO_SESSION', `${GATEWAY_ERRORS.GATEWAY_NO_SESSION} ${code}: ${message}`, {
-            cause: code,
-          });
+          throw new CodedError('GATEWAY_NO_SESSION', `${GATEWAY_ERRORS.GATEWAY_NO_SESSION} ${reason}`, { cause: code });
         await sleep(NODE_RETRY_MS);
       }
     }

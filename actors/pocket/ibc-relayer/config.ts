@@ -15,13 +15,15 @@ export const ID_FORMATS = {
 
 const MAX_FALLBACK_URLS = 8;
 
-const url = z
-  .url({ protocol: /^https?$/ })
-  .refine((url) => !/^[^/]*\/\/[^/]*@|[?#]/.test(url), 'must have no user name, password or query');
+const httpUrl = z.url({ protocol: /^https?$/ });
+const cosmosUrl = httpUrl.refine(
+  (url) => !/^[^/]*\/\/[^/]*@|[?#]/.test(url),
+  'must have no user name, password or query',
+);
 const gasPrice = z.string().regex(GAS_PRICE, 'must be an amount and a denomination, such as 0.025uatom');
 const clientId = z.string().regex(ID_FORMATS.client, 'must be an ID like 07-tendermint-0');
 
-const endpoint = {
+const endpointFields = (url: z.ZodURL) => ({
   url: url.describe("A Potoroo node's HTTP API, or a Cosmos node's CometBFT RPC"),
   fallback_urls: z.array(url).max(MAX_FALLBACK_URLS).default([]).describe('Other nodes of the same chain'),
   min_balance: z
@@ -30,13 +32,13 @@ const endpoint = {
     .describe("A lower balance raises the alert. In the fee token's smallest unit"),
   key_file: z.string().min(1).describe('Key of the account that pays the fees. Relative to ibc.json'),
   password_file: z.string().default('').describe('File with the password of the key. Empty if the key is unencrypted'),
-};
+});
 
-const potorooChainSchema = z.strictObject({ type: z.literal('potoroo'), ...endpoint });
+const potorooChainSchema = z.strictObject({ type: z.literal('potoroo'), ...endpointFields(httpUrl) });
 
 const cosmosChainSchema = z.strictObject({
   type: z.literal('cosmos'),
-  ...endpoint,
+  ...endpointFields(cosmosUrl),
   address_prefix: z
     .string()
     .regex(ADDRESS_PREFIX, 'must be lower-case letters and digits, such as cosmos')

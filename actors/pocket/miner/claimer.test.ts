@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { Registry } from 'prom-client';
-import type * as z from 'zod';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
+import { LaggingBalancer } from '../../../test/support/relays/lagging-balancer.ts';
 import { recordsOf } from '../../../test/support/relays/relay-records.ts';
+import type { CallOptions } from '../api/client/connection.ts';
+import type { ResponseSchema } from '../api/routes/route.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { NodeApi } from '../node-api/node-api.ts';
 import type { SessionRequest } from '../persistence/protocol.ts';
@@ -40,20 +42,20 @@ const GENESIS = genesisText(
   },
 );
 
-/** Counts the requests for claims. For an older node it renames the new fields, so that the real node rejects them as unknown. */
+/** Counts the requests for claims. For an older node it makes the real node reject those with the new fields. */
 class CountingApi extends NodeApi {
   claimRequests = 0;
   isOlderNode = false;
 
-  override ask<T>(path: string, body: unknown, shape: z.ZodType<T>): Promise<T> {
-    if (path !== '/v1/query/claims') return super.ask(path, body, shape);
+  override requestJson<T>(path: string, body: unknown, schema: ResponseSchema<T>, options?: CallOptions): Promise<T> {
+    if (path !== '/v1/query/claims') return super.requestJson(path, body, schema, options);
     this.claimRequests++;
-    const renamed = JSON.parse(JSON.stringify(body).replace(/"(servicers|height)"/, '"unknown"'));
-    return super.ask(path, this.isOlderNode ? renamed : body, shape);
+    const isRejected = this.isOlderNode && 'height' in (body as object);
+    return super.requestJson(path, isRejected ? { unknown: 1 } : body, schema, options);
   }
 }
 
-test('the earnings agree with what the chain paid, and all keys share one request', async (t) => {
+async function startChain(t: TestContext) {
   const server = await testServer();
   const ledger = await LedgerNode.start(server, 'potoroo', GENESIS);
   const peers = healthyPeers();
@@ -61,19 +63,24 @@ test('the earnings agree with what the chain paid, and all keys share one reques
   Object.assign(peers.persistence, {
     session: (request: SessionRequest) => ledger.persistence.ask('session', request),
   });
-  const node = await startNode(peers, {}, server.url);
-  const apis: CountingApi[] = [];
+  const node = await startNode(peers, {}, server.url, '', parseGenesis(GENESIS).networkId);
   t.after(async () => {
-    for (const api of apis) await api.close();
     await node.behaviour.stop();
     await ledger.stop();
     await server.stop();
   });
+  return { server, ledger, node };
+}
+
+test('the earnings agree with what the chain paid, also if a node is behind, and all keys share one request', async (t) => {
+  const [{ server, ledger, node }, lagging] = await Promise.all([startChain(t), startChain(t)]);
+  const balancer = await LaggingBalancer.start(node.url, lagging.node.url);
+  t.after(() => balancer.stop());
   const { params } = parseGenesis(GENESIS);
   const { id } = await ledger.persistence.ask('session', { application: app.address, service: '0001', height: 0n });
-  const startMiner = async (name: string, isOlderNode: boolean, sessionId = id) => {
-    const api = Object.assign(new CountingApi({ url: node.url, address_file: '' }), { isOlderNode });
-    apis.push(api);
+  const startMiner = async (name: string, isOlderNode: boolean, sessionId = id, url = node.url) => {
+    const api = Object.assign(new CountingApi({ url, address_file: '' }), { isOlderNode });
+    t.after(() => api.close());
     const logs = await RelayLogStore.open(join(server.home, name), []);
     for (const { address } of servicers) {
       logs.append({
@@ -105,13 +112,27 @@ test('the earnings agree with what the chain paid, and all keys share one reques
     await startMiner('away', false),
   ];
   const foreign = await startMiner('foreign', false, new Uint8Array(32));
+  const [balanced, balancedAway, balancedUpgraded] = [
+    await startMiner('balanced', false, id, balancer.url),
+    await startMiner('balanced-away', false, id, balancer.url),
+    await startMiner('balanced-upgraded', false, id, balancer.url),
+  ];
   for (let height = 1n; height <= 22n; height++) {
     await ledger.decide();
+    if (height <= 10n) await lagging.ledger.decide();
+    await balanced.follow(height);
     await foreign.follow(height);
     await current.follow(height);
     await older.follow(height);
   }
   await away.follow(22n);
+  balancer.hasSyncedNode = false;
+  await assert.rejects(balancedAway.follow(22n), { code: 'NODE_BEHIND' });
+  assert.equal(balancedAway.settled.size, 0, 'a node that is behind settles nothing');
+  balancer.hasSyncedNode = true;
+  await balancedAway.follow(22n);
+  balancer.actsAsReleased = false;
+  await balancedUpgraded.follow(22n);
   assert.equal(current.api.claimRequests, 12, 'one for each of the heights 11 to 22');
 
   assert.match(foreign.settled.get(staked.hex)!.reason, /served on another network/);
@@ -121,7 +142,7 @@ test('the earnings agree with what the chain paid, and all keys share one reques
     balances.map(({ body }) => BigInt(body.balance) - BALANCE),
     [158n, 0n],
   );
-  for (const { settled } of [current, older, away]) {
+  for (const { settled } of [current, older, away, balanced, balancedAway, balancedUpgraded]) {
     const [paid, returned] = servicers.map(({ hex }) => settled.get(hex));
     assert.deepEqual([paid?.state, paid?.upokt, returned?.state], ['paid', '158', 'lost']);
     assert.match(returned!.reason, /returned the amount to the application/);

@@ -84,10 +84,11 @@ export class Claimer {
         if (tip.height >= windows.claimOpen) due.push({ work, rules, windows, key: claimKey(work.id) });
       });
     }
-    const open = await this.#options.api.claims([...new Set(due.map(({ work }) => work.earning.servicer))]);
+    // The claims and balances are those of this height, whichever node responds.
+    const open = await this.#options.api.claims([...new Set(due.map(({ work }) => work.earning.servicer))], tip.height);
     const claims = new Map(open.map((claim) => [keyOf(claim), claim]));
     const fines: Fines = new Map();
-    const budget = new FeeBudget('claim', tip.params, (address) => this.#options.api.balance(address));
+    const budget = new FeeBudget('claim', tip.params, (address) => this.#options.api.balance(address, tip.height));
     for (const { work, windows } of due) {
       const claim = claims.get(keyOf(work.earning));
       if (claim?.proved === false && tip.height < windows.proofClose) budget.reserveProof(claim.servicer);
@@ -138,10 +139,11 @@ export class Claimer {
     }
     // The claim may have been committed and settled while this process was down.
     const { api } = this.#options;
-    const claimedAt = await api.heightOf((await this.#claimOf(work, windows)).hash);
+    const { hash } = await this.#claimOf(work, windows);
+    const claimedAt = await api.heightOf(hash, windows.claimOpen, windows.claimClose);
     if (claimedAt === null) return this.#lose(work, 'the claim was not committed before its window closed');
     const settleHeight = settlementHeight(claimedAt, windows);
-    // Still open: it was missed because the pages of claims shifted between two requests.
+    // Still open: a node of version 0.1 lists the claims of its own height, which may be lower.
     if (tip.height < settleHeight) return;
     const { servicer, application } = work.earning;
     const past = await api.pastClaims({ servicer, application }, claimedAt);
@@ -302,7 +304,8 @@ export class Claimer {
     if (draw !== null && needsProof(work.claimed, draw, rules)) {
       work.earning = { ...work.earning, proof_needed: true };
       // The proof may have been committed while this process was down.
-      if ((await api.heightOf((await this.#proofOf(work, windows, draw)).hash)) !== null) return null;
+      const { hash } = await this.#proofOf(work, windows, draw);
+      if ((await api.heightOf(hash, windows.proofOpen, windows.proofClose)) !== null) return null;
       fines.set(block, fined + fine);
       return 'the proof was not committed before its window closed';
     }

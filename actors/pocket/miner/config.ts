@@ -2,7 +2,7 @@
 export interface MinerStart {
   /** True if the miner runs inside a node, which keeps running if the miner cannot start. */
   readonly isBesideNode: boolean;
-  readonly node_url: string;
+  readonly node_url: string | readonly string[];
   readonly password_file: string;
   readonly claim_below_fee: boolean;
   /** Empty if the logs are not shared. */

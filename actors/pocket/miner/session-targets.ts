@@ -1,9 +1,10 @@
-import { hasCode } from '../../../runtime/errors.ts';
+import { orNull } from '../../../runtime/errors.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { hasRule } from '../chain/governance/versions.ts';
 import { BASE_TARGET, decodeTarget, relayProbability } from '../chain/relays/relay-mining.ts';
 import type { RelayRules } from '../chain/relays/relay-rules.ts';
 import type { SessionWindows } from '../chain/relays/windows.ts';
+import { OPEN_SESSION } from '../node-api/session-api.ts';
 import type { Earning } from './core/earnings.ts';
 import type { ChainApi } from './io/chain-api.ts';
 import type { PendingClaim } from './relay-log-store.ts';
@@ -24,22 +25,21 @@ export class SessionTargets {
   }
 
   /** Adds the target to a session's earnings, unless they have it. @throws the errors of NodeApi */
-  async resolve(work: PendingClaim, rules: RelayRules, { claimClose }: SessionWindows): Promise<void> {
+  async resolve(work: PendingClaim, rules: RelayRules, { lastSettlement }: SessionWindows): Promise<void> {
     if (work.earning.target !== undefined) return;
-    const target = hasRule(rules.version, 'relayMining') ? await this.#fetch(work, claimClose) : null;
+    const target = hasRule(rules.version, 'relayMining') ? await this.#fetch(work, lastSettlement) : null;
     const probability = target === null ? 1 : relayProbability(decodeTarget(target));
     work.earning = { ...work.earning, target: target === null ? '' : toHex(target), probability };
   }
 
-  async #fetch({ id }: PendingClaim, claimClose: bigint): Promise<Uint8Array | null> {
+  async #fetch({ id }: PendingClaim, lastSettlement: bigint): Promise<Uint8Array | null> {
     const key = `${id.service} ${id.sessionHeight}`;
     const known = this.#found.get(key);
     if (known !== undefined) return known;
-    const target = await this.#api.target(id).catch((error: unknown) => {
-      // A wrong target would make a claim that cannot be proved. After the window, no claim is made any more.
-      if (hasCode(error, 'SESSION_UNKNOWN') && this.#height >= claimClose) return null;
-      throw error;
-    });
+    // A wrong target would give a proof that fails. Once every claim is settled, the node forgets the session.
+    const target = await (this.#height < lastSettlement
+      ? this.#api.target(id, OPEN_SESSION)
+      : orNull(this.#api.target(id), 'SESSION_UNKNOWN'));
     this.#found.set(key, target);
     return target;
   }

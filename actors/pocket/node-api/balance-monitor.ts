@@ -3,7 +3,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { submissionFees } from '../chain/transactions/fees.ts';
 import type { ChainView } from './chain-view.ts';
 import { fetchBalance } from './fee-budget.ts';
-import type { NodeApi } from './node-api.ts';
+import type { Caller } from './node-api.ts';
 
 /** A process may hold hundreds of keys, and the warning comes long before a balance runs out. */
 const CHECK_MS = 60_000;
@@ -16,7 +16,7 @@ export interface BalanceMonitorOptions {
   readonly kind: 'claim' | 'report';
   /** Hex addresses of the keys that pay the fees. */
   readonly addresses: readonly string[];
-  readonly api: Pick<NodeApi, 'ask'>;
+  readonly api: Caller;
   readonly chain: Pick<ChainView, 'params'>;
   readonly clock: Clock;
   readonly log: Logger;

@@ -1,15 +1,9 @@
-import * as z from 'zod';
-import { type Params, protocolVersion } from '../chain/governance/protocol-state.ts';
+import { listParams, listSessions } from '../api/routes/governance.ts';
+import { type Params } from '../chain/governance/protocol-state.ts';
 import { hasRule } from '../chain/governance/versions.ts';
 import { type RelayRules, readRelayRules } from '../chain/relays/relay-rules.ts';
-import type { NodeApi } from './node-api.ts';
-
-const paramsSchema = z.array(z.object({ parameter_name: z.string(), parameter_value: z.string() }));
-const sessionsSchema = z.object({
-  sessions: z.array(
-    z.object({ session_height: z.int().min(0).transform(BigInt), params: z.record(z.string(), z.string()) }),
-  ),
-});
+import type { Caller } from './node-api.ts';
+import { hashParams } from '../chain/governance/params-hash.ts';
 
 /** A network that predates relays has this parameter only from the height at which relays begin. */
 const RELAYS_MARKER_PARAM = 'session_grace';
@@ -18,7 +12,7 @@ const REMEMBERED_SESSIONS = 64;
 
 /** A client's copy of the parameters, and of the rules that each recent session began with. */
 export class ChainRules {
-  readonly #api: Pick<NodeApi, 'ask'>;
+  readonly #api: Caller;
   #current: RelayRules | undefined;
   #paramsHash: string | undefined;
   /** By first height, oldest first. */
@@ -26,7 +20,7 @@ export class ChainRules {
   /** The height after the latest known session. */
   #nextStart = 0n;
 
-  constructor(api: Pick<NodeApi, 'ask'>) {
+  constructor(api: Caller) {
     this.#api = api;
   }
 
@@ -53,31 +47,29 @@ export class ChainRules {
    * @param paramsHash from the node's health. Nodes of earlier releases have none, and their parameters never change.
    */
   async update(height: bigint, paramsHash: string | undefined): Promise<void> {
-    let current = this.#current;
-    if (current === undefined || paramsHash !== this.#paramsHash) current = await this.#fetchCurrent();
-    if (
-      current !== undefined &&
-      hasRule(protocolVersion(current.params), 'governance') &&
-      height + 1n >= this.#nextStart
-    ) {
-      await this.#fetchSessions(current.params);
+    const isStale = this.#current === undefined || (paramsHash ?? this.#paramsHash) !== this.#paramsHash;
+    const current = isStale ? await this.#fetchCurrent() : this.#current;
+    if (current !== undefined && hasRule(current.version, 'governance') && height + 1n >= this.#nextStart) {
+      await this.#fetchSessions(current.params, height);
     }
     this.#current = current;
-    this.#paramsHash = paramsHash;
+    // Another node may have given the parameters than the health. If they differ, the next block fetches them again.
+    if (isStale) this.#paramsHash = current && hashParams(current.params);
   }
 
   async #fetchCurrent(): Promise<RelayRules | undefined> {
-    const list = await this.#api.ask('/v1/query/all_chain_params', null, paramsSchema);
+    const list = await this.#api.call(listParams);
     const params = new Map(list.map((one) => [one.parameter_name, one.parameter_value]));
     return params.has(RELAYS_MARKER_PARAM) ? readRelayRules(params, 0n) : undefined;
   }
 
-  async #fetchSessions(params: Params): Promise<void> {
-    const { sessions } = await this.#api.ask('/v1/query/sessions', null, sessionsSchema);
-    for (const { session_height: height, params: own } of sessions) {
+  async #fetchSessions(params: Params, tip: bigint): Promise<void> {
+    const isBehind = (result: unknown): boolean => (result as { height: number }).height < tip;
+    const { sessions } = await this.#api.call(listSessions, undefined, { isBehind });
+    for (const { session_height, params: own } of sessions) {
       const rules = readRelayRules(new Map([...params, ...Object.entries(own)]), 0n);
-      this.#sessions.set(height, rules);
-      this.#nextStart = height + rules.blocksPerSession;
+      this.#sessions.set(BigInt(session_height), rules);
+      this.#nextStart = BigInt(session_height) + rules.blocksPerSession;
     }
     for (const height of [...this.#sessions.keys()].slice(0, -REMEMBERED_SESSIONS)) this.#sessions.delete(height);
   }

@@ -16,14 +16,14 @@ it('misses almost no fast blocks after startup or after a node outage', async ()
   let isAway = false;
   const height = () => Math.floor(clock.monotonicMs() / INTERVAL_MS);
   const health = () => ({ height: height(), block_time: new Date(clock.now()).toISOString() });
-  const ask = async (path: string) => {
+  const call = async ({ path }: { path: string }) => {
     if (isAway) throw new Error('away');
     return path === '/v1/health'
       ? health()
       : [...RELAY_PARAMS].map(([parameter_name, parameter_value]) => ({ parameter_name, parameter_value }));
   };
   const view = new ChainView({
-    api: { ask: ask as never },
+    api: { call: call as never },
     clock,
     log: pino({ level: 'silent' }),
     onHeight: (at) => seen.push(at),
@@ -46,11 +46,24 @@ it('misses almost no fast blocks after startup or after a node outage', async ()
   view.stop();
 });
 
+it('ignores the height of a node that is behind, but follows a rollback', async () => {
+  const clock = new VirtualClock(0);
+  const seen: bigint[] = [];
+  const tips = [50, 20, 51, 40, 41].map((height) => ({ height, block_time: `20${height === 20 ? 20 : 30}-01-01` }));
+  for (const tip of tips.slice(3)) tip.block_time = '2031-01-01';
+  const call = async ({ path }: { path: string }) => (path === '/v1/health' ? tips.shift() : []);
+  const log = pino({ level: 'silent' });
+  new ChainView({ api: { call: call as never }, clock, log, onHeight: (at) => seen.push(at) }).start();
+  do await new Promise(setImmediate);
+  while (tips.length > 0 && clock.step());
+  assert.deepEqual(seen, [50n, 51n, 40n, 41n]);
+});
+
 it('retains no state for a wait that has timed out', async () => {
   setFlagsFromString('--expose-gc');
   const collectGarbage: () => void = runInNewContext('gc');
   const clock = new VirtualClock(0);
-  const view = new ChainView({ api: { ask: async () => assert.fail() }, clock, log: pino({ level: 'silent' }) });
+  const view = new ChainView({ api: { call: async () => assert.fail() }, clock, log: pino({ level: 'silent' }) });
   const heapAfterWaits = async (count: number): Promise<number> => {
     for (let i = 0; i < count; i++) {
       const waiting = view.reached(2n ** 62n, 1);

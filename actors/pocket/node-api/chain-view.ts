@@ -1,22 +1,13 @@
+import assert from 'node:assert/strict';
 import type { Logger } from 'pino';
-import * as z from 'zod';
 import type { Clock } from '../../../runtime/clock.ts';
 import { type CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { getHealth } from '../api/routes/node.ts';
 import { NETWORK_ID } from '../chain/encoding/canonical.ts';
 import type { RelayRules } from '../chain/relays/relay-rules.ts';
 import { ChainRules } from './chain-rules.ts';
 import { networkChangedError } from './network-directory.ts';
-import type { NodeApi } from './node-api.ts';
-
-const healthSchema = z
-  .object({
-    height: z.int(),
-    block_time: z.string(),
-    params_hash: z.string().optional(),
-    network_id: z.string().regex(NETWORK_ID).optional(),
-  })
-  // The time is empty, and the height negative, while the node's database is unavailable.
-  .refine(({ height, block_time }) => height < 0 || !Number.isNaN(Date.parse(block_time)), 'block_time is not a time');
+import { type Caller, convertAnswer } from './node-api.ts';
 
 /** The interval for polling the node's height. It is a fraction of the shortest block time. */
 const POLL_MS = 250;
@@ -27,7 +18,7 @@ const QUIET_MAX_MS = 1_000;
 const RETRY_MS = 1_000;
 
 export interface ChainViewOptions {
-  readonly api: Pick<NodeApi, 'ask'>;
+  readonly api: Caller;
   readonly clock: Clock;
   readonly log: Logger;
   onHeight?(height: bigint): void;
@@ -37,7 +28,7 @@ export interface ChainViewOptions {
 
 /** Follows the tip of the chain by polling a node. */
 export class ChainView {
-  readonly #api: Pick<NodeApi, 'ask'>;
+  readonly #api: Caller;
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #onHeight: (height: bigint) => void;
@@ -121,13 +112,17 @@ export class ChainView {
   async #poll(): Promise<void> {
     let delayMs = POLL_MS;
     try {
-      const { height, block_time, params_hash, network_id } = await this.#api.ask('/v1/health', null, healthSchema);
-      if (network_id !== undefined && !this.#follows(network_id, BigInt(height))) return;
+      const { params_hash, network_id, ...health } = await this.#api.call(getHealth);
+      const [height, timeMs] = [BigInt(health.height), Date.parse(health.block_time)];
+      const hasValidId = network_id === undefined || NETWORK_ID.test(network_id);
+      // The height is negative, and the time empty, while the node's database is unavailable.
+      convertAnswer('health', () => assert((height < 0n || timeMs >= 0) && hasValidId));
+      if (network_id !== undefined && !this.#follows(network_id, height)) return;
       this.#isUnreachable = false;
-      // The height is negative while the node's database is unavailable.
-      if (height >= 0 && BigInt(height) !== this.#height) {
-        await this.#rules.update(BigInt(height), params_hash);
-        this.#advance(BigInt(height), Date.parse(block_time));
+      // A lower block comes from a node that is behind, unless it is newer: then the chain was rolled back.
+      if (height > this.#height || (height >= 0n && height < this.#height && timeMs > this.#blockTimeMs)) {
+        await this.#rules.update(height, params_hash);
+        this.#advance(height, timeMs);
         delayMs = this.#quietMs();
       }
     } catch (error) {

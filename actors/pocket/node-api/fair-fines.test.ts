@@ -26,7 +26,7 @@ test('a claim is admitted only if the balance covers its proof and those of the 
 test('a low balance is reported until the key is funded', async () => {
   const clock = new VirtualClock(0);
   let balance = 199_999;
-  const api = { ask: (async () => ({ balance: BigInt(balance) })) as never };
+  const api = { call: (async () => ({ balance: BigInt(balance) })) as never };
   const monitor = new BalanceMonitor({
     kind: 'claim',
     addresses: ['aa'],
@@ -79,8 +79,9 @@ test("a view notices that its node's network has changed, but not that the node 
   const changes = async (...healths: { height: number; network_id?: string }[]): Promise<number> => {
     const clock = new VirtualClock(0);
     let count = 0;
-    const ask = async (path: string) => (path === '/v1/health' ? { block_time: '2026-01-01', ...healths[0] } : []);
-    new ChainView({ api: { ask: ask as never }, clock, log, onNetworkChanged: () => count++ }).start();
+    const call = async ({ path }: { path: string }) =>
+      path === '/v1/health' ? { block_time: '2026-01-01', ...healths[0] } : [];
+    new ChainView({ api: { call: call as never }, clock, log, onNetworkChanged: () => count++ }).start();
     for (; healths.length > 0; healths.shift()) {
       clock.step();
       await settle();

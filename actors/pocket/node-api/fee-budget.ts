@@ -1,14 +1,15 @@
-import * as z from 'zod';
+import { getBalance } from '../api/routes/accounts.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
 import { submissionFees } from '../chain/transactions/fees.ts';
-import type { NodeApi } from './node-api.ts';
+import { type Caller, PINNED } from './node-api.ts';
 
-/** A balance beyond 2^53 is rounded, which does not matter beside a fee. */
-const balanceSchema = z.object({ balance: z.number().min(0).transform(BigInt) });
-
-/** uPOKT of an account at the tip. @throws the errors of NodeApi */
-export async function fetchBalance(api: Pick<NodeApi, 'ask'>, address: string): Promise<bigint> {
-  return (await api.ask('/v1/query/balance', { address }, balanceSchema)).balance;
+/**
+ * uPOKT of an account. A balance beyond 2^53 is rounded, which does not matter beside a fee.
+ * @param height 0 is the node's tip
+ * @throws the errors of NodeApi
+ */
+export async function fetchBalance(api: Caller, address: string, height = 0n): Promise<bigint> {
+  return BigInt((await api.call(getBalance, { address, height }, PINNED)).balance);
 }
 
 /**

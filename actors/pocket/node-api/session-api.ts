@@ -1,70 +1,72 @@
-import * as z from 'zod';
-import { DEFAULT_PRICES, findPricesProblem, type Prices } from '../chain/relays/price.ts';
+import assert from 'node:assert/strict';
+import { hasCode } from '../../../runtime/errors.ts';
+import type { CallOptions } from '../api/client/connection.ts';
+import type { StakedActor } from '../api/routes/actors.ts';
+import { getSession, type Session as SessionJson } from '../api/routes/relays.ts';
+import { parseAmount } from '../chain/encoding/amounts.ts';
+import { fromHex } from '../chain/encoding/hex.ts';
+import { findPricesProblem } from '../chain/relays/price.ts';
 import { parsePricesJson } from '../chain/state/record-json.ts';
-import type { NodeApi } from './node-api.ts';
-
-const bytesOf = (length: number) =>
-  z
-    .string()
-    .regex(new RegExp(`^[0-9a-f]{${2 * length}}$`))
-    .transform((text): Uint8Array => new Uint8Array(Buffer.from(text, 'hex')));
-
-const actorSchema = z.object({
-  address: bytesOf(20),
-  public_key: bytesOf(32),
-  chains: z.array(z.string()),
-  service_url: z.string(),
-  staked_amount: z
-    .string()
-    .regex(/^[0-9]{1,78}$/)
-    .transform(BigInt),
-  output_addr: bytesOf(20),
-});
-
-const serviceSchema = z
-  .object({
-    compute_units: z.int(),
-    methods: z.array(z.object({ name: z.string(), units: z.int() })),
-    target: z.union([
-      z.literal('').transform(() => null),
-      bytesOf(32).refine((bytes) => bytes.some((byte) => byte !== 0)),
-    ]),
-  })
-  .transform(({ target, ...prices }) => ({ target, prices: parsePricesJson(prices) }))
-  .refine(({ prices }) => findPricesProblem(prices) === null);
-
-/** Nodes of protocol version 1 report no service: a call costs one unit, and every relay counts. */
-const NO_SERVICE: { target: Uint8Array | null; prices: Prices } = { target: null, prices: DEFAULT_PRICES };
-
-const sessionSchema = z
-  .object({
-    session_id: bytesOf(32),
-    session_height: z.int().min(0).transform(BigInt),
-    num_session_blocks: z.int().min(1).transform(BigInt),
-    application: actorSchema.extend({ gateways: z.array(bytesOf(20)) }),
-    servicers: z.array(actorSchema),
-    fishermen: z.array(actorSchema).default([]),
-    service: serviceSchema.optional(),
-  })
-  .transform(({ service = NO_SERVICE, ...session }) => ({ ...session, ...service }));
+import { type Caller, convertAnswer, PINNED } from './node-api.ts';
 
 /**
  * A session as the node reports it. The actors, `prices` and `target` are those from when it began. `target` is null if every
  * relay counts.
  */
-export type Session = z.infer<typeof sessionSchema>;
+export type Session = ReturnType<typeof toSession>;
 export type SessionServicer = Session['servicers'][number];
+
+/** For a session that has begun and is not settled. A node that does not know it is behind. */
+export const OPEN_SESSION = { ...PINNED, isBehind: (result: unknown) => hasCode(result, 'SESSION_UNKNOWN') };
 
 /**
  * @param height any height in the session; 0 selects the session of the next block
  * @throws SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY, RELAYS_NOT_BEGUN, and the errors of NodeApi
  */
-export function fetchSession(
-  api: Pick<NodeApi, 'ask'>,
+export async function fetchSession(
+  api: Caller,
   application: string,
   service: string,
   height: bigint,
+  options?: CallOptions,
 ): Promise<Session> {
-  const request = { app_address: application, chain: service, session_height: Number(height) };
-  return api.ask('/v1/client/get_session', request, sessionSchema);
+  const json = await api.call(
+    getSession,
+    { app_address: application, chain: service, session_height: height },
+    options,
+  );
+  return convertAnswer('session', () => toSession(json));
+}
+
+function toSession({ service, application, ...json }: SessionJson) {
+  const prices = parsePricesJson(service);
+  const target = service.target === '' ? null : toBytes(service.target, 32);
+  assert(json.session_height >= 0 && json.num_session_blocks >= 1 && findPricesProblem(prices) === null);
+  assert(target === null || target.some((byte) => byte !== 0));
+  return {
+    session_id: toBytes(json.session_id, 32),
+    session_height: BigInt(json.session_height),
+    num_session_blocks: BigInt(json.num_session_blocks),
+    application: { ...toActor(application), gateways: (application.gateways ?? []).map((one) => toBytes(one, 20)) },
+    servicers: json.servicers.map(toActor),
+    fishermen: json.fishermen.map(toActor),
+    target,
+    prices,
+  };
+}
+
+function toActor({ address, public_key, chains, service_url, staked_amount, output_addr }: StakedActor) {
+  return {
+    address: toBytes(address, 20),
+    public_key: toBytes(public_key, 32),
+    chains,
+    service_url,
+    staked_amount: parseAmount(staked_amount),
+    output_addr: toBytes(output_addr, 20),
+  };
+}
+
+function toBytes(text: string, length: number): Uint8Array {
+  assert(text.length === 2 * length);
+  return fromHex(text);
 }

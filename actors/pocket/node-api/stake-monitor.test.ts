@@ -7,14 +7,14 @@ import { StakeMonitor } from './stake-monitor.ts';
 
 test('an unstaked key and a staked service without backend are each logged once, and an outage is not', async () => {
   let isAway = true;
-  const ask = async (_path: string, { address }: { address: string }) => {
+  const call = async (_route: unknown, { address }: { address: string }) => {
     if (isAway) throw new CodedError('HTTP_UNREACHABLE', 'away');
     if (address === 'new') throw new CodedError('ACTOR_NOT_FOUND', 'unknown');
     return { chains: ['0021', '0022'], gateways: [], paused_height: -1, unstaking_height: -1 };
   };
   const { log, lines } = recordLog();
   const monitor = new StakeMonitor({
-    api: { ask: ask as never },
+    api: { call: call as never },
     clock: new VirtualClock(),
     log,
     role: 'servicer',

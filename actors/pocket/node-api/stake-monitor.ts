@@ -1,19 +1,12 @@
 import type { Logger } from 'pino';
-import * as z from 'zod';
 import type { Clock } from '../../../runtime/clock.ts';
 import { orNull } from '../../../runtime/errors.ts';
-import type { NodeApi } from './node-api.ts';
+import { ACTOR_ROUTES } from '../api/routes/actors.ts';
+import type { Caller } from './node-api.ts';
 
 /** Stakes change rarely, and a process may have thousands. While none is usable, the check is repeated sooner. */
 const CHECK_MS = 60_000;
 const RECHECK_MS = 2_000;
-
-const actorSchema = z.object({
-  chains: z.array(z.string()).default([]),
-  gateways: z.array(z.string()).default([]),
-  paused_height: z.int().default(-1),
-  unstaking_height: z.int().default(-1),
-});
 
 export type StakeState = 'unknown' | 'staked' | 'unstaked' | 'not_delegated' | 'paused' | 'unstaking';
 
@@ -47,7 +40,7 @@ export interface StakeMonitorOptions {
   readonly gateways?: readonly string[];
   /** A servicer's backends by service. A staked service without one is logged. */
   readonly backends?: ReadonlyMap<string, unknown>;
-  readonly api: Pick<NodeApi, 'ask'>;
+  readonly api: Caller;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -112,14 +105,13 @@ export class StakeMonitor {
 
   async #fetch(address: string): Promise<StakeStatus> {
     const { role, gateways, api } = this.#options;
-    const path = role === 'servicer' ? '/v1/query/servicer' : '/v1/query/app';
-    const actor = await orNull(api.ask(path, { address }, actorSchema), 'ACTOR_NOT_FOUND');
+    const actor = await orNull(api.call(ACTOR_ROUTES[role].get, { address }), 'ACTOR_NOT_FOUND');
     if (actor === null) return { state: 'unstaked', services: [] };
     const services = actor.chains;
     // An unstaking servicer needs no backend any more.
     if (actor.unstaking_height >= 0) return { state: 'unstaking', services: role === 'servicer' ? [] : services };
     if (actor.paused_height >= 0) return { state: 'paused', services };
-    const canSign = gateways?.some((gateway) => gateway === address || actor.gateways.includes(gateway)) ?? true;
+    const canSign = gateways?.some((gateway) => gateway === address || actor.gateways?.includes(gateway)) ?? true;
     return { state: canSign ? 'staked' : 'not_delegated', services };
   }
 }

@@ -1,33 +1,32 @@
-import * as z from 'zod';
-import { orNull } from '../../../runtime/errors.ts';
+import { hasCode, orNull } from '../../../runtime/errors.ts';
+import { printable } from '../api/client/node-error.ts';
+import { type BlockHashes, getBlock, listTxHashes, MAX_HASH_BLOCKS } from '../api/routes/blocks.ts';
+import { broadcastTxSync } from '../api/routes/broadcast.ts';
+import type { SearchedHeights } from '../api/routes/fields.ts';
+import { getHealth } from '../api/routes/node.ts';
+import { getTx } from '../api/routes/transactions.ts';
 import { equalBytes, fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { isAccepted } from '../chain/transactions/submission-codes.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { fetchBalance } from './fee-budget.ts';
-import type { NodeApi } from './node-api.ts';
-import { fetchSession } from './session-api.ts';
+import { type Caller, convertAnswer } from './node-api.ts';
+import { fetchSession, OPEN_SESSION } from './session-api.ts';
 
 /** The chain refuses a claim or report for such a session anyway. */
-const NO_SESSION = ['SESSION_UNKNOWN', 'SESSION_APPLICATION_UNKNOWN', 'SESSION_EMPTY'];
-
-const blockSchema = z.object({ block: z.object({ block_header: z.object({ network_id: z.string() }) }) });
-const hashSchema = z.string().regex(/^[0-9a-f]{64}$/);
-const hashesSchema = z.array(z.object({ block_hash: hashSchema, beacon: hashSchema.optional() }));
-const submitSchema = z.object({ code: z.int(), message: z.string() });
-const txSchema = z.object({ height: z.int().transform(BigInt) });
+const NO_SESSION = ['SESSION_APPLICATION_UNKNOWN', 'SESSION_EMPTY'];
 
 export interface SignedSubmission {
   readonly bytes: Uint8Array;
   readonly hash: Uint8Array;
 }
 
-/** Signs, submits and finds the transactions of a session's claim and proof windows. All methods throw the errors of NodeApi. */
+/** Signs, submits and finds transactions. All methods throw the errors of NodeApi. */
 export class Submitter {
-  readonly #api: Pick<NodeApi, 'ask'>;
+  readonly #api: Caller;
   #networkId: string | undefined;
 
-  constructor(api: Pick<NodeApi, 'ask'>) {
+  constructor(api: Caller) {
     this.#api = api;
   }
 
@@ -37,13 +36,16 @@ export class Submitter {
   }
 
   async networkId(): Promise<string> {
-    this.#networkId ??= (await this.#api.ask('/v1/query/block', {}, blockSchema)).block.block_header.network_id;
+    // The health of a released node may not name its network.
+    this.#networkId ??=
+      (await this.#api.call(getHealth)).network_id ??
+      (await this.#api.call(getBlock, {})).block.block_header.network_id;
     return this.#networkId;
   }
 
-  /** uPOKT of an account at the tip. */
-  balance(address: string): Promise<bigint> {
-    return fetchBalance(this.#api, address);
+  /** uPOKT of an account. @param height 0 is the node's tip */
+  balance(address: string, height = 0n): Promise<bigint> {
+    return fetchBalance(this.#api, address, height);
   }
 
   /**
@@ -52,27 +54,53 @@ export class Submitter {
    */
   async isForeign(sessionId: Uint8Array, application: string, service: string, height: bigint): Promise<boolean> {
     // Height 0 would select the next session.
-    const session = await orNull(fetchSession(this.#api, application, service, height || 1n), ...NO_SESSION);
+    const lookup = fetchSession(this.#api, application, service, height || 1n, OPEN_SESSION);
+    const session = await orNull(lookup, ...NO_SESSION);
     return session !== null && !equalBytes(session.session_id, sessionId);
   }
 
-  /** A block's beacon, which is its hash in protocol version 1. Null if the node does not have the block. */
+  /** A committed block's beacon, which is its hash in protocol version 1. Null if the node has pruned the block. */
   async beacon(height: bigint): Promise<Uint8Array | null> {
-    const answer = this.#api.ask(`/v1/query/tx_hashes?from=${height}&to=${height}`, null, hashesSchema);
-    const [block] = (await orNull(answer, 'HEIGHT_PRUNED')) ?? [];
-    return block === undefined ? null : fromHex(block.beacon ?? block.block_hash);
+    const [block] = await this.#blocks(height, height);
+    return block === undefined ? null : convertAnswer('beacon', () => fromHex(block.beacon ?? block.block_hash));
   }
 
-  /** The height of the block that contains a transaction. Null if there is none. */
-  async heightOf(hash: Uint8Array): Promise<bigint | null> {
-    const answer = this.#api.ask('/v1/query/tx', { hash: toHex(hash) }, txSchema);
-    return (await orNull(answer, 'TX_NOT_FOUND'))?.height ?? null;
+  /**
+   * The height of the block that contains a transaction. Null only if one response shows, for each block from `first` to `last`, that
+   * the transaction is not in it or that the block is pruned.
+   * @param last a committed height
+   */
+  async heightOf(hash: Uint8Array, first: bigint, last: bigint): Promise<bigint | null> {
+    const wanted = toHex(hash);
+    const searchedTo = (result: unknown) => (result as { data?: { searched?: SearchedHeights } }).data?.searched?.to;
+    const isBehind = (result: unknown): boolean => (searchedTo(result) ?? last) < last;
+    try {
+      return BigInt((await this.#api.call(getTx, { hash: wanted }, { isBehind })).height);
+    } catch (error) {
+      if (!hasCode(error, 'TX_NOT_FOUND')) throw error;
+      if (searchedTo(error) !== undefined) return null;
+    }
+    // A released node does not say what it has searched, but its lists of hashes name their blocks.
+    for (let next = first; next <= last; ) {
+      const blocks = await this.#blocks(next, last);
+      const found = blocks.find(({ hashes }) => hashes.includes(wanted));
+      if (found !== undefined) return BigInt(found.height);
+      if (blocks.length === 0) break;
+      next += BigInt(blocks.length);
+    }
+    return null;
   }
 
   /** Returns null if the node accepts the transaction, and the reason otherwise. */
   async submit(transaction: Uint8Array): Promise<{ code: number; message: string } | null> {
-    const request = { raw_hex_bytes: toHex(transaction) };
-    const answer = await this.#api.ask('/v1/client/broadcast_tx_sync', request, submitSchema);
-    return isAccepted(answer.code) ? null : answer;
+    const { code, message } = await this.#api.call(broadcastTxSync, { raw_hex_bytes: toHex(transaction) });
+    return isAccepted(code) ? null : { code, message: printable(message) };
+  }
+
+  /** The first blocks of a committed range: at least one, or none if it is pruned. */
+  async #blocks(from: bigint, last: bigint): Promise<BlockHashes[]> {
+    const to = last - from < MAX_HASH_BLOCKS ? last : from + BigInt(MAX_HASH_BLOCKS - 1);
+    const isBehind = (result: unknown): boolean => Array.isArray(result) && result.length === 0;
+    return (await orNull(this.#api.call(listTxHashes, { from, to }, { isBehind }), 'HEIGHT_PRUNED')) ?? [];
   }
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
 import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
+import { nodeUrlSchema } from '../node-api/config.ts';
 
 const httpUrl = z
   .string()
@@ -107,12 +108,7 @@ export const servicerConfigSchema = z.strictObject({
     .describe(
       "TCP port of /metrics under `potoroo servicer start`. 0 selects a free port. Inside a node, the servicer uses the node's metrics port.",
     ),
-  node_url: z
-    .string()
-    .default('')
-    .describe(
-      'URL of the node to query for sessions and to submit claims to. If empty, the node of this home is used.',
-    ),
+  node_url: nodeUrlSchema('to query for sessions and to submit claims to'),
   password_file: z
     .string()
     .default('')

@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import * as z from 'zod';
+import { submitEvidence } from '../../../actors/pocket/api/routes/checkpoints.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
@@ -11,9 +12,6 @@ import { print, printJson } from '../../terminal/terminal.ts';
 const MAX_FILE_BYTES = 4_000_000;
 
 const fileSchema = z.object({ signed_header: z.string(), validator_set: z.string().optional() });
-const responseSchema = z.looseObject({
-  results: z.array(z.looseObject({ address: z.string(), hash: z.string(), code: z.int(), message: z.string() })),
-});
 
 export function evidenceCommand(): Command {
   return withNode(new Command('evidence'))
@@ -32,9 +30,7 @@ Example:
     )
     .action(async (path: string, flags: QueryFlags) => {
       const request = readEvidence(path);
-      const response = await queryNode(flags, (client) =>
-        client.requestJson('/v1/ibc/evidence', request, responseSchema),
-      );
+      const response = await queryNode(flags, (client) => client.call(submitEvidence, request));
       const { results } = response;
       if (flags.json) printJson(response);
       else

@@ -1,5 +1,6 @@
 import { Command } from 'commander';
-import * as z from 'zod';
+import { listRateLimits } from '../../../actors/pocket/api/routes/ibc.ts';
+import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
@@ -11,31 +12,6 @@ import { parseChannelId } from './options.ts';
 
 /** The most rate limits that a node returns at once. */
 const LIMIT = 1_000;
-
-const amount = z.string().regex(/^\d+$/);
-const quotaSchema = z.looseObject({
-  max: amount.nullable(),
-  used: amount,
-  available: amount.nullable(),
-  releases: z.array(z.looseObject({ time_ms: z.int(), amount })),
-});
-const pageSchema = z.looseObject({
-  height: z.int(),
-  time_ms: z.int(),
-  rate_limits: z.array(
-    z.looseObject({
-      channel_id: z.string(),
-      denom: z.string(),
-      path: z.string().nullable(),
-      window_ms: z.int(),
-      inflow: quotaSchema,
-      outflow: quotaSchema,
-      pending: amount,
-    }),
-  ),
-  next_cursor: z.string().optional(),
-});
-type Page = z.infer<typeof pageSchema>;
 
 export function limitsCommand(): Command {
   return withNode(new Command('limits'))
@@ -53,7 +29,9 @@ Examples:
 `,
     )
     .action(async (channel: string | undefined, flags: QueryFlags) => {
-      const page = await queryNode(flags, (client) => fetchLimits(client, { channel_id: channel, limit: LIMIT }));
+      const page = await queryNode(flags, (client) =>
+        client.call(listRateLimits, { channel_id: channel, limit: LIMIT }),
+      );
       if (flags.json) printJson(page);
       else print(page.rate_limits.length > 0 ? formatLimits(page) : `${channel ?? 'This chain'} has no rate limits.`);
       if (page.next_cursor !== undefined) note(`Only the first ${LIMIT} rate limits are shown. Name a channel.`);
@@ -70,7 +48,7 @@ export async function requireWithinLimit(
   transfer: { channel: string; denom: string; amount: bigint },
 ): Promise<void> {
   const { channel, denom } = transfer;
-  const page = await fetchLimits(client, { channel_id: channel, denom }).catch(() => null);
+  const page = await client.call(listRateLimits, { channel_id: channel, denom }).catch(() => null);
   const outflow = page?.rate_limits[0]?.outflow;
   if (!page || !outflow?.max || transfer.amount <= BigInt(outflow.available ?? 0)) return;
   const { max, available } = outflow;
@@ -85,11 +63,7 @@ export async function requireWithinLimit(
   throw new CodedError('IBC_RATE_LIMITED', text, { channel, denom, available });
 }
 
-function fetchLimits(client: NodeClient, request: object): Promise<Page> {
-  return client.requestJson('/v1/ibc/rate_limits', request, pageSchema);
-}
-
-function formatLimits({ time_ms, rate_limits }: Page): string[] {
+function formatLimits({ time_ms, rate_limits }: ResponseOf<typeof listRateLimits>): string[] {
   const head = ['channel', 'token', 'direction', 'window', 'max', 'used', 'pending', 'available', 'next release'];
   const rows = rate_limits.flatMap((limit) =>
     (['inflow', 'outflow'] as const).map((direction) => {

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import * as z from 'zod';
+import { getIbcSummary } from '../../../actors/pocket/api/routes/ibc.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { clientStatus, expiryNs } from '../../../actors/pocket/ibc-relayer/core/client.ts';
 import type { ChannelSide } from '../../../actors/pocket/ibc-relayer/packet-job.ts';
@@ -13,27 +13,6 @@ import { withChains } from './link.ts';
 
 /** The most items of a list that a node returns. */
 const LIMIT = 1_000;
-
-const text = z.string();
-const summarySchema = z.looseObject({
-  time_ms: z.int(),
-  truncated: z.boolean(),
-  clients: z.array(
-    z.looseObject({ client_id: text, chain_id: text, status: text, latest_height: text, expires_at_ms: z.int() }),
-  ),
-  channels: z.array(
-    z.looseObject({
-      channel_id: text,
-      state: text,
-      client_id: text,
-      chain_id: text,
-      counterparty_channel_id: text,
-      open_packets: z.int(),
-    }),
-  ),
-  escrows: z.array(z.looseObject({ channel_id: text, path: text, amount: text })),
-  denoms: z.array(z.looseObject({ denom: text, path: text, supply: text })),
-});
 
 export function statusCommand(): Command {
   const config = new Option(
@@ -51,9 +30,7 @@ export function statusCommand(): Command {
 }
 
 async function showNode(flags: QueryFlags): Promise<void> {
-  const summary = await queryNode(flags, (client) =>
-    client.requestJson('/v1/ibc/summary', { limit: LIMIT }, summarySchema),
-  );
+  const summary = await queryNode(flags, (client) => client.call(getIbcSummary, { limit: LIMIT }));
   if (flags.json) return printJson(summary);
   const { time_ms, clients, channels, escrows, denoms } = summary;
   if (clients.length === 0) return print('This chain has no IBC clients. `potoroo ibc link` opens a channel.');

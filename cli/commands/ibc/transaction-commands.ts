@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf';
 import { Command } from 'commander';
-import * as z from 'zod';
+import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { MsgRecoverClientSchema } from '../../../actors/pocket/chain/gen/ibc/client_pb.ts';
@@ -83,12 +83,11 @@ Example:
     });
 }
 
-const addressParam = z.object({ parameter_value: z.string().regex(/^(?:[0-9a-f]{40})?$/) });
-
 async function recoveryAddress(flags: SubmitFlags): Promise<string> {
   const request = { param_name: 'ibc_recovery_address' };
-  const param = await queryNode(flags, (client) => client.requestJson('/v1/query/param', request, addressParam));
-  if (param.parameter_value !== '') return param.parameter_value;
+  const param = await queryNode(flags, (client) => client.call(getParam, request));
+  // Any other text would be taken for the name of a key, or the path of a file.
+  if (/^[0-9a-f]{40}$/.test(param.parameter_value)) return param.parameter_value;
   const fix = 'Its owner can set it with `potoroo governance`';
   throw new CodedError(
     'IBC_RECOVERY_DISABLED',

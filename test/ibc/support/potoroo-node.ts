@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import * as z from 'zod';
 import { getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
 import {
   getIbcSummary,
@@ -13,21 +12,19 @@ import type { Message } from '../../../actors/pocket/chain/transactions/messages
 import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
 import { type SignedSubmission, Submitter } from '../../../actors/pocket/node-api/submitter.ts';
 import { orNull } from '../../../runtime/errors.ts';
+import { getTx } from '../../../actors/pocket/api/routes/transactions.ts';
 
 /** The longest list that a node accepts or returns. */
 const LIMIT = 1_000;
 /** Long enough for a node's restart. */
 const VALID_BLOCKS = 200n;
 
-const receiptSchema = z
-  .object({
-    result_code: z.int(),
-    error: z.string().default(''),
-    created: z.array(z.string()).default([]),
-    tx: z.object({ txMsg: z.object({ fee: z.object({ amount: z.string() }) }) }),
-  })
-  .transform(({ tx, result_code, ...rest }) => ({ ...rest, code: result_code, fee: BigInt(tx.txMsg.fee.amount) }));
-export type Receipt = z.infer<typeof receiptSchema>;
+export interface Receipt {
+  readonly code: number;
+  readonly error: string;
+  readonly created: readonly string[];
+  readonly fee: bigint;
+}
 
 export interface SignedTransaction extends SignedSubmission {
   readonly lastHeight: bigint;
@@ -44,7 +41,7 @@ export class PotorooNode {
   }
 
   async height(): Promise<bigint> {
-    return BigInt((await this.#api.ask('/v1/query/height', null, z.object({ height: z.int() }))).height);
+    return this.#api.height();
   }
 
   async sign(message: Message, seed: Uint8Array): Promise<SignedTransaction> {
@@ -61,27 +58,29 @@ export class PotorooNode {
   /** Undefined while the transaction is pending, and null once it has expired. */
   async receipt({ hash, lastHeight }: SignedTransaction): Promise<Receipt | null | undefined> {
     const height = await this.height();
-    const found = await orNull(this.#api.ask('/v1/query/tx', { hash: toHex(hash) }, receiptSchema), 'TX_NOT_FOUND');
-    return found ?? (height >= lastHeight ? null : undefined);
+    const found = await orNull(this.#api.call(getTx, { hash: toHex(hash) }), 'TX_NOT_FOUND');
+    if (found === null) return height >= lastHeight ? null : undefined;
+    const { result_code, error, created = [], tx } = found;
+    return { code: result_code, error, created, fee: BigInt(tx.txMsg.fee.amount) };
   }
 
   /** By denomination, `upokt` included. */
   async balances(address: string): Promise<Map<string, bigint>> {
     const request = { address, limit: LIMIT };
-    const { balances } = await this.#api.ask('/v1/query/token_balances', request, listTokenBalances.response);
+    const { balances } = await this.#api.call(listTokenBalances, request);
     return new Map(balances.map(({ denom, amount }) => [denom, BigInt(amount)]));
   }
 
   /** The uPOKT in the pool `IbcEscrow`, and in all pools and accounts together. */
   async supply(): Promise<{ escrowed: bigint; total: bigint }> {
-    const { pools, total, accounts } = await this.#api.ask('/v1/query/supply', {}, getSupply.response);
+    const { pools, total, accounts } = await this.#api.call(getSupply, {});
     const escrow = pools.find(({ address }) => address === toHex(POOL_IBC_ESCROW));
     return { escrowed: BigInt(escrow?.amount ?? 0), total: BigInt(total.amount) + BigInt(accounts.amount) };
   }
 
   /** Clients, channels, open packets, escrows and the supply of each voucher. */
   summary(): Promise<IbcSummary> {
-    return this.#api.ask('/v1/ibc/summary', { limit: LIMIT }, getIbcSummary.response);
+    return this.#api.call(getIbcSummary, { limit: LIMIT });
   }
 
   /** All values of the trie `ibc` whose keys have this prefix, in hex. */
@@ -89,7 +88,7 @@ export class PotorooNode {
     const entries = new Map<string, string>();
     let cursor: string | undefined;
     do {
-      const page = await this.#api.ask('/v1/ibc/state', { prefix, cursor, limit: LIMIT }, listIbcEntries.response);
+      const page = await this.#api.call(listIbcEntries, { prefix, cursor, limit: LIMIT });
       for (const { key, value } of page.entries) entries.set(key, value);
       cursor = page.next_cursor;
     } while (cursor !== undefined);

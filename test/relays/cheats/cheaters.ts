@@ -119,7 +119,7 @@ export class Cheaters {
 
   async #isClaimed(session: bigint, { hex }: TestKey): Promise<void> {
     await this.#network.until(`the claim of ${hex} on session ${session}`, async () =>
-      (await this.#chain.claims([hex])).find((one) => one.session_height === session),
+      (await this.#chain.claims([hex], 0n)).find((one) => one.session_height === Number(session)),
     );
   }
 

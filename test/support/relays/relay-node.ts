@@ -22,6 +22,9 @@ export function testKey(number: number): TestKey {
 /** The height of every committed transaction: the first that accepts claims for the session of height 20. */
 const CLAIM_HEIGHT = 31;
 
+const PAGE = { page: 1, total_pages: 1 };
+const HASH = toHex(new Uint8Array(32));
+
 /** Sessions of ten blocks, with one block of grace. */
 const PARAMS: ReadonlyMap<string, string> = new Map([
   ...RELAY_PARAMS,
@@ -30,8 +33,8 @@ const PARAMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * A stub of the node API for servicers and gateways. The test sets the height, and so can check any moment of a
- * session. test/node/relays.test.ts runs them with a real chain.
+ * The routes that the relay roles and the IBC relayer use, at a height that the test sets. Like a released node, it does not say which
+ * blocks it has searched for a transaction. test/node/relays.test.ts runs the roles with a real chain.
  */
 export class StandInNode {
   height = 25;
@@ -50,6 +53,8 @@ export class StandInNode {
   readonly unstakedServices = /^x/;
   /** The prices and target that sessions report, by service ID. Other services have none, as in protocol version 1. */
   readonly services = new Map<string, object>();
+  /** Hex values of the IBC state, by key. */
+  readonly ibcState = new Map<string, string>();
   /** The number of requests for each path. */
   readonly queries = new Map<string, number>();
   readonly application = testKey(201);
@@ -64,7 +69,7 @@ export class StandInNode {
       request.on('data', (chunk) => chunks.push(chunk));
       request.on('end', () => {
         const answer = this.#answer(request.url ?? '', Buffer.concat(chunks).toString());
-        response.writeHead('error' in answer ? 404 : 200, { 'content-type': 'application/json' });
+        response.writeHead('isFailure' in answer ? 404 : 200, { 'content-type': 'application/json' });
         response.end(JSON.stringify(answer));
       });
     });
@@ -94,20 +99,25 @@ export class StandInNode {
     return sha3_256(Buffer.from(`${start} ${service}`));
   }
 
-  #answer(path: string, body: string): object {
+  #answer(target: string, body: string): object {
+    const { pathname: path, searchParams } = new URL(target, this.url);
+    const request = body === '' ? Object.fromEntries(searchParams) : JSON.parse(body);
     this.queries.set(path, (this.queries.get(path) ?? 0) + 1);
+    if (request.height > this.height) return failure('BLOCK_NOT_FOUND');
+    if (path === '/v1/query/height') return { height: this.height };
     if (path === '/v1/query/validators') {
-      return { validators: this.validatorUrls.map((serviceUrl) => ({ service_url: serviceUrl })), total_pages: 1 };
+      const validators = this.validatorUrls.map((url) => this.#actor(this.delegate, url, 'validator'));
+      return { validators, total_validators: validators.length, ...PAGE };
     }
-    if (path === '/v1/query/apps') return { apps: [{ address: toHex(this.application.address) }], total_pages: 1 };
+    if (path === '/v1/query/apps') return { apps: [this.#stakedApplication()], total_apps: 1, ...PAGE };
     if (path === '/v1/query/app') {
-      const isStaked = JSON.parse(body).address === toHex(this.application.address);
-      return isStaked
-        ? { chains: ['0021'], gateways: [toHex(this.delegate.address)] }
-        : { error: true, code: 'ACTOR_NOT_FOUND', message: 'no' };
+      const application = this.#stakedApplication();
+      return request.address === application.address ? application : failure('ACTOR_NOT_FOUND');
     }
     if (path === '/v1/health') {
-      return { height: this.height, block_time: new Date(Date.now() - this.ageMs).toISOString() };
+      const tip = { height: this.height, block_time: new Date(Date.now() - this.ageMs).toISOString() };
+      const state = { live: true, ready: true, degraded: false, syncing: false, sync_state: 'synced' };
+      return { ...tip, ...state, reasons: [], peers: 0, network_id: 'test' };
     }
     if (path === '/v1/query/all_chain_params') {
       return [...this.params].map(([parameterName, parameterValue]) => ({
@@ -117,49 +127,42 @@ export class StandInNode {
     }
     if (path === '/v1/query/sessions') {
       const next = this.height + 1 - ((this.height + 1) % 10);
-      return {
-        sessions: [next - 20, next - 10, next].flatMap((start) =>
-          start < 0 ? [] : { session_height: start, params: {} },
-        ),
-      };
+      const sessions = [next - 20, next - 10, next]
+        .filter((start) => start >= 0)
+        .map((start) => ({ session_height: start, session_number: start / 10, num_session_blocks: 10, params: {} }));
+      return { height: this.height, sessions };
     }
-    if (path === '/v1/client/get_session') return this.#session(JSON.parse(body));
-    return this.#chainAnswer(path, body) ?? { error: true, code: 'ROUTE_NOT_FOUND', message: path };
+    if (path === '/v1/client/get_session') return this.#session(request);
+    if (path === '/v1/query/balance') return { balance: 1_000_000_000 };
+    if (path === '/v1/query/claims') return { claims: [], total_claims: 0, ...PAGE };
+    if (path === '/v1/query/report_cards') return { report_cards: [], total_report_cards: 0, ...PAGE };
+    if (path === '/v1/query/servicer') return this.#actor(this.delegate, '', 'servicer');
+    if (path === '/v1/query/tx_hashes') return this.#blocks(Number(request.from), Number(request.to));
+    if (path === '/v1/query/tx')
+      return this.committed.has(request.hash) ? receiptOf(request.hash) : failure('TX_NOT_FOUND');
+    if (path === '/v1/ibc/state') {
+      return { height: this.height, entries: [...this.ibcState].map(([key, value]) => ({ key, value, height: 1 })) };
+    }
+    if (path !== '/v1/client/broadcast_tx_sync') return failure('ROUTE_NOT_FOUND');
+    const hash = toHex(transactionHash(fromHex(request.raw_hex_bytes)));
+    this.submitted.push(hash);
+    return { code: 0, hash, message: '' };
   }
 
-  /** The routes that a miner uses. */
-  #chainAnswer(path: string, body: string): object | undefined {
-    if (path === '/v1/query/balance') return { balance: 1_000_000_000 };
-    if (path === '/v1/query/claims') return { claims: [], total_pages: 1 };
-    if (path === '/v1/query/servicer') return { staked_amount: this.stake };
-    if (path === '/v1/query/block') return { block: { block_header: { network_id: 'test' } } };
-    if (path.startsWith('/v1/query/tx_hashes')) return [{ block_hash: toHex(new Uint8Array(32)) }];
-    if (path === '/v1/query/tx') {
-      const { hash } = JSON.parse(body) as { hash: string };
-      return this.committed.has(hash)
-        ? { hash, height: CLAIM_HEIGHT }
-        : { error: true, code: 'TX_NOT_FOUND', message: hash };
-    }
-    if (path !== '/v1/client/broadcast_tx_sync') return undefined;
-    const { raw_hex_bytes } = JSON.parse(body) as { raw_hex_bytes: string };
-    this.submitted.push(toHex(transactionHash(fromHex(raw_hex_bytes))));
-    return { code: 0, message: '' };
+  #blocks(from: number, to: number): object[] {
+    return Array.from({ length: Math.min(to, this.height) - from + 1 }, (_, i) => {
+      const hashes = from + i === CLAIM_HEIGHT ? [...this.committed] : [];
+      return { height: from + i, block_hash: HASH, state_hash: HASH, timestamp_ms: 0, hashes };
+    });
   }
 
   #session({ app_address, chain, session_height }: { app_address: string; chain: string; session_height: number }) {
     const height = session_height === 0 ? this.height + 1 : session_height;
     const start = height - (height % 10);
+    if (start > this.height + 1) return failure('SESSION_UNKNOWN');
     if (app_address !== toHex(this.application.address) || this.unstakedServices.test(chain)) {
-      return { error: true, code: 'SESSION_APPLICATION_UNKNOWN', message: 'no' };
+      return failure('SESSION_APPLICATION_UNKNOWN');
     }
-    const actor = ({ publicKey, address }: TestKey, serviceUrl: string) => ({
-      address: toHex(address),
-      public_key: toHex(publicKey),
-      chains: ['0021'],
-      service_url: serviceUrl,
-      staked_amount: this.stake,
-      output_addr: toHex(address),
-    });
     return {
       session_id: toHex(this.sessionId(start, chain)),
       session_height: start,
@@ -167,10 +170,35 @@ export class StandInNode {
       session_number: start / 10,
       chain,
       geozone: '',
-      application: { ...actor(this.application, ''), gateways: [toHex(this.delegate.address)] },
-      servicers: this.#servicers.map(({ key, url }) => actor(key, url)),
+      application: this.#stakedApplication(),
+      servicers: this.#servicers.map(({ key, url }) => this.#actor(key, url, 'servicer')),
       fishermen: [],
-      service: this.services.get(chain),
+      service: this.services.has(chain) ? { probability: 1, ...this.services.get(chain) } : undefined,
     };
   }
+
+  #stakedApplication() {
+    return { ...this.#actor(this.application, '', 'application'), gateways: [toHex(this.delegate.address)] };
+  }
+
+  #actor({ publicKey, address }: TestKey, url: string, type: string) {
+    const keys = { address: toHex(address), public_key: toHex(publicKey), output_addr: toHex(address) };
+    const status = { paused_height: -1, unstaking_height: -1, missed_blocks: 0, punished_height: 0 };
+    return { ...keys, ...status, actor_type: type, chains: ['0021'], service_url: url, staked_amount: this.stake };
+  }
+}
+
+function failure(code: string): object {
+  return { isFailure: true, code, message: 'no' };
+}
+
+function receiptOf(hash: string): object {
+  const [fee, signature] = [
+    { amount: '0', denom: 'upokt' },
+    { public_key: '', signature: '' },
+  ];
+  const txMsg = { fee, signature, message: {}, nonce: '', network_id: 'test', valid_until_height: CLAIM_HEIGHT };
+  const position = { height: CLAIM_HEIGHT, index: 0 };
+  const result = { result_code: 0, error: '', signer_addr: '', recipient_addr: '', message_type: '' };
+  return { ...position, ...result, tx: { hash, ...position, txMsg } };
 }

@@ -19,7 +19,7 @@ import { defineRoute } from './route.ts';
 /** Routes for relay sessions and claims. */
 
 /** Servicers in one request for claims. */
-const MAX_SERVICERS = 1_000;
+export const MAX_SERVICERS = 1_000;
 
 const sessionHeight = heightField.describe('Any height within the session. 0 means the session of the next block.');
 

@@ -3,6 +3,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { FailureCache } from '../../../../runtime/http/failure-cache.ts';
 import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
+import type { Session as SessionJson } from '../../api/routes/relays.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { ChainView } from '../../node-api/chain-view.ts';
 import type { NodeApi } from '../../node-api/node-api.ts';
@@ -22,6 +23,11 @@ interface CachedSession {
   readonly lastHeight: bigint;
 }
 
+/** True if the error of a lookup says nothing about the session, so that the same lookup may soon succeed. */
+export function isNodeOutage(code: string): boolean {
+  return code.startsWith('HTTP_') || code === 'NODE_BEHIND';
+}
+
 /** Caches the current session of each application and service. The next session is fetched while the old one still serves. */
 export class SessionCache {
   readonly #api: NodeApi;
@@ -33,7 +39,7 @@ export class SessionCache {
   /** The services of each configured application, as of its latest session. */
   readonly #stakedServices = new Map<string, readonly string[]>();
   readonly #unknownServices = new RateLimiter(UNKNOWN_SERVICE_RATE, MAX_SESSIONS);
-  /** The error of the latest lookup, if it did not reach the node. */
+  /** The error of the latest lookup, if it reached no usable node. */
   #outage: unknown;
 
   constructor(api: NodeApi, chain: ChainView, clock: Clock) {
@@ -95,7 +101,13 @@ export class SessionCache {
         new CodedError('GATEWAY_RATE_EXCEEDED', 'Too many requests for unknown services. Retry in a second.')
       );
     }
-    const fetching = fetchSession(this.#api, application, service, 0n);
+    const { height } = this.#chain;
+    // A node that is behind returns a session that has ended.
+    const isBehind = (result: unknown): boolean => {
+      const { session_height, num_session_blocks } = result as SessionJson;
+      return session_height + num_session_blocks - 1 <= height;
+    };
+    const fetching = fetchSession(this.#api, application, service, 0n, { isBehind });
     this.#pending.set(key, fetching);
     try {
       const session = await fetching;
@@ -105,7 +117,7 @@ export class SessionCache {
       return session;
     } catch (error) {
       const failure = toErrorRecord(error);
-      this.#outage = failure.code.startsWith('HTTP_') ? error : undefined;
+      this.#outage = isNodeOutage(failure.code) ? error : undefined;
       if (this.#outage === undefined) this.#failures.add(key, failure, nowMs + FAILURE_CACHE_MS);
       throw error;
     } finally {

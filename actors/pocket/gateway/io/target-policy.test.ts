@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type * as z from 'zod';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { TargetPolicy } from './target-policy.ts';
 
@@ -8,16 +7,16 @@ import { TargetPolicy } from './target-policy.ts';
 
 function policyOf(validatorUrls: string[] | null, allowList: string[] = []) {
   const node = { validatorUrls, queries: 0, nowMs: 0 };
-  const ask = async <T>(_path: string, _body: unknown, shape: z.ZodType<T>): Promise<T> => {
+  const call = async () => {
     node.queries++;
     if (node.validatorUrls === null) throw new Error('the node is down');
-    return shape.parse({
+    return {
       validators: node.validatorUrls.map((serviceUrl) => ({ service_url: serviceUrl })),
       total_pages: 1,
-    });
+    };
   };
   const clock = { ...systemClock, monotonicMs: () => node.nowMs };
-  return { node, policy: new TargetPolicy({ api: { ask }, clock, allowList }) };
+  return { node, policy: new TargetPolicy({ api: { call: call as never }, clock, allowList }) };
 }
 
 test('non-public servicers are allowed only if no validator is public', async () => {

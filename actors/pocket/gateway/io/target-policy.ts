@@ -1,7 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as z from 'zod';
 import type { Clock } from '../../../../runtime/clock.ts';
 import {
   type AddressRule,
@@ -9,7 +8,8 @@ import {
   isPublicAddress,
   parseAddressRule,
 } from '../../../../runtime/http/ip-address.ts';
-import type { NodeApi } from '../../node-api/node-api.ts';
+import { listValidators } from '../../api/routes/actors.ts';
+import type { Caller } from '../../node-api/node-api.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
 
 /** The validators are read at most this often, and only when a servicer has a non-public address. */
@@ -21,10 +21,8 @@ const MAX_VALIDATORS = 1_000;
 /** Names that do not exist in public DNS. They are not resolved: the name of a stopped container has no record. */
 const LOCAL_NAME = /^[^.]+$|\.(?:localhost|local|internal|lan|home\.arpa|svc|test)$/;
 
-const validatorsSchema = z.object({ validators: z.array(z.object({ service_url: z.string() })), total_pages: z.int() });
-
 export interface TargetPolicyOptions {
-  readonly api: Pick<NodeApi, 'ask'>;
+  readonly api: Caller;
   readonly clock: Clock;
   /** Entries of `gateway.allowed_private_addresses`. */
   readonly allowList: readonly string[];
@@ -35,7 +33,7 @@ export interface TargetPolicyOptions {
  * its operator's own network. Non-public addresses are allowed only if they are on the allow-list or no validator is public.
  */
 export class TargetPolicy {
-  readonly #api: Pick<NodeApi, 'ask'>;
+  readonly #api: Caller;
   readonly #clock: Clock;
   readonly #rules: readonly AddressRule[];
   #isPrivateNetwork = Promise.resolve(false);
@@ -58,7 +56,7 @@ export class TargetPolicy {
   async #refresh(previous: Promise<boolean>): Promise<boolean> {
     this.#refreshAtMs = this.#clock.monotonicMs() + REFRESH_MS;
     try {
-      const page = await this.#api.ask('/v1/query/validators', { per_page: MAX_VALIDATORS }, validatorsSchema);
+      const page = await this.#api.call(listValidators, { per_page: MAX_VALIDATORS });
       if (page.validators.length === 0 || page.total_pages > 1) return false;
       return await areAllPrivate(page.validators.map(({ service_url }) => service_url));
     } catch {

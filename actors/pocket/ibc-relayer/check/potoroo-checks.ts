@@ -1,5 +1,6 @@
 import { orNull } from '../../../../runtime/errors.ts';
-import * as json from '../core/potoroo-json.ts';
+import { getGovernance } from '../../api/routes/governance.ts';
+import { getHealth } from '../../api/routes/node.ts';
 import type { PotorooChain } from '../io/potoroo-chain.ts';
 import { type Checks, checkFunds, checkHead, type Purpose } from './finding.ts';
 
@@ -7,12 +8,12 @@ import { type Checks, checkFunds, checkHead, type Purpose } from './finding.ts';
 export function potorooChecks(chain: PotorooChain, purpose: Purpose): Checks {
   return {
     async node() {
-      const syncState = await chain.api.ask('/v1/health', null, json.syncState);
-      return checkHead(await chain.head(), syncState === 'sync_mode');
+      const { sync_state } = await chain.api.call(getHealth);
+      return checkHead(await chain.head(), sync_state === 'sync_mode');
     },
     async feature() {
-      const features = await chain.api.ask('/v1/query/governance', {}, json.enabledFeatures);
-      if (features.includes('ibc')) return ['ok', 'ibc is on'];
+      const { features } = await chain.api.call(getGovernance, {});
+      if (features.some(({ name, enabled }) => name === 'ibc' && enabled)) return ['ok', 'ibc is on'];
       return ['failed', 'The feature ibc is off. Its owner can turn it on with `potoroo governance feature`.'];
     },
     async checkpoints() {

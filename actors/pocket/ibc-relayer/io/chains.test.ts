@@ -241,7 +241,7 @@ test('the proofs that were fetched before a failure are kept', async (context) =
 
 test('a Potoroo node cannot lead the relayer in circles, or pass off other bytes as a header', async (context) => {
   const entries = [{ key: 'x', value: Buffer.from('07-tendermint-1').toString('hex'), height: 1 }];
-  const body = JSON.stringify({ entries, next_cursor: 'x', signed_header: 'ff' });
+  const body = JSON.stringify({ height: 1, entries, next_cursor: 'x', signed_header: 'ff' });
   const chain = new PotorooChain('pocket', await serve(context, (_, response) => response.end(body)), KEY);
   context.after(() => chain.close());
   await assert.rejects(chain.clientInUse('07-tendermint-0'), { code: 'IBC_ENDPOINT_INVALID' });

@@ -1,10 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import { toBinary } from '@bufbuild/protobuf';
-import type * as z from 'zod';
-import { CodedError, orNull, toErrorRecord } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode, orNull, toErrorRecord } from '../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
+import type { CallOptions } from '../../api/client/connection.ts';
+import { followCursor } from '../../api/client/paging.ts';
+import { getBlock } from '../../api/routes/blocks.ts';
+import { getCheckpoint, getCheckpointValidators, submitEvidence } from '../../api/routes/checkpoints.ts';
+import { getParam } from '../../api/routes/governance.ts';
+import { listIbcEntries, proveIbcKeys } from '../../api/routes/ibc.ts';
+import { getGenesis, getHealth } from '../../api/routes/node.ts';
+import type { RequestOf, ResponseOf, ResponseSchema, Route } from '../../api/routes/route.ts';
+import { type CommittedTx, getTx } from '../../api/routes/transactions.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../chain/encoding/sizes.ts';
 import { type Packet, PacketSchema } from '../../chain/gen/ibc/channel_pb.ts';
 import { SignedHeaderSchema, type ValidatorSet, ValidatorSetSchema } from '../../chain/gen/ibc/cometbft_pb.ts';
@@ -27,8 +35,8 @@ import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
 import { MAX_IBC_MESSAGES } from '../../chain/transactions/ibc-messages.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
-import { NodeApi } from '../../node-api/node-api.ts';
-import { Submitter } from '../../node-api/submitter.ts';
+import { type Caller, convertAnswer, NodeApi, PINNED } from '../../node-api/node-api.ts';
+import { type SignedSubmission, Submitter } from '../../node-api/submitter.ts';
 import { ID_FORMATS, type PotorooChainConfig } from '../config.ts';
 import type {
   Chain,
@@ -42,9 +50,9 @@ import type {
   StoredState,
 } from '../core/chain.ts';
 import { reduceToEvidence } from '../core/evidence.ts';
-import * as json from '../core/potoroo-json.ts';
-import { MAX_READMISSIONS, MAY_BE_TOO_LARGE } from '../core/transactions.ts';
-import { decodeResponse, decodeStored, invalidResponse, quote, updatesIn } from '../core/untrusted.ts';
+import { type Entry, lastNumber, toCommittedHeader, toCreatedIds, toEntry } from '../core/potoroo-responses.ts';
+import { MAY_BE_TOO_LARGE } from '../core/transactions.ts';
+import { decodeResponse, decodeStored, invalidResponse, quote, uint64, updatesIn } from '../core/untrusted.ts';
 import { Endpoints, ignoreOutage, type Warn } from './endpoints.ts';
 import { poll } from './poll.ts';
 
@@ -61,20 +69,39 @@ const RESERVE_TRANSACTIONS = 10n;
 const MAX_SUBSTITUTES = 16;
 /** A genesis file with a million accounts, or a full block in hex. */
 const LARGE_RESPONSE_BYTES = 256 * 2 ** 20;
+/** A height that no node has shown again for this long was false, or was rolled back. */
+const SEEN_HEIGHT_MS = 300_000;
 const ACKNOWLEDGEMENTS = [null, ...ACK_ERRORS].map(encodeAck);
 
-type Receipt = z.infer<typeof json.receipt>;
+type StatePage = ResponseOf<typeof listIbcEntries>;
+
+/** Repeats only a request whose node is behind. Endpoints handles the other failures, as it does for a Cosmos chain. */
+class EndpointApi extends NodeApi {
+  override async requestJson<T>(path: string, body: unknown, schema: ResponseSchema<T>, options?: CallOptions) {
+    try {
+      return await super.requestJson(path, body, schema, { ...options, retries: 0 });
+    } catch (error) {
+      if (!hasCode(error, 'NODE_BEHIND')) throw error;
+      return super.requestJson(path, body, schema, options);
+    }
+  }
+}
 
 /** A Potoroo network, through a node's HTTP API. */
 export class PotorooChain implements Chain {
   readonly name: string;
   readonly proofSpecs = PROOF_SPECS.potoroo;
   readonly limits = { maxMessages: MAX_IBC_MESSAGES, maxBytes: MAX_IBC_TRANSACTION_BYTES - ENVELOPE_BYTES };
-  readonly api: Pick<NodeApi, 'ask'>;
+  readonly api: Caller;
   readonly #endpoints: Endpoints<NodeApi>;
   readonly #submitter: Submitter;
   readonly #seed: () => Promise<Uint8Array>;
   readonly #minBalance: PotorooChainConfig['min_balance'];
+  /**
+   * The newest state that was read or written. An older one would show paid work as undone, or a client without its latest
+   * consensus state, so it is refused.
+   */
+  #seen = { height: 0, atMs: 0 };
 
   constructor(
     name: string,
@@ -84,8 +111,8 @@ export class PotorooChain implements Chain {
     warn?: Warn,
   ) {
     this.name = name;
-    this.#endpoints = new Endpoints([url, ...fallback_urls], (url) => new NodeApi({ url, address_file: '' }), warn);
-    this.api = { ask: (...request) => this.#endpoints.call((api) => api.ask(...request)) };
+    this.#endpoints = new Endpoints([url, ...fallback_urls], (url) => new EndpointApi({ url, address_file: '' }), warn);
+    this.api = { call: (route, ...rest) => this.#endpoints.call((api) => api.call(route, ...rest)) };
     this.#submitter = new Submitter(this.api);
     this.#seed = seed;
     this.#minBalance = min_balance;
@@ -94,29 +121,28 @@ export class PotorooChain implements Chain {
   async head(): Promise<Head> {
     const chainId = await this.#submitter.networkId();
     return this.#endpoints.head(async (api) => {
-      const { height, block_time, network_id = chainId } = await api.ask('/v1/health', null, json.health);
-      return { chainId: network_id, height, timeNs: BigInt(block_time) * NS_PER_MS };
+      const { height, block_time, network_id = chainId } = await api.call(getHealth);
+      const timeNs = convertAnswer('health', () => BigInt(Date.parse(block_time)) * NS_PER_MS);
+      return { chainId: quote(network_id), height: BigInt(height), timeNs };
     });
   }
 
   /** Unstaking is counted in blocks, so this assumes the shortest block interval. */
   async unbondingPeriodNs(): Promise<bigint> {
-    const blocks = await this.api.ask(
-      '/v1/query/param',
-      { param_name: 'validator_unstaking_blocks' },
-      json.integerParam,
-    );
-    const intervalMs = await this.api.ask('/v1/genesis', null, json.shortestBlockIntervalMs, LARGE_RESPONSE_BYTES);
-    return blocks * BigInt(intervalMs) * NS_PER_MS;
+    const blocks = await this.#integerParam('validator_unstaking_blocks');
+    // With the defaults of the genesis format.
+    const toIntervalMs = ({ block_interval_ms = 500, empty_block_interval_ms = 1_000 }: Record<string, unknown>) =>
+      uint64.parse(String(Math.min(Number(block_interval_ms), Number(empty_block_interval_ms))));
+    const intervalMs = await this.#call(getGenesis, undefined, toIntervalMs, { maxBytes: LARGE_RESPONSE_BYTES });
+    return blocks * intervalMs * NS_PER_MS;
   }
 
   latestHeader(): Promise<CommittedHeader> {
-    return this.api.ask('/v1/ibc/checkpoint', {}, json.checkpoint);
+    return this.#call(getCheckpoint, {}, toCommittedHeader);
   }
 
   header(height: bigint): Promise<CommittedHeader | null> {
-    const answer = this.api.ask('/v1/ibc/checkpoint', { height: Number(height) }, json.checkpoint);
-    return orNull(answer, 'CHECKPOINT_NOT_FOUND');
+    return orNull(this.#call(getCheckpoint, { height }, toCommittedHeader), 'CHECKPOINT_NOT_FOUND');
   }
 
   /** Of old checkpoints, a node keeps only those that change the validator set. */
@@ -140,7 +166,7 @@ export class PotorooChain implements Chain {
   }
 
   #validatorSet(height: bigint): Promise<Uint8Array> {
-    return this.api.ask('/v1/ibc/validators', { height: Number(height) }, json.validatorSet);
+    return this.#call(getCheckpointValidators, { height }, ({ validator_set }) => fromHex(validator_set));
   }
 
   async read(key: string): Promise<Uint8Array | null> {
@@ -148,7 +174,13 @@ export class PotorooChain implements Chain {
   }
 
   prove(keys: readonly string[]): Promise<Proofs> {
-    return this.api.ask('/v1/ibc/proofs', { keys }, json.proofs);
+    return this.#call(proveIbcKeys, { keys: [...keys] }, ({ checkpoint, proofs }) => ({
+      signedHeader: toCommittedHeader(checkpoint),
+      values: proofs.map(({ value, proof }) => ({
+        value: value === null ? null : fromHex(value),
+        proof: fromHex(proof),
+      })),
+    }));
   }
 
   async clientInUse(clientId: string): Promise<string> {
@@ -168,8 +200,8 @@ export class PotorooChain implements Chain {
     limit: number,
   ): Promise<Page<StoredState>> {
     const { items, next } = await this.#list(consensusStatePrefix(clientId, revision), cursor, limit);
-    const toState = ({ key, value }: json.Entry) => ({
-      height: json.lastNumber(key),
+    const toState = ({ key, value }: Entry) => ({
+      height: lastNumber(key),
       state: decodeStored(ConsensusStateSchema, value),
     });
     return { items: items.map(toState), next };
@@ -178,7 +210,7 @@ export class PotorooChain implements Chain {
   async commitments(channelId: string, cursor: string | null, limit: number): Promise<Page<Commitment>> {
     const prefix = commitmentKey({ portId: TRANSFER_PORT, channelId }, 0n).slice(0, -1);
     const { items, next } = await this.#list(prefix, cursor, limit);
-    return { items: items.map(({ key, value }) => ({ sequence: json.lastNumber(key), hash: value })), next };
+    return { items: items.map(({ key, value }) => ({ sequence: lastNumber(key), hash: value })), next };
   }
 
   async packets(channel: string, sequences: readonly bigint[], found: Packet[] = []): Promise<Packet[]> {
@@ -189,7 +221,7 @@ export class PotorooChain implements Chain {
 
   async received(channelId: string, sequences: readonly bigint[]): Promise<Set<bigint>> {
     const keys = sequences.map((sequence) => receiptKey({ portId: TRANSFER_PORT, channelId }, sequence));
-    return new Set((await this.#entries('ibc', keys)).map(({ key }) => json.lastNumber(key)));
+    return new Set((await this.#entries('ibc', keys)).map(({ key }) => lastNumber(key)));
   }
 
   async acknowledgements(): Promise<readonly Uint8Array[]> {
@@ -201,13 +233,14 @@ export class PotorooChain implements Chain {
     const key = height === undefined ? clientStateKey(clientId) : consensusStateKey(clientId, height);
     const [entry] = await this.#entries('ibc', [key]);
     if (entry === undefined) return [];
-    const answer = this.api.ask(
-      '/v1/query/block',
+    const options = { ...PINNED, maxBytes: LARGE_RESPONSE_BYTES };
+    const answer = this.#call(
+      getBlock,
       { height: entry.height },
-      json.blockTransactions,
-      LARGE_RESPONSE_BYTES,
+      ({ block }) => block.transactions.map(fromHex),
+      options,
     );
-    const transactions = (await orNull(answer, 'HEIGHT_PRUNED', 'BLOCK_NOT_FOUND')) ?? [];
+    const transactions = (await orNull(answer, 'HEIGHT_PRUNED')) ?? [];
     return transactions.flatMap((bytes) => {
       const { message } = decodeTransaction(bytes);
       return message.type === 'utility.MessageIbc' ? updatesIn(message.messages.map(packIbcMessage), clientId) : [];
@@ -222,7 +255,7 @@ export class PotorooChain implements Chain {
       signer: addressOf(publicKeyOf(seed)),
     };
     const lastHeight = (await this.head()).height + VALID_BLOCKS;
-    const { bytes, hash } = await this.#submitter
+    const signed = await this.#submitter
       .sign(message, randomBytes(12).toString('hex'), lastHeight, seed)
       .catch((error: unknown) => {
         const isMalformed = error instanceof CodedError && error.code.startsWith('TX_');
@@ -230,7 +263,8 @@ export class PotorooChain implements Chain {
           ? new CodedError('IBC_TX_FAILED', `${error.code}: ${error.message}`, MAY_BE_TOO_LARGE)
           : error;
       });
-    const refusal = await this.#submitter.submit(bytes).catch((error: unknown) => {
+    const hash = toHex(signed.hash);
+    const refusal = await this.#submitter.submit(signed.bytes).catch((error: unknown) => {
       const { code, message, data } = toErrorRecord(error);
       if (data.status === 413) throw new CodedError('IBC_TX_FAILED', message, MAY_BE_TOO_LARGE);
       // The node may have taken the transaction before the connection broke.
@@ -242,54 +276,59 @@ export class PotorooChain implements Chain {
       const problem = `The node rejected the transaction: ${quote(refusal.message)}`;
       throw new CodedError('IBC_TX_REJECTED', problem, MAY_BE_TOO_LARGE);
     }
-    onSent?.(toHex(hash));
+    onSent?.(hash);
 
-    const committed = await this.#confirm(bytes, toHex(hash), lastHeight);
-    if (!committed)
-      throw new CodedError(
-        'IBC_TX_UNCONFIRMED',
-        `Transaction ${toHex(hash)} was not committed.`,
-        committed === null ? MAY_BE_TOO_LARGE : {},
-      );
-    if (committed.code === 0) return committed.created;
-    throw new CodedError('IBC_TX_FAILED', `Transaction ${toHex(hash)} failed: ${quote(committed.error)}`);
+    const committed = await this.#confirm(signed, lastHeight);
+    if (!committed) {
+      const data = committed === null ? MAY_BE_TOO_LARGE : {};
+      throw new CodedError('IBC_TX_UNCONFIRMED', `Transaction ${hash} was not committed.`, data);
+    }
+    if (committed.result_code === 0) return toCreatedIds(committed);
+    throw new CodedError('IBC_TX_FAILED', `Transaction ${hash} failed: ${quote(committed.error)}`);
   }
 
-  /** Null if the transaction has expired or the node keeps losing it, and undefined if the wait times out. */
-  #confirm(bytes: Uint8Array, hash: string, lastHeight: bigint): Promise<Receipt | null | undefined> {
-    let readmissions = 0;
+  /** Null if the transaction has expired, and undefined if the wait times out. */
+  #confirm({ bytes, hash }: SignedSubmission, lastHeight: bigint): Promise<CommittedTx | null | undefined> {
     let resendAtMs = performance.now() + RESEND_MS;
-    const check = async (): Promise<Receipt | null | undefined> => {
-      // The height is read first: a transaction that is missing afterwards is in no block up to that height.
-      const { height } = await this.head();
-      const found = await this.#receipt(hash);
-      if (found !== null || height >= lastHeight) return found;
+    const check = async (): Promise<CommittedTx | null | undefined> => {
+      const found = await this.#receipt(toHex(hash));
+      if (found !== null) return found;
+      // The height only tells when to search the blocks: it may come from another node than the missing receipt.
+      if ((await this.head()).height >= lastHeight) {
+        const height = await this.#submitter.heightOf(hash, lastHeight - VALID_BLOCKS + 1n, lastHeight);
+        return height === null
+          ? null
+          : this.#receipt(toHex(hash), { isBehind: (result) => hasCode(result, 'TX_NOT_FOUND') });
+      }
       if (performance.now() < resendAtMs) return undefined;
       resendAtMs = performance.now() + RESEND_MS;
-      const request = { raw_hex_bytes: toHex(bytes) };
-      if (await this.api.ask('/v1/client/broadcast_tx_sync', request, json.isNewlyAdmitted)) readmissions++;
-      return readmissions < MAX_READMISSIONS ? undefined : null;
+      await this.#submitter.submit(bytes);
+      return undefined;
     };
     return poll(() => check().catch(ignoreOutage), COMMIT_TIMEOUT_MS, this.#endpoints.signal);
   }
 
-  #receipt(hash: string): Promise<Receipt | null> {
-    return orNull(this.api.ask('/v1/query/tx', { hash }, json.receipt), 'TX_NOT_FOUND');
+  async #receipt(hash: string, options?: CallOptions): Promise<CommittedTx | null> {
+    const receipt = await orNull(this.api.call(getTx, { hash }, options), 'TX_NOT_FOUND');
+    if (receipt !== null) this.#recordSeen(receipt.height);
+    return receipt;
   }
 
   async createdBy(hash: string): Promise<CreatedIds | null> {
-    return (await this.#receipt(hash))?.created ?? null;
+    const receipt = await this.#receipt(hash);
+    return receipt && toCreatedIds(receipt);
   }
 
   async funds(): Promise<Funds> {
     const address = toHex(addressOf(publicKeyOf(await this.#seed())));
-    const perMessage = await this.api.ask('/v1/query/param', { param_name: 'message_ibc_fee' }, json.integerParam);
+    const perMessage = await this.#integerParam('message_ibc_fee');
     const minBalance = BigInt(this.#minBalance ?? RESERVE_TRANSACTIONS * BigInt(MAX_IBC_MESSAGES) * perMessage);
     const balance = await this.#submitter.balance(address);
     return { address, denom: NATIVE_DENOM, balance, fee: 2n * perMessage, minBalance };
   }
 
   failOver(): void {
+    this.#seen = { height: 0, atMs: 0 };
     this.#endpoints.failOver();
   }
 
@@ -297,28 +336,66 @@ export class PotorooChain implements Chain {
     const evidence = reduceToEvidence(update);
     if (evidence === null) return 0;
     const request = { signed_header: toHex(toBinary(SignedHeaderSchema, evidence)) };
-    return (await orNull(this.api.ask('/v1/ibc/evidence', request, json.acceptedEvidence), 'INVALID_REQUEST')) ?? 0;
+    const response = await orNull(this.api.call(submitEvidence, request), 'INVALID_REQUEST');
+    return response?.results.filter(({ code }) => code === 0).length ?? 0;
   }
 
   close(): Promise<void> {
     return this.#endpoints.close();
   }
 
-  async #list(prefix: string, cursor: string | null, limit: number): Promise<Page<json.Entry>> {
-    const page = await this.api.ask('/v1/ibc/state', { prefix, cursor: cursor ?? undefined, limit }, json.statePage);
-    return { items: page.entries.slice(0, limit), next: page.next_cursor ?? null };
+  /** A response that `convert` rejects counts as a failure of its endpoint. */
+  #call<R extends Route, T>(
+    route: R,
+    request: RequestOf<R>,
+    convert: (response: ResponseOf<R>) => T,
+    options?: CallOptions,
+  ): Promise<T> {
+    return this.#endpoints.call(async (api) => {
+      const response = await api.call<Route>(route, request as never, options);
+      return convertAnswer(route.path, () => convert(response));
+    });
   }
 
-  /** The entries that exist. A page ends after 1 MB, and each has at least one entry. */
-  async #entries(tree: IbcTree, keys: readonly string[]): Promise<json.Entry[]> {
-    const entries: json.Entry[] = [];
-    let cursor: string | undefined;
-    for (let pages = 0; pages < keys.length && entries.length < keys.length; pages++) {
-      const page = await this.api.ask('/v1/ibc/state', { tree, keys, cursor, limit: keys.length }, json.statePage);
-      entries.push(...page.entries.slice(0, keys.length));
-      cursor = page.next_cursor ?? undefined;
-      if (cursor === undefined) break;
-    }
-    return entries;
+  #integerParam(name: string): Promise<bigint> {
+    return this.#call(getParam, { param_name: name }, ({ parameter_value }) => uint64.parse(parameter_value));
+  }
+
+  #list(prefix: string, cursor: string | null, limit: number): Promise<Page<Entry>> {
+    const toPage = (page: StatePage) => ({ items: this.#entriesOn(page, limit), next: page.next_cursor ?? null });
+    return this.#call(listIbcEntries, { prefix, cursor: cursor ?? undefined, limit }, toPage, this.#atLeastSeen());
+  }
+
+  /** The entries that exist. */
+  async #entries(tree: IbcTree, keys: readonly string[]): Promise<Entry[]> {
+    if (keys.length === 0) return [];
+    const request = { tree, keys: [...keys], limit: keys.length };
+    const entriesOf = (page: StatePage): Entry[] => convertAnswer('state', () => this.#entriesOn(page, keys.length));
+    return this.#endpoints.call(async (api) => {
+      const entries: Entry[] = [];
+      for await (const entry of followCursor(api, listIbcEntries, request, entriesOf, this.#atLeastSeen())) {
+        if (entries.push(entry) === keys.length) break;
+      }
+      return entries;
+    });
+  }
+
+  #entriesOn({ height, entries, next_cursor }: StatePage, limit: number): Entry[] {
+    if (entries.length === 0 && next_cursor !== undefined) throw invalidResponse('an empty page has a cursor');
+    this.#recordSeen(height);
+    return entries.slice(0, limit).map(toEntry);
+  }
+
+  #recordSeen(height: number): void {
+    if (height >= this.#seenHeight()) this.#seen = { height, atMs: performance.now() };
+  }
+
+  #seenHeight(): number {
+    return performance.now() - this.#seen.atMs < SEEN_HEIGHT_MS ? this.#seen.height : 0;
+  }
+
+  #atLeastSeen(): CallOptions {
+    const height = this.#seenHeight();
+    return { isBehind: (result) => (result as StatePage).height < height };
   }
 }

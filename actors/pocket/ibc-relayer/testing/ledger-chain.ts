@@ -9,7 +9,7 @@ import { NS_PER_MS, NS_PER_SECOND } from '../../chain/ibc/tendermint/time.ts';
 import { decodeConsensusState, decodePacket } from '../../chain/ibc/values.ts';
 import { IbcChain, ibcGenesis, type Snapshot, type TestClock } from '../../utility/testing/ibc/ibc-chain.ts';
 import type { Chain, CommittedHeader, CreatedIds, Head } from '../core/chain.ts';
-import { lastNumber } from '../core/potoroo-json.ts';
+import { lastNumber } from '../core/potoroo-responses.ts';
 import { updatesIn } from '../core/untrusted.ts';
 
 /** The real ledger in memory, behind the relayer's interface. It commits a block whenever its latest header is asked for. */

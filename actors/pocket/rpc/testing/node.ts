@@ -112,6 +112,7 @@ export async function startNode(
   config: Partial<RpcConfig> = {},
   database: string | Partial<RpcStart['database']> = NO_DATABASE,
   crashes = '',
+  networkId = 'test',
 ): Promise<TestNode> {
   let url = '';
   const metrics = new Registry();
@@ -132,7 +133,7 @@ export async function startNode(
       sharedTip: peers.sharedTip,
       version: '1.2.3',
       genesis: keptText(GENESIS),
-      networkId: 'test',
+      networkId,
       addressPrefix: 'test',
       txWindowBlocks: 100,
       validatorLimit: 100,

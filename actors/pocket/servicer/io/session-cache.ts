@@ -10,7 +10,7 @@ import { sessionWindows } from '../../chain/relays/windows.ts';
 import type { MinerProtocol } from '../../miner/protocol.ts';
 import type { ChainView } from '../../node-api/chain-view.ts';
 import type { NodeApi } from '../../node-api/node-api.ts';
-import { fetchSession, type Session } from '../../node-api/session-api.ts';
+import { fetchSession, OPEN_SESSION, type Session } from '../../node-api/session-api.ts';
 import { createServicerError, ServedSession, type SessionTerms } from '../core/served-session.ts';
 import type { ServicerErrorCode } from '../errors.ts';
 import { ApplicationFilter } from './application-filter.ts';
@@ -29,7 +29,6 @@ const PERMANENT_CODES: ReadonlySet<string> = new Set(['RELAY_APPLICATION_UNKNOWN
 
 /** Maps the node's error codes to the servicer's. */
 const NODE_CODES: ReadonlyMap<string, ServicerErrorCode> = new Map([
-  ['SESSION_UNKNOWN', 'RELAY_SESSION_UNKNOWN'],
   ['RELAYS_NOT_BEGUN', 'RELAY_SESSION_UNKNOWN'],
   ['SESSION_APPLICATION_UNKNOWN', 'RELAY_APPLICATION_UNKNOWN'],
   ['SESSION_EMPTY', 'RELAY_NOT_IN_SESSION'],
@@ -126,7 +125,7 @@ export class SessionCache {
     const { api, miner, volumeAccuracy } = this.#options;
     // Height 0 would select the next session. Any height inside the wanted session works.
     const height = sessionHeight === 0n ? 1n : sessionHeight;
-    const session = await fetchSession(api, toHex(application), service, height).catch(throwAsRefusal);
+    const session = await fetchSession(api, toHex(application), service, height, OPEN_SESSION).catch(throwAsRefusal);
     if (session.session_height !== sessionHeight) throw createServicerError('RELAY_SESSION_UNKNOWN');
     // Copies, because a view would keep the whole batch in memory.
     const logId = {

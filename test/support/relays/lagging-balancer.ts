@@ -1,0 +1,49 @@
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+
+/**
+ * A load balancer with a node that is in sync and one that is behind. Every new request goes to the one that is behind, and its
+ * repeats alternate.
+ */
+export class LaggingBalancer {
+  url = '';
+  /** False sends every request to the node that is behind. */
+  hasSyncedNode = true;
+  /** Responses then lack the headers and the field `searched`, which tell a client the node's height. */
+  actsAsReleased = true;
+  readonly #seen = new Set<string>();
+  readonly #server = createServer();
+
+  static async start(synced: string, lagging: string): Promise<LaggingBalancer> {
+    const balancer = new LaggingBalancer();
+    balancer.#server.on('request', async (request, response) => {
+      const { method, url: path } = request;
+      const body = method === 'POST' ? await text(request) : null;
+      const isRepeat = balancer.#seen.delete(`${path} ${body}`);
+      if (!isRepeat) balancer.#seen.add(`${path} ${body}`);
+      const node = isRepeat && balancer.hasSyncedNode ? synced : lagging;
+      const headers = { 'content-type': 'application/json' };
+      const answer = await fetch(node + path, { method, body, headers }).catch(() =>
+        Response.json({}, { status: 502 }),
+      );
+      const { actsAsReleased } = balancer;
+      const json = JSON.stringify(await answer.json(), (key, value) =>
+        actsAsReleased && key === 'searched' ? undefined : value,
+      );
+      const position = [...answer.headers].filter(([name]) => !actsAsReleased && name.startsWith('potoroo-'));
+      response.writeHead(answer.status, position.flat()).end(json);
+    });
+    balancer.url = await listenHttp(balancer.#server, {
+      host: '127.0.0.1',
+      port: 0,
+      address_file: '',
+      section: 'test',
+    });
+    return balancer;
+  }
+
+  stop(): Promise<void> {
+    return closeHttp(this.#server);
+  }
+}
