@@ -13,8 +13,14 @@ import { traceMetrics } from './metrics.ts';
 
 const TRACE = 'ab'.repeat(16);
 const SPAN: Span = {
-  trace: TRACE, id: '1111111111111111', parent: '2222222222222222', actor: 'utility', name: 'proposed',
-  start_us: 1_700_000_000_000_500, end_us: 1_700_000_000_002_500, error: 'OOPS',
+  trace: TRACE,
+  id: '1111111111111111',
+  parent: '2222222222222222',
+  actor: 'utility',
+  name: 'proposed',
+  start_us: 1_700_000_000_000_500,
+  end_us: 1_700_000_000_002_500,
+  error: 'OOPS',
   about: { height: 7, in: `${'cd'.repeat(16)}-3333333333333333` },
 };
 
@@ -38,7 +44,9 @@ test('spans are exported in OpenTelemetry format, and a failing collector loses 
   const { port } = server.address() as AddressInfo;
   let recorded: Recorded = { spans: [SPAN], dropped: 0 };
   const traces = new Traces({
-    clock: systemClock, log: pino({ level: 'silent' }), metrics,
+    clock: systemClock,
+    log: pino({ level: 'silent' }),
+    metrics,
     tracer: { note: () => undefined, collect: async () => recorded },
     exporter: createOtlpExporter(`http://127.0.0.1:${port}/`, 'me'),
   });

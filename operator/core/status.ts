@@ -66,7 +66,9 @@ export function describeConditions(
     const value = holds ? 'True' : 'False';
     const earlier = status.conditions.find((condition) => condition.type === type && condition.status === value);
     return {
-      type, status: value, reason,
+      type,
+      status: value,
+      reason,
       message: message.slice(0, MAX_MESSAGE_CHARACTERS),
       observedGeneration: metadata.generation,
       lastTransitionTime: earlier?.lastTransitionTime ?? now,

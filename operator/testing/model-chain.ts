@@ -126,7 +126,9 @@ export class ModelChain {
     );
     const key = transaction && keyOf(transaction);
     return {
-      height, ...this.params, treasuryBalance: this.treasuryBalance,
+      height,
+      ...this.params,
+      treasuryBalance: this.treasuryBalance,
       stakes: new Map(stakes),
       recentMembers: new Set(recent.flatMap(({ members }) => members)),
       recentSigners: new Set(recent.flatMap(({ signers }) => signers)),

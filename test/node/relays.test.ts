@@ -161,8 +161,9 @@ describe('relays on a real chain', () => {
     const hasSamples = (): boolean => readHistory(reports).open.some(({ correct }) => correct > 0);
     await network.until('samples of the new fisherman', () => shell.hasExited || hasSamples());
     shell.assertRunning();
-    const metrics = readFileSync(join(reports, '../run/fisherman-metrics.url'), 'utf8').trim();
-    assert.equal((await fetch(`${metrics}/health?ready`)).status, 200);
+    const metrics = join(reports, '../run/fisherman-metrics.url');
+    const isReady = async () => (await fetch(`${readFileSync(metrics, 'utf8').trim()}/health?ready`)).ok;
+    await network.until('its readiness probe', () => isReady().catch(() => false));
   });
 
   it('follow a reload of their node, and are finished before it stops', async (t) => {
