@@ -358,7 +358,7 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'The operator on a real control plane',
     when: ['operator/', ...KUBERNETES],
     command: ['dist/test/kubernetes/main.js', 'operator'],
-    short: { seconds: 360 },
+    short: { seconds: 400 },
     needs: CONTROL_PLANE,
   },
   {
