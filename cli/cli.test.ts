@@ -15,6 +15,9 @@ import { NodeClient } from './client/node-client.ts';
 import { acquireLock } from './process/lock.ts';
 import { StopSignals } from './process/signals.ts';
 import { program } from './program.ts';
+import { refusingPort } from '../runtime/testing/refusing-port.ts';
+
+const DOWN_PORT = await refusingPort();
 
 const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
 
@@ -95,7 +98,10 @@ describe('potoroo', () => {
     const file = join(directory, 'file');
     writeFileSync(file, '');
     assert.match(potoroo('keys', 'list', '--keys-dir', file).stderr, /^error FILE_UNUSABLE: .*file.*check the path/);
-    assert.match(potoroo('query', 'height', '--node', 'http://127.0.0.1:1').stderr, /^error NODE_UNREACHABLE: /);
+    assert.match(
+      potoroo('query', 'height', '--node', `http://127.0.0.1:${DOWN_PORT}`).stderr,
+      /^error NODE_UNREACHABLE: /,
+    );
   });
 
   it('writes a genesis file from Bech32 addresses of its own prefix', () => {
@@ -193,7 +199,7 @@ describe('a node client', () => {
     assert.deepEqual(await client.getJson('/x'), { a: 1 });
     const behindProxy = new NodeClient(client.url.replace('//', '//me:secret@'));
     assert.deepEqual(await behindProxy.getJson('/x'), { a: 1 });
-    assert.equal(behindProxy.url, client.url.replace('//', '//me@'));
+    assert.equal(behindProxy.url, client.url);
     behindProxy.close();
     const expected = { '/silent': 'NODE_TIMEOUT', '/drip': 'NODE_TIMEOUT', '/refused': 'RPC_BUSY' };
     for (const [path, code] of Object.entries({ ...expected, '/strange': 'NODE_ANSWER', '/text': 'NODE_ANSWER' })) {

@@ -4,7 +4,7 @@ import {
   normalizeAddress,
 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { hasCode } from '../../runtime/errors.ts';
-import { NodeClient } from './node-client.ts';
+import { withClient } from './node-client.ts';
 import { localAddressPrefix, resolveNode, type TargetFlags } from './resolve-node.ts';
 
 /** Address arguments of the commands that use a node. Hex needs no request, and Bech32 must have the prefix of the node's network. */
@@ -37,14 +37,11 @@ export async function prefixFor(texts: readonly string[], flags: TargetFlags): P
 
 export async function nodeAddressPrefix(flags: TargetFlags): Promise<string> {
   const { url, home } = resolveNode(flags);
-  const client = new NodeClient(url);
   try {
-    return await client.addressPrefix();
+    return await withClient(url, (client) => client.addressPrefix());
   } catch (error) {
     // The home's node may be starting, and some commands wait for it.
     if (home === null || !hasCode(error, 'NODE_UNREACHABLE')) throw error;
     return await localAddressPrefix({ home: home.home });
-  } finally {
-    client.close();
   }
 }

@@ -1,5 +1,6 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
+import type { ConnectionOptions } from '../../actors/pocket/api/client/connection.ts';
 import { parseNodeUrl } from '../../actors/pocket/api/client/endpoint.ts';
 import type { Transport } from '../../actors/pocket/api/client/transport.ts';
 import { createAgent } from '../../runtime/http/proxy/tunnel.ts';
@@ -17,29 +18,49 @@ const IDLE_MS = 4_000;
  */
 export class NodeClient extends QueryClient {
   protected override unreachableFix = 'Check that the node is running (potoroo start), and check --node or --home';
-  readonly #agent: http.Agent;
+  readonly #agents: readonly http.Agent[];
 
-  constructor(
-    url: string,
-    options: { timeoutMs?: number; retries?: number; connections?: number; maxBytes?: number } = {},
-  ) {
-    const target = parseNodeUrl(url);
-    const agent = createAgent(target, { keepAlive: true, timeout: IDLE_MS, maxSockets: options.connections ?? 4 });
-    super(url, { ...options, transport: transportOf(target.protocol === 'https:' ? https : http, agent) });
-    this.#agent = agent;
+  /** @param urls one URL, or several separated by commas */
+  constructor(urls: string, options: ConnectionOptions & { connections?: number } = {}) {
+    const list = splitUrls(urls);
+    const agentOptions = { keepAlive: true, timeout: IDLE_MS, maxSockets: options.connections ?? 4 };
+    const agents = new Map(list.map(parseNodeUrl).map((url) => [url.origin, createAgent(url, agentOptions)]));
+    super(list, { ...options, transport: transportOf(agents) });
+    this.#agents = [...agents.values()];
   }
 
   /** Closes the keep-alive connections. */
   close(): void {
-    this.#agent.destroy();
+    for (const agent of this.#agents) agent.destroy();
   }
 }
 
-function transportOf(scheme: typeof http | typeof https, agent: http.Agent): Transport {
+/** A comma inside a query or a password separates nothing. */
+export function splitUrls(text: string): string[] {
+  return text.split(/,\s*(?=[a-z]+:\/\/)/i);
+}
+
+/** Runs `use` with a client, and closes it. */
+export async function withClient<T>(
+  urls: string,
+  use: (client: NodeClient) => Promise<T>,
+  options?: ConnectionOptions,
+): Promise<T> {
+  const client = new NodeClient(urls, options);
+  try {
+    return await use(client);
+  } finally {
+    client.close();
+  }
+}
+
+/** @param agents by origin */
+function transportOf(agents: ReadonlyMap<string, http.Agent>): Transport {
   return ({ url, method, headers, body, signal }) =>
     new Promise((resolve, reject) => {
-      scheme
-        .request(url, { method, headers, agent, signal })
+      const target = new URL(url);
+      (target.protocol === 'https:' ? https : http)
+        .request(target, { method, headers, agent: agents.get(target.origin), signal })
         .on('response', (incoming) =>
           resolve({ status: incoming.statusCode ?? 0, headers: incoming.headers, body: incoming }),
         )

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { NodeClient } from './node-client.ts';
+import { type NodeClient, withClient } from './node-client.ts';
 import { parseHeightArgument, resolveNodeUrl, type TargetFlags, withHeight, withNode } from './resolve-node.ts';
 
 export interface QueryFlags extends TargetFlags {
@@ -18,10 +18,13 @@ export async function queryNode<T>(
   query: (client: NodeClient, height: number) => Promise<T>,
 ): Promise<T> {
   const height = parseHeightArgument(flags.height);
-  const client = new NodeClient(resolveNodeUrl(flags));
-  try {
-    return await query(client, height);
-  } finally {
-    client.close();
-  }
+  return withClient(resolveNodeUrl(flags), (client) => query(client, height));
+}
+
+/** As `queryNode`, for a result that combines several responses. They may come from different nodes, so all name one height. */
+export function queryAtOneHeight<T>(
+  flags: QueryFlags,
+  query: (client: NodeClient, height: number) => Promise<T>,
+): Promise<T> {
+  return queryNode(flags, async (client, height) => query(client, height || Number(await client.height())));
 }

@@ -15,10 +15,11 @@ import { loadConfig } from '../../config/load.ts';
 import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { httpUrl } from '../../runtime/http/listen.ts';
-import { withoutPassword } from '../../runtime/logging/secrets.ts';
+import { HIDDEN } from '../../runtime/logging/secrets.ts';
 import { localnetLayout, type NodeStatus, readStatus } from '../commands/localnet/files.ts';
 import { type Unlocked, unlockWithPassword } from '../terminal/password.ts';
 import { usageError } from '../terminal/terminal.ts';
+import { splitUrls } from './node-client.ts';
 
 /** The default RPC URL. */
 const DEFAULT_NODE = 'http://127.0.0.1:50832';
@@ -27,7 +28,8 @@ const DEFAULT_LOCALNET = 'localnet';
 /**
  * The options that select a node. They mean the same in every command:
  * - `--home H`: the node of this home. Without any option it is that of `POTOROO_HOME`, else of `~/.potoroo`.
- * - `--node URL`: the node that answers there; `--node 2`: the second node of the local network in `--dir`.
+ * - `--node URL`: the node that answers there; `--node URL,URL`: the first that is up to date; `--node 2`: the second
+ *   node of the local network in `--dir`.
  * - `--dir D` alone: the first running node of that local network.
  *
  * A home is resolved to a URL for commands that query a node, and a URL to a home for commands that need its files.
@@ -45,7 +47,7 @@ export interface TargetFlags {
 /** Adds the options that select a node. */
 export function withNode(command: Command): Command {
   return withHome(command)
-    .option('--node <url>', 'RPC URL of the node, or its number in a local network')
+    .option('--node <url>', 'RPC URL of the node, several separated by commas, or its number in a local network')
     .option(
       '--dir <directory>',
       `local network directory (default: ${DEFAULT_LOCALNET}); without --node, selects any running node in it`,
@@ -95,7 +97,8 @@ export function resolveHome(flags: TargetFlags): HomeLayout {
 function directoryOf({ home, node, dir }: TargetFlags): string {
   if (home !== undefined && node !== undefined) throw usageError('--home and --node cannot be used together');
   if (home !== undefined) return home;
-  if (node !== undefined) return isNumber(node) ? nodeInNetwork(node, dir).home : homeAt(checkedUrl(node), dir);
+  if (node !== undefined)
+    return isNumber(node) ? nodeInNetwork(node, dir).home : homeAt(splitUrls(checkedUrl(node))[0]!, dir);
   return dir === undefined ? defaultHome() : runningNode(dir).home;
 }
 
@@ -108,11 +111,11 @@ function homeAt(url: string, dir = DEFAULT_LOCALNET): string {
   if (home !== undefined) return home;
   throw new CodedError(
     'HOME_MISSING',
-    `this command needs the files of the node at ${withoutPassword(url)}, but its home directory is not known. Pass --home`,
+    `this command needs the files of the node at ${wanted}, but its home directory is not known. Pass --home`,
   );
 }
 
-/** The URL of the node that the flags select. @throws as resolveHome, NODE_NOT_RUNNING */
+/** The URL of the node that the flags select, or a list for NodeClient. @throws as resolveHome, NODE_NOT_RUNNING */
 export function resolveNodeUrl(flags: TargetFlags): string {
   return resolveNode(flags).url;
 }
@@ -186,10 +189,11 @@ function runningNode(dir: string): NodeStatus {
 
 /** @throws USAGE */
 function checkedUrl(node: string): string {
-  if (URL.canParse(node) && ['http:', 'https:'].includes(new URL(node).protocol)) return node;
-  throw usageError(
-    `expected a URL like ${DEFAULT_NODE} or the number of a node in a local network, not "${withoutPassword(node)}"`,
-  );
+  const invalid = splitUrls(node).find((url) => !/^https?:\/\//i.test(url) || !URL.canParse(url));
+  if (invalid === undefined) return node;
+  // A login or a query may be a key, wherever a mistake has put it.
+  const shown = invalid.replace(/(?<=^(?:\w+:\/\/)?)(?!\w+:\/\/).*@/s, `${HIDDEN}@`).replace(/\?.*/s, `?${HIDDEN}`);
+  throw usageError(`expected a URL like ${DEFAULT_NODE} or the number of a node in a local network, not "${shown}"`);
 }
 
 /** --address-prefix, for a command that asks no node. */

@@ -33,7 +33,7 @@ const START_MS = 60_000;
 /** With --wait, give up on a syncing node that makes no progress for this long. */
 const STANDSTILL_MS = 60_000;
 const NOTE_EVERY_MS = 5_000;
-const CHECK_FIRST = 'Check with `potoroo query tx` after that height before you send it again.';
+const CHECK_FIRST = 'Send it again only if `potoroo query tx` finds no such transaction up to that height.';
 
 export interface BroadcastFlags extends TargetFlags {
   wait: boolean;
@@ -189,7 +189,7 @@ async function broadcast(
   try {
     const pending = await broadcastTransaction(client, transaction, {}, isNew);
     const onMaxFeeExceeded = (reason: string): void =>
-      note([reason, `It is safe to send again after height ${pending.lastHeight}. Waiting …`]);
+      note([reason, `It may still be committed up to height ${pending.lastHeight}. Waiting …`]);
     const committed = wait ? await awaitCommit(client, pending, { onMaxFeeExceeded }) : null;
     show({ hash: pending.hash, ...shown, fee: committed?.fee ?? fee, node: client.url }, committed, json);
     if (committed !== null) checkSucceeded(committed);

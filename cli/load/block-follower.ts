@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { MAX_HASH_BLOCKS } from '../../actors/pocket/api/routes/blocks.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { blockHashes, latestHeight, MAX_HASH_BLOCKS } from '../client/block-hashes.ts';
+import { blockHashes, latestHeight } from '../client/block-hashes.ts';
 import type { NodeClient } from '../client/node-client.ts';
 
 /** This sets the precision of commit latencies. */
@@ -50,7 +51,7 @@ export class BlockFollower {
   #later(waitMs: number): void {
     if (this.#stopped) return;
     this.#timer = setTimeout(() => {
-      this.#look().then(
+      this.#poll().then(
         (more) => this.#later(more ? 0 : POLL_MS),
         () => this.#later(RETRY_MS),
       );
@@ -58,7 +59,7 @@ export class BlockFollower {
   }
 
   /** Returns true if more blocks may already be available. */
-  async #look(): Promise<boolean> {
+  async #poll(): Promise<boolean> {
     const from = this.#next ?? 0;
     const rows = await blockHashes(this.#client, from, from + MAX_HASH_BLOCKS - 1);
     for (const row of rows) this.#onBlock(row.height, row.hashes);

@@ -1,4 +1,4 @@
-import * as z from 'zod';
+import { broadcastTxsSync } from '../../actors/pocket/api/routes/broadcast.ts';
 import { isAccepted } from '../../actors/pocket/chain/transactions/submission-codes.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
@@ -34,8 +34,6 @@ const BACKOFF_CAP_MS = 2_000;
 
 /** Result codes that mean "retry later" (MEMPOOL_FULL, SENDER_LIMIT). */
 const LATER = new Set([212, 213]);
-
-const answerSchema = z.object({ results: z.array(z.object({ code: z.int(), hash: z.string(), message: z.string() })) });
 
 export interface LoadOptions {
   /** RPC URLs of the nodes. */
@@ -103,6 +101,7 @@ export class LoadDriver {
     this.#concurrency = options.rate === 'max' ? CONCURRENCY : CONCURRENCY_FIXED_RATE;
     this.#ahead = Math.min(this.#open, options.rate === 'max' ? Infinity : Math.ceil(options.rate * AHEAD_SECONDS));
     this.#targets = options.urls.map((url, index) => {
+      // The driver paces its own retries.
       const client = new NodeClient(url, { connections: this.#concurrency + 1, retries: 0 });
       const follower = new BlockFollower(client, (height, hashes) => this.#onBlock(index, height, hashes));
       return { index, client, follower, inFlight: 0, resumeMs: 0, backoffMs: 0 };
@@ -218,7 +217,7 @@ export class LoadDriver {
     for (const { hash } of batch) this.#ledger.sending(hash, now);
     try {
       const body = { raw_hex_bytes: batch.map(({ bytes }) => bytes) };
-      const { results } = answerSchema.parse(await target.client.postJson('/v1/client/broadcast_txs_sync', body));
+      const { results } = await target.client.call(broadcastTxsSync, body);
       this.#settle(target, batch, results);
     } catch (error) {
       this.#unanswered(target, batch, error);

@@ -8,8 +8,8 @@ import { parseAddressRule } from '../../runtime/http/ip-address.ts';
 import { buildRequest, MAX_ANSWER_BYTES, RELAY_TIMEOUT_MS, sendRelay } from '../../sdk/client/relay.ts';
 import { NodeClient } from '../client/node-client.ts';
 import { signerOf } from '../client/sender.ts';
+import { parseServiceId } from '../commands/service/read-services.ts';
 import { usageError } from '../terminal/terminal.ts';
-import { checkServiceId } from './fetch-session.ts';
 
 /** The request, the servicer that receives it, and the application that pays. */
 export interface SendRelayOptions {
@@ -76,7 +76,7 @@ function checkOptions(service: string, { method, path, data, allowPrivate }: Sen
   const invalid = allowPrivate?.find((entry) => parseAddressRule(entry) === null);
   if (invalid !== undefined)
     throw usageError(`--allow-private ${invalid}: use an IP address, address:port or a CIDR range.`);
-  checkServiceId(service);
+  parseServiceId(service);
 }
 
 /** Connects only to the addresses that a gateway would. */

@@ -14,15 +14,29 @@ test("the chain is read only from a node with the network's genesis file", {
   skip: process.platform !== 'linux',
 }, async (t) => {
   const paths = new Set<string | undefined>();
+  const health = {
+    live: true,
+    ready: true,
+    degraded: false,
+    reasons: [],
+    height: 1_000_000,
+    peers: 1,
+    syncing: false,
+    sync_state: 'synced',
+  };
   const node = createServer(({ url }, response) => {
     paths.add(url);
-    response.writeHead(200, { etag: '"ours"' }).end(JSON.stringify({ ready: true, reasons: [], height: 1_000_000 }));
+    response.writeHead(200, { etag: '"ours"' }).end(JSON.stringify(health));
   });
   await once(node.listen(PORTS.rpc, POD_IP), 'listening');
   t.after(() => node.close().closeAllConnections());
   const objects = new Map([[1, { pod: { ip: POD_IP, isTerminating: false } as Pod }]]);
   for (const genesisHash of ['theirs', 'ours']) {
-    const network = { status: { journal: { members: [{ id: 1 }], height: 0n, genesisHash } } } as Network;
+    const network = {
+      metadata: { name: 'ours' },
+      spec: { genesis: {} },
+      status: { journal: { members: [{ id: 1 }], height: 0n, genesisHash } },
+    } as Network;
     await new Chain(network, objects, '00'.repeat(32)).observe();
     assert.equal(paths.has('/v1/query/blocks'), genesisHash === 'ours');
   }

@@ -1,6 +1,9 @@
-import * as z from 'zod';
+import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
+import { searchedHeights } from '../../actors/pocket/api/routes/fields.ts';
+import { getGenesis } from '../../actors/pocket/api/routes/node.ts';
+import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { voteWeightInForce } from '../../actors/pocket/chain/governance/voting-rules.ts';
-import { CodedError } from '../../runtime/errors.ts';
+import { CodedError, hasCode } from '../../runtime/errors.ts';
 import { httpUrl } from '../../runtime/http/listen.ts';
 import { Client, messages, type SignedTransaction, signerFromKey, signTransaction } from '../../sdk/client.ts';
 import { chainIdOf, serviceUrlOf } from '../core/genesis.ts';
@@ -13,12 +16,6 @@ const NODE_TIMEOUT_MS = 5_000;
 const MAX_SOURCES = 3;
 /** A commit needs only a quorum, so a healthy validator is absent from a few blocks in a row now and then. */
 const RECENT_BLOCKS = 5;
-
-const blocksSchema = z.object({
-  blocks: z
-    .array(z.object({ height: z.int(), signers: z.array(z.string()), missed: z.array(z.string()).nullable() }))
-    .min(1),
-});
 
 /** A network's chain during one pass. Nodes are reached by the addresses of their pods, because a Service would hide which one answers. */
 export class Chain {
@@ -34,16 +31,17 @@ export class Chain {
     this.#treasurySeed = treasurySeed;
   }
 
-  /** A node that does not answer is a fact for the planner, not an error. */
+  /** A node that does not answer is an input for the planner, not an error. */
   async observe(): Promise<Pick<Observation, 'nodes' | 'chain'>> {
     const { journal } = this.#network.status;
     const nodes = new Map<number, NodeHealth>();
     const sources: { client: Client; height: bigint }[] = [];
+    const options = { timeoutMs: NODE_TIMEOUT_MS, retries: 0, networkId: chainIdOf(this.#network) };
     await Promise.all(
       journal.members.map(async ({ id }) => {
         const pod = this.#objects.get(id)?.pod;
         if (pod?.ip === undefined || pod.isTerminating) return;
-        const client = new Client(httpUrl(pod.ip, PORTS.rpc), { timeoutMs: NODE_TIMEOUT_MS });
+        const client = new Client(httpUrl(pod.ip, PORTS.rpc), options);
         const health = await client.health().catch(ignoreNodeError);
         if (health === undefined) return;
         const { ready, height, reasons } = health;
@@ -63,19 +61,14 @@ export class Chain {
   }
 
   async #readState(client: Client): Promise<ChainState> {
-    const { blocks } = await client.requestJson(
-      '/v1/query/blocks',
-      { per_page: RECENT_BLOCKS, sort: 'desc' },
-      blocksSchema,
-    );
+    const { blocks } = await client.call(listBlocks, { per_page: RECENT_BLOCKS, sort: 'desc' });
     const height = BigInt(blocks[0]!.height);
     const { transaction } = this.#network.status.journal;
-    // The height is read first: a transaction that is not found now is in no block up to it.
-    const [validators, params, treasuryBalance, committed] = await Promise.all([
+    const [validators, params, treasuryBalance, receipt] = await Promise.all([
       client.actors('validator', { height }),
       client.params(),
       client.balance(signerFromKey(this.#treasurySeed!).address, { height }),
-      transaction && this.#sign(transaction).then(({ hash }) => client.transaction(hash)),
+      transaction && this.#sign(transaction).then(({ hash }) => findReceipt(client, hash, height)),
     ]);
     const param = (name: string): bigint => BigInt(params.get(`validator_${name}`)!);
     // The networks that the operator created before protocol version 4 give each validator one vote.
@@ -99,7 +92,7 @@ export class Chain {
       maxPauseBlocks: param('max_pause_blocks'),
       minimumStake: param('minimum_stake'),
       treasuryBalance,
-      receipt: committed && committed.height <= height ? { error: committed.error } : undefined,
+      receipt,
     };
   }
 
@@ -123,13 +116,27 @@ export class Chain {
   }
 }
 
+/** Undefined if the transaction is in no block up to `height`. @throws TX_NOT_FOUND if the node has not searched that far */
+async function findReceipt(client: Client, hash: string, height: bigint): Promise<ChainState['receipt']> {
+  try {
+    const committed = await client.call(getTx, { hash });
+    return committed.height <= height ? { error: committed.error } : undefined;
+  } catch (error) {
+    if (!hasCode(error, 'TX_NOT_FOUND')) throw error;
+    // Released nodes do not say what they searched. The height was read from the same pod, and earlier.
+    const searched = searchedHeights.safeParse((error as CodedError).data.searched).data;
+    if (searched !== undefined && searched.to < height) throw error;
+    return undefined;
+  }
+}
+
 /**
  * After a machine restarts, the address in a pod's status may belong to a node of another network for a moment. Its height would
  * enter the journal, and this network's nodes would count as lagging from then on.
  */
 async function hasGenesis(url: string, hash: string | undefined): Promise<boolean> {
   const request = { method: 'HEAD', redirect: 'error', signal: AbortSignal.timeout(NODE_TIMEOUT_MS) } as const;
-  const response = await fetch(new URL('/v1/genesis', url), request).catch(() => undefined);
+  const response = await fetch(new URL(getGenesis.path, url), request).catch(() => undefined);
   return response?.headers.get('etag') === `"${hash}"`;
 }
 

@@ -1,4 +1,5 @@
-import { allBlockHashes, type BlockHashes, latestHeight } from '../../cli/client/block-hashes.ts';
+import type { BlockHashes } from '../../actors/pocket/api/routes/blocks.ts';
+import { allBlockHashes, latestHeight } from '../../cli/client/block-hashes.ts';
 import { NodeClient } from '../../cli/client/node-client.ts';
 import type { LocalNode } from '../../cli/commands/localnet/local-node.ts';
 import type { NodePorts } from '../../cli/commands/localnet/ports.ts';

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { BlockHashes } from '../../actors/pocket/api/routes/blocks.ts';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import type { BlockHashes } from '../../cli/client/block-hashes.ts';
 import type { LocalnetLayout } from '../../cli/commands/localnet/files.ts';
 import { LocalNode } from '../../cli/commands/localnet/local-node.ts';
 import { choosePorts, type NodePorts } from '../../cli/commands/localnet/ports.ts';

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
+import { getHealth } from '../../actors/pocket/api/routes/node.ts';
 import { latestHeight } from '../../cli/client/block-hashes.ts';
 import type { NodeClient } from '../../cli/client/node-client.ts';
-import { healthSchema } from '../../cli/commands/status/probe.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { potoroo } from '../support/command.ts';
@@ -91,7 +91,7 @@ describe('a node with a primary and a standby', { skip }, () => {
     const follower = followChain(client);
     t.after(follower.stop);
     await network.until('the standby serves', async () => {
-      return (await client.requestJson('/v1/health', null, healthSchema)).standbys?.[0]?.state === 'serving';
+      return (await client.requestJson('/v1/health', null, getHealth.response)).standbys?.[0]?.state === 'serving';
     });
     await network.goesOn(3);
     servers.killPrimary();

@@ -4,8 +4,8 @@ import {
   type TreeBroadcast,
   type TreeBroadcasts,
 } from '../../../actors/pocket/api/routes/diagnostics.ts';
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import { NodeClient } from '../../client/node-client.ts';
+import { CodedError, orNull } from '../../../runtime/errors.ts';
+import { withClient } from '../../client/node-client.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 
 const HEADER = [
@@ -24,21 +24,12 @@ const HEADER = [
 ];
 
 /** @throws NODE_ANSWER, and the node's errors */
-export async function fetchBroadcasts(url: string): Promise<TreeBroadcasts> {
-  const client = new NodeClient(url);
-  try {
-    const answer = listTreeBroadcasts.response.safeParse(await client.getJson('/v1/node/broadcasts'));
-    if (answer.success) return answer.data;
-    throw new CodedError('NODE_ANSWER', `${client.url}/v1/node/broadcasts returned an unexpected response`);
-  } catch (error) {
-    if (!hasCode(error, 'ROUTE_NOT_FOUND')) throw error;
-    throw new CodedError(
-      'NODE_ANSWER',
-      `${client.url} does not list broadcasts. It needs version 0.5.0 or later, and rpc.page`,
-    );
-  } finally {
-    client.close();
-  }
+export function fetchBroadcasts(url: string): Promise<TreeBroadcasts> {
+  return withClient(url, async (client) => {
+    const broadcasts = await orNull(client.call(listTreeBroadcasts, {}), 'ROUTE_NOT_FOUND');
+    if (broadcasts !== null) return broadcasts;
+    throw new CodedError('NODE_ANSWER', `${client.url} does not list broadcasts. It needs version 0.4.0 and rpc.page`);
+  });
 }
 
 /** Says why a node has no broadcasts to show. */

@@ -1,14 +1,14 @@
 import { Command } from 'commander';
-import * as z from 'zod';
-import { reportSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
-import { readAllPages } from '../../../sdk/client/queries/paging.ts';
+import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
+import { listFishermanSessions } from '../../../actors/pocket/api/routes/relays.ts';
+import { listReports } from '../../../actors/pocket/api/routes/services.ts';
+import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
 const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
-const sessionSchema = z.object({ application: z.string(), service: z.string() });
 
 export function sessionsCommand(): Command {
   return withQuery(new Command('sessions'))
@@ -17,14 +17,15 @@ export function sessionsCommand(): Command {
     .addHelpText('after', `\nExample:\n  $ potoroo fisherman sessions ${EXAMPLE}\n`)
     .action(async (given: string, flags: QueryFlags) => {
       const address = await resolveAddress(given, flags);
-      const sessions = await queryNode(flags, (client, height) =>
-        readAllPages(client, {
-          path: '/v1/client/get_fisherman_sessions',
-          body: { address, session_height: height },
-          field: 'sessions',
-          item: sessionSchema,
-        }),
-      );
+      const sessions = await queryNode(flags, async (client, height) => {
+        // All pages must be of one session, although a new one may begin, or another node may respond.
+        const { session_height } = await client.call(listFishermanSessions, {
+          address,
+          session_height: height,
+          per_page: 1,
+        });
+        return readAllPages(client, listFishermanSessions, { address, session_height }, (page) => page.sessions);
+      });
       const rows = sessions.map(({ application, service }) => [application, service]);
       if (flags.json) printJson(sessions);
       else print(formatColumns([['application', 'service'], ...rows], [0, 1]));
@@ -43,19 +44,14 @@ export function reportsCommand(): Command {
       const fisherman = await resolveOptionalAddress(given, flags);
       const servicer = await resolveOptionalAddress(flags.servicer, flags);
       const reports = await queryNode(flags, (client, height) =>
-        readAllPages(client, {
-          path: '/v1/query/reports',
-          body: { fisherman, servicer, height },
-          field: 'reports',
-          item: z.object(reportSchema.shape),
-        }),
+        readAllPages(client, listReports, { fisherman, servicer, height }, (page) => page.reports),
       );
       if (flags.json) printJson(reports);
       else print(formatColumns([HEADINGS, ...reports.map(rowOf)], [1, 2, 7]));
     });
 }
 
-function rowOf(report: z.infer<typeof reportSchema>): string[] {
+function rowOf(report: ReportJson): string[] {
   const { session_height, service, servicer, samples, answered, correct, latency_p50_ms, proved, settle_height } =
     report;
   return [

@@ -1,5 +1,5 @@
 import { Argument, Command } from 'commander';
-import * as z from 'zod';
+import { type Governance, getGovernance, listSessions } from '../../../actors/pocket/api/routes/governance.ts';
 import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -13,7 +13,6 @@ import { type SubmitFlags, submitMessage } from '../../client/submit.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { removeRateLimitCommand, setRateLimitCommand } from './rate-limit-commands.ts';
 import { signedCommand } from './signed-command.ts';
-import { fetchGovernance } from './state.ts';
 import { requireSafeActivation } from './unreleased.ts';
 
 /** With `next`, the transaction gets this many blocks to be committed before the session starts. */
@@ -65,8 +64,8 @@ function upgradeCommand(): Command {
       if (!/^\d{1,5}$/.test(text)) throw usageError(`the version must be a whole number, not "${text}"`);
       const [version, given] = [Number(text), parseActivationHeight(at)];
       return submitMessage(wanted, flags, async (key, client) => {
-        const height = given ?? (await nextSessionStart(client));
-        const { height: tip, supported_version } = await fetchGovernance(client);
+        const { height, governance } = await resolveActivation(client, given);
+        const { height: tip, supported_version } = governance;
         if (height !== 0n && version > supported_version) {
           await requireSafeActivation(
             client,
@@ -94,9 +93,9 @@ function featureCommand(): Command {
     .action((wanted: string, name: string, state: string, at: string, flags: ActivationFlags) => {
       const [enabled, given] = [state === 'on', parseActivationHeight(at)];
       return submitMessage(wanted, flags, async (key, client) => {
-        const height = given ?? (await nextSessionStart(client));
+        const { height, governance } = await resolveActivation(client, given);
         if (height !== 0n && enabled && !Object.hasOwn(FEATURES, name)) {
-          const { height: tip } = await fetchGovernance(client);
+          const tip = governance.height;
           await requireSafeActivation(client, { lacking: `the feature ${name}`, height, tip }, flags.unreleased);
         }
         return {
@@ -114,20 +113,21 @@ function parseActivationHeight(text: string): bigint | null {
   throw usageError(`the height must be a whole number or "next", not "${text}"`);
 }
 
-const whole = z.int().transform(BigInt);
-const sessionsSchema = z.object({
-  height: whole,
-  sessions: z.array(z.object({ session_height: whole, num_session_blocks: whole })).min(1),
-});
-
-async function nextSessionStart(client: NodeClient): Promise<bigint> {
-  const { height, sessions } = await client.requestJson('/v1/query/sessions', null, sessionsSchema);
-  const { parameters } = await fetchGovernance(client);
-  const blocks = BigInt(parameters.find(({ name }) => name === 'blocks_per_session')!.value);
-  const last = sessions.at(-1)!;
-  const start = sessionStartFrom(height + MARGIN_BLOCKS, last.session_height + last.num_session_blocks, blocks);
-  note(`the activation height is ${start}`);
-  return start;
+/** The activation height, and the state from which it was derived. @param given null for the next session */
+async function resolveActivation(
+  client: NodeClient,
+  given: bigint | null,
+): Promise<{ height: bigint; governance: Governance }> {
+  if (given !== null) return { height: given, governance: await client.call(getGovernance, {}) };
+  const { height: tip, sessions } = await client.call(listSessions);
+  const governance = await client.call(getGovernance, { height: tip });
+  const blocks = governance.parameters.find(({ name }) => name === 'blocks_per_session');
+  const last = sessions.at(-1);
+  if (blocks === undefined || last === undefined) throw usageError('this network has no sessions. Name a height');
+  const end = BigInt(last.session_height + last.num_session_blocks);
+  const height = sessionStartFrom(BigInt(tip) + MARGIN_BLOCKS, end, BigInt(blocks.value));
+  note(`the activation height is ${height}`);
+  return { height, governance };
 }
 
 function daoSendCommand(): Command {

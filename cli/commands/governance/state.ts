@@ -1,21 +1,4 @@
-import * as z from 'zod';
-import type { NodeClient } from '../../client/node-client.ts';
-
-export const governanceSchema = z.object({
-  height: z.int(),
-  protocol_version: z.int(),
-  supported_version: z.int(),
-  upgrade: z.object({ version: z.int(), height: z.int() }).nullable(),
-  features: z.array(z.object({ name: z.string(), enabled: z.boolean(), switch_height: z.int().nullable() })),
-  parameters: z.array(
-    z.object({ name: z.string(), value: z.string(), owner: z.string().nullable(), type: z.string() }),
-  ),
-});
-type Governance = z.infer<typeof governanceSchema>;
-
-export function fetchGovernance(client: NodeClient): Promise<Governance> {
-  return client.requestJson('/v1/query/governance', {}, governanceSchema);
-}
+import type { Governance } from '../../../actors/pocket/api/routes/governance.ts';
 
 /** The rows of `potoroo query params`. Owners appear beside their parameters, and only `acl_owner` has a row. */
 export function formatGovernance({ protocol_version, upgrade, features, parameters }: Governance): [string, string][] {

@@ -4,7 +4,7 @@ import { requireSafeActivation } from './unreleased.ts';
 
 /** A node whose chain makes a block every ten seconds. */
 const client = {
-  requestJson: async (_path: string, { height }: { height: number }) => ({
+  call: async (_route: unknown, { height }: { height: number }) => ({
     block: { block_header: { timestamp: new Date(height * 10_000).toISOString() } },
   }),
 } as never;

@@ -1,4 +1,4 @@
-import * as z from 'zod';
+import { getBlock } from '../../../actors/pocket/api/routes/blocks.ts';
 import { orNull } from '../../../runtime/errors.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
@@ -10,15 +10,13 @@ const MEASURED_BLOCKS = 20;
 /** The default `block_interval_ms`, assumed if the node lacks those blocks. */
 const ASSUMED_INTERVAL_MS = 500;
 
-const blockSchema = z.object({ block: z.object({ block_header: z.object({ timestamp: z.string() }) }) });
-
 /**
  * Guards the activation of something that the node lacks. Every such node stops at that height, and then nothing can cancel it.
  * @param lacking for example "the feature burn_fee"
  * @throws USAGE if it would activate within a day, unless `isConfirmed`
  */
 export async function requireSafeActivation(
-  client: Pick<NodeClient, 'requestJson'>,
+  client: Pick<NodeClient, 'call'>,
   { lacking, height, tip }: { lacking: string; height: bigint; tip: number },
   isConfirmed: boolean,
 ): Promise<void> {
@@ -29,10 +27,10 @@ export async function requireSafeActivation(
   note(`${warning}.`);
 }
 
-async function measureIntervalMs(client: Pick<NodeClient, 'requestJson'>, tip: number): Promise<number> {
+async function measureIntervalMs(client: Pick<NodeClient, 'call'>, tip: number): Promise<number> {
   if (tip <= MEASURED_BLOCKS) return ASSUMED_INTERVAL_MS;
   const timeOf = async (height: number): Promise<number> =>
-    Date.parse((await client.requestJson('/v1/query/block', { height }, blockSchema)).block.block_header.timestamp);
+    Date.parse((await client.call(getBlock, { height })).block.block_header.timestamp);
   const earlierMs = await orNull(timeOf(tip - MEASURED_BLOCKS), 'HEIGHT_PRUNED', 'BLOCK_NOT_FOUND');
   return earlierMs === null ? ASSUMED_INTERVAL_MS : ((await timeOf(tip)) - earlierMs) / MEASURED_BLOCKS;
 }

@@ -4,7 +4,7 @@ import { approve } from '../../../sdk/client/transactions/messages.ts';
 import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { readGroup } from '../../client/propose.ts';
-import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { type QueryFlags, queryAtOneHeight, queryNode, withQuery } from '../../client/query-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { describeMessage } from '../tx/describe.ts';
@@ -42,7 +42,7 @@ export function showCommand(): Command {
 }
 
 async function showGroup(address: string, flags: QueryFlags): Promise<void> {
-  const [group, balance, proposals] = await queryNode(flags, (client, height) =>
+  const [group, balance, proposals] = await queryAtOneHeight(flags, (client, height) =>
     Promise.all([
       readGroup(client, address, height),
       client.balance(address, { height }),

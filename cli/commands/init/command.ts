@@ -30,7 +30,10 @@ interface InitFlags {
 export function initCommand(): Command {
   return withHome(new Command('init'))
     .description('Create the home directory of a new node: genesis, peers, keys and ports')
-    .option('--join <url>', 'join the network of a running node: its RPC URL, or its number in a local network')
+    .option(
+      '--join <url>',
+      'join the network of a running node: its RPC URL, several separated by commas, or its number in a local network',
+    )
     .option('--dir <directory>', 'directory of that local network (default: localnet)')
     .option('--genesis <file>', 'genesis file of the network, instead of --join')
     .option('--genesis-hash <hash>', 'expected SHA-256 of the genesis file, from a source you trust')

@@ -1,5 +1,6 @@
 import { createReadStream, createWriteStream, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
+import { getGenesisState } from '../../../actors/pocket/api/routes/node.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { checkStream } from '../../../runtime/files/checked-stream.ts';
@@ -34,7 +35,7 @@ export async function installStateFile(layout: HomeLayout, genesis: Genesis, ori
   };
   if ('url' in origin) {
     const client = genesisClient(origin.url);
-    const download = client.stream('/v1/genesis/state', SILENCE_MS);
+    const download = client.stream(getGenesisState.path, SILENCE_MS);
     return install(`The state file of ${client.url}`, download).finally(() => client.close());
   }
   const name = genesisStatePath(origin.file);

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { getGenesis } from '../../../actors/pocket/api/routes/node.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
@@ -32,7 +33,7 @@ export function genesisClient(url: string): NodeClient {
 
 /** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, and the node's errors */
 export async function fetchGenesis(client: NodeClient): Promise<LoadedGenesis> {
-  const text = await client.get('/v1/genesis');
+  const text = await client.get(getGenesis.path);
   return { text, genesis: parseGenesis(text), hash: hashGenesisText(text) };
 }
 

@@ -1,8 +1,7 @@
 import { isIP } from 'node:net';
-import * as z from 'zod';
-import { CodedError } from '../../../runtime/errors.ts';
+import { listPeers } from '../../../actors/pocket/api/routes/node.ts';
 import { hostOf } from '../../../runtime/http/ip-address.ts';
-import type { NodeClient } from '../../client/node-client.ts';
+import { type NodeClient, splitUrls } from '../../client/node-client.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 /** The limit of `p2p.peers`. */
@@ -12,24 +11,18 @@ const DIALABLE = /^\/(?:ip4|ip6|dns|dns4|dns6)\/([^/]+)\/tcp\/(\d{1,5})(?=\/p2p\
 /** Loopback, unspecified and link-local hosts. */
 const OWN = /^(?:127\.|0\.0\.0\.0$|::1?$|fe80:|localhost$)/i;
 
-const peerSchema = z.object({ connected: z.boolean(), addresses: z.array(z.string()) });
-const peersSchema = z.object({ self: peerSchema, peers: z.array(peerSchema) });
-
 /** The announced addresses of a node and its peers that this machine can dial. @throws NODE_ANSWER, and the other errors of nodes */
 export async function fetchPeerAddresses(client: NodeClient): Promise<string[]> {
-  const answer = peersSchema.safeParse(await client.getJson('/v1/p2p/peers'));
-  if (!answer.success)
-    throw new CodedError('NODE_ANSWER', `${client.url}/v1/p2p/peers returned an unexpected response`);
-  const { self, peers } = answer.data;
-  const told = [self, ...peers].filter(({ connected }) => connected).flatMap(({ addresses }) => addresses);
-  return filterDialable(told, client.url);
+  const { self, peers } = await client.call(listPeers);
+  const announced = [self, ...peers].filter(({ connected }) => connected).flatMap(({ addresses }) => addresses);
+  return filterDialable(announced, client.url);
 }
 
-/** Keeps the addresses that this machine can dial. @param url of the reporting node; loopback counts only if it is local */
-export function filterDialable(told: readonly string[], url: string): string[] {
-  const isHere = OWN.test(hostOf(new URL(url)));
-  const plain = told.flatMap((address) => DIALABLE.exec(address)?.[0] ?? []);
-  return [...new Set(plain)].filter((address) => isHere || !isLocalAddress(address)).slice(0, MAX_PEERS);
+/** Keeps the addresses that this machine can dial. @param urls of the nodes that may have reported them; loopback counts only if all are local */
+export function filterDialable(announced: readonly string[], urls: string): string[] {
+  const isLocal = splitUrls(urls).every((url) => OWN.test(hostOf(new URL(url))));
+  const plain = announced.flatMap((address) => DIALABLE.exec(address)?.[0] ?? []);
+  return [...new Set(plain)].filter((address) => isLocal || !isLocalAddress(address)).slice(0, MAX_PEERS);
 }
 
 /** True for an address that points to the machine that dials it. */

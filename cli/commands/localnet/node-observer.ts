@@ -1,4 +1,5 @@
-import * as z from 'zod';
+import { getConsensusState, getHealth } from '../../../actors/pocket/api/routes/node.ts';
+import { listUnconfirmedTxs } from '../../../actors/pocket/api/routes/transactions.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
 import { latestHeight } from '../../client/block-hashes.ts';
 import { NodeClient } from '../../client/node-client.ts';
@@ -6,8 +7,8 @@ import { AdminClient } from '../../process/admin.ts';
 import type { NodeRole, NodeStatus } from './files.ts';
 import type { LocalNode } from './local-node.ts';
 
-/** A node that does not respond within this time is shown as silent. */
-const LOOK_TIMEOUT_MS = 3_000;
+/** A node that does not respond within this time is shown as silent, until the next poll. */
+export const POLL_OPTIONS = { timeoutMs: 3_000, retries: 0 };
 
 /** The last observed state of a node. A field is null if the node did not respond. */
 export interface NodeView {
@@ -23,10 +24,6 @@ export interface NodeView {
   readonly actorRestarts: number;
   readonly nodeRestarts: number;
 }
-
-const healthSchema = z.object({ height: z.number(), peers: z.number() });
-const stateSchema = z.object({ round: z.number() });
-const pendingSchema = z.object({ total_txs: z.number() });
 
 /** Polls one node over HTTP and its admin socket, for the live table and the report's totals. */
 export class NodeObserver {
@@ -44,8 +41,8 @@ export class NodeObserver {
   constructor(node: LocalNode<NodeStatus>) {
     this.#node = node;
     this.admin = new AdminClient(node.status.home);
-    this.#rpc = new NodeClient(node.status.rpc_url, { timeoutMs: LOOK_TIMEOUT_MS, retries: 0 });
-    this.#metrics = new NodeClient(node.status.metrics_url, { timeoutMs: LOOK_TIMEOUT_MS, retries: 0 });
+    this.#rpc = new NodeClient(node.status.rpc_url, POLL_OPTIONS);
+    this.#metrics = new NodeClient(node.status.metrics_url, POLL_OPTIONS);
     this.#view = this.#viewWith({});
   }
 
@@ -73,9 +70,9 @@ export class NodeObserver {
     if (running !== 'running') this.#view = this.#viewWith({});
     else {
       const [health, state, pending, metrics] = await Promise.all([
-        ask(healthSchema, this.#rpc.getJson('/v1/health')),
-        ask(stateSchema, this.#rpc.getJson('/v1/consensus/state')),
-        ask(pendingSchema, this.#rpc.postJson('/v1/query/unconfirmed_txs', { page: 1, per_page: 1 })),
+        this.#rpc.call(getHealth).catch(() => null),
+        this.#rpc.call(getConsensusState).catch(() => null),
+        this.#rpc.call(listUnconfirmedTxs, { per_page: 1 }).catch(() => null),
         withMetrics ? this.#metrics.get('/metrics').catch(() => null) : null,
       ]);
       const rssMb = metrics === null ? null : this.#account(metrics, pid);
@@ -140,11 +137,6 @@ export class NodeObserver {
       nodeRestarts: this.#node.restarts,
     };
   }
-}
-
-async function ask<T>(schema: z.ZodType<T>, answer: Promise<unknown>): Promise<T | null> {
-  const parsed = schema.safeParse(await answer.catch(() => null));
-  return parsed.success ? parsed.data : null;
 }
 
 /** The API returns -1 for values that are currently unknown. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { BlockHashes } from '../../client/block-hashes.ts';
-import { NodeClient } from '../../client/node-client.ts';
+import type { BlockHashes } from '../../../actors/pocket/api/routes/blocks.ts';
+import type { NodeClient } from '../../client/node-client.ts';
 import { formatSummary, formatTable } from './display/table.ts';
 import { sumMetric } from './node-observer.ts';
 import { brokenGuarantees, buildReport, percentile, type ReportParts } from './report.ts';
@@ -9,13 +9,9 @@ import { verifyChain, verifyNodes } from './verify.ts';
 
 /** A client of a node with this chain that answers three heights at a time. */
 function clientOf(chain: BlockHashes[]): NodeClient {
-  const client = new NodeClient('http://127.0.0.1');
-  client.get = async (path) => {
-    const query = new URL(path, client.url).searchParams;
-    const [from, to] = [Number(query.get('from')), Number(query.get('to'))];
-    return JSON.stringify(chain.filter(({ height }) => height >= from && height <= to).slice(0, 3));
-  };
-  return client;
+  const call = async (_route: unknown, { from, to }: { from: number; to: number }) =>
+    chain.filter(({ height }) => height >= from && height <= to).slice(0, 3);
+  return { url: 'http://node.test', call } as unknown as NodeClient;
 }
 
 function chainOf(bodies: string[][]): BlockHashes[] {

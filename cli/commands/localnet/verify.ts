@@ -1,6 +1,6 @@
-import { listTxHashes } from '../../../actors/pocket/api/routes/blocks.ts';
+import type { BlockHashes } from '../../../actors/pocket/api/routes/blocks.ts';
 import { orNull } from '../../../runtime/errors.ts';
-import { allBlockHashes, type BlockHashes } from '../../client/block-hashes.ts';
+import { allBlockHashes, blockHashes } from '../../client/block-hashes.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 
 /** Every node keeps 16 blocks, and the chain goes on during the comparison. */
@@ -31,9 +31,7 @@ export async function verifyNodes(
   range: { from: number; to: number },
   { accepted, seen }: { accepted: readonly string[]; seen: number },
 ): Promise<ChainVerification> {
-  const hasAll = await Promise.all(
-    clients.map((client) => range.to < 1 || orNull(client.call(listTxHashes, { from: 1, to: 1 }), 'HEIGHT_PRUNED')),
-  );
+  const hasAll = await Promise.all(clients.map((client) => range.to < 1 || hasFirstBlock(client)));
   const archives = clients.filter((_, index) => hasAll[index]);
   if (archives.length === clients.length) return verifyChain(clients, range, accepted);
   const last = await verifyChain(clients, { ...range, first: Math.max(0, range.to - PRUNED_BLOCKS) }, []);
@@ -89,6 +87,10 @@ export async function verifyChain(
     repeated: accepted.filter((hash) => times(hash).some((n) => n > 1)).length,
     intervalsMs,
   };
+}
+
+async function hasFirstBlock(client: NodeClient): Promise<boolean> {
+  return (await orNull(blockHashes(client, 1, 1), 'HEIGHT_PRUNED'))?.length === 1;
 }
 
 function count(found: Map<string, number>, hashes: readonly string[]): void {

@@ -1,46 +1,39 @@
 import { Command } from 'commander';
-import * as z from 'zod';
 import { parseAnswer } from '../../../actors/pocket/api/client/node-error.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { getAccount, getBalance, getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
+import { type Block, getBlock } from '../../../actors/pocket/api/routes/blocks.ts';
+import { getGovernance, getParam } from '../../../actors/pocket/api/routes/governance.ts';
+import { getHeight } from '../../../actors/pocket/api/routes/height.ts';
+import type { RequestOf, ResponseOf, Route } from '../../../actors/pocket/api/routes/route.ts';
+import { type CommittedTx, getTx } from '../../../actors/pocket/api/routes/transactions.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
-import { NodeClient } from '../../client/node-client.ts';
-import {
-  parseHashArgument,
-  parseHeightArgument,
-  resolveNodeUrl,
-  type TargetFlags,
-  withHeight,
-  withNode,
-} from '../../client/resolve-node.ts';
+import { type QueryFlags, queryNode } from '../../client/query-node.ts';
+import { parseHashArgument, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { print, printJsonText } from '../../terminal/terminal.ts';
-import { formatGovernance, governanceSchema } from '../governance/state.ts';
+import { formatGovernance } from '../governance/state.ts';
 import { balancesCommand } from './balances-command.ts';
 import { historyCommands } from './history-commands.ts';
 import { messageAmount } from './message-amount.ts';
 
-interface Flags extends TargetFlags {
-  height?: string;
-  json: boolean;
-}
+type Rows = [string, string][];
 
 /** A query subcommand: its route, and how its response is displayed. */
-interface Query {
+interface Query<R extends Route> {
   readonly name: string;
   readonly description: string;
   readonly argument?: {
     name: string;
     description: string;
     optional?: boolean;
-    read(text: string, flags: Flags): string | Promise<string>;
+    read(text: string, flags: QueryFlags): string | Promise<string>;
   };
   readonly atHeight?: boolean;
   readonly example: string;
-  /** The POST body. If absent, the request is a GET. */
-  readonly body?: (argument: string, height: number) => object;
-  readonly path: string;
+  readonly route: R;
   /** The route to use instead with `--json`. */
-  readonly jsonPath?: string;
-  show(answer: unknown): [string, string][];
+  readonly jsonRoute?: Route;
+  request(argument: string, height: number): RequestOf<R>;
+  show(response: ResponseOf<R>): Rows;
 }
 
 const address = {
@@ -48,17 +41,17 @@ const address = {
   description: ADDRESS_FORMS,
   read: resolveAddress,
 };
-const account = z.object({ address: z.string(), coins: z.array(z.object({ amount: z.string(), denom: z.string() })) });
 
-const QUERIES: readonly Query[] = [
-  {
+const queryCommands = (): Command[] => [
+  commandOf({
     name: 'height',
     description: 'Show the latest committed height',
     example: 'height',
-    path: '/v1/query/height',
-    show: (answer) => [['height', String(z.object({ height: z.int() }).parse(answer).height)]],
-  },
-  {
+    route: getHeight,
+    request: () => undefined,
+    show: ({ height }) => [['height', String(height)]],
+  }),
+  commandOf({
     name: 'block',
     description: 'Show a block (default: the latest)',
     argument: {
@@ -68,91 +61,86 @@ const QUERIES: readonly Query[] = [
       read: (text) => String(parseHeightArgument(text)),
     },
     example: 'block 12',
-    path: '/v1/query/block',
-    body: (argument) => ({ height: parseHeightArgument(argument || undefined) }),
+    route: getBlock,
+    request: (argument) => ({ height: parseHeightArgument(argument || undefined) }),
     show: showBlock,
-  },
-  {
+  }),
+  commandOf({
     name: 'tx',
     description: 'Show a committed transaction',
     argument: { name: 'hash', description: '64 hex digits', read: parseHashArgument },
     example: 'tx 6f1d0c8a5a8f4c6f0d5e8f0b7d1c2a3948576a6b5c4d3e2f10a9b8c7d6e5f401',
-    path: '/v1/query/tx',
-    body: (hash) => ({ hash }),
+    route: getTx,
+    request: (hash) => ({ hash }),
     show: showTransaction,
-  },
-  {
+  }),
+  commandOf({
     name: 'account',
     description: 'Show an account and its balance',
     argument: address,
     atHeight: true,
     example: 'account 0554f492a74730076d738a63bf7a4a8e581dbc15 --height 12',
-    path: '/v1/query/account',
-    body: (text, height) => ({ address: text, height }),
-    show: (answer) => {
-      const { address: own, coins } = account.parse(answer);
-      return [['address', own], ...coins.map(({ amount, denom }): [string, string] => [denom, amount])];
-    },
-  },
-  {
+    route: getAccount,
+    request: (text, height) => ({ address: text, height }),
+    show: ({ address, coins }) => [
+      ['address', address],
+      ...coins.map(({ amount, denom }): [string, string] => [denom, amount]),
+    ],
+  }),
+  commandOf({
     name: 'balance',
     description: 'Show the balance of an account in uPOKT',
     argument: address,
     atHeight: true,
     example: 'balance 0554f492a74730076d738a63bf7a4a8e581dbc15',
     // A balance can exceed the precision of JSON.parse, so the text output uses the account route, which returns a string.
-    path: '/v1/query/account',
-    jsonPath: '/v1/query/balance',
-    body: (text, height) => ({ address: text, height }),
-    show: (answer) => [['balance', account.parse(answer).coins[0]?.amount ?? '0']],
-  },
-  {
+    route: getAccount,
+    jsonRoute: getBalance,
+    request: (text, height) => ({ address: text, height }),
+    show: ({ coins }) => [['balance', coins[0]?.amount ?? '0']],
+  }),
+  commandOf({
     name: 'supply',
     description: 'Show the pool balances and the total of all accounts',
     atHeight: true,
     example: 'supply',
-    path: '/v1/query/supply',
-    body: (_argument, height) => ({ height }),
+    route: getSupply,
+    request: (_argument, height) => ({ height }),
     show: showSupply,
-  },
-  {
+  }),
+  commandOf({
     name: 'params',
     description: 'Show the protocol version, the pending upgrade, the features, and the parameters with their owners',
     atHeight: true,
     example: 'params',
-    path: '/v1/query/governance',
-    body: (_argument, height) => ({ height }),
-    show: (answer) => formatGovernance(governanceSchema.parse(answer)),
-  },
-  {
+    route: getGovernance,
+    request: (_argument, height) => ({ height }),
+    show: formatGovernance,
+  }),
+  commandOf({
     name: 'param',
     description: 'Show the value of a parameter, and the height of its last change',
     argument: { name: 'name', description: 'name of the parameter', read: (text) => text },
     atHeight: true,
     example: 'param message_send_fee --height 12',
-    path: '/v1/query/param',
-    body: (name, height) => ({ param_name: name, height }),
-    show: (answer) => {
-      const { parameter_value, height } = z.object({ parameter_value: z.string(), height: z.int() }).parse(answer);
-      return [
-        ['value', parameter_value],
-        ['height', String(height)],
-      ];
-    },
-  },
+    route: getParam,
+    request: (name, height) => ({ param_name: name, height }),
+    show: ({ parameter_value, height }) => [
+      ['value', parameter_value],
+      ['height', String(height)],
+    ],
+  }),
 ];
 
 export function queryCommand(): Command {
   const command = new Command('query')
     .description('Query the chain')
     .addHelpText('after', '\nExample:\n  $ potoroo query height --node http://127.0.0.1:50832\n');
-  for (const query of QUERIES) command.addCommand(commandOf(query));
-  command.addCommand(balancesCommand());
-  for (const history of historyCommands()) command.addCommand(history);
+  for (const one of [...queryCommands(), balancesCommand(), ...historyCommands()]) command.addCommand(one);
   return command;
 }
 
-function commandOf(query: Query): Command {
+function commandOf<R extends Route>(query: Query<R>): Command {
   const command = withNode(new Command(query.name)).description(query.description);
   const { argument } = query;
   if (argument) command.argument(argument.optional ? `[${argument.name}]` : `<${argument.name}>`, argument.description);
@@ -161,73 +149,48 @@ function commandOf(query: Query): Command {
     .option('--json', "print the node's JSON response", false)
     .addHelpText('after', `\nExample:\n  $ potoroo query ${query.example}\n`)
     .action(async (...given: unknown[]) => {
-      const flags = given.at(-2) as Flags;
+      const flags = given.at(-2) as QueryFlags;
       const text = argument ? ((given[0] as string | undefined) ?? '') : '';
       await run(query, text === '' ? '' : await argument!.read(text, flags), flags);
     });
 }
 
-async function run(query: Query, argument: string, flags: Flags): Promise<void> {
-  const body = query.body?.(argument, parseHeightArgument(flags.height));
-  const path = flags.json ? (query.jsonPath ?? query.path) : query.path;
-  const client = new NodeClient(resolveNodeUrl(flags));
-  try {
-    const text = body === undefined ? await client.get(path) : await client.post(path, body);
-    const answer = parseAnswer(client.url, text);
-    // Print the original text, because parsing would round large numbers.
-    if (flags.json) return printJsonText(text);
-    const rows = shown(query, answer, client.url);
+function run<R extends Route>(query: Query<R>, argument: string, flags: QueryFlags): Promise<void> {
+  return queryNode(flags, async (client, height) => {
+    const request = query.request(argument, height);
+    if (flags.json) {
+      const { method, path } = query.jsonRoute ?? query.route;
+      const text = await (method === 'GET' ? client.get(path) : client.post(path, request));
+      parseAnswer(client.url, text);
+      // Print the original text, because parsing would round large numbers.
+      return printJsonText(text);
+    }
+    const rows = query.show((await client.call(query.route as Route, request as never)) as ResponseOf<R>);
     const width = Math.max(14, ...rows.map(([name]) => name.length));
     print(rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`));
-  } finally {
-    client.close();
-  }
+  });
 }
 
-function shown(query: Query, answer: unknown, url: string): [string, string][] {
-  try {
-    return query.show(answer);
-  } catch (cause) {
-    throw new CodedError('NODE_ANSWER', `${url} returned an unexpected response`, {}, { cause });
-  }
-}
-
-function showBlock(answer: unknown): [string, string][] {
-  const { block } = z
-    .object({ block: z.object({ block_header: z.record(z.string(), z.unknown()), transactions: z.array(z.string()) }) })
-    .parse(answer);
-  const header = block.block_header;
-  const names = ['height', 'network_id', 'timestamp', 'block_hash', 'state_hash', 'parent_hash', 'proposer_addr'];
+function showBlock({ block: { block_header: header, transactions } }: Block): Rows {
+  const names = [
+    'height',
+    'network_id',
+    'timestamp',
+    'block_hash',
+    'state_hash',
+    'parent_hash',
+    'proposer_addr',
+    'beacon',
+  ] as const;
   return [
-    ...names.map((name): [string, string] => [name, String(header[name] ?? '')]),
-    ...(header.beacon === undefined ? [] : [['beacon', String(header.beacon)] satisfies [string, string]]),
-    ['transactions', String(block.transactions.length)],
+    ...names.flatMap((name): Rows => (header[name] === undefined ? [] : [[name, String(header[name])]])),
+    ['transactions', String(transactions.length)],
   ];
 }
 
-function showTransaction(answer: unknown): [string, string][] {
-  const tx = z
-    .object({
-      height: z.int(),
-      index: z.int(),
-      timestamp_ms: z.int().optional(),
-      result_code: z.int(),
-      signer_addr: z.string(),
-      recipient_addr: z.string(),
-      message_type: z.string(),
-      tx: z.object({
-        hash: z.string(),
-        txMsg: z.object({
-          message: messageAmount,
-          nonce: z.string(),
-          memo: z.string().optional(),
-          max_fee: z.object({ amount: z.string() }).optional(),
-        }),
-      }),
-    })
-    .parse(answer);
+function showTransaction(tx: CommittedTx): Rows {
   const { memo, max_fee } = tx.tx.txMsg;
-  const rows: [string, string][] = [
+  const rows: Rows = [
     ['hash', tx.tx.hash],
     ['height', String(tx.height)],
     ['index', String(tx.index)],
@@ -235,7 +198,7 @@ function showTransaction(answer: unknown): [string, string][] {
     ['type', tx.message_type],
     ['from', tx.signer_addr],
     ['to', tx.recipient_addr],
-    ['amount', tx.tx.txMsg.message ?? ''],
+    ['amount', messageAmount(tx.tx.txMsg.message) ?? ''],
     ['nonce', tx.tx.txMsg.nonce],
   ];
   if (tx.timestamp_ms !== undefined) rows.push(['time', new Date(tx.timestamp_ms).toISOString()]);
@@ -245,11 +208,7 @@ function showTransaction(answer: unknown): [string, string][] {
   return rows;
 }
 
-function showSupply(answer: unknown): [string, string][] {
-  const coin = z.object({ amount: z.string() });
-  const { pools, total, accounts } = z
-    .object({ pools: z.array(z.object({ name: z.string(), amount: z.string() })), total: coin, accounts: coin })
-    .parse(answer);
+function showSupply({ pools, total, accounts }: ResponseOf<typeof getSupply>): Rows {
   return [
     ...pools.map(({ name, amount }): [string, string] => [name, amount]),
     ['pools', total.amount],

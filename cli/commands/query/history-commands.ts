@@ -1,16 +1,16 @@
 import { Command } from 'commander';
-import * as z from 'zod';
+import { readCursorPage } from '../../../actors/pocket/api/client/paging.ts';
+import { listBalances } from '../../../actors/pocket/api/routes/accounts.ts';
+import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
+import { type CommittedTx, listAccountTxs } from '../../../actors/pocket/api/routes/transactions.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { readCursorPage } from '../../../sdk/client/queries/paging.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
-import { NodeClient } from '../../client/node-client.ts';
+import { type NodeClient, withClient } from '../../client/node-client.ts';
 import { resolveNodeUrl, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { messageAmount } from './message-amount.ts';
 
-/** The largest page size that a node allows. */
-const MAX_LIMIT = 1_000;
 const DEFAULT_LIMIT = 30;
 
 interface Flags extends TargetFlags {
@@ -20,44 +20,39 @@ interface Flags extends TargetFlags {
   json: boolean;
 }
 
-/** A history of an account: its route, and its items as table rows. */
+type Row = readonly (string | number)[];
+type PageRequest = { address: string; per_page: number; cursor: string | undefined };
+
+/** A history of an account. */
 interface History {
   readonly name: string;
   readonly description: string;
-  readonly path: string;
   /** Title and width. Widths are fixed, because pages are printed as they arrive. */
   readonly columns: readonly (readonly [string, number])[];
-  readonly rows: z.ZodType<(string | number)[][]>;
+  /** Returns the node's response, and its items as table rows. */
+  read(
+    client: NodeClient,
+    request: PageRequest,
+  ): Promise<{ page: { next_cursor?: string; pruned_below?: number }; rows: Row[] }>;
 }
 
-const transaction = z
-  .object({
-    height: z.int(),
-    timestamp_ms: z.int().optional(),
-    result_code: z.int(),
-    signer_addr: z.string(),
-    recipient_addr: z.string(),
-    message_type: z.string(),
-    tx: z.object({ hash: z.string(), txMsg: z.object({ message: messageAmount }) }),
-  })
-  .transform(({ tx, ...row }) => [
+function transactionRow({ tx, ...row }: CommittedTx): Row {
+  return [
     row.height,
     tx.hash,
     row.result_code,
     row.signer_addr || '-',
     row.recipient_addr || '-',
-    tx.txMsg.message ?? '-',
+    messageAmount(tx.txMsg.message) ?? '-',
     row.message_type,
     row.timestamp_ms === undefined ? '-' : new Date(row.timestamp_ms).toISOString(),
-  ]);
-
-const balance = z.object({ height: z.int(), amount: z.string() }).transform(({ height, amount }) => [height, amount]);
+  ];
+}
 
 const HISTORIES: readonly History[] = [
   {
     name: 'txs',
     description: 'List the transactions that an account sent or received, newest first',
-    path: '/v1/query/account_txs',
     columns: [
       ['height', 9],
       ['hash', 64],
@@ -68,21 +63,24 @@ const HISTORIES: readonly History[] = [
       ['type', 30],
       ['time', 0],
     ],
-    rows: z.object({ txs: z.array(transaction) }).transform(({ txs }) => txs),
+    async read(client, request) {
+      const page = await readCursorPage(client, listAccountTxs, request);
+      return { page, rows: page.txs.map(transactionRow) };
+    },
   },
   {
     name: 'balance-history',
     description: 'List the balances that an account has had in uPOKT, newest first',
-    path: '/v1/query/balances',
     columns: [
       ['height', 9],
       ['balance', 0],
     ],
-    rows: z.object({ balances: z.array(balance) }).transform(({ balances }) => balances),
+    async read(client, request) {
+      const page = await readCursorPage(client, listBalances, request);
+      return { page, rows: page.balances.map(({ height, amount }) => [height, amount]) };
+    },
   },
 ];
-
-const pageSchema = z.looseObject({ next_cursor: z.string().optional(), pruned_below: z.int().optional() });
 
 export function historyCommands(): Command[] {
   return HISTORIES.map((history) =>
@@ -91,8 +89,8 @@ export function historyCommands(): Command[] {
       .argument('<address>', ADDRESS_FORMS)
       .option(
         '--limit <n>',
-        `items per page (default: ${DEFAULT_LIMIT}, or ${MAX_LIMIT} with --all)`,
-        wholeNumber(1, MAX_LIMIT),
+        `items per page (default: ${DEFAULT_LIMIT}, or ${MAX_PER_PAGE} with --all)`,
+        wholeNumber(1, MAX_PER_PAGE),
       )
       .option('--cursor <cursor>', 'continue after the page that returned this cursor')
       .option('--all', 'read all pages, to the beginning of the history', false)
@@ -105,35 +103,30 @@ Examples:
   $ potoroo query ${history.name} 0554f492a74730076d738a63bf7a4a8e581dbc15 --all --json
 `,
       )
-      .action(async (address: string, flags: Flags) => list(history, await resolveAddress(address, flags), flags)),
+      .action(async (address: string, flags: Flags) => {
+        const hex = await resolveAddress(address, flags);
+        await withClient(resolveNodeUrl(flags), (client) => list(client, history, hex, flags));
+      }),
   );
 }
 
-async function list({ path, columns, rows }: History, address: string, flags: Flags): Promise<void> {
-  const client = new NodeClient(resolveNodeUrl(flags));
-  const perPage = flags.limit ?? (flags.all ? MAX_LIMIT : DEFAULT_LIMIT);
-  const formatRow = (row: readonly (string | number)[]): string =>
-    row.map((cell, index) => String(cell).padEnd(columns[index]![1])).join('  ');
+async function list(client: NodeClient, { columns, read }: History, address: string, flags: Flags): Promise<void> {
+  const perPage = flags.limit ?? (flags.all ? MAX_PER_PAGE : DEFAULT_LIMIT);
+  const formatRow = (row: Row): string => row.map((cell, index) => String(cell).padEnd(columns[index]![1])).join('  ');
   let { cursor } = flags;
-  try {
-    do {
-      const page = await readCursorPage(client, path, { address, per_page: perPage, cursor }, pageSchema);
-      const table = rows.safeParse(page).data;
-      if (table === undefined || (cursor !== undefined && page.next_cursor === cursor)) {
-        throw new CodedError('NODE_ANSWER', `${client.url}${path} returned an unexpected response`);
-      }
-      const titles = cursor === flags.cursor ? [columns.map(([title]) => title)] : [];
-      if (flags.json) printJson(page);
-      else print([...titles, ...table].map(formatRow));
-      cursor = page.next_cursor;
-      if (cursor === undefined && page.pruned_below !== undefined) {
-        note(
-          `This node does not have the blocks below height ${page.pruned_below}. Use an archive node for earlier items.`,
-        );
-      }
-    } while (flags.all && cursor !== undefined);
-    if (cursor !== undefined && !flags.json) note(`There is more. Continue with --cursor ${cursor}, or use --all.`);
-  } finally {
-    client.close();
-  }
+  do {
+    const { page, rows } = await read(client, { address, per_page: perPage, cursor });
+    if (cursor !== undefined && page.next_cursor === cursor)
+      throw new CodedError('NODE_ANSWER', `${client.url} returned the same page again`);
+    const titles = cursor === flags.cursor ? [columns.map(([title]) => title)] : [];
+    if (flags.json) printJson(page);
+    else print([...titles, ...rows].map(formatRow));
+    cursor = page.next_cursor;
+    if (cursor === undefined && page.pruned_below !== undefined) {
+      note(
+        `This node does not have the blocks below height ${page.pruned_below}. Use an archive node for earlier items.`,
+      );
+    }
+  } while (flags.all && cursor !== undefined);
+  if (cursor !== undefined && !flags.json) note(`There is more. Continue with --cursor ${cursor}, or use --all.`);
 }

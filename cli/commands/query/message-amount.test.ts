@@ -4,8 +4,5 @@ import { messageAmount } from './message-amount.ts';
 
 test('a message shows its amount with the name of a voucher, and nothing if it only names a token', () => {
   const messages = [{ amount: '5', denom: 'upokt' }, { voucher: { amount: '5', denom: 'ibc/A' } }, { denom: 'ibc/A' }];
-  assert.deepEqual(
-    messages.map((message) => messageAmount.parse(message)),
-    ['5', '5 ibc/A', undefined],
-  );
+  assert.deepEqual(messages.map(messageAmount), ['5', '5 ibc/A', undefined]);
 });

@@ -1,10 +1,13 @@
-import * as z from 'zod';
-import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
+import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/paths.ts';
 
-const tokens = z.object({ amount: z.string().optional(), denom: z.string().default(NATIVE_DENOM) });
+interface Tokens {
+  readonly amount?: string;
+  readonly denom?: string;
+  readonly voucher?: Tokens;
+}
 
-/** Turns a message from the API into its amount, if it has one. A bare number is always uPOKT. */
-export const messageAmount = tokens.extend({ voucher: tokens.optional() }).transform((message) => {
-  const { amount, denom } = message.voucher ?? message;
+/** The amount of a message from the API, if it has one. A bare number is always uPOKT. */
+export function messageAmount(message: object): string | undefined {
+  const { amount, denom = NATIVE_DENOM } = (message as Tokens).voucher ?? (message as Tokens);
   return amount === undefined || denom === NATIVE_DENOM ? amount : `${amount} ${denom}`;
-});
+}

@@ -1,10 +1,10 @@
 import { Command } from 'commander';
-import * as z from 'zod';
+import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
 import { findPricesProblem } from '../../../actors/pocket/chain/relays/price.ts';
 import { MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/relays/relay.ts';
 import { type PricesJson, parsePricesJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { isServiceName, SERVICE_NAME_FIX } from '../../../actors/pocket/chain/state/service.ts';
-import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import { CodedError, orNull } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
@@ -114,18 +114,9 @@ async function readOwnService(client: NodeClient, id: string, address: string): 
 }
 
 async function noteAddFee(client: NodeClient): Promise<void> {
-  try {
-    const schema = z.object({ parameter_value: z.string() });
-    const { parameter_value: fee } = await client.requestJson(
-      '/v1/query/param',
-      { param_name: 'add_service_fee' },
-      schema,
-    );
-    note(`adding a service costs ${fee} uPOKT, which go to the DAO`);
-  } catch (error) {
-    // The network is at protocol version 1, and the node will explain that.
-    if (!hasCode(error, 'PARAM_NOT_FOUND')) throw error;
-  }
+  // Without the parameter, the network is at protocol version 1, and the node will explain that.
+  const fee = await orNull(client.call(getParam, { param_name: 'add_service_fee' }), 'PARAM_NOT_FOUND');
+  if (fee !== null) note(`adding a service costs ${fee.parameter_value} uPOKT, which go to the DAO`);
 }
 
 /** @throws USAGE */

@@ -1,17 +1,17 @@
 import { Command } from 'commander';
 import type { ServiceJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
-import { findService, ID_HELP, listServed, listServices, parseServiceId } from './read-services.ts';
+import { findService, ID_HELP, listServed, parseServiceId, readServices } from './read-services.ts';
 
 export function listCommand(): Command {
   return withQuery(new Command('list'))
     .description('List the services that have an owner or are served')
     .addHelpText('after', '\nExample:\n  $ potoroo service list\n')
     .action(async (flags: QueryFlags) => {
-      const services = await queryNode(flags, listServices);
+      const services = await queryAtOneHeight(flags, readServices);
       const rows = services.map(({ id, name, owner, compute_units, methods, probability }) => [
         ...[id, name || '-', owner || '-'],
         ...[String(compute_units), String(methods.length), formatProbability(probability)],
@@ -37,7 +37,7 @@ Examples:
     )
     .action(async (given: string, flags: QueryFlags) => {
       const id = parseServiceId(given);
-      const service = await queryNode(
+      const service = await queryAtOneHeight(
         flags,
         async (client, height) =>
           (await findService(client, id, height)) ?? (await listServed(client, height)).find((one) => one.id === id),

@@ -1,17 +1,12 @@
 import { Command } from 'commander';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { serviceSettingsJson } from '../../../actors/pocket/chain/state/record-json.ts';
-import type { Session } from '../../../actors/pocket/node-api/session-api.ts';
+import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import { getSession, type Session } from '../../../actors/pocket/api/routes/relays.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
-import {
-  parseHeightArgument,
-  resolveNodeUrl,
-  type TargetFlags,
-  withHeight,
-  withNode,
-} from '../../client/resolve-node.ts';
+import { type QueryFlags, queryNode } from '../../client/query-node.ts';
+import { withHeight, withNode } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
+import { parseServiceId } from '../service/read-services.ts';
 
 const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
@@ -29,43 +24,45 @@ function showCommand(): Command {
     .argument('<service>', 'service ID (four letters or digits)')
     .option('--json', 'print one line of JSON', false)
     .addHelpText('after', `\nExample:\n  $ potoroo session show ${EXAMPLE} 0021 --node 1\n`)
-    .action(async (given: string, service: string, flags: TargetFlags & { height?: string; json: boolean }) => {
-      const height = BigInt(parseHeightArgument(flags.height));
-      // Imported lazily, because the HTTP client is slow to load and other commands do not need it.
-      const { querySession } = await import('../../relays/fetch-session.ts');
-      const session = await querySession(resolveNodeUrl(flags), await resolveAddress(given, flags), service, height);
-      if (flags.json) printJson(plainSession(session));
-      else for (const line of linesOf(session)) print(line);
+    .action(async (given: string, service: string, flags: QueryFlags) => {
+      const request = { chain: parseServiceId(service), app_address: await resolveAddress(given, flags) };
+      const session = await queryNode(flags, (client, height) =>
+        client.call(getSession, { ...request, session_height: height }),
+      );
+      if (flags.json) printJson(sessionJson(session));
+      else print(linesOf(session));
     });
 }
 
 function linesOf(session: Session): string[] {
-  const { session_id, session_height, num_session_blocks, application, servicers, fishermen, prices, target } = session;
-  const { compute_units, methods, probability } = serviceSettingsJson({ ...prices, target });
-  const last = session_height + num_session_blocks - 1n;
-  const rows = servicers.map((one) => [toHex(one.address), one.service_url, toHex(one.output_addr)]);
+  const { session_id, session_height, num_session_blocks, application, servicers, fishermen, service } = session;
+  const methods = service.methods.map(({ name, units }) => `, ${name} ${units}`).join('');
+  const rows = servicers.map((one) => [one.address, one.service_url, one.output_addr]);
   return [
-    `session   ${toHex(session_id)}`,
-    `heights   ${session_height} to ${last}`,
-    `gateways  ${application.gateways.map(toHex).join(', ') || 'none (the application signs its own relays)'}`,
-    `fishermen ${fishermen.map(({ address }) => toHex(address)).join(', ') || 'none'}`,
-    `price     ${compute_units} per call in compute units${methods.map(({ name, units }) => `, ${name} ${units}`).join('')}`,
-    `counting  ${Number((100 * probability).toPrecision(4))} % of relays`,
+    `session   ${session_id}`,
+    `heights   ${session_height} to ${session_height + num_session_blocks - 1}`,
+    `gateways  ${application.gateways?.join(', ') || 'none (the application signs its own relays)'}`,
+    `fishermen ${fishermen.map(({ address }) => address).join(', ') || 'none'}`,
+    `price     ${service.compute_units} per call in compute units${methods}`,
+    `counting  ${Number((100 * service.probability).toPrecision(4))} % of relays`,
     ...formatColumns([['servicer', 'service URL', 'output address'], ...rows], [0, 1, 2]),
   ];
 }
 
-/** Uses the field names of the node's API. */
-function plainSession(session: Session): object {
-  const { session_id, session_height, num_session_blocks, application, servicers, fishermen, prices, target } = session;
-  const actor = ({ address, public_key, service_url, staked_amount, output_addr }: Session['servicers'][number]) => ({
-    ...{ address: toHex(address), public_key: toHex(public_key), service_url, staked_amount: String(staked_amount) },
-    output_addr: toHex(output_addr),
-  });
-  const gateways = application.gateways.map(toHex);
+/** A selection of the API's fields. */
+function sessionJson(session: Session): object {
+  const { session_id, session_height, num_session_blocks, application, servicers, fishermen, service } = session;
   return {
-    ...{ session_id: toHex(session_id), session_height, num_session_blocks },
-    ...{ application: { ...actor(application), gateways }, servicers: servicers.map(actor) },
-    ...{ fishermen: fishermen.map(actor), service: serviceSettingsJson({ ...prices, target }) },
+    session_id,
+    session_height,
+    num_session_blocks,
+    application: { ...actorJson(application), gateways: application.gateways ?? [] },
+    servicers: servicers.map(actorJson),
+    fishermen: fishermen.map(actorJson),
+    service,
   };
+}
+
+function actorJson({ address, public_key, service_url, staked_amount, output_addr }: StakedActor): object {
+  return { address, public_key, service_url, staked_amount, output_addr };
 }

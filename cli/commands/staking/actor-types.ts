@@ -1,3 +1,4 @@
+import type { ActorTypeName } from '../../../actors/pocket/api/routes/actors.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -9,10 +10,8 @@ import {
 /** A type of staked actor, as the CLI presents it. */
 export interface ActorType {
   /** Name of the command, and of the option that selects an actor. */
-  readonly name: 'application' | 'servicer' | 'fisherman' | 'gateway' | 'validator';
+  readonly name: ActorTypeName;
   readonly type: number;
-  /** `/v1/query/<one>` and `/v1/query/<many>`. */
-  readonly route: { readonly one: string; readonly many: string };
   readonly description: string;
   /** Prefix of its chain parameters. */
   readonly param: string;
@@ -25,7 +24,6 @@ export interface ActorType {
 export const APPLICATION: ActorType = {
   name: 'application',
   type: ACTOR_APP,
-  route: { one: 'app', many: 'apps' },
   description: 'Stake and manage applications, which pay for relays',
   param: 'app',
   hasChains: true,
@@ -35,7 +33,6 @@ export const APPLICATION: ActorType = {
 export const SERVICER: ActorType = {
   name: 'servicer',
   type: ACTOR_SERVICER,
-  route: { one: 'servicer', many: 'servicers' },
   description: 'Stake, manage and run servicers, which serve relays',
   param: 'servicer',
   hasChains: true,
@@ -45,7 +42,6 @@ export const SERVICER: ActorType = {
 export const FISHERMAN: ActorType = {
   name: 'fisherman',
   type: ACTOR_FISHERMAN,
-  route: { one: 'fisherman', many: 'fishermen' },
   description: 'Stake, manage and run fishermen, which test servicers',
   param: 'fisherman',
   hasChains: true,
@@ -55,7 +51,6 @@ export const FISHERMAN: ActorType = {
 export const GATEWAY: ActorType = {
   name: 'gateway',
   type: ACTOR_GATEWAY,
-  route: { one: 'gateway', many: 'gateways' },
   description: 'Run, stake and manage gateways, which relay HTTP requests to servicers',
   param: 'gateway',
   hasChains: true,
@@ -65,7 +60,6 @@ export const GATEWAY: ActorType = {
 export const VALIDATOR: ActorType = {
   name: 'validator',
   type: ACTOR_VALIDATOR,
-  route: { one: 'validator', many: 'validators' },
   description: 'Stake and manage validators',
   param: 'validator',
   hasChains: false,

@@ -1,13 +1,11 @@
 import { Command } from 'commander';
-import * as z from 'zod';
-import { reportCardSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
-import { readAllPages } from '../../../sdk/client/queries/paging.ts';
+import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
+import { listReportCards, type ReportCard } from '../../../actors/pocket/api/routes/services.ts';
 import { resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
-const cardSchema = z.object({ servicer: z.string(), ...reportCardSchema.shape });
 const HEADINGS = ['servicer', 'service', 'reports', 'samples', 'correct', 'score', 'pay'];
 
 export function reportCardsCommand(): Command {
@@ -21,27 +19,14 @@ export function reportCardsCommand(): Command {
     .action(async (given: string | undefined, flags: QueryFlags) => {
       const servicer = await resolveOptionalAddress(given, flags);
       const cards = await queryNode(flags, (client, height) =>
-        readAllPages(client, {
-          path: '/v1/query/report_cards',
-          body: { servicer, height },
-          field: 'report_cards',
-          item: cardSchema,
-        }),
+        readAllPages(client, listReportCards, { servicer, height }, (page) => page.report_cards),
       );
       if (flags.json) printJson(cards);
       else print(formatColumns([HEADINGS, ...cards.map(rowOf)], [0, 1]));
     });
 }
 
-function rowOf({
-  servicer,
-  service,
-  reports,
-  samples,
-  correct,
-  score_ppm,
-  pay_ppm,
-}: z.infer<typeof cardSchema>): string[] {
+function rowOf({ servicer, service, reports, samples, correct, score_ppm, pay_ppm }: ReportCard): string[] {
   const percent = (ppm: number): string => `${(Math.floor(ppm / 1_000) / 10).toFixed(1)} %`;
   return [servicer, service, ...[reports, samples, correct].map(String), percent(score_ppm), percent(pay_ppm)];
 }

@@ -1,7 +1,6 @@
 import { Command } from 'commander';
-import * as z from 'zod';
-import { actorOptionsSchema } from '../../../actors/pocket/chain/state/record-schema.ts';
-import { readAllPages } from '../../../sdk/client/queries/paging.ts';
+import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
+import { ACTOR_ROUTES, actorsOn, type StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
@@ -11,37 +10,16 @@ import { readHomeValidatorKey } from './home.ts';
 
 const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
-const actorSchema = z.object({
-  address: z.string(),
-  public_key: z.string(),
-  chains: z.array(z.string()),
-  service_url: z.string(),
-  staked_amount: z.string(),
-  paused_height: z.int(),
-  unstaking_height: z.int(),
-  output_addr: z.string(),
-  missed_blocks: z.int(),
-  punished_height: z.int(),
-  gateways: z.array(z.string()).optional(),
-  ...actorOptionsSchema.shape,
-});
-type Shown = z.infer<typeof actorSchema>;
-
 export function listCommand(kind: ActorType): Command {
-  const { name, route } = kind;
+  const { name } = kind;
   return withQuery(new Command('list'))
-    .description(`List the ${name === 'fisherman' ? route.many : `${name}s`} and their status`)
+    .description(`List the ${name === 'fisherman' ? 'fishermen' : `${name}s`} and their status`)
     .addHelpText('after', `\nExample:\n  $ potoroo ${name} list --dir ./localnet\n`)
     .action(async (flags: QueryFlags) => {
       const actors = await queryNode(flags, (client, height) =>
-        readAllPages(client, {
-          path: `/v1/query/${route.many}`,
-          body: { height, sort: 'asc' },
-          field: route.many,
-          item: actorSchema,
-        }),
+        readAllPages(client, ACTOR_ROUTES[name].list, { height, sort: 'asc' }, (page) => actorsOn(name, page)),
       );
-      if (flags.json) printJson(actors.map((one) => ({ ...one, status: statusOf(one) })));
+      if (flags.json) printJson(actors.map(actorJson));
       else
         for (const line of formatColumns([headings(kind), ...actors.map((one) => rowOf(kind, one))], [0, 1, 4]))
           print(line);
@@ -58,19 +36,25 @@ function headings({ hasChains, reached }: ActorType): string[] {
   ];
 }
 
-function rowOf({ hasChains, reached }: ActorType, one: Shown): string[] {
+function rowOf({ hasChains, reached }: ActorType, one: StakedActor): string[] {
   const does = hasChains ? one.chains.join(',') : String(one.missed_blocks);
   const where = reached === null ? (one.gateways ?? []).join(',') : one.service_url;
   return [one.address, statusOf(one), one.staked_amount, does, where];
 }
 
+/** The command already names the type. */
+function actorJson(actor: StakedActor): Omit<StakedActor, 'actor_type'> & { status: string } {
+  const { actor_type: _, ...fields } = actor;
+  return { ...fields, status: statusOf(actor) };
+}
+
 /** A one-line status. Its wording is also part of the JSON output. */
-function statusOf({ paused_height, unstaking_height }: Shown): string {
+function statusOf({ paused_height, unstaking_height }: StakedActor): string {
   if (unstaking_height >= 0) return `leaving at ${unstaking_height}`;
   return paused_height >= 0 ? `paused at ${paused_height}` : 'active';
 }
 
-export function statusCommand({ name, route }: ActorType): Command {
+export function statusCommand({ name }: ActorType): Command {
   const isOfHome = name === VALIDATOR.name;
   const example = `potoroo ${name} status ${EXAMPLE_ADDRESS}`;
   return withQuery(new Command('status'))
@@ -86,16 +70,14 @@ export function statusCommand({ name, route }: ActorType): Command {
     .action(async (given: string | undefined, flags: QueryFlags) => {
       const address =
         given === undefined ? (await readHomeValidatorKey(flags.home)).address : await resolveAddress(given, flags);
-      const one = await queryNode(flags, (client, height) =>
-        client.requestJson(`/v1/query/${route.one}`, { address, height }, actorSchema),
-      );
-      const shown = { ...one, status: statusOf(one) };
+      const one = await queryNode(flags, (client, height) => client.call(ACTOR_ROUTES[name].get, { address, height }));
+      const shown = actorJson(one);
       if (flags.json) printJson(shown);
       else for (const [label, value] of Object.entries(shown)) print(`${label.padEnd(16)}  ${formatValue(value)}`);
     });
 }
 
-function formatValue(value: Shown[keyof Shown]): string {
+function formatValue(value: StakedActor[keyof StakedActor]): string {
   if (!Array.isArray(value)) return String(value);
   return value.map((one) => (typeof one === 'string' ? one : `${one.address}=${one.basis_points}`)).join(',');
 }

@@ -1,16 +1,15 @@
 import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
+import { getConsensusState, getHealth, getRetention, type Health } from '../../../actors/pocket/api/routes/node.ts';
+import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { leaseHolder } from '../../../runtime/files/lease.ts';
 import type { ActorStatus, LastDeath } from '../../../runtime/supervision/child-spec.ts';
-import { NodeClient } from '../../client/node-client.ts';
+import { type NodeClient, withClient } from '../../client/node-client.ts';
 import { AdminClient } from '../../process/admin.ts';
 import { remoteHostName } from '../../process/lock.ts';
-import { sumMetric } from '../localnet/node-observer.ts';
-
-/** Timeout of each request to the node. */
-const LOOK_TIMEOUT_MS = 3_000;
+import { POLL_OPTIONS, sumMetric } from '../localnet/node-observer.ts';
 
 const nodeFileSchema = z.object({
   pid: z.int(),
@@ -18,38 +17,8 @@ const nodeFileSchema = z.object({
   rpc_url: z.string().nullable(),
   metrics_url: z.string().nullable(),
 });
-const standbySchema = z.object({
-  address: z.string(),
-  state: z.string(),
-  height: z.number().nullable(),
-  lag_blocks: z.number().nullable(),
-  lag_seconds: z.number(),
-  error: z.string(),
-});
-export const healthSchema = z.object({
-  ready: z.boolean(),
-  degraded: z.boolean(),
-  reasons: z.array(z.string()),
-  warnings: z.array(z.string()).optional(),
-  height: z.number(),
-  block_time: z.string(),
-  peers: z.number(),
-  sync_state: z.string(),
-  state_size: z.object({ bytes: z.number(), max_bytes: z.number(), byte_price: z.string() }).optional(),
-  standbys: z.array(standbySchema).optional(),
-});
-export const syncSchema = z.object({
-  sync: z.object({ target: z.number(), rate_blocks_per_s: z.number(), eta_s: z.number().nullable() }),
-});
-const retentionSchema = z.object({
-  pruned: z.boolean(),
-  from_snapshot: z.boolean().optional(),
-  blocks_from: z.number(),
-});
 
-export type Health = z.infer<typeof healthSchema>;
-export type StandbySummary = z.infer<typeof standbySchema>;
-type Sync = z.infer<typeof syncSchema>['sync'];
+type Sync = Pick<ResponseOf<typeof getConsensusState>['sync'], 'target' | 'rate_blocks_per_s' | 'eta_s'>;
 
 /** The fields of an actor that `status` shows. */
 export interface ActorSummary extends Pick<ActorStatus, 'name' | 'restarts'> {
@@ -70,7 +39,7 @@ export interface NodeProbe {
   /** Why the health request failed, as `CODE: message`. */
   readonly silence: string;
   readonly sync: Sync | null;
-  readonly retention: z.infer<typeof retentionSchema> | null;
+  readonly retention: Pick<ResponseOf<typeof getRetention>, 'pruned' | 'from_snapshot' | 'blocks_from'> | null;
   readonly actors: readonly ActorSummary[];
   readonly rssBytes: number | null;
 }
@@ -86,21 +55,21 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
     return { ...unknown, hasNode, pid, host, silence: '', actors: [] };
   }
   const [health, sync, retention, actors, metrics] = await Promise.all([
-    ask(node.rpc_url, '/v1/health', healthSchema),
-    ask(node.rpc_url, '/v1/consensus/state', syncSchema),
-    ask(node.rpc_url, '/v1/query/retention', retentionSchema),
+    request(node.rpc_url, (client) => client.call(getHealth)).catch(toErrorRecord),
+    request(node.rpc_url, (client) => client.call(getConsensusState)).catch(() => null),
+    request(node.rpc_url, (client) => client.call(getRetention)).catch(() => null),
     new AdminClient(layout.home).status().catch((): ActorStatus[] => []),
-    text(node.metrics_url, '/metrics').catch(() => ''),
+    request(node.metrics_url, (client) => client.get('/metrics')).catch(() => ''),
   ]);
   return {
     hasNode: true,
     pid,
     host,
     startedMs: Date.parse(node.started),
-    health: 'answer' in health ? health.answer : null,
-    silence: 'answer' in health ? '' : health.silence,
-    sync: 'answer' in sync ? sync.answer.sync : null,
-    retention: 'answer' in retention ? retention.answer : null,
+    health: 'code' in health ? null : health,
+    silence: 'code' in health ? `${health.code}: ${health.message}` : '',
+    sync: sync?.sync ?? null,
+    retention,
     actors,
     rssBytes: sumMetric(metrics, 'process_resident_memory_bytes') || null,
   };
@@ -115,25 +84,7 @@ export function readNodeFile({ nodeFile }: HomeLayout): z.infer<typeof nodeFileS
   }
 }
 
-async function ask<T>(
-  url: string | null,
-  path: string,
-  shape: z.ZodType<T>,
-): Promise<{ answer: T } | { silence: string }> {
-  try {
-    return { answer: shape.parse(JSON.parse(await text(url, path))) };
-  } catch (error) {
-    const { code, message } = toErrorRecord(error);
-    return { silence: `${code}: ${message}` };
-  }
-}
-
-async function text(url: string | null, path: string): Promise<string> {
+async function request<T>(url: string | null, send: (client: NodeClient) => Promise<T>): Promise<T> {
   if (url === null) throw new CodedError('NODE_UNREACHABLE', 'the node is not listening yet');
-  const client = new NodeClient(url, { timeoutMs: LOOK_TIMEOUT_MS, retries: 0 });
-  try {
-    return await client.get(path);
-  } finally {
-    client.close();
-  }
+  return withClient(url, send, POLL_OPTIONS);
 }

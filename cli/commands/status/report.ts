@@ -1,8 +1,9 @@
 import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
+import type { StandbyStatus } from '../../../actors/pocket/api/routes/node.ts';
 import type { RelayStatus } from '../../../actors/pocket/api/routes/relay-status.ts';
 import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/advice.ts';
 import { formatDuration, formatMegabytes } from '../actor/format-status.ts';
-import type { ActorSummary, NodeProbe, StandbySummary } from './probe.ts';
+import type { ActorSummary, NodeProbe } from './probe.ts';
 import { formatRelayRoles } from './relay-lines.ts';
 
 /** Exit codes of `status`, for scripts. */
@@ -43,7 +44,7 @@ export interface StatusReport extends RelayStatus {
   /** Null before protocol version 4. */
   readonly state_size: StateSize | null;
   /** The hosts of `database.read_url`. */
-  readonly standbys: readonly StandbySummary[];
+  readonly standbys: readonly StandbyStatus[];
   readonly pid: number | null;
   /** The host name of the process, if it runs in another container or on another machine. */
   readonly host: string | null;
@@ -163,7 +164,7 @@ function stateSizeLine({ bytes, max_bytes, byte_price }: StateSize): string {
   return `size     ${formatMegabytes(bytes)} of state, ${share}; growth ${byte_price === '0' ? 'is free' : `costs ${byte_price} uPOKT per byte`}`;
 }
 
-function standbyLine({ address, state, lag_blocks, lag_seconds, error }: StandbySummary): string {
+function standbyLine({ address, state, lag_blocks, lag_seconds, error }: StandbyStatus): string {
   const since = lag_seconds === 0 ? '' : ` for ${formatDuration(lag_seconds * 1_000)}`;
   const behind = lag_blocks ? `, ${lag_blocks} ${lag_blocks === 1 ? 'block' : 'blocks'} behind` : '';
   return `standby  ${address}: ${state}${since}${error && ` (${error})`}${behind}`;

@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import type { Health } from '../../../actors/pocket/api/routes/node.ts';
 import { getAdvice, SECTIONS } from '../../../actors/pocket/rpc/core/advice.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
-import type { Health, NodeProbe } from './probe.ts';
+import type { NodeProbe } from './probe.ts';
 import { buildStatusReport, formatStatusReport } from './report.ts';
 
 const NOW_MS = Date.parse('2026-12-18T03:00:10Z');
 const HEALTH: Health = {
+  live: true,
+  syncing: false,
   ready: true,
   degraded: false,
   reasons: [],

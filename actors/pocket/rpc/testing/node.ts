@@ -7,6 +7,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import type { Protocol } from '../../../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
 import { keptText } from '../../../../runtime/testing/kept-text.ts';
+import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import type { ConsensusProtocol } from '../../consensus/protocol.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import { databaseConfigSchema } from '../../persistence/config.ts';
@@ -34,8 +35,8 @@ type Asks<P extends Protocol> = {
   [K in keyof P['ask'] & string]: (body: Parameters<Peer<P>['ask']>[1]) => Promise<object>;
 };
 
-/** A database that refuses connections at once: port 1 of this machine. */
-const NO_DATABASE = 'postgresql://nobody@127.0.0.1:1/none';
+/** A database that refuses connections at once. */
+const NO_DATABASE = `postgresql://nobody@127.0.0.1:${await refusingPort()}/none`;
 
 /** Served unchanged, whatever its content. */
 export const GENESIS = '{\n  "chain_id": "tést"\n}\n';

@@ -1,4 +1,5 @@
-import { blockHashes, MAX_HASH_BLOCKS } from '../../../client/block-hashes.ts';
+import { MAX_HASH_BLOCKS } from '../../../../actors/pocket/api/routes/blocks.ts';
+import { blockHashes } from '../../../client/block-hashes.ts';
 import { NodeClient } from '../../../client/node-client.ts';
 
 /** Measures committed transactions per second, from the blocks of the highest node. */

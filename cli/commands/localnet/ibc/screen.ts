@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import * as z from 'zod';
+import { getIbcSummary } from '../../../../actors/pocket/api/routes/ibc.ts';
 import { denomOf, NATIVE_DENOM, pathPrefix } from '../../../../actors/pocket/chain/ibc/packet.ts';
 import { TRANSFER_PORT } from '../../../../actors/pocket/chain/ibc/paths.ts';
 import type { CompleteLink } from '../../../../actors/pocket/ibc-relayer/config.ts';
@@ -11,15 +11,8 @@ import { formatSummary } from '../display/table.ts';
 import { ThroughputMeter } from '../display/throughput.ts';
 import { type IbcLocalnetLayout, SIDES, type Side } from '../files.ts';
 import type { LocalNode } from '../local-node.ts';
+import { POLL_OPTIONS } from '../node-observer.ts';
 import { type NetworkPair, USERS } from './pair.ts';
-
-/** A node that does not respond within this time is shown as silent. */
-const LOOK_TIMEOUT_MS = 3_000;
-
-const summarySchema = z.object({
-  clients: z.array(z.object({ client_id: z.string(), status: z.string() })),
-  channels: z.array(z.object({ channel_id: z.string(), client_id: z.string(), open_packets: z.int() })),
-});
 
 /** The lines that are printed once the relayer runs. */
 export async function formatIntroduction(
@@ -77,7 +70,7 @@ export function followPair(
     return {
       side,
       meter: new ThroughputMeter(urls),
-      client: new NodeClient(urls[0]!, { timeoutMs: LOOK_TIMEOUT_MS, retries: 0 }),
+      client: new NodeClient(urls[0]!, POLL_OPTIONS),
     };
   });
   const stop = screen.refresh(networks.a.slowdown, async () => {
@@ -104,7 +97,7 @@ export function followPair(
 
 /** A client expires while the networks are stopped for long, and then nothing is relayed. */
 async function describeChannel(node: NodeClient, id: string): Promise<string> {
-  const summary = await node.requestJson('/v1/ibc/summary', {}, summarySchema).catch(() => null);
+  const summary = await node.call(getIbcSummary, {}).catch(() => null);
   const channel = summary?.channels.find(({ channel_id }) => channel_id === id);
   const client = summary?.clients.find(({ client_id }) => client_id === channel?.client_id);
   if (channel === undefined || client === undefined) return 'node 1 is not responding';
