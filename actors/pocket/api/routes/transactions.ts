@@ -64,7 +64,7 @@ const committedTx = z
   .describe('A committed transaction.');
 export type CommittedTx = z.infer<typeof committedTx>;
 
-/** With the code TX_NOT_FOUND, nodes from 0.5 on say what they searched. */
+/** With the code TX_NOT_FOUND, nodes after version 0.5.0 say what they searched. */
 export const txNotFound = errorResponse.extend({ searched: recentField(searchedHeights) }).describe('Error.');
 
 export const getTx = defineRoute({
