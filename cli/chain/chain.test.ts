@@ -28,9 +28,9 @@ const BLOCKS = 6;
 
 /** One home has the embedded server, one a schema in a server of its operator. */
 describe('the chain of a stopped node', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'potoroo-chain-'));
-  const [own, other] = [join(folder, 'own'), join(folder, 'other')];
-  const carried = join(folder, 'carried');
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-chain-'));
+  const [own, other] = [join(directory, 'own'), join(directory, 'other')];
+  const carried = join(directory, 'carried');
   let server: TestServer;
 
   const json = ({ code, stdout, stderr }: Outcome) => {
@@ -51,7 +51,7 @@ describe('the chain of a stopped node', () => {
   });
   after(async () => {
     await server.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   it('is missing before the first start, and inspecting it does not create it', async () => {
@@ -114,8 +114,8 @@ describe('the chain of a stopped node', () => {
 
     appendFileSync(join(carried, 'chunk-00000'), 'x');
     await refused(/^error SNAPSHOT_INCOMPLETE: .*chunk-00000/m, 'snapshot', 'verify', carried, '--genesis', genesis);
-    mkdirSync(join(folder, 'empty'));
-    await refused(/^error SNAPSHOT_MISSING/m, 'snapshot', 'verify', join(folder, 'empty'), '--genesis', genesis);
+    mkdirSync(join(directory, 'empty'));
+    await refused(/^error SNAPSHOT_MISSING/m, 'snapshot', 'verify', join(directory, 'empty'), '--genesis', genesis);
   });
 
   it('is reported with a suggested fix when it is corrupt', async () => {

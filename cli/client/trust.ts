@@ -52,11 +52,11 @@ function hashOf(option: string, text: string): Uint8Array {
 
 /**
  * Runs a verification of a height against the root of trust.
- * @throws what `judge` throws; if the validator set differs, the message says what to trust instead
+ * @throws what `verify` throws; if the validator set differs, the message says what to trust instead
  */
-export function verifyWithAdvice<T>(height: bigint, trust: Trust, { genesis }: TrustFlags, judge: () => T): T {
+export function verifyWithAdvice<T>(height: bigint, trust: Trust, { genesis }: TrustFlags, verify: () => T): T {
   try {
-    return judge();
+    return verify();
   } catch (error) {
     const isOfOthers = hasCode(error, 'LIGHT_VALIDATORS_UNKNOWN') || hasCode(error, 'LIGHT_SET_CHANGED');
     if (!isOfOthers || trust.kind === 'block') throw error;

@@ -98,6 +98,6 @@ export function abbreviate(text: string): string {
 function stackText({ err }: LogLine, paint: Paint): string {
   const { code, stack } = (err ?? {}) as { code?: unknown; stack?: unknown };
   if (code !== undefined || typeof stack !== 'string') return '';
-  const places = stack.split('\n').slice(1, 1 + STACK_LINES);
-  return places.map((place) => `\n${paint('dim', printable(place))}`).join('');
+  const frames = stack.split('\n').slice(1, 1 + STACK_LINES);
+  return frames.map((frame) => `\n${paint('dim', printable(frame))}`).join('');
 }

@@ -30,7 +30,7 @@ before(async () => {
     obey: async ({ say }) => {
       if (say === 'fail') throw new CodedError('REFUSED', 'not now');
       if (say === 'wait') await held;
-      return say === 'nothing' ? undefined : { heard: say };
+      return say === 'nothing' ? undefined : { received: say };
     },
   });
 });
@@ -67,16 +67,20 @@ describe('a control socket', () => {
   });
 
   it('answers with the result or the error', async () => {
-    assert.deepEqual(await say('hello'), { heard: 'hello' });
+    assert.deepEqual(await say('hello'), { received: 'hello' });
     assert.equal(await say('nothing'), null);
     await assert.rejects(say('fail'), (error) => hasCode(error, 'REFUSED') && /not now/.test(String(error)));
   });
 
   it('answers other clients while a slow command runs', async () => {
     const slow = say('wait');
-    assert.deepEqual(await Promise.all(['a', 'b', 'c'].map(say)), [{ heard: 'a' }, { heard: 'b' }, { heard: 'c' }]);
+    assert.deepEqual(await Promise.all(['a', 'b', 'c'].map(say)), [
+      { received: 'a' },
+      { received: 'b' },
+      { received: 'c' },
+    ]);
     release();
-    assert.deepEqual(await slow, { heard: 'wait' });
+    assert.deepEqual(await slow, { received: 'wait' });
   });
 
   it('survives any input', async () => {
@@ -86,7 +90,7 @@ describe('a control socket', () => {
     assert.match(await send('x'.repeat(200_000)), /ORDER_MALFORMED/);
     // Gone before the order, in the middle of it, and before the answer.
     for (const part of ['', '{"say"', '{"say":"hello"}\n']) (await open()).end(part).destroy();
-    assert.deepEqual(await say('hello'), { heard: 'hello' });
+    assert.deepEqual(await say('hello'), { received: 'hello' });
   });
 
   it('closes an idle connection', async () => {
@@ -100,7 +104,7 @@ describe('a control socket', () => {
     for (let tries = 0; ; tries++) {
       const answer = await say('hello').catch((error: unknown) => error);
       if (!hasCode(answer, 'ORDER_UNANSWERED') || tries === 1_000) {
-        assert.deepEqual(answer, { heard: 'hello' });
+        assert.deepEqual(answer, { received: 'hello' });
         break;
       }
     }

@@ -54,7 +54,7 @@ export async function serveControlSocket<Order>({
     void answerOne(socket, async (line) => obey(parseLine(schema, line, 'ORDER_MALFORMED')));
   });
   server.maxConnections = MAX_CONNECTIONS;
-  const { path, remove } = socketPlace(wanted);
+  const { path, remove } = socketLocation(wanted);
   await listenForOwner(server, path);
   // From now on, an error means that one connection could not be accepted. Later ones may succeed.
   server.on('error', () => undefined);
@@ -72,40 +72,42 @@ export async function serveControlSocket<Order>({
 function listenForOwner(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    const folder = mkdtempSync(freshFolder(path));
-    const fresh = join(folder, 's');
+    const directory = mkdtempSync(freshDirectory(path));
+    const fresh = join(directory, 's');
     server.listen(fresh, resolve);
     // The socket is bound before `listen` returns. Otherwise an error event follows.
     if (server.listening) {
       chmodSync(fresh, 0o600);
       renameSync(fresh, path);
     }
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 }
 
 /** The name prefix of the temporary directory in which the socket is created. Six characters are appended. */
-function freshFolder(path: string): string {
+function freshDirectory(path: string): string {
   return join(dirname(path), '.s-');
 }
 
-function socketPlace(wanted: string): { path: string; remove: () => void } {
-  const longest = [wanted, join(`${freshFolder(wanted)}123456`, 's')];
+function socketLocation(wanted: string): { path: string; remove: () => void } {
+  const longest = [wanted, join(`${freshDirectory(wanted)}123456`, 's')];
   if (longest.every((path) => Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES)) {
     return { path: wanted, remove: () => rmSync(wanted, { force: true }) };
   }
-  const folder = shortFolder(wanted);
-  return { path: join(folder, basename(wanted)), remove: () => rmSync(folder, { recursive: true, force: true }) };
+  const directory = shortDirectory(wanted);
+  return { path: join(directory, basename(wanted)), remove: () => rmSync(directory, { recursive: true, force: true }) };
 }
 
 /** A private directory with a deterministic name, so that killed processes do not leave directories piling up. */
-function shortFolder(wanted: string): string {
+function shortDirectory(wanted: string): string {
   const name = createHash('sha256').update(wanted).digest('hex').slice(0, 16);
-  const folder = join(tmpdir(), `potoroo-${name}`);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const found = lstatSync(folder);
-  if (found.isDirectory() && found.uid === process.getuid?.() && (found.mode & 0o077) === 0) return folder;
-  throw new CodedError('FILE_UNUSABLE', `${folder} is not a private directory of this user. Remove it`, { folder });
+  const directory = join(tmpdir(), `potoroo-${name}`);
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const found = lstatSync(directory);
+  if (found.isDirectory() && found.uid === process.getuid?.() && (found.mode & 0o077) === 0) return directory;
+  throw new CodedError('FILE_UNUSABLE', `${directory} is not a private directory of this user. Remove it`, {
+    directory,
+  });
 }
 
 /** @throws CodedError with the given code */

@@ -23,30 +23,30 @@ after(() => rmSync(directory, { recursive: true, force: true }));
 /** A node as a process of its own, with what it has written. */
 function startNode(home: string, variables: Record<string, string> = {}) {
   const node = spawn(process.execPath, [BIN, 'start', '--home', home], { env: { ...process.env, ...variables } });
-  const said = { output: '' };
+  const captured = { output: '' };
   for (const stream of [node.stdout, node.stderr]) {
     stream.on('data', (chunk) => {
-      said.output += chunk;
+      captured.output += chunk;
     });
   }
-  const says = (pattern: RegExp) =>
+  const waitForLog = (pattern: RegExp) =>
     until(String(pattern), () => {
-      if (node.exitCode !== null) throw new Error(`it ended: ${said.output}`);
-      return pattern.test(said.output);
+      if (node.exitCode !== null) throw new Error(`it ended: ${captured.output}`);
+      return pattern.test(captured.output);
     });
-  return { node, said, says, ended: once(node, 'close') };
+  return { node, captured, waitForLog, ended: once(node, 'close') };
 }
 
 describe('the node process', () => {
   it('shuts down gracefully while it waits for its database at startup; an earlier SIGHUP does not stop it', async () => {
     const network = await prepareNetwork(localnetLayout(directory), { validators: 1, databaseUrl: NO_DATABASE });
-    const { node, said, says, ended } = startNode(network.nodes[0]!.home);
-    await says(/the database does not answer/);
+    const { node, captured, waitForLog, ended } = startNode(network.nodes[0]!.home);
+    await waitForLog(/the database does not answer/);
     node.kill('SIGHUP');
-    await says(/reopened the log/);
+    await waitForLog(/reopened the log/);
     node.kill('SIGINT');
-    assert.deepEqual(await ended, [0, null], said.output);
-    assert.match(said.output, /stopped while it was starting/);
+    assert.deepEqual(await ended, [0, null], captured.output);
+    assert.match(captured.output, /stopped while it was starting/);
   });
 
   it('warns at startup about an invalid proxy and about a password that others can read, and logs neither secret', async (t) => {
@@ -56,15 +56,17 @@ describe('the node process', () => {
     // Some JSON encoders escape slashes.
     writeFileSync(home.config, readFileSync(home.config, 'utf8').replaceAll('/', '\\/'));
     chmodSync(home.config, 0o644);
-    const { node, said, says, ended } = startNode(home.home, { https_proxy: 'socks5://user:hunter2@127.0.0.1:1' });
+    const { node, captured, waitForLog, ended } = startNode(home.home, {
+      https_proxy: 'socks5://user:hunter2@127.0.0.1:1',
+    });
     t.after(async () => {
       node.kill();
       await ended;
     });
-    await says(/the database does not answer/);
-    assert.match(said.output, /database.url contains a password/);
-    assert.match(said.output, /PROXY_INVALID.*HTTPS_PROXY/);
-    assert.doesNotMatch(said.output, /hunter2/);
+    await waitForLog(/the database does not answer/);
+    assert.match(captured.output, /database.url contains a password/);
+    assert.match(captured.output, /PROXY_INVALID.*HTTPS_PROXY/);
+    assert.doesNotMatch(captured.output, /hunter2/);
   });
 
   it('opens a new log file after SIGHUP, and reloads the log level and the peers', async () => {
@@ -74,8 +76,8 @@ describe('the node process', () => {
     );
     const file = join(home.logs, 'node.log');
     editConfig(home, (config) => ({ ...config, log: { file: 'logs/node.log', level: 'warn' } }));
-    const { node, said, says, ended } = startNode(home.home);
-    await says(/node .*: rpc http/);
+    const { node, captured, waitForLog, ended } = startNode(home.home);
+    await waitForLog(/node .*: rpc http/);
     renameSync(file, `${file}.1`);
     const peers = ['/ip4/127.0.0.1/tcp/1'];
     editConfig(home, (config) => ({ ...config, log: { ...config.log, level: 'info' }, p2p: { ...config.p2p, peers } }));
@@ -84,9 +86,9 @@ describe('the node process', () => {
       const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
       return /block committed/.test(text) && /p2p listening/.test(text) ? text.trimEnd().split('\n') : undefined;
     });
-    const told = lines.map((line) => JSON.parse(line)).find(({ msg }) => msg === 'peer list changed; reconnecting');
-    assert.deepEqual(told.peers, peers);
+    const entry = lines.map((line) => JSON.parse(line)).find(({ msg }) => msg === 'peer list changed; reconnecting');
+    assert.deepEqual(entry.peers, peers);
     node.kill('SIGTERM');
-    assert.deepEqual(await ended, [0, null], said.output);
+    assert.deepEqual(await ended, [0, null], captured.output);
   });
 });

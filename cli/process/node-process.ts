@@ -42,7 +42,7 @@ export interface NodeKind<Config, Node> {
   /** Reads the configuration of a home. */
   load(layout: HomeLayout): Config;
   readonly start: NodeStarter<Config, Node>;
-  places(layout: HomeLayout, config: Config, node: Node): Endpoints;
+  endpoints(layout: HomeLayout, config: Config, node: Node): Endpoints;
   /** Replaces the error that ended the node with one that names its cause. */
   explain?(error: unknown, layout: HomeLayout): Promise<unknown>;
 }
@@ -129,9 +129,9 @@ async function supervise<Config, Node extends RunningNode<Config>>(
     return EXIT_OK;
   }
   const admin = await openAdmin(layout, node, parts.log);
-  const places = kind.places(layout, parts.config, node);
-  writeNodeFile(layout, places, admin?.path ?? null);
-  note(parts.relay === undefined ? `node ${layout.home}: ${places.line}` : textOf(layout, places));
+  const endpoints = kind.endpoints(layout, parts.config, node);
+  writeNodeFile(layout, endpoints, admin?.path ?? null);
+  note(parts.relay === undefined ? `node ${layout.home}: ${endpoints.line}` : textOf(layout, endpoints));
   await tellParent({ kind: 'ready' });
   const failure = await Promise.race([stopping.requested, node.failed]);
   admin?.close();

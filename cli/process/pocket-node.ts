@@ -28,7 +28,7 @@ export function pocketNode(
       warnAboutEnvironment(parts.log);
       return start(parts);
     },
-    places: placesOf,
+    endpoints: endpointsOf,
     explain: (error, { home }) => explainFullDisk(error, findDataDirectory(home)),
   };
 }
@@ -57,7 +57,11 @@ function warnIfExposed({ home, config, log }: NodeOptions): void {
   }
 }
 
-function placesOf({ home, rpcAddress, metricsAddress }: HomeLayout, config: NodeConfig, node: RunningNode): Endpoints {
+function endpointsOf(
+  { home, rpcAddress, metricsAddress }: HomeLayout,
+  config: NodeConfig,
+  node: RunningNode,
+): Endpoints {
   const rpc = readPublishedUrl(rpcAddress);
   const metrics = readPublishedUrl(metricsAddress);
   const psql = psqlUrl(node.databaseUrl, config.database.schema);

@@ -11,7 +11,7 @@ export const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 
 /** The user's working directory. npm runs scripts in the package directory instead. */
-function userFolder(): string {
+function userDirectory(): string {
   return process.env.INIT_CWD ?? process.cwd();
 }
 
@@ -27,7 +27,7 @@ export function programName(): string {
 
 /** A path for display: relative if it is below the user's working directory. */
 export function displayPath(path: string): string {
-  const here = relative(userFolder(), path) || '.';
+  const here = relative(userDirectory(), path) || '.';
   return here.startsWith('..') ? path : here;
 }
 

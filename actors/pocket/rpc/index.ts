@@ -82,7 +82,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
         },
       }),
       ...listen(consensusProtocol, { step: (step) => hub.onStep(step) }),
-      ...listen(mainProtocol, { actor: (news) => hub.onActor(news) }),
+      ...listen(mainProtocol, { actor: (event) => hub.onActor(event) }),
     },
     ready() {
       hub.onCommit(tip.height ?? -1n);

@@ -66,7 +66,7 @@ async function start(config: Partial<RpcConfig> = {}, peers = healthyPeers(), cr
 }
 
 /** Delivers the events of other actors. */
-function heard(node: TestNode) {
+function listenersOf(node: TestNode) {
   const {
     consensus,
     main,
@@ -75,7 +75,7 @@ function heard(node: TestNode) {
   return {
     committed: (height: bigint) => store!.committed!({ ...persistence.lastEvent(), height }),
     step: (step: number) => consensus!.step!({ height: 9n, round: 0, step, leader: 'ab'.repeat(500) }),
-    actor: (news: ActorEvent) => main!.actor!(news),
+    actor: (actorEvent: ActorEvent) => main!.actor!(actorEvent),
   };
 }
 
@@ -84,13 +84,13 @@ class Client {
   readonly events: Event[] = [];
   readonly socket: WebSocket;
   readonly closed: Promise<{ code: number; reason: string }>;
-  #look = (): void => undefined;
+  #wake = (): void => undefined;
 
   constructor(node: TestNode, query: string, headers: Record<string, string> = {}) {
     this.socket = new WebSocket(`${node.url.replace('http', 'ws')}/v1/subscribe?${query}`, { headers });
     this.socket.on('message', (data) => {
       this.events.push(JSON.parse(String(data)));
-      this.#look();
+      this.#wake();
     });
     this.closed = once(this.socket, 'close').then(([code, reason]) => ({ code, reason: String(reason) }));
   }
@@ -99,7 +99,7 @@ class Client {
   async has(count: number): Promise<Event[]> {
     while (this.events.length < count) {
       await new Promise<void>((resolve) => {
-        this.#look = resolve;
+        this.#wake = resolve;
       });
     }
     return this.events;
@@ -138,7 +138,7 @@ test('a client receives the events that it subscribed to for each committed bloc
   const failed = await new Client(node, `recipient=${toHex(address(3))}&type=MessageSend`).opened();
   const ofParties = await new Client(node, `address=${toHex(address(9))},${toHex(address(3))}`).opened();
   const height = await commit();
-  heard(node).committed(height);
+  listenersOf(node).committed(height);
   const [block] = await blocks.has(1);
   assert.deepEqual(
     [block.event, block.height, block.block_hash, block.transactions, block.signers],
@@ -158,8 +158,8 @@ test('a client receives the events that it subscribed to for each committed bloc
   assert.equal(events[1].timestamp_ms, events[2].timestamp_ms);
   assert.deepEqual([events[1].sender, events[1].amount], [toHex(address(1)), '7']);
   // Told twice, as after a round that failed, a height comes once.
-  heard(node).committed(height);
-  heard(node).committed(await commit());
+  listenersOf(node).committed(height);
+  listenersOf(node).committed(await commit());
   assert.equal((await blocks.has(2))[1].height, Number(height) + 1);
 });
 
@@ -196,7 +196,7 @@ test('validator events describe what changed', async () => {
     terms: [],
   };
   const height = await commit({ actors: [joining] });
-  heard(node).committed(height);
+  listenersOf(node).committed(height);
   const [change, block] = await client.has(2);
   assert.deepEqual(change, {
     event: 'validators',
@@ -206,7 +206,7 @@ test('validator events describe what changed', async () => {
     changed: [],
   });
   assert.equal(block.event, 'block');
-  heard(node).committed(await commit({ removedActors: [{ type: 4, address: address(5) }] }));
+  listenersOf(node).committed(await commit({ removedActors: [{ type: 4, address: address(5) }] }));
   assert.deepEqual((await client.has(4))[2].left, [toHex(address(5))]);
   assert.notEqual(toHex(address(5)), toHex(address(VALIDATOR)));
 });
@@ -219,13 +219,13 @@ test('a block is read once for all subscribers, and not at all if there are none
     // The tip is also polled once a second.
     return counts.reduce((sum, { labels, value }) => sum + (labels.query === 'tip' ? 0 : value), 0);
   };
-  heard(node).committed(await commit());
-  heard(node).step(1);
+  listenersOf(node).committed(await commit());
+  listenersOf(node).step(1);
   assert.equal(await reads(), 0);
   const clients = Array.from({ length: 30 }, () => new Client(node, 'events=block,transaction'));
   await Promise.all(clients.map((client) => client.opened()));
   const before = await reads();
-  heard(node).committed(await commit());
+  listenersOf(node).committed(await commit());
   for (const client of clients) await client.has(3);
   assert.equal((await reads()) - before, 2);
 });
@@ -238,19 +238,19 @@ test('a client that does not read is disconnected with a code, and delays no oth
   const { _socket: line } = slow.socket as unknown as { _socket: Socket };
   line.pause();
   const ended = node.metrics.getSingleMetric('potoroo_rpc_subscribers_ended_total')!;
-  let told = 1;
+  let announced = 1;
   // What the system takes for the slow one is some megabytes at most.
-  while ((await ended.get()).values.length === 0 && told < 50_000) {
-    for (let times = 0; times < 100; times++, told++) heard(node).step(2);
-    await quick.has(told);
+  while ((await ended.get()).values.length === 0 && announced < 50_000) {
+    for (let times = 0; times < 100; times++, announced++) listenersOf(node).step(2);
+    await quick.has(announced);
   }
   assert.equal((await ended.get()).values[0]?.labels.code, 'SUBSCRIBER_TOO_SLOW');
   line.resume();
   assert.deepEqual(await slow.closed, { code: 4008, reason: 'SUBSCRIBER_TOO_SLOW' });
   assert.equal(slow.events.at(-1).code, 'SUBSCRIBER_TOO_SLOW');
-  assert.ok(slow.events.length - 1 < told, 'besides the reason, at least one event less than there were');
-  heard(node).step(3);
-  await quick.has(told + 1);
+  assert.ok(slow.events.length - 1 < announced, 'besides the reason, at least one event less than there were');
+  listenersOf(node).step(3);
+  await quick.has(announced + 1);
 });
 
 test('pages from untrusted origins cannot subscribe or see node internals', async () => {
@@ -343,7 +343,7 @@ test('without a database, an EventSource keeps its position and a known tip admi
   assert.match(refused.text, /^retry: 1000\nid: 7\nevent: end\ndata: .*"DATABASE_UNAVAILABLE".*"from":8}\n\n$/);
   assert.equal((await node.get('/v1/subscribe')).status, 503, 'other clients get the status');
   assert.equal((await call(`${node.url}/v1/subscribe?events=lunch`, { headers })).status, 400);
-  heard(node).committed(7n);
+  listenersOf(node).committed(7n);
   assert.deepEqual(await stream(`${node.url}/v1/subscribe`, 1), ['id: 7'], 'its position before the first block');
   const [event] = await new Client(node, 'events=block,node').has(1);
   assert.match(event.health.reasons.join(), /DATABASE_UNAVAILABLE/);
@@ -358,8 +358,8 @@ test('recent statistics are recorded while there are no subscribers', async () =
     };
   });
   const node = await start({}, peers);
-  heard(node).committed(tip.height);
-  heard(node).committed(await commit());
+  listenersOf(node).committed(tip.height);
+  listenersOf(node).committed(await commit());
   await sampled;
   const [sample] = getNodeHistory.response.parse((await node.get('/v1/node/history')).body).samples;
   assert.deepEqual([sample?.mempool_transactions, sample?.peers], [3, 1]);
@@ -377,7 +377,7 @@ test('a stopping node closes client connections gracefully', async () => {
 });
 
 test('an operator sees the actors of the node and their crash reasons, but no secrets', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'rpc-crashes-'));
+  const directory = mkdtempSync(join(tmpdir(), 'rpc-crashes-'));
   const secret = 'hunter2hunter2';
   const key = 'ab'.repeat(32);
   const status: ActorStatus = {
@@ -390,17 +390,17 @@ test('an operator sees the actors of the node and their crash reasons, but no se
     },
   };
   try {
-    mkdirSync(join(folder, 'crashes'));
+    mkdirSync(join(directory, 'crashes'));
     const report = {
       ...{ version: 1, time: '2026-01-01T00:00:00.000Z', software: 'x', actor: 'p2p', incarnation: 1, stack: key },
       reason: { code: 'OOPS', message: `password=${secret}`, data: { token: secret, url: `http://u:${secret}@h/` } },
       ...{ lived_ms: 1, silent_ms: 1, cpu_s: 1, blamed: null, messages: [], decision: 'it is started again' },
       memory: { heap_bytes: 1, heap_limit_bytes: 1, external_bytes: 1, process_rss_bytes: 1 },
     };
-    writeFileSync(join(folder, 'crashes', 'a.json'), JSON.stringify(report));
+    writeFileSync(join(directory, 'crashes', 'a.json'), JSON.stringify(report));
     const peers = healthyPeers();
     peers.main.actors = async () => ({ actors: [status] });
-    const node = await start({}, peers, join(folder, 'crashes'));
+    const node = await start({}, peers, join(directory, 'crashes'));
     const { body, text } = await node.get('/v1/node/actors');
     const { mailbox, delay_ms, cpu, memory_bytes, last_death } = body.actors[0];
     assert.deepEqual([mailbox, delay_ms, cpu, memory_bytes, last_death.report], [3, 4, 0.5, 120, 'a']);
@@ -417,17 +417,17 @@ test('an operator sees the actors of the node and their crash reasons, but no se
     const event = seen.find(({ event }) => event === 'node');
     assert.deepEqual([event.mempool.transactions, event.health.height], [3, Number(tip.height)]);
     assert.deepEqual([event.actors[0].name, event.consensus.step], ['p2p', 2]);
-    heard(node).actor({ name: 'p2p', group: 'chain', phase: 'down', reason: 'OOPS', restarts: 2 });
+    listenersOf(node).actor({ name: 'p2p', group: 'chain', phase: 'down', reason: 'OOPS', restarts: 2 });
     await client.has(3);
     assert.ok(client.events.some(({ event, phase }) => event === 'actor' && phase === 'down'));
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });
 
 test('queries return the latest block in the database, even before consensus announces it', async () => {
   const node = await start();
-  heard(node).committed(tip.height);
+  listenersOf(node).committed(tip.height);
   const height = Number(await commit());
   assert.equal((await node.get(`/v1/query/tx_hashes?from=${height}&to=${height}`)).body.length, 1);
   assert.equal((await node.get('/v1/query/height')).body.height, height);
@@ -448,7 +448,7 @@ test('polls are answered from memory exactly as SQL answers them, also while a b
   };
   const poll = (from: bigint, to = from + 199n): string => `/v1/query/tx_hashes?from=${from}&to=${to}`;
   const first = (await persistence.ask.tip({})).height + 1n;
-  for (const change of [{}, { payments: [] }]) heard(node).committed(await commit(change));
+  for (const change of [{}, { payments: [] }]) listenersOf(node).committed(await commit(change));
   const paths = [poll(first), poll(first, first), poll(first + 2n), `/v1/query/tx_hashes?to=${first}&from=${first}`];
   for (const path of [...paths, '/v1/query/height', poll(first, first + 200n), poll(first, 0n)]) await same(path);
   assert.equal(await queries(), null);

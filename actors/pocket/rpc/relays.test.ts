@@ -59,8 +59,8 @@ test('sessions, claims and actors can be queried, the first two with proofs', as
   assert.equal((await ask('ethereum')).status, 400);
 
   const seated = [servicer, other].find(({ hex }) => hex === first.servicers[0].address)!;
-  const place = { application: app.address, service: '0001', sessionHeight: 0n, sessionId: fromHex(first.session_id) };
-  const claim = claimOf(serve(place, { servicer: seated, gateway: app }, [7n]), seated);
+  const id = { application: app.address, service: '0001', sessionHeight: 0n, sessionId: fromHex(first.session_id) };
+  const claim = claimOf(serve(id, { servicer: seated, gateway: app }, [7n]), seated);
   while ((await ledger.persistence.ask.tip({})).height < 3n) await ledger.advance();
   const unsigned = { message: claim, nonce: 'claim', networkId: NETWORK, validUntilHeight: 5n };
   const pay = {

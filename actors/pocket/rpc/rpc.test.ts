@@ -21,13 +21,13 @@ const BATCH = '/v1/client/broadcast_txs_sync';
 const SINGLE = '/v1/client/broadcast_tx_sync';
 
 const running: TestNode[] = [];
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'rpc-'));
+  directory = mkdtempSync(join(tmpdir(), 'rpc-'));
 });
 afterEach(async () => {
   for (const node of running.splice(0)) await node.behaviour.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 async function start(peers: Peers = healthyPeers(), config: Partial<RpcConfig> = {}): Promise<TestNode> {
@@ -459,7 +459,7 @@ test('the error for a busy port names the port and the configuration key', async
 });
 
 test('the address is published, and the same port is reused after a restart', async () => {
-  const addressFile = join(folder, 'rpc.url');
+  const addressFile = join(directory, 'rpc.url');
   const first = await startNode(healthyPeers(), { address_file: addressFile });
   const { url } = first;
   assert.equal(readFileSync(addressFile, 'utf8'), `${url}\n`);
@@ -472,7 +472,7 @@ test('a published port that another process has taken is replaced by a free one'
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
   const taken = `http://127.0.0.1:${(other.address() as { port: number }).port}`;
-  const addressFile = join(folder, 'rpc.url');
+  const addressFile = join(directory, 'rpc.url');
   writeFileSync(addressFile, `${taken}\n`);
   const node = await start(healthyPeers(), { address_file: addressFile });
   assert.notEqual(node.url, taken);

@@ -106,13 +106,13 @@ test('services, reports and cards reach the API, and survive a restart, a snapsh
   );
   const assigned = await post('client/get_fisherman_sessions', { address: FISHERMAN.hex });
   assert.deepEqual(assigned.sessions, [{ application: APP.hex, service: '0001' }]);
-  const place = {
+  const reportId = {
     application: APP.address,
     service: '0001',
     sessionHeight: 0n,
     sessionId: fromHex(session.session_id),
   };
-  const served = serve({ ...place, target: fromHex(TARGET) }, { servicer: SERVICER, gateway: APP }, [
+  const served = serve({ ...reportId, target: fromHex(TARGET) }, { servicer: SERVICER, gateway: APP }, [
     100n,
     100n,
     100n,
@@ -234,8 +234,8 @@ test('the dated cards of version 4 are in snapshots and rollbacks, and SQL shows
   const genesis = serviceGenesis({}, { protocol_version: 4, report_cards: [{ servicer: SERVICER.hex, cards }] });
   const first = await start('dated', genesis);
   const { id } = await first.persistence.ask.session({ application: APP.address, service: '0001', height: 0n });
-  const place = { application: APP.address, service: '0001', sessionHeight: 0n, sessionId: id };
-  const served = serve(place, { servicer: SERVICER, gateway: APP }, [100n]);
+  const reportId = { application: APP.address, service: '0001', sessionHeight: 0n, sessionId: id };
+  const served = serve(reportId, { servicer: SERVICER, gateway: APP }, [100n]);
   const blocks: Uint8Array[] = [];
   for (let height = 1n; height <= 25n; height++) {
     const { beacon } = await first.persistence.ask.tip({});

@@ -32,7 +32,7 @@ function actor(...parameters: string[]): Promise<{ code: number | null; stdout: 
 
 function makeHome(name: string): HomeLayout {
   const layout = homeLayout(join(directory, name));
-  for (const folder of [layout.run, layout.crashes, layout.deadLetters]) mkdirSync(folder, { recursive: true });
+  for (const scratch of [layout.run, layout.crashes, layout.deadLetters]) mkdirSync(scratch, { recursive: true });
   writeFileSync(layout.config, '{}');
   return layout;
 }

@@ -10,12 +10,12 @@ import { bytesOf, FIRST, grow } from '../../../actors/byron/storage/testing/chai
 import { potoroo } from '../../../test/support/command.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-byron-'));
-after(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-'));
+after(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Writes a file and names it. */
 function file(name: string, ...parts: readonly (Uint8Array | string)[]): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, Buffer.concat(parts.map((part) => Buffer.from(part))));
   return path;
 }
@@ -30,11 +30,11 @@ test('replaying blocks from several files or from a saved state gives the same l
   const end = file('end', third.bytes);
   const whole = await potoroo('byron', 'validate', start, end, '--genesis', genesis, '--json');
   assert.equal(whole.code, 0, whole.stderr);
-  const { time_ms: _, ...facts } = JSON.parse(whole.stdout);
+  const { time_ms: _, ...fields } = JSON.parse(whole.stdout);
   const expected = { entries: 1, lovelace: '1000000000000', slot: 3, block: 2, hash: toHex(third.hash) };
-  assert.deepEqual(facts, { valid: true, objects: 3, ...expected });
+  assert.deepEqual(fields, { valid: true, objects: 3, ...expected });
 
-  const state = join(folder, 'state.json');
+  const state = join(directory, 'state.json');
   assert.equal((await potoroo('byron', 'validate', start, '--genesis', genesis, '--save', state)).code, 0);
   const rest = await potoroo('byron', 'validate', end, '--genesis', genesis, '--from', state, '--json');
   assert.equal(JSON.parse(rest.stdout).hash, toHex(third.hash));

@@ -41,23 +41,26 @@ async function follow(socket: string, { genesis, from, count, json }: Flags): Pr
     if (event.type === 'lost') {
       note(`waiting for the node: ${event.reason}`);
     } else if (event.type === 'rollback') {
-      show({ event: 'rollback', ...placeOf(event.point) }, json);
+      show({ event: 'rollback', ...positionOf(event.point) }, json);
     } else {
       const block = decodeBlock(event.bytes);
       const transactions = block.kind === 'main' ? block.transactions.length : 0;
-      show({ event: 'block', block: event.blockNumber, ...placeOf(event.point), transactions }, json);
+      show({ event: 'block', block: event.blockNumber, ...positionOf(event.point), transactions }, json);
       if (--left === 0) return;
     }
   }
 }
 
-function placeOf({ slot, hash }: Point) {
+function positionOf({ slot, hash }: Point) {
   return { slot, hash: toHex(hash) };
 }
 
-function show({ event, ...facts }: { readonly event: string; readonly [fact: string]: unknown }, json: boolean): void {
-  if (json) printJson({ event, ...facts });
-  else print([event, ...Object.entries(facts).map(([name, value]) => `${name} ${value}`)].join('  '));
+function show(
+  { event, ...fields }: { readonly event: string; readonly [field: string]: unknown },
+  json: boolean,
+): void {
+  if (json) printJson({ event, ...fields });
+  else print([event, ...Object.entries(fields).map(([name, value]) => `${name} ${value}`)].join('  '));
 }
 
 function pointOf(text: string): Point {

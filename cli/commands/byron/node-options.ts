@@ -41,7 +41,11 @@ export async function runByronNode(
   const { startByronNode } = await import('../../../actors/nodes/byron.ts');
   return runNodeProcess(
     { home, version: version(), logFormat: flags.logFormat },
-    { load: (layout) => extend(loadByronConfig(layout, flags), layout), start: startByronNode, places: byronEndpoints },
+    {
+      load: (layout) => extend(loadByronConfig(layout, flags), layout),
+      start: startByronNode,
+      endpoints: byronEndpoints,
+    },
   );
 }
 

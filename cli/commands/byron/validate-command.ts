@@ -72,7 +72,7 @@ function validate(files: string[], flags: Flags): void {
     for (const file of files) objects = replay(ledger, readBlockFile(file), objects);
     const timeMs = performance.now() - startMs;
     if (save !== undefined) writeFileAtomically(save, saveState(ledger));
-    show({ objects, ...factsOf(ledger), time_ms: Math.round(timeMs) }, json);
+    show({ objects, ...fieldsOf(ledger), time_ms: Math.round(timeMs) }, json);
   } catch (error) {
     const { code, message, data } = toErrorRecord(error);
     if (json) printJson({ valid: false, code, message, object: data.object });
@@ -101,7 +101,7 @@ function positiveNumber(text: string): number {
   return Number(text);
 }
 
-function factsOf({ state: { tip, outputs }, lovelace }: Ledger) {
+function fieldsOf({ state: { tip, outputs }, lovelace }: Ledger) {
   return {
     entries: outputs.size,
     lovelace: lovelace.toString(),
@@ -111,11 +111,11 @@ function factsOf({ state: { tip, outputs }, lovelace }: Ledger) {
   };
 }
 
-function show(facts: Readonly<Record<string, unknown>>, json: boolean): void {
+function show(fields: Readonly<Record<string, unknown>>, json: boolean): void {
   if (json) {
-    printJson({ valid: true, ...facts });
+    printJson({ valid: true, ...fields });
     return;
   }
-  for (const [name, value] of Object.entries(facts)) if (value !== undefined) print(`${name.padEnd(10)}${value}`);
+  for (const [name, value] of Object.entries(fields)) if (value !== undefined) print(`${name.padEnd(10)}${value}`);
   print('valid     all blocks');
 }

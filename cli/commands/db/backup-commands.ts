@@ -27,12 +27,12 @@ Example:
   $ potoroo db backup --home ./node --out /mnt/backups/monday
 `,
     )
-    .action(async ({ out, json, ...place }: Flags & { out: string }) => {
+    .action(async ({ out, json, ...target }: Flags & { out: string }) => {
       const [{ withChain }, { createBackup }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/backup/create-backup.ts'),
       ]);
-      const manifest = await withChain({ ...place, mayRun: true, keepsSchema: true }, ({ database, genesis }) =>
+      const manifest = await withChain({ ...target, mayRun: true, keepsSchema: true }, ({ database, genesis }) =>
         createBackup(database, out, { networkId: genesis.networkId, onBytes: reportProgress('written') }),
       );
       show(out, manifest, json);
@@ -54,7 +54,7 @@ Example:
   $ potoroo db restore /mnt/backups/monday --home ./node
 `,
     )
-    .action(async (directory: string, { json, ...place }: Flags) => {
+    .action(async (directory: string, { json, ...target }: Flags) => {
       const [{ withDatabase }, { readManifest }, { restoreBackup }, { checkSigner }, { signerHome }] =
         await Promise.all([
           import('../../chain/home-chain.ts'),
@@ -64,7 +64,7 @@ Example:
           import('../signer/home.ts'),
         ]);
       const manifest = readManifest(directory);
-      const home = signerHome(place);
+      const home = signerHome(target);
       if (manifest.network_id !== home.genesis.networkId) {
         const message = `The backup is of network ${manifest.network_id}, but this home is on ${home.genesis.networkId}.`;
         throw new CodedError('GENESIS_MISMATCH', message);
@@ -72,7 +72,7 @@ Example:
       const advice = await checkSigner(home, manifest);
       const onBytes = reportProgress(`of ${formatBytes(sizeOf(manifest))} restored`);
       const skipped = await withDatabase(
-        { ...place, mayBeNew: true },
+        { ...target, mayBeNew: true },
         ({ database, settings: { schema }, log }, genesis) =>
           restoreBackup(database, { directory, manifest, schema, genesis, log, onBytes }),
       );

@@ -55,12 +55,12 @@ Examples:
 Exit codes: 0 if the database is intact, 1 if it is damaged or could not be checked.
 `,
     )
-    .action(async ({ json, ...place }: Flags) => {
+    .action(async ({ json, ...target }: Flags) => {
       const [{ withChain }, { checkChain }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/repair/check-chain.ts'),
       ]);
-      await withChain({ ...place, mayRun: true }, async ({ database, layout }) => {
+      await withChain({ ...target, mayRun: true }, async ({ database, layout }) => {
         const report = await database.transaction(
           Number.POSITIVE_INFINITY,
           (tx) => checkChain(tx, progress()),
@@ -78,10 +78,10 @@ Exit codes: 0 if the database is intact, 1 if it is damaged or could not be chec
 }
 
 function progress(): (height: bigint, latest: bigint) => void {
-  let toldMs = performance.now();
+  let notedMs = performance.now();
   return (height, latest) => {
-    if (performance.now() - toldMs < PROGRESS_MS) return;
-    toldMs = performance.now();
+    if (performance.now() - notedMs < PROGRESS_MS) return;
+    notedMs = performance.now();
     note(`height ${height} of ${latest}`);
   };
 }

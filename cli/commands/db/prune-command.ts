@@ -45,9 +45,9 @@ Examples:
   $ potoroo db prune --home ./node --keep 100000
 `,
     )
-    .action(async ({ keep, dryRun, json, ...place }: Flags) => {
+    .action(async ({ keep, dryRun, json, ...selection }: Flags) => {
       const { withChain } = await import('../../chain/home-chain.ts');
-      const report = await withChain({ ...place, mayRun: true, usesReserve: !dryRun }, (chain) =>
+      const report = await withChain({ ...selection, mayRun: true, usesReserve: !dryRun }, (chain) =>
         run(chain, BigInt(keep), dryRun),
       );
       if (json) printJson({ dry_run: dryRun, keep, ...toJson(report) });

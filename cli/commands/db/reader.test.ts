@@ -59,7 +59,7 @@ const onServicer = (type: 'utility.MessagePause' | 'utility.MessageUnpause', key
 before(async () => {
   server = await testServer();
   const ledger = await RealLedger.start(server.url, { genesis: GENESIS, sqlRows: true });
-  const place = { application: APP.address, service: '0001', sessionHeight: 0n };
+  const target = { application: APP.address, service: '0001', sessionHeight: 0n };
   const { id: sessionId } = await ledger.persistence.ask.session({
     application: APP.address,
     service: '0001',
@@ -76,7 +76,7 @@ before(async () => {
     ],
     11: [
       signed(
-        claimOf(serve({ ...place, sessionId }, { servicer: SERVICER, gateway: APP }, [100n, 200n]), SERVICER),
+        claimOf(serve({ ...target, sessionId }, { servicer: SERVICER, gateway: APP }, [100n, 200n]), SERVICER),
         SERVICER,
       ),
     ],

@@ -23,12 +23,12 @@ Examples:
   $ potoroo db stats --home ./node --field database_bytes
 `,
     )
-    .action(async ({ json, ...place }: Flags) => {
+    .action(async ({ json, ...target }: Flags) => {
       const [{ withChain }, { readStats }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/pruning/stats.ts'),
       ]);
-      const stats = await withChain({ ...place, mayRun: true }, ({ database, settings, layout, dataDirectory }) =>
+      const stats = await withChain({ ...target, mayRun: true }, ({ database, settings, layout, dataDirectory }) =>
         readStats(database, { retention: settings.retention, snapshots: layout.snapshots, dataDirectory }),
       );
       if (json) printJson(stats);

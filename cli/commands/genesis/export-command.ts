@@ -59,10 +59,10 @@ Examples:
 
 async function exportFile(
   file: string,
-  { height: wanted, chainId, owner: given, validators: named, split, json, ...place }: Flags,
+  { height: wanted, chainId, owner: given, validators: named, split, json, ...target }: Flags,
 ): Promise<void> {
   if (chainId === undefined) throw usageError('--chain-id is required: the ID of the new chain');
-  if (place.addressPrefix !== undefined) throw usageError('an export keeps the address prefix. Omit --address-prefix');
+  if (target.addressPrefix !== undefined) throw usageError('an export keeps the address prefix. Omit --address-prefix');
   const at = BigInt(parseHeightArgument(wanted));
   const statePath = genesisStatePath(file);
   for (const path of [file, statePath]) if (existsSync(path)) throw fileExistsError(path);
@@ -70,7 +70,7 @@ async function exportFile(
     import('../../chain/home-chain.ts'),
     import('../../../actors/pocket/persistence/io/genesis/export-chain.ts'),
   ]);
-  await withChain({ ...place, mayRun: true }, async ({ database, genesis }) => {
+  await withChain({ ...target, mayRun: true }, async ({ database, genesis }) => {
     if (chainId === genesis.networkId) {
       throw usageError(
         `--chain-id must differ from ${chainId}, or transactions and votes of the old chain could be replayed`,

@@ -10,7 +10,7 @@ const NO_OWNER =
   'No --owner was given, so nobody governs this network: no parameter can change, and no upgrade can be scheduled.';
 
 /** Writes a new genesis file, and prints its hash followed by `facts`. @throws USAGE if the file exists */
-export function writeGenesisFile(file: string, genesis: FullGenesis, json: boolean, facts: object = {}): void {
+export function writeGenesisFile(file: string, genesis: FullGenesis, json: boolean, fields: object = {}): void {
   const text = genesisJson(genesis);
   try {
     writeFileSync(file, text, { flag: 'wx' });
@@ -21,7 +21,7 @@ export function writeGenesisFile(file: string, genesis: FullGenesis, json: boole
   const { length } = genesisValidators(genesis).list;
   const warning = genesis.voteWeight === 'validator' ? openNetworkWarning(genesis.params, length) : null;
   if (warning !== null) note(`warning: ${warning}`);
-  const made = { file, genesis_sha256: hashGenesisText(text), ...facts };
+  const made = { file, genesis_sha256: hashGenesisText(text), ...fields };
   if (json) printJson(made);
   else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);
 }

@@ -139,13 +139,13 @@ describe('the address of a node', () => {
   });
 
   it('is accepted from another machine unless it is a loopback address or cannot be dialled', () => {
-    const told = [
+    const announced = [
       ...['/ip4/127.0.0.1/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp', '/ip6/::1/tcp/1'],
       ...['/ip4/203.0.113.7/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp', '/ip4/203.0.113.7/tcp/1'],
       ...['/ip4/203.0.113.7/udp/1/quic-v1', '/ip4/203.0.113.7/tcp/1/ws', 'nonsense'],
     ];
-    assert.deepEqual(filterDialable(told, 'https://rpc.example.org'), ['/ip4/203.0.113.7/tcp/1']);
-    assert.deepEqual(filterDialable(told, 'http://[::1]:50832'), [
+    assert.deepEqual(filterDialable(announced, 'https://rpc.example.org'), ['/ip4/203.0.113.7/tcp/1']);
+    assert.deepEqual(filterDialable(announced, 'http://[::1]:50832'), [
       '/ip4/127.0.0.1/tcp/1',
       '/ip6/::1/tcp/1',
       '/ip4/203.0.113.7/tcp/1',

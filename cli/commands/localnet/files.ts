@@ -93,14 +93,14 @@ const nodeSchema = z.strictObject({
 });
 export type NodeStatus = z.infer<typeof nodeSchema>;
 
-const relayPlaceSchema = z.strictObject({ node: z.int().min(1), address: z.string(), port });
+const relayEndpointSchema = z.strictObject({ node: z.int().min(1), address: z.string(), port });
 /** The servicers, gateway and services of a local network. */
 const relaysSchema = z.strictObject({
   /** Backends by service ID. An empty value means the API of the servicer's own node. */
   services: z.record(z.string(), z.string()),
-  servicers: z.array(relayPlaceSchema),
+  servicers: z.array(relayEndpointSchema),
   /** The gateway has the application's address: the application signs its own relays. */
-  gateway: relayPlaceSchema,
+  gateway: relayEndpointSchema,
   /** Absent in networks without a fisherman. `sampled` has the Ethereum services that it samples, besides the built-in one. */
   fisherman: z.strictObject({ node: z.int().min(1), address: z.string(), sampled: z.array(z.string()) }).optional(),
 });

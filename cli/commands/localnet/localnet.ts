@@ -47,7 +47,7 @@ export class Localnet {
   readonly #note: (text: string) => void;
   #status: LocalnetStatus;
   #isStopping = false;
-  #looks = 0;
+  #polls = 0;
 
   constructor(layout: LocalnetLayout, status: LocalnetStatus, options: LocalnetHost) {
     this.#layout = layout;
@@ -136,9 +136,9 @@ export class Localnet {
    * Polls every node to update `views` and the totals. Metrics are the costly part, so a crowded machine reads those of one
    * node each time.
    */
-  async look(): Promise<NodeView[]> {
-    const turn = this.#looks++ % this.#observers.length;
-    return Promise.all(this.#observers.map((observer, index) => observer.look(this.slowdown === 1 || index === turn)));
+  async poll(): Promise<NodeView[]> {
+    const turn = this.#polls++ % this.#observers.length;
+    return Promise.all(this.#observers.map((observer, index) => observer.poll(this.slowdown === 1 || index === turn)));
   }
 
   /** Updates the restart counts one last time. */

@@ -65,7 +65,7 @@ export class NodeObserver {
   }
 
   /** @param withMetrics false keeps the last memory figure and restart count */
-  async look(withMetrics: boolean): Promise<NodeView> {
+  async poll(withMetrics: boolean): Promise<NodeView> {
     const { state: running, pid } = this.#node.status;
     if (running !== 'running') this.#view = this.#viewWith({});
     else {

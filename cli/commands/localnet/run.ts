@@ -41,20 +41,20 @@ const HURRIED_CHECK_MS = 30_000;
 export async function runLocalnet(options: LocalnetOptions): Promise<number> {
   const layout = localnetLayout(options.directory);
   const screen = new Screen(options.json ? process.stderr : process.stdout);
-  const wish = watchInterrupt();
+  const interrupt = watchInterrupt();
   const host = { script: options.script, note: (text: string) => screen.print(text) };
   try {
     return await withLocalnet(layout, options, host, async (network) => {
       let code = EXIT_FAILED;
       try {
-        code = await run(options, layout, network, screen, wish);
+        code = await run(options, layout, network, screen, interrupt);
         return code;
       } finally {
         if (code !== EXIT_OK && options.chaos !== undefined) screen.print(repeatText(options.chaos, network));
       }
     });
   } finally {
-    wish.detach();
+    interrupt.detach();
   }
 }
 
@@ -67,10 +67,10 @@ async function run(
   layout: LocalnetLayout,
   network: Localnet,
   screen: Screen,
-  wish: InterruptSignal,
+  interrupt: InterruptSignal,
 ): Promise<number> {
   screen.print(`potoroo: starting ${formatTopology(network.status.nodes)} in ${layout.directory}`);
-  if ((await Promise.race([network.start(), wish.interrupted])) === 'interrupted') return EXIT_OK;
+  if ((await Promise.race([network.start(), interrupt.interrupted])) === 'interrupted') return EXIT_OK;
   screen.introduce(layout, network.status);
   const from = await network.topHeight();
   const load = options.load === undefined ? undefined : startLoad(options, layout, network);
@@ -85,7 +85,7 @@ async function run(
       { enough: enough.signal, over: over.signal },
     );
     const failures = [load, chaos].flatMap((one) => (one ? [failure(one)] : []));
-    const isInterrupted = (await Promise.race([work, wish.interrupted, ...failures])) === 'interrupted';
+    const isInterrupted = (await Promise.race([work, interrupt.interrupted, ...failures])) === 'interrupted';
     // The last target must recover before the run can check that nothing was lost.
     if (isInterrupted && chaos !== undefined) {
       screen.print(
@@ -207,7 +207,7 @@ export function printVerdict(broken: readonly string[], screen: Screen): number 
 
 async function gather(network: Localnet, { from, load, chaos }: Run): Promise<ReportParts> {
   const { figures, accepted } = (await load?.finish()) ?? { figures: Load.NOTHING, accepted: [] };
-  await Promise.all([network.look(), network.countRestarts()]);
+  await Promise.all([network.poll(), network.countRestarts()]);
   const verdict = await network.verify(from, accepted, figures.committed);
   return {
     validators: network.status.validators,

@@ -26,6 +26,6 @@ function toNotes(peer: PeerStatus): string[] {
 }
 
 function toRow({ peer_id, address, state, version, queue, score, origin, multiaddr }: PeerStatus): string[] {
-  const place = multiaddr.replace(/\/p2p\/[^/]*$/, '');
-  return [peer_id, address, state, version, String(queue), String(score), origin, place].map((cell) => cell || '-');
+  const endpoint = multiaddr.replace(/\/p2p\/[^/]*$/, '');
+  return [peer_id, address, state, version, String(queue), String(score), origin, endpoint].map((cell) => cell || '-');
 }

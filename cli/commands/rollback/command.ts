@@ -32,12 +32,12 @@ Examples:
   $ potoroo rollback --home ./node --blocks 10
 `,
     )
-    .action(async ({ blocks, yes, json, ...place }: Flags) => {
+    .action(async ({ blocks, yes, json, ...target }: Flags) => {
       const [{ withChain }, { hasQuorumAlone, rollBack }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/repair/rollback.ts'),
       ]);
-      await withChain(place, async ({ layout, database, genesis }) => {
+      await withChain(target, async ({ layout, database, genesis }) => {
         if (!yes && (await hasQuorumAlone(database, genesis, await signingKey(layout)))) throw soleValidator(layout);
         const { header, hash, removedBlocks, journaled, dropped } = await rollBack(database, { blocks, genesis });
         if (dropped > 0)

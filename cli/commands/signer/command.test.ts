@@ -44,7 +44,7 @@ function statusOf(home: HomeLayout) {
   return JSON.parse(stdout);
 }
 
-const recordIn = ({ signer: folder }: HomeLayout): string => join(folder, 'record');
+const recordIn = ({ signer: scratch }: HomeLayout): string => join(scratch, 'record');
 
 /** A home of the same key, whose record has voted at a height. */
 function homeAt(name: string, height: bigint, change: Partial<RecordContent> = {}): HomeLayout {

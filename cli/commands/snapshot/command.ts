@@ -56,7 +56,7 @@ function createCommand(): Command {
     .option('--height <height>', 'state after this block (default: the block before the latest)')
     .option('--json', 'print JSON', false)
     .addHelpText('after', '\nExample:\n  $ potoroo snapshot create --home ./node --out ./state\n')
-    .action(async ({ out, height, json, ...place }: CreateFlags) => {
+    .action(async ({ out, height, json, ...target }: CreateFlags) => {
       if (existsSync(out))
         throw new CodedError('FILE_UNUSABLE', `${out} exists. Specify a new directory.`, { path: out });
       const wanted = BigInt(parseHeightArgument(height));
@@ -64,9 +64,9 @@ function createCommand(): Command {
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),
       ]);
-      await withChain({ ...place, mayRun: true }, async ({ database, genesis }) => {
+      await withChain({ ...target, mayRun: true }, async ({ database, genesis }) => {
         const { manifest } = await createSnapshot(database, out, { height: wanted, genesis });
-        show({ folder: out, ...factsOf(manifest) }, json);
+        show({ folder: out, ...fieldsOf(manifest) }, json);
       });
     });
 }
@@ -92,16 +92,16 @@ Examples:
 With --json, an invalid snapshot prints {"verified":false,"code":...,"message":...}.
 `,
     )
-    .action(async (folder: string, flags: VerifyFlags) => {
+    .action(async (directory: string, flags: VerifyFlags) => {
       try {
         const trust = await resolveTrust(flags);
         const { SnapshotDirectory, verifyState } = await import(
           '../../../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'
         );
-        const snapshot = await SnapshotDirectory.open(folder);
+        const snapshot = await SnapshotDirectory.open(directory);
         requireTrusted(snapshot.manifest, trust, flags);
         await verifyState(snapshot);
-        show({ verified: true, ...factsOf(snapshot.manifest) }, flags.json);
+        show({ verified: true, ...fieldsOf(snapshot.manifest) }, flags.json);
       } catch (error) {
         const { code, message } = toErrorRecord(error);
         if (flags.json) printJson({ verified: false, code, message });
@@ -128,18 +128,18 @@ Examples:
   $ potoroo snapshot restore ./state --trusted-hash 3fb2a0c95d18e7764a0d1c2b3a495867768594a3b2c1d0e9f8a7b6c5d4e3f201
 `,
     )
-    .action(async (folder: string, { json, trustedHeader, trustedHash, ...place }: RestoreFlags) => {
+    .action(async (directory: string, { json, trustedHeader, trustedHash, ...target }: RestoreFlags) => {
       const [{ withChain }, { restoreFrom, SnapshotDirectory }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/snapshots/snapshot-directory.ts'),
       ]);
-      const snapshot = await SnapshotDirectory.open(folder);
-      await withChain({ ...place, mayBeNew: true }, async ({ database, genesis, relays, layout }) => {
+      const snapshot = await SnapshotDirectory.open(directory);
+      await withChain({ ...target, mayBeNew: true }, async ({ database, genesis, relays, layout }) => {
         const isGiven = (trustedHeader ?? trustedHash) !== undefined;
         const trust = isGiven ? await resolveTrust({ trustedHeader, trustedHash }) : trustGenesis(genesis);
         requireTrusted(snapshot.manifest, trust, isGiven ? {} : { genesis: layout.genesis });
         await restoreFrom(database, snapshot, { genesis, relays });
-        show(factsOf(snapshot.manifest), json);
+        show(fieldsOf(snapshot.manifest), json);
         note(`Start the node in ${layout.home} to sync the remaining blocks.`);
       });
     });
@@ -151,7 +151,7 @@ function requireTrusted({ header, commitQc, voters }: SnapshotManifest, trust: T
   verifyWithAdvice(header.height, trust, flags, () => verifyCertifiedHeader(certified, trust));
 }
 
-function factsOf({ header, chunks }: SnapshotManifest) {
+function fieldsOf({ header, chunks }: SnapshotManifest) {
   return {
     network_id: header.networkId,
     height: header.height,
@@ -162,7 +162,7 @@ function factsOf({ header, chunks }: SnapshotManifest) {
   };
 }
 
-function show(facts: Readonly<Record<string, unknown>>, json: boolean): void {
-  if (json) printJson(facts);
-  else for (const [name, value] of Object.entries(facts)) print(`${name.padEnd(12)} ${value}`);
+function show(fields: Readonly<Record<string, unknown>>, json: boolean): void {
+  if (json) printJson(fields);
+  else for (const [name, value] of Object.entries(fields)) print(`${name.padEnd(12)} ${value}`);
 }

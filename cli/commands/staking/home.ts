@@ -21,9 +21,9 @@ export function readHomeServiceUrl(home: string | undefined): string {
   const { listen, announce, peers, sentries } = loadConfig(layout.home).p2p;
   if (sentries.length > 0) return chooseSentryUrl(sentries, layout.config);
   const address = announce[0] ?? listen[0] ?? '';
-  const place = hostAndPort(address);
+  const endpoint = hostAndPort(address);
   const isLocal = peers.length > 0 && peers.every(isLocalAddress);
-  if (place !== null && (isLocal || !isLocalAddress(address))) return formatUrl(place);
+  if (endpoint !== null && (isLocal || !isLocalAddress(address))) return formatUrl(endpoint);
   const example = '"listen": ["/ip4/0.0.0.0/tcp/42069"], "announce": ["/dns/node.example.org/tcp/42069"]';
   throw new CodedError(
     'SERVICE_URL_UNKNOWN',

@@ -30,9 +30,9 @@ Examples:
   $ potoroo start --halt-height 120000
 `,
     )
-    .action(async ({ logFormat, haltHeight, ...place }: Flags) => {
+    .action(async ({ logFormat, haltHeight, ...target }: Flags) => {
       const overrides = haltHeight === undefined ? {} : { halt_height: parseHaltHeight(haltHeight) };
-      const { home } = resolveHome(place);
+      const { home } = resolveHome(target);
       const maintenanceFile = process.env[MAINTENANCE_VARIABLE];
       if (maintenanceFile && (await isInMaintenance(maintenanceFile))) return waitInMaintenance(maintenanceFile, home);
       if (maintenanceFile) void stopForMaintenance(maintenanceFile);

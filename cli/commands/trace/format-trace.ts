@@ -20,14 +20,14 @@ export function formatTrace(spans: readonly Span[]): string[] {
 
 function cells({ start_us, end_us, actor, name, error, about }: Span, depth: number, beganUs: number): string[] {
   // The `in` field links to another span and is useful only to programs.
-  const { waited_us, in: _, ...facts } = about;
-  const told = Object.entries(facts).map(([fact, value]) => `${fact} ${value}`);
+  const { waited_us, in: _, ...fields } = about;
+  const details = Object.entries(fields).map(([field, value]) => `${field} ${value}`);
   return [
     milliseconds(start_us - beganUs),
     milliseconds(end_us - start_us),
     waited_us === undefined ? '' : milliseconds(Number(waited_us)),
     `${'  '.repeat(depth)}${actor} ${name}`,
-    [...told, ...(error === '' ? [] : [`failed: ${error}`])].join(', '),
+    [...details, ...(error === '' ? [] : [`failed: ${error}`])].join(', '),
   ];
 }
 

@@ -116,8 +116,8 @@ describe('potoroo verify', () => {
   });
 
   it('forwards the error that a node returned instead of a proof', () => {
-    const said = JSON.stringify({ code: 'HEIGHT_UNKNOWN', message: 'there is no block 900 yet' });
-    const outcome = verify(['-', '--genesis', 'genesis.json'], said);
+    const refusal = JSON.stringify({ code: 'HEIGHT_UNKNOWN', message: 'there is no block 900 yet' });
+    const outcome = verify(['-', '--genesis', 'genesis.json'], refusal);
     refused(outcome, 'HEIGHT_UNKNOWN');
     assert.match(outcome.stderr, /standard input.*there is no block 900 yet/);
   });

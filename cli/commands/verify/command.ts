@@ -53,7 +53,7 @@ async function verify(file: string, flags: Flags): Promise<void> {
     const proof = await readProof(file);
     const { height } = decodeHeader(proof.header);
     const proven = verifyWithAdvice(height, trust, flags, () => verifyStateProof(proof, trust));
-    if (flags.json) printJson({ verified: true, ...facts(proven) });
+    if (flags.json) printJson({ verified: true, ...fieldsOf(proven) });
     else show(proven);
   } catch (error) {
     const { code, message } = toErrorRecord(error);
@@ -62,7 +62,7 @@ async function verify(file: string, flags: Flags): Promise<void> {
   }
 }
 
-function facts({ tree, key, value, header }: Proven) {
+function fieldsOf({ tree, key, value, header }: Proven) {
   return {
     network_id: header.header.networkId,
     height: header.header.height,
@@ -76,7 +76,7 @@ function facts({ tree, key, value, header }: Proven) {
 }
 
 function show(proven: Proven): void {
-  const { decoded, ...rest } = facts(proven);
+  const { decoded, ...rest } = fieldsOf(proven);
   const values = Object.entries(decoded ?? { value: 'absent' });
   // A parameter has a height of its own, that of its last change.
   const named = values.map(([name, value]) => [Object.hasOwn(rest, name) ? `value ${name}` : name, value] as const);

@@ -13,7 +13,7 @@ import { type OwnValidator, validatorProblem } from './validator-status.ts';
 const NEEDED: ReadonlySet<string> = new Set(['database', 'signer', 'persistence', 'p2p', 'utility', 'consensus']);
 
 /** This actor. It is evidently running, whatever the supervisor last reported. */
-const ASKER = 'rpc';
+const SELF = 'rpc';
 
 /** A standby that is unusable for less than this is no reason for concern: the primary answers meanwhile. */
 const STANDBY_GRACE_S = 10;
@@ -82,20 +82,20 @@ export function computeHealth({
   skipUpgrades,
   standbys,
   delivery,
-  ...findings
+  ...probes
 }: ProbeResults): Serializable<Health> {
   const causes = new Map<string, string>();
   // Keep the first reason for each part: it is the most actionable.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));
-  const consensus = answered(findings.consensus) ?? SILENT;
+  const consensus = answered(probes.consensus) ?? SILENT;
   // The supervisor knows why an actor is down, which is more useful than the probe's error.
-  for (const actor of answered(findings.supervisor)?.actors ?? []) {
-    if (actor.phase !== 'running' && actor.name !== ASKER) add(actor.name, causeOf(actor));
+  for (const actor of answered(probes.supervisor)?.actors ?? []) {
+    if (actor.phase !== 'running' && actor.name !== SELF) add(actor.name, causeOf(actor));
   }
-  for (const [part, finding] of Object.entries(findings)) {
-    if ('code' in finding) add(part, finding.code);
+  for (const [part, probe] of Object.entries(probes)) {
+    if ('code' in probe) add(part, probe.code);
   }
-  if (findings.persistence.fault !== '') add('persistence', findings.persistence.fault);
+  if (probes.persistence.fault !== '') add('persistence', probes.persistence.fault);
   const { syncing, sync, stalledSeconds, aloneSeconds, clockErrorMs = 0, missingBlock } = consensus;
   if (aloneSeconds > 0) add('p2p', `NO_PEERS_FOR ${aloneSeconds} s`);
   if (missingBlock) add('consensus', `SYNC_BLOCKS_PRUNED: ${missingBlock}`);
@@ -104,7 +104,7 @@ export function computeHealth({
     add('consensus', `NO_BLOCK_FOR ${stalledSeconds} s`);
   const works = ![...causes.keys()].some((part) => NEEDED.has(part));
   // The node still follows the chain, and votes as long as one of its sentries works.
-  const routeProblems = answered(findings.p2p)?.problems ?? [];
+  const routeProblems = answered(probes.p2p)?.problems ?? [];
   if (routeProblems.length > 0) add('route', routeProblems.join(', '));
   // The node serves requests and accepts transactions, but decides nothing until a quorum is back.
   if (!consensus.quorum) add('validators', 'NO_QUORUM');
@@ -122,7 +122,7 @@ export function computeHealth({
   // Any client can cause these, so they never make the node unready.
   const undelivered = delivery === null ? [] : describeDelivery(delivery, syncing);
   const reasons = [...[...causes].map(([part, cause]) => `${part}: ${cause}`), ...undelivered];
-  const latest = answered(findings.database);
+  const latest = answered(probes.database);
   return {
     live: true,
     ready: !syncing && works,
@@ -130,7 +130,7 @@ export function computeHealth({
     reasons: syncing && consensus !== SILENT ? [...reasons, 'consensus: SYNCING'] : reasons,
     height: latest?.height ?? -1n,
     block_time: latest ? new Date(Number(latest.timestamp_ms)).toISOString() : '',
-    peers: answered(findings.p2p)?.peers.filter((peer) => peer.connected).length ?? -1,
+    peers: answered(probes.p2p)?.peers.filter((peer) => peer.connected).length ?? -1,
     syncing,
     sync_state: consensus.sync.state,
     ...(params && { protocol_version: protocolVersion(params), params_hash: hashParams(params) }),
@@ -155,8 +155,8 @@ function describeDelivery({ overdue, dropped }: DeliveryStatus, syncing: boolean
   return reasons;
 }
 
-function answered<T>(finding: ProbeResult<T>): T | undefined {
-  return 'answer' in finding ? finding.answer : undefined;
+function answered<T>(probe: ProbeResult<T>): T | undefined {
+  return 'answer' in probe ? probe.answer : undefined;
 }
 
 /** The state of an actor that is not running, with the code of its last crash. */

@@ -90,16 +90,16 @@ export function renderBlock(
  */
 export function renderTransaction(
   bytes: Uint8Array,
-  place: { hash: string; height: bigint; index: number },
+  position: { hash: string; height: bigint; index: number },
   fees: Fees,
 ): Serializable<DecodedTx> {
   const transaction = decodeTransaction(bytes);
   const { message, memo, maxFee } = transaction;
   const fee = transactionFee(message, bytes.length, fees);
   return {
-    hash: place.hash,
-    height: place.height,
-    index: place.index,
+    hash: position.hash,
+    height: position.height,
+    index: position.index,
     txMsg: {
       fee: upokt(fee),
       message: messageJson(message),

@@ -82,17 +82,17 @@ export async function createApi(
     queries: read,
     database: parts.database,
   });
-  const figures = new NodeStats({ clock, version, state, queries: read, utility, supervisor });
+  const stats = new NodeStats({ clock, version, state, queries: read, utility, supervisor });
   const { max_subscriber_bytes: maxWaitingBytes, drain_timeout_ms: drainMs } = config;
-  const hub = new Hub({ clock, log, metrics, queries: read, state, figures, consensus, maxWaitingBytes, drainMs });
+  const hub = new Hub({ clock, log, metrics, queries: read, state, stats, consensus, maxWaitingBytes, drainMs });
   registerNodeRoutes(app, { clock, version, genesis, p2p, state });
   registerSubscribeRoute(app, config, hub, read);
   if (config.page) {
     registerPageRoutes(app);
-    const recorder = new Recorder({ clock, state, queries: read, utility, p2p, figures });
+    const recorder = new Recorder({ clock, state, queries: read, utility, p2p, stats });
     app.addHook('onListen', async () => recorder.start());
     app.addHook('onClose', async () => recorder.stop());
-    registerDiagnosticRoutes(app, { clock, config, figures, recorder, crashes: parts.crashes, home: parts.home });
+    registerDiagnosticRoutes(app, { clock, config, stats, recorder, crashes: parts.crashes, home: parts.home });
     registerBroadcastRoutes(app, { clock, config, p2p });
   }
   const recent = new RecentBlocks(parts.tip);

@@ -30,7 +30,7 @@ interface DatabaseOptions {
 const GRACE_MS = 1_000;
 const IDLE_TIMEOUT_S = 60;
 /** Timeout for reading the latest block. It is one index lookup, and health probes wait only a few seconds. */
-const TIP_PATIENCE_MS = 2_000;
+const TIP_TIMEOUT_MS = 2_000;
 /** Time for closing the connections gracefully, in seconds. */
 const CLOSE_TIMEOUT_S = 0.3;
 
@@ -88,7 +88,7 @@ export class Database {
   queryTip<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
     return this.#measure(name, () =>
       this.#atMost(
-        TIP_PATIENCE_MS,
+        TIP_TIMEOUT_MS,
         this.#gate.run(() => this.#onPrimary(run)),
       ),
     );
@@ -96,7 +96,7 @@ export class Database {
 
   /** Like `queryTip`, but outside the concurrency limit, so that clients cannot make the node unready. One runs at a time. */
   queryHealth<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
-    return this.#measure(name, () => this.#atMost(TIP_PATIENCE_MS, this.#onPrimary(run)));
+    return this.#measure(name, () => this.#atMost(TIP_TIMEOUT_MS, this.#onPrimary(run)));
   }
 
   /** Called after the last request, so running queries can be aborted. */
@@ -142,7 +142,7 @@ const TIMEOUTS = ['57014', '25P04'];
  * SQLSTATE classes and driver codes of transient failures: connection errors (08), insufficient resources (53),
  * shutdown and startup (57), and tables that persistence has not created yet (42P01, 42883, 3F000, 3D000).
  */
-const AWAY = /^(08...|53...|57...|42P01|42883|3F000|3D000|E[A-Z]+|EAI_AGAIN|CONNECTION_.*)$/;
+const UNAVAILABLE = /^(08...|53...|57...|42P01|42883|3F000|3D000|E[A-Z]+|EAI_AGAIN|CONNECTION_.*)$/;
 
 function databaseError(error: unknown): unknown {
   if (error instanceof CodedError) return error;
@@ -151,7 +151,7 @@ function databaseError(error: unknown): unknown {
   if (TIMEOUTS.includes(code)) {
     return new CodedError('QUERY_TIMEOUT', 'the query ran longer than rpc.statement_timeout_ms: request less data');
   }
-  if (error instanceof Refusal || AWAY.test(code)) {
+  if (error instanceof Refusal || UNAVAILABLE.test(code)) {
     return new CodedError('DATABASE_UNAVAILABLE', `the database is not available (${code}): retry later`, {
       code,
       message,

@@ -60,7 +60,7 @@ export function describeError(parts: ErrorParts, route: string | undefined, erro
 export function sendError(parts: ErrorParts, reply: FastifyReply, error: unknown): FastifyReply {
   const { status, retryAfter, body } = describeError(parts, reply.request.routeOptions.url, error);
   if (retryAfter !== null) reply.header('retry-after', retryAfter);
-  if (retryAfter !== null && reply.request.routeOptions.config.isLasting && isEventSource(reply.request.raw)) {
+  if (retryAfter !== null && reply.request.routeOptions.config.isStreaming && isEventSource(reply.request.raw)) {
     return sendRetryLater(reply, body);
   }
   if (!reply.request.raw.complete) {

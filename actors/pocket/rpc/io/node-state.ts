@@ -86,7 +86,7 @@ function latestValidator({ clock, queries }: StateParts): ValidatorLookup {
   return (address) =>
     new Promise((resolve) => {
       const cancel = clock.after(HEALTH_TIMEOUT_MS, () => resolve(latest));
-      void finding(read(address)).then((found) => {
+      void toProbeResult(read(address)).then((found) => {
         if ('answer' in found) latest = found.answer;
         cancel();
         resolve(latest);
@@ -111,37 +111,37 @@ async function askHealth(
 ): Promise<Serializable<Health>> {
   const { queries, consensus, p2p, persistence, supervisor } = parts;
   const options = { timeoutMs: HEALTH_TIMEOUT_MS };
-  const asked = {
-    database: finding(queries.latest()),
-    consensus: finding(consensus.ask('state', {}, options)),
-    p2p: finding(p2p.ask('peers', {}, options)),
+  const pending = {
+    database: toProbeResult(queries.latest()),
+    consensus: toProbeResult(consensus.ask('state', {}, options)),
+    p2p: toProbeResult(p2p.ask('peers', {}, options)),
     // It may be slow during a large block. Only a reported fault counts; the supervisor covers liveness.
     persistence: persistence.ask('health', {}, options).catch(() => ({ fault: '' })),
     params: persistence.ask('params', { at: null }, options).then(
       ({ params, stateBytes }) => ({ params: new Map(params), stateBytes }),
       () => ({ params: null }),
     ),
-    supervisor: finding(supervisor.ask('status', {}, options)),
+    supervisor: toProbeResult(supervisor.ask('status', {}, options)),
   };
-  const [database, network] = [await asked.database, await asked.p2p];
+  const [database, network] = [await pending.database, await pending.p2p];
   // The address comes from the certificate that p2p holds, so it is known with a remote signer too.
   const address = 'answer' in database && 'answer' in network ? network.answer.self.address : '';
   return computeHealth({
     database,
     validator: address === '' ? null : await validator(address),
-    consensus: await asked.consensus,
+    consensus: await pending.consensus,
     p2p: network,
-    persistence: await asked.persistence,
-    ...(await asked.params),
+    persistence: await pending.persistence,
+    ...(await pending.params),
     skipUpgrades: parts.skipUpgrades,
     delivery: await delivery,
     standbys: parts.database.standbys,
-    supervisor: await asked.supervisor,
+    supervisor: await pending.supervisor,
   });
 }
 
-function finding<T>(asked: Promise<T>): Promise<ProbeResult<T>> {
-  return asked.then(
+function toProbeResult<T>(pending: Promise<T>): Promise<ProbeResult<T>> {
+  return pending.then(
     (answer) => ({ answer }),
     (error: unknown) => {
       const { code, message } = toErrorRecord(error);

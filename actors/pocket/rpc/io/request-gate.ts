@@ -42,10 +42,10 @@ export class RequestGate {
     socket.once('close', () => this.#connections.delete(socket));
   }
 
-  /** Counts a request when it ends. A lasting one is not timed. */
-  count(route: string, response: ServerResponse, isLasting = false): void {
+  /** Counts a request when it ends. A streaming one is not timed. */
+  count(route: string, response: ServerResponse, isStreaming = false): void {
     const { requests, duration, inWork } = this.#metrics;
-    const done = isLasting ? null : duration.startTimer({ route });
+    const done = isStreaming ? null : duration.startTimer({ route });
     if (done !== null) inWork.inc();
     // `close` is emitted for both completed and aborted requests.
     response.on('close', () => {
@@ -57,11 +57,11 @@ export class RequestGate {
   }
 
   /**
-   * Reserves a request's share of the limits until it ends. A lasting one has its own. Health checks share one cached
+   * Reserves a request's share of the limits until it ends. A streaming one has its own. Health checks share one cached
    * result and need none, so a load balancer does not take a busy node for a dead one.
    * @throws RPC_STOPPING, RPC_BUSY
    */
-  admit(response: ServerResponse, bodyBytes: number | null, isLasting = false): void {
+  admit(response: ServerResponse, bodyBytes: number | null, isStreaming = false): void {
     if (this.#isStopping) throw new CodedError('RPC_STOPPING', RPC_ERRORS.RPC_STOPPING);
     const { socket, url = '' } = response.req;
     // Another connection may have closed since this one was opened.
@@ -76,7 +76,7 @@ export class RequestGate {
         limit,
       });
     }
-    if (isLasting) return;
+    if (isStreaming) return;
     response.on('close', this.#requests.acquire());
     if (bodyBytes !== null) response.on('close', this.#bodies.acquire(bodyBytes));
   }

@@ -123,7 +123,7 @@ const BODILESS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 declare module 'fastify' {
   interface FastifyContextConfig {
     /** A streaming route. It has its own limits and does not count as a request in flight. */
-    readonly isLasting?: boolean;
+    readonly isStreaming?: boolean;
   }
 }
 
@@ -131,7 +131,7 @@ declare module 'fastify' {
 function beginRequests(app: FastifyInstance, gate: RequestGate, position: NodePosition): void {
   app.addHook('onRequest', (request, reply, done) => {
     const { url, config } = request.routeOptions;
-    gate.count(url ?? 'unknown', reply.raw, config.isLasting);
+    gate.count(url ?? 'unknown', reply.raw, config.isStreaming);
     reply.headers(position.headers());
     done();
   });
@@ -148,7 +148,7 @@ function admitRequests(app: FastifyInstance, gate: RequestGate): void {
     gate.admit(
       reply.raw,
       BODILESS.has(request.method) ? null : bodyCost(request),
-      request.routeOptions.config.isLasting,
+      request.routeOptions.config.isStreaming,
     );
   });
 }

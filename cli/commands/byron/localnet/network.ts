@@ -15,7 +15,7 @@ import { type ByronLocalnetStatus, type ByronNodeStatus, writeStatus } from './s
 import { idOf, type Transfer, type TransferRequest, Transfers } from './transfers.ts';
 
 /** Slots to wait for the previous transfer to be included. */
-const PATIENCE_SLOTS = 10;
+const TIMEOUT_SLOTS = 10;
 const ORIGIN = { slot: 0n, hash: new Uint8Array() };
 
 export interface LocalnetNode {
@@ -118,7 +118,7 @@ export class ByronLocalnet {
       try {
         return await this.pay(wish, member);
       } catch (error) {
-        if (slots === PATIENCE_SLOTS || toErrorRecord(error).data.isSpending !== true) throw error;
+        if (slots === TIMEOUT_SLOTS || toErrorRecord(error).data.isSpending !== true) throw error;
         await sleep(Number(this.genesis.parameters.slotDuration));
       }
     }

@@ -35,7 +35,7 @@ export async function runByronLocalnet(options: ByronLocalnetOptions): Promise<n
   const layout = localnetLayout(options.directory);
   mkdirSync(layout.directory, { recursive: true });
   const release = acquireLock(layout.lock, `the local network in ${layout.directory}`);
-  const wish = watchInterrupt();
+  const interrupt = watchInterrupt();
   const table = new LiveTable(options.json ? process.stderr : process.stdout);
   try {
     const status = await prepareNetwork(layout, options);
@@ -46,14 +46,14 @@ export async function runByronLocalnet(options: ByronLocalnetOptions): Promise<n
     const control = await serveControl(layout, network);
     network.opened(control.path);
     try {
-      return await run(options, network, table, wish);
+      return await run(options, network, table, interrupt);
     } finally {
       control.close();
       await network.stop();
       process.off('exit', lastResort);
     }
   } finally {
-    wish.detach();
+    interrupt.detach();
     release();
   }
 }
@@ -62,11 +62,11 @@ async function run(
   options: ByronLocalnetOptions,
   network: ByronLocalnet,
   table: LiveTable,
-  wish: InterruptSignal,
+  interrupt: InterruptSignal,
 ): Promise<number> {
   const { directory, slots, payments, json } = options;
   table.print(`potoroo: starting ${network.members.length} nodes in ${directory}`);
-  if ((await Promise.race([network.start(), wish.interrupted])) === 'interrupted') return EXIT_OK;
+  if ((await Promise.race([network.start(), interrupt.interrupted])) === 'interrupted') return EXIT_OK;
   const program = `${programName()} byron localnet`;
   const there = displayPath(directory) === 'byron-localnet' ? '' : ` --dir ${displayPath(directory)}`;
   table.print(
@@ -81,7 +81,7 @@ async function run(
     while (!isInterrupted && !isOver(network.slot)) {
       const nextMs = slotStartMs(network.genesis, network.slot + 1n) - Date.now();
       const slotMs = Number(network.genesis.parameters.slotDuration);
-      const woken = await Promise.race([sleep(nextMs + LOOK_AT * slotMs), wish.interrupted]);
+      const woken = await Promise.race([sleep(nextMs + LOOK_AT * slotMs), interrupt.interrupted]);
       isInterrupted = woken === 'interrupted';
       if (isInterrupted || network.slot < 0n) continue;
       await act(network.slot);
@@ -120,8 +120,8 @@ async function payAround(
     const member = current[turn % current.length];
     if (member === undefined) return;
     const from = (turn % payments.accounts) + 1;
-    const wish = { from, to: (from % payments.accounts) + 1, lovelace: AMOUNT };
-    await network.pay(wish, member).catch((error: unknown) => {
+    const interrupt = { from, to: (from % payments.accounts) + 1, lovelace: AMOUNT };
+    await network.pay(interrupt, member).catch((error: unknown) => {
       const { code, message } = toErrorRecord(error);
       note(`transfer through node ${member.node.number} failed: ${code}: ${message}`);
     });
@@ -144,7 +144,7 @@ function report(network: ByronLocalnet, { first, isInterrupted, json, print }: E
   const { payments, agrees, members, slot } = network;
   const best = members.map(({ view }) => view.state.tip?.number ?? 0n).reduce((a, b) => (a > b ? a : b));
   const usurped = [...new Set(members.flatMap(({ view }) => view.usurped))];
-  const facts = {
+  const fields = {
     nodes: members.length,
     slots: slot - first,
     blocks: best,
@@ -160,10 +160,10 @@ function report(network: ByronLocalnet, { first, isInterrupted, json, print }: E
     ...(isInterrupted ? ['the run was interrupted before it was complete'] : []),
   ];
   for (const reason of broken) print(`GUARANTEE_BROKEN: ${reason}`);
-  if (json) printJson(facts);
+  if (json) printJson(fields);
   else
     print(
-      Object.entries(facts)
+      Object.entries(fields)
         .map(([name, value]) => `${name} ${value}`)
         .join('  '),
     );

@@ -11,7 +11,7 @@ import type { ByronLocalnet, LocalnetNode } from './network.ts';
 
 const COLUMNS = ['node', 'state', 'slot', 'block', 'tip', 'made', 'peers', 'mempool', 'memory', 'restarts'];
 const WORDS = [1, 4];
-const LOOK_TIMEOUT_MS = 1_000;
+const POLL_TIMEOUT_MS = 1_000;
 /** Without a live table, print a line every this many slots. */
 const LINE_SLOTS = 5n;
 
@@ -29,7 +29,7 @@ export class ByronScreen {
     this.#makers = new Map(network.members.map(({ node }) => [delegateOf(node.status.home), node.number]));
     const url = (port: number): string => `http://127.0.0.1:${port}`;
     this.#clients = network.members.map(
-      ({ node }) => new NodeClient(url(node.status.metrics_port), { timeoutMs: LOOK_TIMEOUT_MS, retries: 0 }),
+      ({ node }) => new NodeClient(url(node.status.metrics_port), { timeoutMs: POLL_TIMEOUT_MS, retries: 0 }),
     );
   }
 

@@ -12,7 +12,7 @@ import type { Account } from './accounts.ts';
 /** The fee for one input and two outputs, with a margin. */
 const FEE = 200_000n;
 /** A transfer that is not included after this many slots is resubmitted, because its node may have crashed. */
-const PATIENCE_SLOTS = 8n;
+const TIMEOUT_SLOTS = 8n;
 
 /** A transfer between two accounts, numbered from 1. */
 export interface TransferRequest {
@@ -105,7 +105,7 @@ export class Transfers {
 
   /** A node has a new block, with these transactions. */
   included(ids: readonly Uint8Array[], slot: bigint): void {
-    for (const [output, seen] of this.#justSpent) if (seen + PATIENCE_SLOTS < slot) this.#justSpent.delete(output);
+    for (const [output, seen] of this.#justSpent) if (seen + TIMEOUT_SLOTS < slot) this.#justSpent.delete(output);
     for (const id of ids.map(latin1)) {
       const payment = this.#pending.get(id);
       if (payment === undefined) continue;
@@ -117,7 +117,7 @@ export class Transfers {
 
   /** Transfers to resubmit. */
   overdue(slot: bigint): Transfer[] {
-    return [...this.#pending.values()].filter(({ submitted }) => submitted + PATIENCE_SLOTS < slot);
+    return [...this.#pending.values()].filter(({ submitted }) => submitted + TIMEOUT_SLOTS < slot);
   }
 
   #account(number: number): Account {

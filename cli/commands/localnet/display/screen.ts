@@ -67,7 +67,7 @@ export class Screen {
   follow(network: Localnet, load: Load | undefined): () => Promise<void> {
     const meter = new ThroughputMeter(network.status.nodes.map((node) => node.rpc_url));
     const stop = this.refresh(network.slowdown, async (isLive) => {
-      const views = await network.look();
+      const views = await network.poll();
       const tps = await meter.measure(views.map((view) => view.height));
       const { relays, nodes } = network.status;
       const earned = relays ? [formatEarnings(relays, (number) => nodes[number - 1]!.home)] : [];

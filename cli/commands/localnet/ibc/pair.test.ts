@@ -13,8 +13,8 @@ import { runIbcLocalnet } from './run.ts';
 
 /** No node is started here. test/node/ibc.test.ts runs them. */
 
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-pair-'));
-after(() => rmSync(folder, { recursive: true, force: true }));
+const scratch = mkdtempSync(join(tmpdir(), 'potoroo-pair-'));
+after(() => rmSync(scratch, { recursive: true, force: true }));
 
 const DEFAULTS = { validators: undefined, databaseUrl: undefined };
 
@@ -26,8 +26,8 @@ function open(layout: IbcLocalnetLayout, options: Partial<NetworkOptions> = {}) 
 }
 
 test("two networks are created with IBC and the user's genesis entries, and are kept", async () => {
-  const layout = ibcLocalnetLayout(join(folder, 'kept'));
-  const genesis = join(folder, 'entries.json');
+  const layout = ibcLocalnetLayout(join(scratch, 'kept'));
+  const genesis = join(scratch, 'entries.json');
   writeFileSync(genesis, JSON.stringify({ features: ['burn_fees'], params: { message_send_fee: '7' } }));
   const first = await open(layout, { genesis });
   const { features, params } = JSON.parse(readFileSync(homeLayout(layout.b.home(1)).genesis, 'utf8'));
@@ -55,7 +55,7 @@ test("two networks are created with IBC and the user's genesis entries, and are 
 
 test('a directory with another network or an ibc.json is not taken over', async () => {
   for (const [index, file] of ['localnet.json', 'a/localnet.json', 'ibc.json'].entries()) {
-    const layout = ibcLocalnetLayout(join(folder, `taken-${index}`));
+    const layout = ibcLocalnetLayout(join(scratch, `taken-${index}`));
     mkdirSync(layout.a.directory, { recursive: true });
     writeFileSync(join(layout.directory, file), '{}');
     await assert.rejects(open(layout), { code: 'LOCALNET_MISMATCH', message: /Use another --dir/ });
@@ -64,7 +64,7 @@ test('a directory with another network or an ibc.json is not taken over', async 
 });
 
 test('options that cannot apply are refused', async () => {
-  const base = { ...DEFAULTS, directory: folder, blocks: undefined, load: undefined, json: false, script: '' };
+  const base = { ...DEFAULTS, directory: scratch, blocks: undefined, load: undefined, json: false, script: '' };
   for (const [message, options] of [
     [/--full-nodes/, { fullNodes: 1 }],
     [/--sentries/, { sentries: true }],
@@ -79,8 +79,8 @@ test('options that cannot apply are refused', async () => {
 });
 
 test('a genesis without room for IBC is refused, and the command can be repeated with a better one', async () => {
-  const layout = ibcLocalnetLayout(join(folder, 'refused'));
-  const genesis = join(folder, 'small.json');
+  const layout = ibcLocalnetLayout(join(scratch, 'refused'));
+  const genesis = join(scratch, 'small.json');
   writeFileSync(genesis, JSON.stringify({ max_block_bytes: 500_000 }));
   await assert.rejects(open(layout, { genesis }), /IBC needs a max_block_bytes/);
   writeFileSync(genesis, JSON.stringify({ protocol_version: 1 }));

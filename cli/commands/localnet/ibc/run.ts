@@ -20,7 +20,7 @@ interface Session {
   readonly networks: NetworkPair;
   readonly relayer: LocalNode;
   readonly screen: Screen;
-  readonly wish: InterruptSignal;
+  readonly interrupt: InterruptSignal;
 }
 
 /** Runs two linked networks and a relayer until they are done or interrupted; resolves with the exit code. */
@@ -30,17 +30,17 @@ export async function runIbcLocalnet(options: LocalnetOptions): Promise<number> 
   const screen = new Screen(options.json ? process.stderr : process.stdout);
   const host = { script: options.script, note: (text: string) => screen.print(text) };
   const relayer = relayerProcess(layout, host);
-  const wish = watchInterrupt();
+  const interrupt = watchInterrupt();
   try {
     return await withNetworkPair(layout, options, host, async (networks) => {
       try {
-        return await run({ options, layout, networks, relayer, screen, wish });
+        return await run({ options, layout, networks, relayer, screen, interrupt });
       } finally {
         await relayer.stop();
       }
     });
   } finally {
-    wish.detach();
+    interrupt.detach();
   }
 }
 
@@ -61,7 +61,7 @@ function requireSupportedOptions(options: LocalnetOptions): void {
 }
 
 async function run(session: Session): Promise<number> {
-  const { options, layout, networks, relayer, screen, wish } = session;
+  const { options, layout, networks, relayer, screen, interrupt } = session;
   const link = await start(session);
   if (link === 'interrupted') return reportInterrupted(options, screen);
   for (const line of await formatIntroduction(layout, networks, link)) screen.print(line);
@@ -72,7 +72,7 @@ async function run(session: Session): Promise<number> {
   const goals = SIDES.map((side) => untilGoal(networks[side], undefined, goalOf(options, from[side]), over.signal));
   let isInterrupted: boolean;
   try {
-    isInterrupted = (await Promise.race([Promise.all(goals), wish.interrupted])) === 'interrupted';
+    isInterrupted = (await Promise.race([Promise.all(goals), interrupt.interrupted])) === 'interrupted';
   } finally {
     over.abort();
     await stopScreen();
@@ -94,24 +94,24 @@ async function run(session: Session): Promise<number> {
 }
 
 /** Starts the nodes, links the networks if necessary, and starts the relayer. */
-async function start({ layout, networks, relayer, screen, wish }: Session): Promise<CompleteLink | 'interrupted'> {
+async function start({ layout, networks, relayer, screen, interrupt }: Session): Promise<CompleteLink | 'interrupted'> {
   writeRelayerConfig(layout, networks);
   const { validators } = networks.a.status;
   const size = validators === 1 ? 'one validator' : `${validators} validators`;
   screen.print(`potoroo: starting two networks of ${size} in ${layout.directory}`);
   const starting = Promise.all(SIDES.map((side) => networks[side].start()));
-  if ((await Promise.race([starting, wish.interrupted])) === 'interrupted') return 'interrupted';
+  if ((await Promise.race([starting, interrupt.interrupted])) === 'interrupted') return 'interrupted';
 
   const abort = new AbortController();
   const linking = linkNetworks(layout, (progress) => {
     abort.signal.throwIfAborted();
     screen.print(`linking: ${progress}`);
   });
-  const link = await Promise.race([linking, wish.interrupted]);
+  const link = await Promise.race([linking, interrupt.interrupted]);
   if (link === 'interrupted') {
     abort.abort();
     await Promise.race([linking.catch(() => undefined), sleep(LAST_STEP_MS, undefined, { ref: false })]);
     return link;
   }
-  return Promise.race([relayer.start().then(() => link), wish.interrupted]);
+  return Promise.race([relayer.start().then(() => link), interrupt.interrupted]);
 }

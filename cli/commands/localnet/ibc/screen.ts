@@ -75,7 +75,7 @@ export function followPair(
   });
   const stop = screen.refresh(networks.a.slowdown, async () => {
     const lines = sides.map(async ({ side, meter, client }) => {
-      const views = await networks[side].look();
+      const views = await networks[side].poll();
       return {
         nodes: `${side}  ${formatSummary(views, await meter.measure(views.map((view) => view.height)))}`,
         channel: `from ${side}: ${await describeChannel(client, link[side].channel)}`,

@@ -134,12 +134,12 @@ function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStat
   if (options.fisherman === false && status.relays?.fisherman) throw differs('a fisherman, not', '--no-fisherman');
   const relays = status.relays && { ...status.relays, services: { ...status.relays.services, ...services } };
   // The directory may have been moved.
-  const nodes = status.nodes.map((node) => ({ ...node, ...placeOf(layout, node.number) }));
+  const nodes = status.nodes.map((node) => ({ ...node, ...endpointsOf(layout, node.number) }));
   const governance = status.governance && { ...status.governance, owner: layout.ownerKey };
   return { ...status, nodes, ...(relays && { relays }), ...(governance && { governance }) };
 }
 
-function placeOf(layout: LocalnetLayout, number: number): Pick<NodeStatus, 'home' | 'log'> {
+function endpointsOf(layout: LocalnetLayout, number: number): Pick<NodeStatus, 'home' | 'log'> {
   const home = layout.home(number);
   return { home, log: join(home, 'logs', 'node.log') };
 }
@@ -186,7 +186,7 @@ async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<
       const node = { number: index + 1, address: key.address, state: 'stopped' as const, pid: null, psql_url: null };
       const blank = { rpc_url: '', metrics_url: '', p2p_address: '', ports: ports[index]! };
       const role = roles[index];
-      return { ...node, ...(role && { role }), ...blank, ...placeOf(layout, index + 1) };
+      return { ...node, ...(role && { role }), ...blank, ...endpointsOf(layout, index + 1) };
     }),
     ...(serving && { relays: serving.relays }),
     ...(owner && { governance: { owner: layout.ownerKey, address: owner } }),

@@ -43,10 +43,10 @@ export class HeightEvents {
   }
 
   /** The encoded events for a subscription, in order. Chunks are built lazily. */
-  async pieces(wish: Subscription, transport: Transport): Promise<Iterable<Buffer>> {
-    const transactions = wish.events.has('transaction') ? await this.#transactions() : [];
-    const validators = wish.events.has('validators') ? await this.#validators() : null;
-    return joined(this.#frames(wish, transport, [transactions, validators]));
+  async pieces(subscription: Subscription, transport: Transport): Promise<Iterable<Buffer>> {
+    const transactions = subscription.events.has('transaction') ? await this.#transactions() : [];
+    const validators = subscription.events.has('validators') ? await this.#validators() : null;
+    return joined(this.#frames(subscription, transport, [transactions, validators]));
   }
 
   *#frames(

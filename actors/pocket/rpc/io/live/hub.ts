@@ -27,7 +27,7 @@ interface HubParts {
   readonly metrics: RpcMetrics;
   readonly queries: Queries;
   readonly state: NodeState;
-  readonly figures: NodeStats;
+  readonly stats: NodeStats;
   readonly consensus: Peer<ConsensusProtocol>;
   readonly maxWaitingBytes: number;
   /** Time for clients to disconnect during shutdown. */
@@ -58,12 +58,12 @@ export class Hub {
   }
 
   /** Serves a client until either side disconnects. @param next the first height to send */
-  async subscribe(wish: Subscription, outlet: Connection, next: bigint): Promise<void> {
+  async subscribe(subscription: Subscription, connection: Connection, next: bigint): Promise<void> {
     // The client disconnected during the handshake.
-    if (outlet.socket.destroyed) return;
+    if (connection.socket.destroyed) return;
     const { clock, metrics, maxWaitingBytes } = this.#parts;
     const subscriber: Subscriber = new Subscriber({
-      ...{ wish, outlet, clock, maxWaitingBytes, next, feed: this.#feed },
+      ...{ subscription, connection, clock, maxWaitingBytes, next, feed: this.#feed },
       ended: (code) => {
         metrics.subscribersLost.inc({ code });
         this.#leave(subscriber);
@@ -96,7 +96,7 @@ export class Hub {
   onCommit(height: bigint): void {
     if (height <= this.#tip) return;
     this.#tip = height;
-    this.#parts.figures.onCommit(height);
+    this.#parts.stats.onCommit(height);
     for (const subscriber of this.#subscribers) subscriber.onCommit(height);
   }
 
@@ -127,11 +127,11 @@ export class Hub {
 
   /** Sends the current state to a new subscriber. */
   async #greet(subscriber: Subscriber): Promise<void> {
-    const { consensus, figures, state } = this.#parts;
+    const { consensus, stats, state } = this.#parts;
     const say = (event: Serializable<LiveEvent>): void => subscriber.send(encodeEvent(subscriber.transport, event));
     const greetings: Partial<Record<EventName, () => Promise<void>>> = {
       actor: async () => {
-        for (const { name, group, phase, last_death, restarts } of await figures.actors()) {
+        for (const { name, group, phase, last_death, restarts } of await stats.actors()) {
           say({ event: 'actor', name, group, phase, reason: last_death?.code ?? '', restarts });
         }
       },
@@ -140,9 +140,9 @@ export class Hub {
         const { height, round, step, leader } = await state.consensus();
         say({ event: 'consensus', height, round, step, leader });
       },
-      node: async () => say(await figures.node()),
+      node: async () => say(await stats.node()),
     };
-    await Promise.all([...subscriber.wish.events].map((event) => greetings[event]?.().catch(this.#passes)));
+    await Promise.all([...subscriber.subscription.events].map((event) => greetings[event]?.().catch(this.#passes)));
   }
 
   /** An actor or the database is restarting or busy. The next tick retries. */
@@ -174,7 +174,7 @@ export class Hub {
   }
 
   #tick(): void {
-    const { consensus, figures, metrics } = this.#parts;
+    const { consensus, stats, metrics } = this.#parts;
     const isBeat = ++this.#ticks % TICKS_PER_BEAT === 0;
     let waitingBytes = 0;
     for (const subscriber of this.#subscribers) {
@@ -187,6 +187,6 @@ export class Hub {
     // Persistence reports new heights. Polling covers lost reports.
     this.knownTip().catch(this.#passes);
     if (this.#isWanted('consensus')) consensus.tell('follow', {});
-    if (this.#isWanted('node')) figures.node().then((event) => this.#tell(event), this.#passes);
+    if (this.#isWanted('node')) stats.node().then((event) => this.#tell(event), this.#passes);
   }
 }

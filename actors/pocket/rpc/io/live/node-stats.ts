@@ -37,7 +37,7 @@ export class NodeStats {
   constructor(parts: NodeStatsParts) {
     this.#parts = parts;
     this.actors = cached(parts.clock, CACHE_MS, () => this.readActors());
-    this.node = cached(parts.clock, CACHE_MS, () => this.#look());
+    this.node = cached(parts.clock, CACHE_MS, () => this.#sample());
   }
 
   /** The block of this height was committed just now. */
@@ -51,7 +51,7 @@ export class NodeStats {
     return consensus?.syncing === false ? this.#lastCommit : { ...this.#lastCommit, isLive: false };
   }
 
-  async #look(): Promise<Serializable<NodeEvent>> {
+  async #sample(): Promise<Serializable<NodeEvent>> {
     const { clock, version, state, queries, utility } = this.#parts;
     const options = { timeoutMs: HEALTH_TIMEOUT_MS };
     const [health, consensus, mempool, pace, actors] = await Promise.all([

@@ -22,7 +22,7 @@ const MAX_BLOCKS = 2_000;
 const CACHE_MS = 900;
 
 interface RecorderParts extends Omit<NodeStatsParts, 'version' | 'supervisor'> {
-  readonly figures: NodeStats;
+  readonly stats: NodeStats;
   readonly p2p: Peer<P2pProtocol>;
 }
 
@@ -68,21 +68,21 @@ export class Recorder {
   }
 
   async #sample(): Promise<void> {
-    const { clock, figures } = this.#parts;
+    const { clock, stats } = this.#parts;
     const isDue = this.#sampleCount++ % SAMPLES_PER_READING === 0 || this.#sampleCount <= this.#watchedUntil;
     const { consensus, ...reading } = (isDue ? null : this.#healthyReading) ?? (await this.#readActors());
-    this.#samples.push({ ...reading, time_ms: clock.now(), commit: figures.lastCommit(consensus) });
+    this.#samples.push({ ...reading, time_ms: clock.now(), commit: stats.lastCommit(consensus) });
     if (this.#samples.length > MAX_SAMPLES) this.#samples.shift();
   }
 
   async #readActors(): Promise<Reading> {
-    const { figures, p2p, state, utility } = this.#parts;
+    const { stats, p2p, state, utility } = this.#parts;
     const options = { timeoutMs: HEALTH_TIMEOUT_MS };
     const [consensus, mempool, network, actors] = await Promise.all([
       orNull(state.consensus()),
       orNull(utility.ask('load', {}, options)),
       orNull(p2p.ask('peers', {}, options)),
-      orNull(figures.readActors()),
+      orNull(stats.readActors()),
     ]);
     const reading = {
       consensus,
@@ -95,10 +95,10 @@ export class Recorder {
   }
 
   async #readHistory(): Promise<Serializable<HistorySample>[]> {
-    const { figures, queries } = this.#parts;
+    const { stats, queries } = this.#parts;
     this.#watchedUntil = this.#sampleCount + MAX_SAMPLES;
     const samples = [...this.#samples];
-    const newBlocks = Number(figures.lastCommit(null).height - (samples[0]?.commit.height ?? 0n));
+    const newBlocks = Number(stats.lastCommit(null).height - (samples[0]?.commit.height ?? 0n));
     // Twice the window: the database may be ahead of the last commit that was reported.
     const blocks = (await orNull(queries.pace(Math.min(MAX_BLOCKS, newBlocks + 2 * PACE_BLOCKS)))) ?? [];
     return samples.map(({ commit, ...sample }) => {

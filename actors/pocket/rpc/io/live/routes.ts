@@ -34,7 +34,7 @@ export function registerSubscribeRoute(app: FastifyInstance, config: RpcConfig, 
     await hub.subscribe(subscription, connection, next);
   };
   // A HEAD request would never finish.
-  registerRaw(app, subscribeEvents, subscribe, { exposeHeadRoute: false, config: { isLasting: true } });
+  registerRaw(app, subscribeEvents, subscribe, { exposeHeadRoute: false, config: { isStreaming: true } });
 }
 
 /** Checks access and returns the requested subscription. @throws ORIGIN_FORBIDDEN, INVALID_REQUEST */

@@ -8,7 +8,7 @@ import type { Feed } from './feed.ts';
 import { encodeEvent, type Transport } from './frames.ts';
 
 /** A client with unread data for this long is disconnected. */
-const PATIENCE_MS = 10_000;
+const READ_TIMEOUT_MS = 10_000;
 /** Time for a disconnected client to read the `end` event. */
 const FAREWELL_MS = 10_000;
 
@@ -24,8 +24,8 @@ export interface Connection {
 }
 
 interface SubscriberParts {
-  readonly wish: Subscription;
-  readonly outlet: Connection;
+  readonly subscription: Subscription;
+  readonly connection: Connection;
   readonly feed: Feed;
   readonly clock: Clock;
   /** Maximum unsent bytes. */
@@ -41,7 +41,7 @@ interface SubscriberParts {
  * events are sent immediately, and a client that does not read them in time is disconnected.
  */
 export class Subscriber {
-  readonly wish: Subscription;
+  readonly subscription: Subscription;
   readonly transport: Transport;
   readonly #parts: SubscriberParts;
   readonly #isOfChain: boolean;
@@ -55,21 +55,21 @@ export class Subscriber {
   #readMs: number;
 
   constructor(parts: SubscriberParts) {
-    this.wish = parts.wish;
-    this.transport = parts.outlet.transport;
+    this.subscription = parts.subscription;
+    this.transport = parts.connection.transport;
     this.#parts = parts;
-    this.#isOfChain = hasChainEvents(parts.wish);
+    this.#isOfChain = hasChainEvents(parts.subscription);
     this.#next = parts.next;
     this.#readMs = parts.clock.monotonicMs();
-    parts.outlet.socket.once('close', () => this.#over('CLIENT_GONE'));
+    parts.connection.socket.once('close', () => this.#over('CLIENT_GONE'));
   }
 
   get waitingBytes(): number {
-    return this.#parts.outlet.socket.writableLength;
+    return this.#parts.connection.socket.writableLength;
   }
 
   wants(event: EventName): boolean {
-    return this.wish.events.has(event);
+    return this.subscription.events.has(event);
   }
 
   /** Sends every height up to this one that the client has not received. */
@@ -83,26 +83,26 @@ export class Subscriber {
     if (this.#isOver) return;
     const waiting = this.waitingBytes;
     if (waiting > 0 && waiting + bytes.length > this.#parts.maxWaitingBytes) this.#tooSlow();
-    else this.#parts.outlet.write(bytes);
+    else this.#parts.connection.write(bytes);
   }
 
   /** Disconnects the client if it has stopped reading. @param isBeat true if a heartbeat is due */
   checkLiveness(isBeat: boolean): void {
-    const { clock, outlet } = this.#parts;
+    const { clock, connection } = this.#parts;
     const nowMs = clock.monotonicMs();
     if (this.waitingBytes === 0) this.#readMs = nowMs;
-    if (nowMs - this.#readMs > PATIENCE_MS || (isBeat && !outlet.beat())) this.#tooSlow();
+    if (nowMs - this.#readMs > READ_TIMEOUT_MS || (isBeat && !connection.beat())) this.#tooSlow();
   }
 
   /** Sends the `end` event and closes. @param farewellMs time for the client to read it */
   end({ code, message }: CodedError, farewellMs = FAREWELL_MS): void {
     if (this.#isOver) return;
-    const { clock, outlet } = this.#parts;
+    const { clock, connection } = this.#parts;
     const from = this.#isOfChain ? this.#next : null;
-    outlet.write(encodeEvent(outlet.transport, { event: 'end', code, message, from }));
-    outlet.close(code);
-    const cancel = clock.after(farewellMs, () => outlet.socket.destroy());
-    outlet.socket.once('close', cancel);
+    connection.write(encodeEvent(connection.transport, { event: 'end', code, message, from }));
+    connection.close(code);
+    const cancel = clock.after(farewellMs, () => connection.socket.destroy());
+    connection.socket.once('close', cancel);
     this.#over(code);
   }
 
@@ -131,12 +131,12 @@ export class Subscriber {
 
   /** Loads everything before the first write, so a retry never sends an event twice. */
   async #sendHeight(): Promise<void> {
-    const { clock, feed, outlet } = this.#parts;
+    const { clock, feed, connection } = this.#parts;
     const events = await feed.at(this.#next, this.#tip);
-    for (const piece of await events.pieces(this.wish, outlet.transport)) {
+    for (const piece of await events.pieces(this.subscription, connection.transport)) {
       if (this.#isOver) return;
-      outlet.write(piece);
-      if (outlet.socket.writableNeedDrain) await drained(outlet.socket);
+      connection.write(piece);
+      if (connection.socket.writableNeedDrain) await drained(connection.socket);
       // A client that is catching up always has unread data. It only has to make progress.
       if (this.#isBehind) this.#readMs = clock.monotonicMs();
     }

@@ -22,7 +22,7 @@ const CACHE_MS = 1_000;
 interface DiagnosticParts {
   readonly clock: Clock;
   readonly config: RpcConfig;
-  readonly figures: NodeStats;
+  readonly stats: NodeStats;
   readonly recorder: Recorder;
   /** Directory of crash reports. */
   readonly crashes: string;
@@ -32,15 +32,15 @@ interface DiagnosticParts {
 /** Diagnostic routes for the operator: actor status, recent figures, relay roles and crash reports. */
 export function registerDiagnosticRoutes(
   app: FastifyInstance,
-  { clock, config, figures, recorder, crashes, home }: DiagnosticParts,
+  { clock, config, stats, recorder, crashes, home }: DiagnosticParts,
 ): void {
   const reports = cached(clock, CACHE_MS, async () => reportsIn(crashes));
   const relays = cached(clock, CACHE_MS, async () => {
-    const actors = (await figures.actors()).map(({ name }) => name);
+    const actors = (await stats.actors()).map(({ name }) => name);
     return probeRelayRoles(homeLayout(home), { actors });
   });
   const guarded = { onRequest: diagnosticGuard(config) };
-  register(app, listNodeActors, async () => ({ actors: await figures.actors() }), guarded);
+  register(app, listNodeActors, async () => ({ actors: await stats.actors() }), guarded);
   register(app, getNodeHistory, async () => ({ samples: await recorder.history() }), guarded);
   register(app, getRelayStatus, relays, guarded);
   register(app, listCrashes, reports, guarded);
