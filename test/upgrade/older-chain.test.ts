@@ -73,10 +73,11 @@ async function restore(schema: string): Promise<void> {
 
 /** What `init --join` writes into the configuration of a new node. */
 async function joinerActivations(): Promise<ActivationHeights> {
-  const node = await startNode(healthyPeers(), {}, server.url);
+  const genesis = parseGenesis(older.genesis);
+  const node = await startNode(healthyPeers(), {}, server.url, '', genesis.networkId);
   const client = new NodeClient(node.url);
   try {
-    return await fetchActivationHeights(client, parseGenesis(older.genesis));
+    return await fetchActivationHeights(client, genesis);
   } finally {
     client.close();
     await node.behaviour.stop();

@@ -83,7 +83,7 @@ before(async () => {
     return submitReply(transactions.map((bytes) => ({ code: 0, hash: toHex(transactionHash(bytes)), message: '' })));
   };
   const persistence = { ...peers.persistence, ...Object.fromEntries(forwarded) };
-  node = await startNode({ ...peers, persistence, utility: { ...peers.utility, submit } }, {}, server.url);
+  node = await startNode({ ...peers, persistence, utility: { ...peers.utility, submit } }, {}, server.url, '', NETWORK);
 });
 after(async () => {
   await node.behaviour.stop();
