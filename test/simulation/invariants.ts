@@ -30,6 +30,8 @@ export type Invariant =
   | 'accusation'
   /** After the faults, all honest nodes go on, and those who are validators vote. */
   | 'liveness'
+  /** No `invariant()` of the consensus core or the signer rules fails. */
+  | 'assertion'
   /** No input ends a core. */
   | 'crash';
 

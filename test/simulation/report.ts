@@ -8,7 +8,7 @@ import { perNodeAndBlock } from './world/traffic.ts';
 /** Events at the end of a history that are worth reading. */
 const EVENTS = 40;
 /** What a mistake in the safety rules shows in; that a network is stuck shows nothing about them. */
-const SAFETY: readonly Invariant[] = ['agreement', 'quorum', 'double_vote', 'lock', 'state'];
+const SAFETY: readonly Invariant[] = ['agreement', 'quorum', 'double_vote', 'lock', 'state', 'assertion'];
 
 export function isSafetyViolation(failure: Failure): boolean {
   return SAFETY.includes(failure.invariant);

@@ -17,12 +17,14 @@ import { isRedundant } from '../../../actors/pocket/consensus/core/messages/forw
 import { isStale } from '../../../actors/pocket/consensus/core/messages/inbox.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
 import type { State } from '../../../actors/pocket/consensus/core/state.ts';
-import { begin, isRequestPending, step } from '../../../actors/pocket/consensus/core/step.ts';
+import { begin, isRequestPending } from '../../../actors/pocket/consensus/core/step.ts';
 import { votersAt } from '../../../actors/pocket/consensus/core/voting/certificates.ts';
 import type { Journal } from '../../../actors/pocket/consensus/io/journal.ts';
 import { toFailureInput } from '../../../actors/pocket/consensus/shell/requests.ts';
+import { checkedStep } from '../../../actors/pocket/consensus/testing/checked-step.ts';
 import type { SafetyState } from '../../../actors/pocket/signer/core/rules.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
+import { InvariantError } from '../../../runtime/errors.ts';
 import { Violation } from '../invariants.ts';
 import type { RandomSource } from '../world/random-source.ts';
 import type { WorldSettings } from '../world/settings.ts';
@@ -238,7 +240,7 @@ export class SimulatedNode {
   #take(input: Input) {
     if (!this.state) return;
     this.#journal?.append(this.state, input, this.#nowMs());
-    const effects = step(this.state, input, this.#nowMs());
+    const effects = checkedStep(this.state, input, this.#nowMs());
     this.#journal?.follow(this.state);
     this.#perform(effects);
   }
@@ -442,7 +444,7 @@ function attempt(id: number, run: () => Work): Work {
   try {
     return run();
   } catch (error) {
-    if (error instanceof Violation) throw error;
+    if (error instanceof Violation || error instanceof InvariantError) throw error;
     return fixed(toFailureInput(id, error));
   }
 }

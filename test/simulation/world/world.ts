@@ -11,6 +11,7 @@ import { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings
 import { MIN_OFFERED_BYTES, OFFER_BYTES } from '../../../actors/pocket/p2p/core/offers.ts';
 import { DISTANT_MS } from '../../../actors/pocket/p2p/protocol.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
+import { InvariantError } from '../../../runtime/errors.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
 import { HeaderRules } from '../node/header-rules.ts';
@@ -112,7 +113,8 @@ export class World implements NodeEnvironment {
       return this.#timeline.run(durationMs, done);
     } catch (error) {
       if (error instanceof Violation) throw error;
-      throw new Violation('crash', error instanceof Error ? error.message : String(error), { cause: error });
+      const kind = error instanceof InvariantError ? 'assertion' : 'crash';
+      throw new Violation(kind, error instanceof Error ? error.message : String(error), { cause: error });
     }
   }
 

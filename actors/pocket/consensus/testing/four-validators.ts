@@ -19,7 +19,8 @@ import type { CoreEvent, CoreRequest, Effect } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import { hotpokt } from '../core/rules.ts';
 import type { Settings, State } from '../core/state.ts';
-import { begin, step } from '../core/step.ts';
+import { begin } from '../core/step.ts';
+import { checkedStep } from './checked-step.ts';
 import { TEST_SETTINGS } from './settings.ts';
 
 /** Four validators with real keys, one of which runs the core under test. */
@@ -160,7 +161,7 @@ export class Harness {
   }
 
   input(input: Input, nowMs = NOW_MS) {
-    this.#perform(step(this.state, input, nowMs));
+    this.#perform(checkedStep(this.state, input, nowMs));
   }
 
   tick() {

@@ -13,8 +13,9 @@ import type { CoreEvent, CoreRequest, Effect, HeaderQuery, PeerRequest, RunBlock
 import type { Input } from '../core/input.ts';
 import { hotpokt, type Rules } from '../core/rules.ts';
 import type { State } from '../core/state.ts';
-import { begin, isRequestPending, step } from '../core/step.ts';
+import { begin, isRequestPending } from '../core/step.ts';
 import { type Chain, type ChainSnapshot, commitQcOf, NETWORK, verifyModelQc } from './chain.ts';
+import { checkedStep } from './checked-step.ts';
 import { forgeBlocks } from './forged-blocks.ts';
 import { TEST_SETTINGS } from './settings.ts';
 
@@ -198,7 +199,7 @@ export class SyncWorld {
   }
 
   input(input: Input) {
-    this.#perform(step(this.state, input, this.nowMs + this.aheadMs));
+    this.#perform(checkedStep(this.state, input, this.nowMs + this.aheadMs));
     const { window, peers } = this.state.sync;
     this.peakWindow = Math.max(this.peakWindow, window.size);
     this.peakOfPeer = Math.max(this.peakOfPeer, ...[...peers.values()].map((peer) => peer.inFlight));

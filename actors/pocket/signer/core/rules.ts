@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError, invariant } from '../../../../runtime/errors.ts';
 import {
   decodeQc,
   MESSAGE_VOTE,
@@ -163,7 +163,13 @@ function enter(state: SafetyState, request: CheckedRequest): SafetyState {
 
 /** The state after signing. A PRECOMMIT vote records the highest prepareQC, and a COMMIT vote records the lockedQC. */
 function advance(state: SafetyState, request: CheckedRequest, digest: Uint8Array, signature: Uint8Array): SafetyState {
+  const isNext = compareViews(request, state) === 0 && state.signed.every((one) => rank(one) < rank(request));
+  invariant(isNext, 'each signature is at a later position than the record');
   const vote = request.type === MESSAGE_VOTE;
+  if (vote && request.step === STEP_COMMIT) {
+    const lock = request.justifyQc;
+    invariant(lock?.step === STEP_PRECOMMIT && compareViews(lock, request) === 0, 'a COMMIT vote locks its own view');
+  }
   return {
     height: request.height,
     round: request.round,

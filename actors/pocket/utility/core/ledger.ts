@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError, invariant } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
 import { hasFeature } from '../../chain/governance/protocol-state.ts';
@@ -209,7 +209,8 @@ export class BlockLedger {
   /** Returns the text of the receipt. */
   #execute(prepared: PreparedTransaction): string {
     if (prepared.claim === null) return formatCreated(runMessage(this.#state, prepared.transaction.message));
-    applySubmission(this.#state, prepared, this.#judged!);
+    invariant(this.#judged, 'a claim, report or proof is admitted before it is applied');
+    applySubmission(this.#state, prepared, this.#judged);
     return '';
   }
 
@@ -258,8 +259,12 @@ export class BlockLedger {
     const actors = [...decided.actors, ...relayed.actors];
     for (const actor of actors) requireStorable(actor);
     const ibc = [...(this.#state.ibc?.changes() ?? []), ...(this.#state.checkpoints?.changes() ?? [])];
+    const changedPools = this.#pools.changes();
+    // A node could not store a negative balance either, so this check halts no chain that would otherwise continue.
+    for (const { amount } of changedPools) invariant(amount >= 0n, 'no pool is overdrawn');
+    invariant(pools.get(FEES) === 0n, 'a block distributes all its fees');
     return {
-      pools: this.#pools.changes(),
+      pools: changedPools,
       actors,
       removedActors: [...decided.removedActors, ...relayed.removedActors],
       values: [

@@ -3,9 +3,12 @@ import { compareBytes } from '../../../../wasm/bytes.ts';
 import { hashSlices } from '../../../../wasm/hash/hash-slices.ts';
 import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { STAKE_POOLS } from '../../chain/genesis/genesis.ts';
+import { ACTOR_APP, ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { AccountHistory } from '../../chain/state/balance-changes.ts';
 import { packAmounts, unpackBalances } from '../../chain/state/balance-list.ts';
+import { RECORD_KINDS } from '../../chain/state/records.ts';
 import type { MessageSend } from '../../chain/transactions/messages.ts';
 import { unpackReceipts } from '../../chain/transactions/receipts.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
@@ -72,7 +75,30 @@ export function applyBatch(state: MapState, batch: TransactionBatch, terms: Bloc
   const accounts = unpackBalances(balances).sort((a, b) => compareBytes(a.address, b.address));
   const rows = { changes: { accounts, ...changes }, receipts: unpackReceipts(receipts) };
   assertExplained(state, batch, rules, rows, history!);
+  assertFundsBacked(state, rows.changes);
   return rows;
+}
+
+/** Every ledger test also checks that nothing is minted, and that each stake pool changes exactly as its stakes do. */
+function assertFundsBacked(state: MapState, { accounts, pools, actors, removedActors, values }: ChangeSet): void {
+  const growth = (rows: ChangeSet['pools'], before: ReadonlyMap<string, bigint>): bigint =>
+    rows.reduce((sum, { address, amount }) => sum + amount - (before.get(toHex(address)) ?? 0n), 0n);
+  assert.ok(growth(accounts, state.accounts) + growth(pools, state.pools) <= 0n, 'the supply never grows');
+  const expected = new Balances(state.pools);
+  const add = (type: number, amount = 0n) => expected.add(toHex(STAKE_POOLS.get(type)!), amount);
+  for (const { type, stakedAmount } of actors) add(type, stakedAmount);
+  for (const { type, address } of [...actors, ...removedActors]) {
+    const before = type === ACTOR_VALIDATOR ? state.validators : state.relays?.actors.get(type);
+    add(type, -(before?.get(toHex(address))?.stakedAmount ?? 0n));
+  }
+  // An open claim's amount has left the application's stake, but is still in its pool.
+  const { key: keyOf, decode } = RECORD_KINDS.claim;
+  for (const { key, value } of values.filter(({ tree }) => tree === 'claim')) {
+    const before = state.relays?.claims.find((claim) => equalBytes(keyOf(claim), key));
+    add(ACTOR_APP, (value ? decode(value).amount : 0n) - (before?.amount ?? 0n));
+  }
+  const staked = pools.filter(({ address }) => [...STAKE_POOLS.values()].some((pool) => equalBytes(pool, address)));
+  assert.deepEqual(staked, expected.changes(), 'the stake pools hold the stakes');
 }
 
 /** Every ledger test also checks that the recorded reasons, with the transfers, add up to the change of each balance. */

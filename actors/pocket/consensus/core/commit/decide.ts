@@ -1,5 +1,6 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { beaconOf } from '../../../chain/blocks/beacon.ts';
-import { STEP_DECIDE } from '../../../chain/consensus/consensus.ts';
+import { STEP_COMMIT, STEP_DECIDE } from '../../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { NextHeight, Tip } from '../../../persistence/protocol.ts';
 import type { DecidedBlock } from '../effect.ts';
@@ -13,9 +14,11 @@ import { executedAfter, executeRun, forgetExecuted, isInRun } from './runs.ts';
 
 /** Records a verified commit QC of the current height. A second one for a different block is a fork. */
 export function decide(s: State, certified: VerifiedQc) {
-  if (s.decided) return contradict(s, s.decided, certified.qc.blockHash);
+  const { height, round, step, blockHash } = certified.qc;
+  invariant(step === STEP_COMMIT && height === s.height, 'only a commit QC of this height decides it');
+  if (s.decided) return contradict(s, s.decided, blockHash);
   s.decided = certified;
-  if (certified.qc.round === s.view.round) adaptTimeout(s);
+  if (round === s.view.round) adaptTimeout(s);
   // A COMMIT vote is still sent after the decision, so its request stays open.
   if (!(s.draft && isCommitVote(s.draft))) cancelRequests(s, 'sign');
   cancelRequests(s, 'propose');

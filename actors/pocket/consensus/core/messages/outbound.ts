@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,
@@ -22,6 +23,10 @@ export function signNextMessage(s: State) {
   if (!speech) return;
   s.draft = speech.message;
   const { type, height, round, step, blockHash } = speech.message;
+  if (isCommitVote(speech.message)) {
+    const lock = s.lockedQc?.qc;
+    invariant(lock?.round === round && equalBytes(lock.blockHash, blockHash!), 'a COMMIT vote is for the locked block');
+  }
   ask(s, { kind: 'sign', request: { type, height, round, step, blockHash, justify: speech.justify } });
 }
 
@@ -37,13 +42,21 @@ export function onSigned(s: State, signature: Uint8Array) {
   if (!s.draft) return;
   const message = { ...s.draft, signature };
   s.draft = null;
-  s.view.said.set(positionOf(message), message);
-  s.view.place = positionOf(message);
+  recordOwnMessage(s, message, message);
   if (message.type === MESSAGE_VOTE) sendVote(s, message);
   else if (isForLeaderOnly(s, message.step)) emit(s, { kind: 'send', to: [s.view.leader.address], message });
   else emit(s, { kind: 'broadcast', message });
   dispatchMessage(s, message);
   setTimer(s, 'tick', s.settings.resendMs);
+}
+
+/** @param signed null if the signer refused the draft */
+function recordOwnMessage({ height, view }: State, draft: ConsensusMessage, signed: ConsensusMessage | null) {
+  const position = positionOf(draft);
+  invariant(draft.height === height && draft.round === view.round, 'a signature belongs to the current view');
+  invariant(position > view.place, 'messages are signed in order');
+  view.said.set(position, signed);
+  view.place = position;
 }
 
 function sendVote(s: State, message: ConsensusMessage) {
@@ -64,8 +77,7 @@ export function onSignFailed(s: State, code: string) {
     return;
   }
   const { height, round, step } = draft;
-  s.view.said.set(positionOf(draft), null);
-  s.view.place = positionOf(draft);
+  recordOwnMessage(s, draft, null);
   report(s, { fact: 'refused', code, step, height, round });
 }
 

@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { MESSAGE_PROPOSE, STEP_COMMIT, STEP_DECIDE, STEP_NEWROUND } from '../../../chain/consensus/consensus.ts';
 import { isAboveFaultThreshold, nextValidatorSet, type Validator } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
@@ -58,6 +59,7 @@ export function newView(
 
 /** Enters and starts a round of the current height. Cancels the requests and timers of the previous round. */
 export function enterView(s: State, round: number, cause: ViewCause) {
+  invariant(cause === 'height' || round > s.view.round, 'rounds only increase within a height');
   const delivery = measureOwnBlock(s.view);
   if (delivery) s.blockBudget = nextBudget(currentBudget(s), delivery, s.settings.timeoutMs);
   s.view = newView(s, round);

@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,
@@ -68,7 +69,8 @@ function receiveCertified(s: State, message: ConsensusMessage) {
 
 /** Enters the step that follows a PREPARE or PRECOMMIT QC of this view. @param isAnnounced it came from the leader */
 export function acceptCertificate(s: State, certified: VerifiedQc, isAnnounced = false) {
-  const { step, blockHash } = certified.qc;
+  const { height, round, step, blockHash } = certified.qc;
+  invariant(height === s.height && round === s.view.round, 'only a QC of the current view prepares or locks');
   if (step === STEP_PREPARE) s.prepareQc = certified;
   else s.lockedQc = certified;
   accept(s, step + 1, { blockHash, justify: certified }, isAnnounced);

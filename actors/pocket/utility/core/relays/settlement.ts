@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { MAX_AMOUNT, minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
@@ -127,7 +128,8 @@ function lowerStake(state: BlockState, actor: Actor, amount: bigint): void {
   if (isTooLow && actor.unstakingHeight === NO_HEIGHT) beginUnstaking(state, lowered);
 }
 
-/** The actor always exists, because a stake is paid out only after the last claim or report is settled. */
 function partyOf(state: BlockState, type: number, address: Uint8Array): Actor {
-  return actorsOfType(state, type).get(toHex(address))!;
+  const actor = actorsOfType(state, type).get(toHex(address));
+  invariant(actor, 'a stake is paid out only after its last claim or report is settled');
+  return actor;
 }
