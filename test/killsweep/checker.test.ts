@@ -60,7 +60,7 @@ function certificate(blockHash: Uint8Array, step = STEP_COMMIT): Uint8Array {
   return encodeQc({ ...vote, signatures });
 }
 
-/** The validators' NEWROUNDs of a round, that of the victim with this certificate. */
+/** The NEWROUNDs of a round. The victim's carries this certificate. */
 function timeoutCertificate(height: bigint, round: number, justify: Uint8Array | null = null): Uint8Array {
   const newRound = {
     type: MESSAGE_PROPOSE,

@@ -1,32 +1,32 @@
-/** Judges what the observer wrote down, in a pass of its own over the file. */
+/** Checks the observer's file for double signs. */
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Line } from './record-line.ts';
 import { isProven, keysOf, readMessage, STEP_NAMES, type Statement, signedBytes, VOTE } from './statement.ts';
 
-/** Two statements of one key, each signed, in one place. */
+/** Two validly signed statements of one key at the same position. */
 export interface Contradiction {
   /** Address of the signer. */
   readonly address: string;
   readonly place: string;
-  /** Block hash, hash of the justifying certificate, signature, and how it was heard. */
+  /** For each: block hash, justifying certificate hash, signature, and how it was received. */
   readonly statements: readonly string[];
 }
 
 export interface Verdict {
-  /** Messages that the observer's validators took from the wire: a broadcast counts for each of them. */
+  /** Messages that the observer's validators received. A broadcast counts once for each. */
   readonly messages: number;
-  /** Different statements, those in certificates included. */
+  /** Distinct statements, including those in certificates. */
   readonly statements: number;
-  /** Different votes of the victim, and of them those that were seen in certificates only. */
+  /** The victim's distinct votes, and how many of them appeared only in certificates. */
   readonly victim_votes: number;
   readonly victim_votes_in_certificates: number;
   readonly victim_proposals: number;
-  /** Different statements of the victim by kind. */
+  /** The victim's distinct statements by kind. */
   readonly victim_by_kind: Readonly<Record<string, number>>;
   /** The last height at which the victim has signed something. */
   readonly height: string;
-  /** Statements whose signature is not the signer's: they prove nothing. */
+  /** Statements with an invalid signature. */
   readonly unproven: number;
   /** Messages that reached a validator of the observer and were not recorded. */
   readonly missed: number;
@@ -39,18 +39,18 @@ interface Place {
   readonly said: Map<string, { statement: Statement; how: string }>;
 }
 
-/** Collects statements by signer and place. */
+/** Collects statements by signer and position. */
 export class Ledger {
   readonly #keys: ReturnType<typeof keysOf>;
   readonly #places = new Map<string, Place & { address: string }>();
   #unproven = 0;
 
-  /** @param genesisFile its text: it names the keys */
+  /** @param genesisFile the file's text, which lists the keys */
   constructor(genesisFile: string) {
     this.#keys = keysOf(genesisFile);
   }
 
-  /** Takes a statement that was heard; what is not signed by its signer is counted and left out. */
+  /** Adds a received statement. One with an invalid signature is only counted. */
   take(statement: Statement, how: string): void {
     const { address, networkId, type, height, round, step } = statement;
     const kind = kindOf(statement);
@@ -58,7 +58,7 @@ export class Ledger {
     const id = `${address} ${networkId} ${type} ${height} ${round} ${step}`;
     const content = Buffer.from(signedBytes(statement)).toString('hex');
     const place = this.#places.get(id) ?? { address, name, said: new Map() };
-    // Ed25519 signatures of a node are deterministic; one of many equal copies is looked at.
+    // Ed25519 signatures are deterministic, so only the first copy is verified.
     if (place.said.has(content)) return;
     if (!isProven(statement, this.#keys)) {
       this.#unproven++;
@@ -68,7 +68,7 @@ export class Ledger {
     this.#places.set(id, place);
   }
 
-  /** What one message says, and what is said in the certificates that it carries. */
+  /** Adds a message's own statement and those in its certificates. */
   takeMessage(message: Uint8Array): void {
     const { statement, certified } = readMessage(message);
     this.take(statement, 'message');
@@ -108,7 +108,7 @@ export class Ledger {
   }
 }
 
-/** Reads all of the observer's file. @param victim its address */
+/** Reads the observer's whole file. @param victim its address */
 export async function findContradictions(file: string, genesisFile: string, victim: string): Promise<Verdict> {
   const ledger = new Ledger(genesisFile);
   let [messages, missed] = [0, 0];

@@ -80,7 +80,7 @@ test('a kill point that is not reached kills nothing', () => {
 
 test('a power failure before the sync loses the write, and one after the sync does not', () => {
   const heightAfter = (moment: Point['moment']) => {
-    // The first one makes sure of what is found when the record is opened.
+    // The first call syncs the record as it is opened.
     const place = { target: 'record', call: 'fdatasyncSync', moment, nth: 4 } as const;
     const { home, control } = runArmed('signer', RECORD, place);
     const record = join(home, 'signer', 'record');

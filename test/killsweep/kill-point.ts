@@ -1,6 +1,6 @@
 /**
- * Loaded into every thread of a victim before anything else (`node --import`): the process ends by SIGKILL at the call
- * that the sweep has armed. It also keeps what a power failure would take back from the safety record.
+ * Preloaded into every thread of the victim (`node --import`). It kills the process with SIGKILL at the armed call, and
+ * logs the writes to the safety record that a power failure would lose.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -12,7 +12,7 @@ import { hookJournal } from './storage/journal-hooks.ts';
 import { hookStatements } from './storage/sql-hooks.ts';
 import { type Any, at, directory, home, pass, real } from './trigger.ts';
 
-/** Files of a home that are watched, by path below it. */
+/** The watched files, by path within the home. */
 const WATCHED: Readonly<Record<string, Target>> = {
   'signer/record': 'record',
   'signer/record.new': 'record.new',
@@ -24,7 +24,7 @@ const descriptors = new Map<number, Target>();
 
 function targetOf(path: unknown): Target | undefined {
   if (typeof path !== 'string') return undefined;
-  // The lock is first made under a name with the number of the process.
+  // The lock file is first created under a name that contains the process id.
   return WATCHED[relative(home, path).replace(/^(signer\/record\.lock).*/, '$1')];
 }
 
@@ -41,7 +41,7 @@ function closeSync(fd: number): void {
   real.closeSync(fd);
 }
 
-/** The form in which the watched files are written. */
+/** The overload of `writeSync` that the watched files use. */
 type Write = (fd: number, bytes: Uint8Array, offset: number, length: number, position: number) => number;
 
 function writeSync(fd: number, ...parameters: never[]): number {
@@ -83,7 +83,7 @@ function onDescriptor(call: 'readSync' | 'ftruncateSync') {
   };
 }
 
-/** @param which of the parameters is the path that it is about */
+/** @param which the index of the path parameter */
 function onPath(call: 'renameSync' | 'linkSync' | 'writeFileSync', which: number) {
   return (...parameters: unknown[]): unknown => {
     const act = (): unknown => (real[call] as Any)(...(parameters as never[]));

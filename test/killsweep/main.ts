@@ -7,9 +7,9 @@ import { sweepStorage } from './storage/sweep.ts';
 import { brokenSweep, type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 
 const POINTS = 200;
-/** A checker that sees anything at all sees a broken validator by then. */
+/** A working checker catches a broken validator within this many points. */
 const BROKEN_POINTS = 40;
-/** Short enough to be typed again. */
+/** Seeds are short enough to type. */
 const SEEDS = 1_000_000;
 
 const { values: flags } = parseArgs({
@@ -19,7 +19,7 @@ const { values: flags } = parseArgs({
     json: { type: 'boolean', default: false },
     /** File for the result. */
     out: { type: 'string' },
-    /** The validator is broken on purpose: succeeds if that is seen. */
+    /** Breaks the validator on purpose, and succeeds if the checker catches it. */
     broken: { type: 'boolean', default: false },
     /** Kills in the journal, the commit, the indexer and pruning instead of signing. */
     storage: { type: 'boolean', default: false },
@@ -33,7 +33,7 @@ const progress = (text: string): void => {
 };
 progress(`seed ${seed}`);
 
-/** Ctrl-C: what was seen so far is judged. It is no sweep of so many points, so the exit code is 1. */
+/** On Ctrl-C, the statements so far are checked. The sweep is incomplete, so the exit code is 1. */
 const interrupt = new AbortController();
 process.once('SIGINT', () => interrupt.abort());
 

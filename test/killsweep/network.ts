@@ -15,21 +15,21 @@ const OBSERVER = fileURLToPath(new URL('./observer.js', import.meta.url));
 const VALIDATORS = 4;
 
 const RESEND_MS = 200;
-/** Blocks follow each other quickly: most of the time something is being signed. */
+/** A short interval, so that the victim is signing most of the time. */
 const BLOCK_INTERVAL_MS = 50;
 
 export interface SweepNetworkOptions {
   /**
-   * Of a round: longer than the victim is away, so that it comes back into the view in which it died, where it could
-   * contradict itself. With a shorter one the others would go on, and little would be proven.
+   * The round timeout. It must exceed the victim's downtime, so that the victim returns to the view in which it died
+   * and could contradict itself.
    */
   readonly timeoutMs: number;
   /**
-   * Votes count by stake, and the victim has 40 % of it: without its vote there is no quorum, and no height goes by while it
-   * is dead. Else each validator has one vote, and three of the four are enough.
+   * Gives the victim 40% of the voting power, so no height is decided while it is down. Otherwise each validator has
+   * one vote.
    */
   readonly indispensable: boolean;
-  /** Between blocks without transactions, if that is to be longer than between others. */
+  /** The interval of empty blocks, if it should be longer than the usual one. */
   readonly emptyBlockIntervalMs?: number;
 }
 
@@ -88,14 +88,14 @@ export class SweepNetwork {
     return { url: this.#database.url, host: this.#database.socketDirectory };
   }
 
-  /** Ends the observer in order: what it has not seen stands at the end of its file. @throws if it had ended before */
+  /** Shuts the observer down gracefully, so that it records its missed messages. @throws if it had already exited */
   async endObserver(): Promise<void> {
     if (this.#observer.exitCode !== null || this.#observer.signalCode !== null) this.#failed();
     this.#observer.send('end', () => undefined);
     await this.#ended;
   }
 
-  /** Leaves nothing behind. */
+  /** Stops everything and removes its files. */
   async close(): Promise<void> {
     this.#observer.kill('SIGKILL');
     await this.#ended;
@@ -114,7 +114,7 @@ function prepareHome(layout: LocalnetLayout, number: number, victim: string, opt
   edit(genesis, (file: { validators: { address: string; staked_amount: string }[] }) => ({
     ...file,
     vote_weight: indispensable ? 'stake' : 'validator',
-    // What is staked is in a pool: the sum follows from the stakes.
+    // The stake pool is derived from the stakes.
     pools: [],
     block_interval_ms: BLOCK_INTERVAL_MS,
     empty_block_interval_ms: emptyBlockIntervalMs,
@@ -125,7 +125,7 @@ function prepareHome(layout: LocalnetLayout, number: number, victim: string, opt
   }));
   edit(config, (file: NodeConfigInput) => ({
     ...file,
-    // Any: nobody asks for them, and others on this machine take ports, too.
+    // The port is unused, so any free one will do.
     rpc: { port: 0 },
     telemetry: { port: 0 },
     consensus: { timeout_ms: timeoutMs, timeout_cap_ms: 2 * timeoutMs, resend_ms: RESEND_MS },

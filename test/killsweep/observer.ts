@@ -1,7 +1,6 @@
 /**
- * The observer: a process of its own that runs the validators besides the victim, on real threads and sockets, and writes
- * down every consensus message that reaches them. `observer.js <directory of the local network> <file of statements>`.
- * Tells its parent when they all run; ends when it is told to, or its parent is gone.
+ * `observer.js <network directory> <statements file>` runs all validators but the victim, and records every consensus
+ * message that they receive. It notifies its parent once they run, and exits on request or with its parent.
  */
 import { supervisionGroups } from '../../actors/nodes/pocket.ts';
 import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
@@ -30,7 +29,7 @@ await Promise.all(nodes.map((node) => node.start()));
 for (const node of nodes) void node.failed.then((error) => fail(error));
 process.send?.('ready');
 
-/** A node as `startNode` makes it, with its own database server left out and the recording p2p put in. */
+/** Like `startNode`, but without a database server, and with the recording p2p actor. */
 function createNode(home: string, logFile: string): Supervisor {
   const config = loadConfig(home);
   const logOptions = { level: config.log.level, file: logFile };

@@ -1,15 +1,15 @@
 import type { Call, Moment, Point, Power, Target } from './point.ts';
 import { numbersFrom } from './random.ts';
 
-/** A place in the life of a victim at which it can die, in as many ways as there are moments and powers. */
+/** A call at which the victim can be killed. Each moment and kind of power loss gives one kill point. */
 export interface Place {
   readonly phase: Point['phase'];
   readonly target: Target;
   readonly call: Call;
   readonly ways: readonly (readonly [Moment, Power])[];
-  /** Up to which of the calls points are laid: as many as a leader's turn comes around in, where each is another one. */
+  /** Points are spread over this many consecutive calls. */
   readonly calls: number;
-  /** How often it comes around, beside others. */
+  /** Its relative frequency in the plan. */
   readonly weight: number;
 }
 
@@ -21,13 +21,10 @@ export const LOST_AFTER = ['after', 'lost'] as const;
 export const LOST_TORN = ['torn', 'lost'] as const;
 export const SCATTERED = ['after', 'scattered'] as const;
 
-/**
- * Signatures of one validator of four in four heights: four in each that it follows, eight in the one that it leads. All
- * steps of both are among so many in a row.
- */
+/** One of four validators signs this often in four heights: four times as a replica, and eight times as the leader. */
 const TURN = 20;
 
-/** Before the first signature: the making of the record. In this order, as only the last ones leave a record behind. */
+/** The creation of the record. The order matters, because only the last sites leave a record behind. */
 const CREATION: readonly Place[] = [
   place('start', 'record.new', 'openSync', [BEFORE, AFTER]),
   place('start', 'record.new', 'writeSync', [BEFORE, TORN, AFTER]),
@@ -37,10 +34,10 @@ const CREATION: readonly Place[] = [
   place('start', 'record.folder', 'fsyncSync', [LOST_BEFORE, AFTER]),
 ];
 
-/** While it starts, with a past: the record is locked and read, the journal read, cut and replayed. */
+/** A restart: the record is locked and read, and the journal is read, truncated and replayed. */
 const RETURN: readonly Place[] = [
   place('start', 'record.lock', 'writeFileSync', [BEFORE, AFTER]),
-  // The first one finds the lock of the life before, which is then put aside.
+  // The first call finds the previous process's lock, which is then moved aside.
   place('start', 'record.lock', 'linkSync', [BEFORE, AFTER], 2),
   place('start', 'record.lock', 'renameSync', [BEFORE, AFTER]),
   place('start', 'record', 'openSync', [BEFORE, AFTER]),
@@ -53,7 +50,7 @@ const RETURN: readonly Place[] = [
   place('start', 'p2p', 'socketWrite', [BEFORE, TORN, AFTER], 12),
 ];
 
-/** While it signs and speaks. */
+/** Signing and sending. */
 const VOTING: readonly Place[] = [
   place('voting', 'record', 'readSync', [BEFORE, AFTER], TURN),
   place('voting', 'record', 'writeSync', [BEFORE, TORN, AFTER, LOST_AFTER, LOST_TORN, SCATTERED], TURN),
@@ -65,7 +62,7 @@ const VOTING: readonly Place[] = [
   place('voting', 'p2p', 'socketWrite', [BEFORE, TORN, AFTER], 4 * TURN),
 ];
 
-/** Each fourth point or so is in a start: those before it are what such a start comes back from. */
+/** About every fourth point is in a restart, which recovers from the points before it. */
 const VOTING_PER_RETURN = 3;
 
 export function place(
@@ -79,8 +76,8 @@ export function place(
 }
 
 /**
- * So many points, spread over all places and their ways by a seed. The making of the record comes first, and only if there
- * is room for the others; a torn journal is always followed by a death in its repair.
+ * Spreads the points over all sites by a seed. The creation of the record comes first, if there are enough points. A
+ * torn journal is always followed by a kill during its repair.
  */
 export function planKillPoints(points: number, seed: number): Point[] {
   const random = numbersFrom(seed);
@@ -92,7 +89,7 @@ export function planKillPoints(points: number, seed: number): Point[] {
     laid.push(point);
     voted++;
     if (point.target === 'journal' && point.moment === 'torn') laid.push(repairOf(random));
-    // After a power failure, or a death at its begin, there may be no journal to come back from.
+    // After a power failure, or a kill as the journal is created, there may be no journal to recover from.
     else if (voted >= VOTING_PER_RETURN && point.power === 'none' && point.target !== 'journal') {
       laid.push(next.start());
       voted = 0;
@@ -110,7 +107,7 @@ function repairOf(random: () => number): Omit<Point, 'id'> {
   return { phase: 'start', target: 'journal', call: 'ftruncateSync', moment, power: 'none', nth: 1, part: random() };
 }
 
-/** Every way of every place in turn, each time in another order and at another of its calls. */
+/** Cycles through every variant of every site, each time in a new order and at another call. */
 export function cycle(places: readonly Place[], random: () => number): () => Omit<Point, 'id'> {
   const all = places.flatMap((one) =>
     one.ways.flatMap((way) => Array.from({ length: one.weight }, () => ({ place: one, way }))),

@@ -1,4 +1,4 @@
-/** What of a victim's life a point is in: the files of its validator, or the threads that hand a signature on. */
+/** Where a kill point is: in one of the validator's files, or in a thread that forwards signatures. */
 export type Target =
   | 'record'
   | 'record.new'
@@ -17,7 +17,7 @@ export type JournalTarget = 'mempool' | 'mempool.new' | 'mempool.directory';
 /** The SQL of one kind of work. */
 export type SqlTarget = 'stage' | 'commit' | 'index' | 'checkpoint' | 'prune' | 'import';
 
-/** Calls that are counted: those of node:fs, and what threads and sockets are handed. */
+/** The counted calls: those of node:fs, and writes to threads and sockets. */
 export type Call =
   | 'openSync'
   | 'readSync'
@@ -36,23 +36,23 @@ export type Call =
 export type Moment = 'before' | 'torn' | 'after';
 
 /**
- * What the machine does to bytes that were not synced. `none`: it stays up, only the process dies. `lost`: all are gone.
- * `scattered`: some sectors are on the disk, some are not.
+ * What happens to unsynced bytes. `none`: only the process dies, and they survive. `lost`: all are lost. `scattered`:
+ * some sectors are lost.
  */
 export type Power = 'none' | 'lost' | 'scattered';
 
 /** Where the victim dies: at the nth such call after the point is armed. */
 export interface Point {
-  /** Counts from 1; a new one begins a new count. */
+  /** Starts at 1. A new id resets the call count. */
   readonly id: number;
-  /** `start`: armed before the victim starts. `voting`: armed once it has voted at another height than before. */
+  /** `start`: armed before the victim starts. `voting`: armed once it has voted at a new height. */
   readonly phase: 'start' | 'voting';
   readonly target: Target;
   readonly call: Call;
   readonly moment: Moment;
   readonly nth: number;
   readonly power: Power;
-  /** How much of a torn write is done, and the seed of what power loss leaves: from 0 to 1. */
+  /** From 0 to 1: the completed share of a torn write, and the seed of a power loss. */
   readonly part: number;
 }
 
@@ -63,13 +63,13 @@ export const KILL_HOME = 'POTOROO_KILL_HOME';
 
 /** The files in that directory. */
 export const POINT_FILES = {
-  /** The point that is armed, JSON; absent: none. */
+  /** The armed point as JSON. Absent if there is none. */
   armed: 'armed.json',
-  /** Written by the victim as the last thing that it does: the id of its point. */
+  /** The id of the point, written by the victim just before it dies. */
   died: 'died',
-  /** What the record held where it was written since it was last synced, a JSON line for each write. */
+  /** The old contents of the record's unsynced ranges, one JSON line for each write. */
   undo: 'undo.jsonl',
-  /** Exists: syncs of the record and of the mempool journal are skipped, and reported as done. */
+  /** If this file exists, syncs of the record and the mempool journal are skipped but reported as done. */
   lying: 'lying',
   /** With an inode number appended: the ranges of a mempool journal that are not flushed, one JSON line for each. */
   unflushed: 'unflushed-',

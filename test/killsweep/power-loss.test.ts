@@ -28,7 +28,7 @@ const state = (height: bigint, step: number): SafetyState => ({
   signed: [{ type: 2, step, digest: new Uint8Array(32).fill(step), signature: new Uint8Array(64).fill(2) }],
 });
 
-/** A record in which these were written since the last sync that a disk really did. */
+/** A record with these states written since the last real sync. */
 function written(...states: SafetyState[]): VictimFiles {
   const control = mkdtempSync(join(tmpdir(), 'potoroo-power-'));
   after(() => rmSync(control, { recursive: true }));

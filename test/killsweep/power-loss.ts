@@ -1,11 +1,11 @@
-/** What a power failure leaves of the victim's files: done from outside, when the process is dead. */
+/** Simulates a power failure on the files of a dead victim. */
 import { closeSync, existsSync, ftruncateSync, openSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeRecord, SLOT_BYTES } from '../../actors/pocket/signer/core/record.ts';
 import { type Overwritten, POINT_FILES, type Point } from './point.ts';
 import { numbersFrom } from './random.ts';
 
-/** What a disk writes whole. */
+/** The unit of an atomic disk write. */
 export const SECTOR_BYTES = 512;
 
 export interface VictimFiles {
@@ -15,7 +15,7 @@ export interface VictimFiles {
   readonly control: string;
 }
 
-/** Takes away what was not synced, as the point says. To be called after every death: a new life begins a new account. */
+/** Discards unsynced data as the point specifies. Call it after every kill, because it also resets the undo log. */
 export function losePower(files: VictimFiles, { power, part, target }: Point): void {
   const overwritten = takeUndo(files);
   if (power === 'none') return;
@@ -23,14 +23,11 @@ export function losePower(files: VictimFiles, { power, part, target }: Point): v
   const isLost = power === 'lost' ? () => true : () => random() < 0.5;
   for (const { position, old } of overwritten) putBack(files.record, position, Buffer.from(old, 'base64'), isLost);
   loseJournal(files.journal, random);
-  // A name is as little on the disk as content, until the folder is synced.
+  // A new name is not durable until its directory is synced.
   if (target === 'record.new' || target === 'record.folder') rmSync(files.record, { force: true });
 }
 
-/**
- * Has the record forget what was signed at the height that it ends with, and the journal with it: what a disk does that
- * tells of syncs which it has not done.
- */
+/** Rolls the record back to before its last height and deletes the journal, as a disk that ignores syncs would. */
 export function forgetHeight(files: VictimFiles): void {
   const last = heightIn(files.record);
   for (const { position, old } of takeUndo(files)) {
@@ -58,7 +55,7 @@ function putBack(record: string, position: number, old: Uint8Array, isLost: () =
   closeSync(fd);
 }
 
-/** Nothing of the journal is ever synced: it may be gone, cut short, or as long as it was and full of zeros. */
+/** The journal is never synced, so it may be missing, truncated or zeroed. */
 function loseJournal(journal: string, random: () => number): void {
   if (!existsSync(journal)) return;
   const kind = Math.floor(random() * 3);
@@ -74,7 +71,7 @@ function loseJournal(journal: string, random: () => number): void {
   closeSync(fd);
 }
 
-/** Where a key has signed last. */
+/** The position of a key's last signature. */
 export interface Signed {
   readonly height: bigint;
   readonly round: number;
@@ -82,7 +79,7 @@ export interface Signed {
   readonly step: number;
 }
 
-/** What the record says was signed last; null before the first signature. */
+/** The record's last signature, or null if there is none. */
 export function lastSigned(record: string): Signed | null {
   const state = newest(record)?.state;
   const last = state?.signed.at(-1);

@@ -1,29 +1,29 @@
-/** One message that a validator of the observer took from the wire: a line of the observer's file. */
+/** A line of the observer's file: one message that one of its validators received. */
 export interface RecordLine {
   /** ISO time. */
   readonly time: string;
-  /** Number of the validator that heard it. */
+  /** The number of the receiving validator. */
   readonly heard_by: number;
-  /** Address that the stream's certificate proves, hex: who sent it. */
+  /** The sender's hex address, as proven by the stream's certificate. */
   readonly sender: string;
   readonly type: number;
-  /** Of 64 bits, hence a text. */
+  /** A string, because it has 64 bits. */
   readonly height: string;
   readonly round: number;
   readonly step: number;
   readonly block_hash: string;
   readonly justify_hash: string;
   readonly signature: string;
-  /** All of the message, base64: what the fields above are read from, and what is judged. */
+  /** The whole message in base64. The checker reads only this field. */
   readonly message: string;
 }
 
-/** The last line of a validator of the observer: what it has not seen although it arrived. */
+/** The last line of one of the observer's validators, which counts the messages that it did not record. */
 export interface EndLine {
   readonly end: true;
   readonly heard_by: number;
   readonly recorded: number;
-  /** Messages that its p2p refused for their number. */
+  /** Messages that its p2p actor dropped because of a rate limit. */
   readonly dropped: number;
 }
 

@@ -1,4 +1,4 @@
-/** The p2p actor of the observer's validators: the node's own, and every consensus message is written down. */
+/** The p2p actor of the observer's validators. It is the real one, and also records every consensus message. */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Registry } from 'prom-client';
 import type { P2pStart } from '../../actors/pocket/p2p/config.ts';
@@ -14,7 +14,7 @@ export const STATEMENTS_FILE = 'POTOROO_STATEMENTS';
 export default defineActor<P2pProtocol, P2pStart>({
   ...p2p,
   async start(context) {
-    // Appended with one call a line: three threads share the file, and the system keeps their lines apart.
+    // Three threads share the file. Each line is appended in one call, so lines do not interleave.
     const fd = openSync(process.env[STATEMENTS_FILE]!, 'a');
     const heardBy = Number(/node-(\d+)/.exec(context.config.p2p.key_file)?.[1]);
     let recorded = 0;
@@ -25,7 +25,7 @@ export default defineActor<P2pProtocol, P2pStart>({
     const behaviour = await p2p.start({
       ...context,
       emit(type, body, trace) {
-        // Before consensus gets it: what kills this process afterwards cannot hide it.
+        // Record it before consensus gets it, so that a later crash cannot hide it.
         if (type === 'consensusMessage') {
           const { from, message } = body as { from: Uint8Array; message: Uint8Array };
           record(from, message);

@@ -1,8 +1,8 @@
 import { createHash, createPublicKey, type KeyObject, verify } from 'node:crypto';
 
 /**
- * What a validator says in consensus, read from the bytes on the wire. Nothing of the node's own codecs, keys or rules is
- * used here: who judges a node must not repeat its mistakes.
+ * A signed consensus statement, decoded from the wire. This file uses none of the node's codecs, keys or rules, so that
+ * the checker cannot share their bugs.
  */
 export interface Statement {
   /** 1: proposal, 2: vote. */
@@ -28,7 +28,7 @@ export const NEWROUND = 1;
 export const DECIDE = 5;
 export const STEP_NAMES = ['', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'] as const;
 
-/** The only words of a text that all signatures begin with. */
+/** The domain prefix of all signed bytes. */
 const DOMAIN = 'potoroo/consensus/v1';
 const WIRE_VERSION = 1n;
 
@@ -78,7 +78,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('utf8');
 const sha256 = (bytes: Uint8Array): Buffer => createHash('sha256').update(bytes).digest();
 
-/** What a message says, and what others have said in the certificates that it carries. @throws if it is no message */
+/** A message's own statement, and those in its certificates. @throws if the bytes are not a message */
 export function readMessage(message: Uint8Array): { statement: Statement; certified: Statement[] } {
   const fields = fieldsOf(message);
   const signed = fieldsOf(bytesOf(fields, 8));
@@ -98,7 +98,7 @@ export function readMessage(message: Uint8Array): { statement: Statement; certif
   return { statement, certified: [...votesIn(certificate, networkId), ...roundsIn(bytesOf(fields, 13), networkId)] };
 }
 
-/** The votes that a certificate consists of: those of a leader for its own proposals are seen nowhere else. */
+/** The votes in a certificate. A leader's votes for its own proposals appear nowhere else. */
 function votesIn(certificate: Uint8Array, networkId: string): Statement[] {
   if (certificate.length === 0) return [];
   const fields = fieldsOf(certificate);
@@ -139,7 +139,7 @@ function roundsIn(certificate: Uint8Array, networkId: string): Statement[] {
   });
 }
 
-/** The bytes that a statement's signature is for: nothing of a statement but the signature is left out. */
+/** The bytes that a statement's signature covers. */
 export function signedBytes(statement: Statement): Uint8Array {
   const { networkId, type, height, round, step, blockHash, justifyHash } = statement;
   return Buffer.concat([
@@ -172,7 +172,7 @@ function string(field: number, value: Buffer): Buffer {
   return Buffer.concat([varint((BigInt(field) << 3n) | 2n), varint(BigInt(value.length)), value]);
 }
 
-/** What stands before the 32 bytes of an Ed25519 key in its DER form (RFC 8410). */
+/** The DER prefix of a 32-byte Ed25519 key (RFC 8410). */
 const DER_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
 
 /** Public keys by address, as a genesis file declares its validators. */
@@ -186,7 +186,7 @@ export function keysOf(genesisFile: string): Map<string, KeyObject> {
   );
 }
 
-/** True if the signature is the signer's. OpenSSL verifies here, the node has WebAssembly of its own. */
+/** True if the signature is valid. It uses OpenSSL, which is independent of the node's WebAssembly verifier. */
 export function isProven(statement: Statement, keys: ReadonlyMap<string, KeyObject>): boolean {
   const key = keys.get(statement.address);
   return key !== undefined && verify(null, signedBytes(statement), key, Buffer.from(statement.signature, 'hex'));

@@ -5,18 +5,18 @@ import { DECIDE, NEWROUND, PROPOSAL } from './statement.ts';
 
 const POLL_MS = 20;
 
-/** Reads the observer's file while it grows, for what one validator says. */
+/** Follows the observer's growing file for one validator's statements. */
 export class Follower {
   readonly #fd: number;
   readonly #sender: string;
   readonly #buffer = Buffer.alloc(1 << 20);
   #position = 0;
   #rest = '';
-  /** The first that was heard after `mark`. */
+  /** The first statement received after `mark`. */
   first: RecordLine | null = null;
   /** The last height at which the validator voted, or led. */
   height = 0n;
-  /** The last height of which it announced the decision, as its leader. */
+  /** The last height for which it sent DECIDE. */
   decided = 0n;
 
   constructor(file: string, sender: string) {
@@ -28,7 +28,7 @@ export class Follower {
     closeSync(this.#fd);
   }
 
-  /** Begins anew to look for the first statement. */
+  /** Resets `first`. */
   mark(): void {
     this.read();
     this.first = null;
@@ -48,7 +48,7 @@ export class Follower {
   #take(line: Line): void {
     if ('end' in line || line.sender !== this.#sender) return;
     this.first ??= line;
-    // Who says NEWROUND takes part, but is not seen to vote.
+    // A NEWROUND shows that the validator runs, but not that it votes.
     const isVoice = line.type !== PROPOSAL || line.step > NEWROUND;
     if (isVoice && BigInt(line.height) > this.height) this.height = BigInt(line.height);
     if (line.type === PROPOSAL && line.step === DECIDE) this.decided = BigInt(line.height);
@@ -59,7 +59,7 @@ export class Follower {
     return this.#comes(() => this.height > height, limitMs);
   }
 
-  /** Resolves when the validator has led one height more to its end; false if it does not in time. */
+  /** Resolves when the validator has led one more height to its decision. False on timeout. */
   leads(limitMs: number): Promise<boolean> {
     this.read();
     const before = this.decided;

@@ -8,35 +8,34 @@ import { forgetHeight, lastSigned, losePower, type Signed } from './power-loss.t
 import { Follower } from './statements.ts';
 import { Victim } from './victim.ts';
 
-/** A victim is back in three seconds; on a machine that has other work in fifteen. */
+/** A victim restarts in three seconds, or fifteen on a busy machine. */
 const TIMEOUT_MS = 20_000;
-/** A broken victim has nothing to hold it back: no round is lost, and none needs to end. */
+/** A broken victim signs again at once, so no round needs to time out. */
 const BROKEN_TIMEOUT_MS = 60_000;
 /**
- * From the end of a height that the victim leads to the middle of the next one, in signatures: three heights of four, its
- * NEWROUND, its first proposal and its vote for it. The next is for what votes of others led to: they have the proposal.
+ * Signatures from the end of a height that the victim leads to the middle of its next one: four in each of three
+ * heights, its NEWROUND, its proposal and its vote. By the next signature, the others have the proposal.
  */
 const WRITES_TO_NEXT_LEAD = 16;
-/** For a start and a vote: what a victim cannot say again costs a round of the others, or two. */
+/** For a restart and a vote. A message that the victim cannot repeat costs one or two rounds. */
 const LIMIT_MS = 120_000;
-/** Between two looks at whether the victim runs at all. */
+/** How often to check that the victim is running. */
 const LOOK_MS = 1_000;
-/** Between two looks at all that was heard. */
+/** How often to check the received statements. */
 const JUDGE_MS = 500;
-/** A point that is not reached by then never is: two rounds may be lost on the way. */
+/** The time to reach a point, which allows for two lost rounds. */
 const POINT_LIMIT_MS = 120_000;
 
-/** What came of a sweep. */
 export interface SweepResult {
   readonly seed: number;
   readonly points: number;
   readonly reached: number;
   readonly not_reached: readonly string[];
-  /** Points by place, call and moment, and by what the machine did. */
+  /** Point counts by site, call, moment and kind of power loss. */
   readonly by_kind: Readonly<Record<string, number>>;
-  /** Points by what the record ended with when the victim was dead. */
+  /** Point counts by the record's last signature at the kill. */
   readonly by_last_signed: Readonly<Record<string, number>>;
-  /** Deaths after which the victim spoke first in the view that it had signed in last: where it could contradict itself. */
+  /** Kills after which the victim resumed in the view that it last signed in, where it could contradict itself. */
   readonly came_back_into_its_view: number;
   readonly starts: number;
   readonly duration_s: number;
@@ -47,11 +46,11 @@ export interface SweepOptions {
   readonly points: number;
   readonly seed: number;
   readonly progress: (text: string) => void;
-  /** Ends a sweep after the point that it is at: what was seen until then is judged. */
+  /** Ends the sweep after the current point. The statements so far are checked. */
   readonly stop?: AbortSignal;
 }
 
-/** Kills the victim at each point of the plan and lets it come back. @throws when it does not come back, or dies otherwise */
+/** Kills and restarts the victim at each point of the plan. @throws if it does not recover, or dies elsewhere */
 export async function sweep({ points, seed, progress, stop }: SweepOptions): Promise<SweepResult> {
   return onStage(TIMEOUT_MS, async (stage, victim, follower) => {
     const beganMs = performance.now();
@@ -69,7 +68,7 @@ export async function sweep({ points, seed, progress, stop }: SweepOptions): Pro
   });
 }
 
-/** What came of the sweep of a validator that is broken on purpose. */
+/** The result of sweeping a validator that is broken on purpose. */
 export interface BrokenResult {
   /** Points until the first contradiction, or all. */
   readonly points: number;
@@ -78,8 +77,8 @@ export interface BrokenResult {
 }
 
 /**
- * A victim whose disk has done none of the syncs of the height: it forgets what it has signed there, so that a leader
- * makes another proposal than before. The checker must see it, or sees nothing.
+ * Sweeps a victim whose disk ignores syncs. It forgets what it signed at a height, and then makes a second proposal as
+ * the leader. The checker must catch that.
  */
 export async function brokenSweep({ points, seed, progress }: SweepOptions): Promise<BrokenResult> {
   return onStage(BROKEN_TIMEOUT_MS, async (stage, victim, follower) => {
@@ -89,7 +88,7 @@ export async function brokenSweep({ points, seed, progress }: SweepOptions): Pro
       await run.returns();
       if (!(await follower.leads(LIMIT_MS))) throw new Error('the victim leads no height to its end');
       const nth = WRITES_TO_NEXT_LEAD + ((seed + count) % 3);
-      // Late in a busy machine, it is one of the steps that follow.
+      // On a busy machine, the point may fall on a later step.
       const place = { phase: 'voting', target: 'record', call: 'writeSync', moment: 'before' } as const;
       const point: Point = { ...place, id: count, nth, power: 'none', part: 0 };
       await run.kill(point, () => forgetHeight(victim.files));
@@ -101,7 +100,7 @@ export async function brokenSweep({ points, seed, progress }: SweepOptions): Pro
   });
 }
 
-/** Whoever contradicted itself is punished by the others, and may not vote again: so that is looked for first. */
+/** A double-signer is slashed and may never vote again, so check for contradictions first. */
 async function verdictOnReturn(stage: SweepNetwork, follower: Follower): Promise<Verdict> {
   const before = follower.height;
   for (const end = performance.now() + LIMIT_MS; ; await sleep(JUDGE_MS)) {
@@ -139,9 +138,9 @@ class Run {
   readonly #notReached: string[] = [];
   #reached = 0;
   #cameBack = 0;
-  /** What the victim had signed last before it died: null when its next life has been seen. */
+  /** The victim's last signature before the kill. Null once it has been seen again. */
   #diedAt: Signed | null = null;
-  /** The height beyond which it must vote after a death. */
+  /** It must vote above this height after a kill. */
   #goal = 0n;
 
   constructor(victim: Victim, follower: Follower, progress: (text: string) => void, points: number) {
@@ -161,7 +160,7 @@ class Run {
     };
   }
 
-  /** Has the victim die at the point. @param after what happens to its files then */
+  /** Kills the victim at the point. @param after alters its files afterwards */
   async kill(point: Point, after = (): void => losePower(this.#victim.files, point)): Promise<void> {
     const victim = this.#victim;
     const begunMs = performance.now();
@@ -187,7 +186,7 @@ class Run {
     this.#progress(`${point.id}/${this.#points} ${name}, call ${point.nth}: ${where}, ${tookSeconds} s`);
   }
 
-  /** Starts the victim if it is dead, and waits until it has voted at a later height than where it died. @throws if not */
+  /** Starts the victim if it is dead, and waits until it votes above the height of the kill. @throws on timeout */
   async returns(): Promise<void> {
     if (!this.#victim.runs) this.#victim.start();
     const end = performance.now() + LIMIT_MS;
@@ -205,7 +204,7 @@ class Run {
     this.#diedAt = last;
   }
 
-  /** Was the first that a new life said of the view that the former one had signed in last? */
+  /** Checks whether the restarted victim's first statement is in the view that it last signed in. */
   #compare(): void {
     this.#follower.read();
     const { first } = this.#follower;

@@ -21,7 +21,7 @@ function armed(): Point | undefined {
   }
 }
 
-/** The point, if this call is where it lies. */
+/** The armed point, if it is at this call. */
 function reached(target: Target, call: Call): Point | undefined {
   const point = armed();
   if (point?.target !== target || point.call !== call) return undefined;
@@ -33,11 +33,11 @@ function reached(target: Target, call: Call): Point | undefined {
 function die(point: Point): never {
   real.writeFileSync(at('died'), String(point.id));
   process.kill(process.pid, 'SIGKILL');
-  // The signal ends other threads a moment later than this call returns to them: this one does nothing any more.
+  // The signal takes a moment to end the process, so block this thread until then.
   for (;;) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 }
 
-/** @param torn does a part of it: from 0 to 1 */
+/** @param torn performs a share of the call, from 0 to 1 */
 export function pass<T>(target: Target, call: Call, act: () => T, torn: (part: number) => void = act): T {
   const point = reached(target, call);
   if (point === undefined) return act();
@@ -45,7 +45,7 @@ export function pass<T>(target: Target, call: Call, act: () => T, torn: (part: n
     if (point.moment === 'torn') torn(point.part);
     else if (point.moment === 'after') act();
   } finally {
-    // After a call that failed, too.
+    // The process also dies if the call failed.
     die(point);
   }
 }

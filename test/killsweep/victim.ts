@@ -8,20 +8,19 @@ import { KILL_HOME, KILL_POINT, POINT_FILES, type Point } from './point.ts';
 import type { VictimFiles } from './power-loss.ts';
 
 const PRELOAD = new URL('./kill-point.js', import.meta.url).href;
-/** Last words that are shown of a victim that ended otherwise than it should. */
+/** Log lines shown if the victim exits unexpectedly. */
 const LAST_LINES = 12;
 
-/** The validator that dies: `potoroo start` in a process of its own, life after life in the same home. */
+/** The validator that is killed: a `potoroo start` process, restarted in the same home. */
 export class Victim {
   readonly files: VictimFiles;
-  /** Lives so far. */
   starts = 0;
   readonly #home: string;
   readonly #log: string;
   #child: ChildProcess | null = null;
   #ended: Promise<string> = Promise.resolve('');
 
-  /** @param control directory that it shares with its killer; made here */
+  /** @param control the directory shared with the sweep, which is created here */
   constructor(home: string, log: string, control: string) {
     this.#home = home;
     this.#log = log;
@@ -34,12 +33,12 @@ export class Victim {
     return this.#child !== null;
   }
 
-  /** A disk that tells of syncs which it has not done. */
+  /** Makes the disk ignore syncs. */
   lie(): void {
     writeFileSync(join(this.files.control, POINT_FILES.lying), '');
   }
 
-  /** Starts the process; how it gets on is to be seen on the wire. */
+  /** Starts the process, without waiting until it is ready. */
   start(): void {
     this.starts++;
     const log = openSync(this.#log, 'a');
@@ -69,10 +68,7 @@ export class Victim {
     rmSync(join(this.files.control, POINT_FILES.armed), { force: true });
   }
 
-  /**
-   * Resolves when it died at its point: false if it did not get there in time.
-   * @throws if it ended in any other way
-   */
+  /** Resolves when it has died at the point. False on timeout. @throws if it exits for another reason */
   async diesAt(point: Point, limitMs: number): Promise<boolean> {
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<null>((resolve) => {
@@ -89,7 +85,7 @@ export class Victim {
     return true;
   }
 
-  /** Stops it in order. */
+  /** Shuts it down gracefully. */
   async stop(): Promise<void> {
     this.#child?.send({ kind: 'stop' }, () => undefined);
     await this.#ended;

@@ -10,9 +10,9 @@ const GOSSIP_HEARTBEATS = 3;
 const CONTROL_BYTES = 80;
 
 /**
- * One broadcast in a model of gossipsub; the library itself does not run. Modelled: a random mesh, forwarding to every mesh
- * peer that has not sent the message, IHAVE to six random peers at three heartbeats, and one IWANT per heartbeat. Left out:
- * scores, mesh repair, adaptive gossip, and flood publishing, which would be direct sending.
+ * One broadcast in a model of gossipsub; the library itself does not run. Modelled: a random mesh, forwarding to every
+ * mesh peer that has not sent the message, IHAVE to six random peers at three heartbeats, and one IWANT per heartbeat.
+ * Left out: scores, mesh repair, adaptive gossip, and flood publishing, which would be direct sending.
  * @param hasIdontwant whether a node tells its mesh that it has the message, as in gossipsub 1.2
  */
 export function broadcastByGossipsub(world: World, hasIdontwant: boolean): Outcome {

@@ -27,8 +27,8 @@ interface Member {
 }
 
 /**
- * Runs seven validators on protocol version 1, two of them of an earlier release and the others with `p2p.tree: always`,
- * while an eighth joins and one leaves.
+ * Runs seven validators on protocol version 1, two of them of an earlier release and the others with `p2p.tree:
+ * always`, while an eighth joins and one leaves.
  * @param releasedBin the `bin/potoroo` of that release. It writes the genesis and all homes
  */
 export async function checkMixedNetwork(releasedBin: string): Promise<void> {

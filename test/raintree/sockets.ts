@@ -46,7 +46,7 @@ export class SocketMesh {
     return new SocketMesh(hosts);
   }
 
-  /** Two hosts of four validators. Their date stands still, so a flood exceeds a rate limit however slowly it is sent. */
+  /** Two hosts of four validators. Their clock is frozen, so even a slow flood exceeds a rate limit. */
   static async startPair(): Promise<SocketMesh> {
     const startMs = systemClock.now();
     const clock = { ...systemClock, now: () => startMs };

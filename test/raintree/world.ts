@@ -51,8 +51,9 @@ interface ModelNode {
 }
 
 /**
- * The links of one broadcast, in virtual time. An uplink sends one body after the other, and small frames overtake bodies.
- * Downlinks, TCP, stream windows and CPU time are not modelled. A seed gives every method the same nodes and faults.
+ * The links of one broadcast, in virtual time. An uplink sends one body after the other, and small frames overtake
+ * bodies. Downlinks, TCP, stream windows and CPU time are not modelled. A seed gives every method the same nodes and
+ * faults.
  */
 export class World {
   readonly conditions: Conditions;

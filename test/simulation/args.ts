@@ -7,15 +7,15 @@ import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault } from './faults/faults.ts
 import type { Drawn, Scenario } from './scenario.ts';
 import type { WideAreaProfile } from './world/wide-area.ts';
 
-/** What `npm run sim` was asked for. */
+/** The parsed arguments of `npm run sim`. */
 export interface SimulationArgs {
   /** First and last. */
   readonly seeds: readonly [number, number];
-  /** Validators: the least and the most. */
+  /** The minimum and maximum number of validators. */
   readonly nodes: readonly [number, number];
   readonly faults: readonly Fault[];
   readonly rules: BrokenRulesName | null;
-  /** How long faults go on, in ms of virtual time; null: drawn from the seed. */
+  /** The duration of the faults in virtual time. Null derives it from the seed. */
   readonly faultsMs: number | null;
   /** Null: drawn from the seed. */
   readonly election: LeaderElection | null;
@@ -31,10 +31,10 @@ export interface SimulationArgs {
   readonly json: boolean;
 }
 
-/** The command line is wrong. The message says how. */
+/** An invalid command line. */
 export class UsageError extends Error {}
 
-/** One byte names a key in the model ledger, and keys may wait beside the first validators. */
+/** The model ledger indexes keys with one byte, and some keys are spare. */
 const MOST_NODES = 200;
 const ELECTIONS: readonly LeaderElection[] = ['round_robin', 'sortition'];
 const MOST_TIME_MS = 600_000;
@@ -43,9 +43,9 @@ const MOST_JOBS = 256;
 const MAX_RTT_MS = 1_000;
 const MAX_KBIT_PER_SECOND = 100_000_000;
 const MAX_BLOCK_KB = 4_000;
-/** A broken rule set has to be caught within so many. */
+/** A broken rule must be caught within these seeds. */
 const SEEDS_FOR_RULES: readonly [number, number] = [1, 500];
-/** Every so many seeds, signatures are real ones, and the faults are over sooner: they cost a hundred times as much. */
+/** Every nth seed uses real signatures. They cost a hundred times more, so its faults end sooner. */
 const REAL_EVERY = 100;
 const REAL_FAULTS_MS = 2_000;
 
@@ -158,7 +158,7 @@ function rulesNamed(name: string): BrokenRulesName {
   return found;
 }
 
-/** What a seed means under an order. */
+/** The scenario of one seed. */
 export function scenarioOf(order: SimulationArgs, seed: number): Scenario {
   const { nodes, faults, rules, election, broadcast, wideArea, blockKb, protocolVersion } = order;
   const real = rules === null && seed > 0 && seed % REAL_EVERY === 0;
@@ -178,7 +178,7 @@ export function scenarioOf(order: SimulationArgs, seed: number): Scenario {
   };
 }
 
-/** The command that runs it again. */
+/** The command that reproduces a run. */
 export function commandOf(scenario: Drawn): string {
   const { seed, nodes, faults, rules, faultsMs, election, broadcast, wideArea, blockKb, protocolVersion } = scenario;
   const all = faults.join() === ALL_FAULTS.join();

@@ -11,7 +11,7 @@ export interface Failure {
   readonly message: string;
 }
 
-/** What many runs came to. */
+/** The totals of many runs. */
 export interface Tally {
   seeds: number;
   steps: number;
@@ -37,7 +37,6 @@ export function addTally(to: Tally, one: Tally) {
   to.failures.push(...one.failures);
 }
 
-/** Runs one seed of an order. */
 export function runSeed(order: SimulationArgs, seed: number): Tally {
   const tally = emptyTally();
   tally.seeds = 1;

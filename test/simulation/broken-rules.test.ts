@@ -4,17 +4,14 @@ import { parseSimulationArgs, scenarioOf } from './args.ts';
 import { type BrokenRulesName, RULES } from './broken-rules.ts';
 import { failure } from './scenario.ts';
 
-/**
- * Where to begin, so that the classic mistakes are caught within seconds; `npm run sim -- --rules NAME` begins at 1. The
- * seeds at which they are caught move with every change of the core.
- */
+/** The first seed to try, so that each bug is caught within seconds. These seeds move whenever the core changes. */
 const FIRST: Record<BrokenRulesName, number> = {
   'inverted-unlock': 104,
   'unverified-highqc': 31,
   'duplicate-signers': 13,
   'vote-before-persist': 157,
 };
-/** As many seeds as a mistake may take to be caught. */
+/** A bug must be caught within this many seeds. */
 const SEEDS = 500;
 
 for (const name of RULES) {

@@ -18,20 +18,20 @@ import type { Fault } from './faults/faults.ts';
 import { type Keys, signaturesFit } from './node/keys.ts';
 import { type SignerModel, safeSigner, verifyJustify } from './node/signer.ts';
 
-/** A known mistake: of the core's rules, and of the signer's where that guards the same. */
+/** A known bug in the core's rules, and in the signer's if it enforces the same rule. */
 export interface BrokenRules {
-  /** What is wrong, for --help. */
+  /** A description for --help. */
   readonly mistake: string;
-  /** What brings it out: these go wrong unless --faults says otherwise. */
+  /** The faults that expose it. They are the default of --faults. */
   readonly shownBy: readonly Fault[];
   rules(keys: Keys): Partial<Rules>;
-  /** @param rules the core's, with the mistake in them */
+  /** @param rules the core's rules, including the bug */
   signer(rules: Rules): SignerModel;
 }
 
 export type BrokenRulesName = 'inverted-unlock' | 'unverified-highqc' | 'duplicate-signers' | 'vote-before-persist';
 
-/** Mistakes that others made before; each must be caught, or the simulator looks at nothing. */
+/** Classic BFT bugs. The simulator must catch each of them. */
 export const brokenRules: Readonly<Record<BrokenRulesName, BrokenRules>> = {
   'inverted-unlock': {
     mistake: 'a lock is released by an older certificate instead of a newer one',
@@ -78,7 +78,7 @@ function unlocksBackwards(locked: VerifiedQc | null, blockHash: Uint8Array, just
   return justify !== null && justify.qc.round < locked.qc.round && equalBytes(justify.qc.blockHash, blockHash);
 }
 
-/** The signer that makes the same mistake: where it would release a lock, the real rules are asked as if there were none. */
+/** A signer with the same bug. When it would release a lock, it calls the real rules without the lock. */
 function unlockingSigner(rules: Rules): SignerModel {
   const safe = safeSigner(rules);
   return {
@@ -102,7 +102,7 @@ function unlockingSigner(rules: Rules): SignerModel {
 
 const READ = new WeakMap<Uint8Array, QuorumCertificate>();
 
-/** Reads a certificate as the codec does, but does not mind who stands in it how often. */
+/** Decodes a certificate without rejecting duplicate signers. */
 function readLoosely(bytes: Uint8Array): QuorumCertificate {
   const earlier = READ.get(bytes);
   if (earlier) return earlier;
@@ -116,7 +116,7 @@ function readLoosely(bytes: Uint8Array): QuorumCertificate {
   return qc;
 }
 
-/** The signer's own codec refuses a signer who stands twice: this one is shown each once, and remembers what came. */
+/** The real signer rejects duplicate signers, so this one checks a deduplicated QC and records the original. */
 function countingSigner(rules: Rules): SignerModel {
   return {
     persistsFirst: true,

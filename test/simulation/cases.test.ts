@@ -46,7 +46,7 @@ function reach(world: World, goal: number, withinMs = 60_000) {
   );
 }
 
-/** Does something the first time that a message of this step and height 2 is about to be proposed. */
+/** Runs an action once, just before this step is first proposed at height 2. */
 function atProposal(world: World, step: number, happen: (leader: SimulatedNode) => void) {
   let done = false;
   world.intercept = (node, effect) => {
@@ -63,7 +63,7 @@ function proposes(effect: Effect, step: number): boolean {
   return message.height === 2n && message.step === step && message.type === MESSAGE_PROPOSE;
 }
 
-/** Facts of one kind that a node reported. */
+/** The events of one kind that a node reported. */
 function facts<F extends CoreEvent['fact']>(node: SimulatedNode, fact: F): Extract<CoreEvent, { fact: F }>[] {
   return node.facts.filter((one): one is Extract<CoreEvent, { fact: F }> => one.fact === fact);
 }

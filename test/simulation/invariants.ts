@@ -18,21 +18,21 @@ import type { Committed } from './node/disk.ts';
 export type Invariant =
   /** Two honest nodes never commit different blocks at one height. */
   | 'agreement'
-  /** What an honest node commits was voted for by more than two thirds of the validators. */
+  /** A block that an honest node commits has votes from more than two thirds of the voting power. */
   | 'quorum'
-  /** An honest key signs one content for one height, round, step and type. */
+  /** An honest key signs one block for each height, round, step and type. */
   | 'double_vote'
-  /** An honest machine votes against what it is locked on only if a quorum prepared the other block since. */
+  /** An honest node votes against its lock only if a quorum has since prepared the other block. */
   | 'lock'
   /** Honest nodes have one state at one height. */
   | 'state'
-  /** An honest node accuses byzantine ones only: who is accused loses its connections. */
+  /** An honest node accuses only Byzantine nodes, because the accused is disconnected. */
   | 'accusation'
-  /** After the faults, all honest nodes go on, and those who are validators vote. */
+  /** After the faults, all honest nodes make progress, and the validators among them vote. */
   | 'liveness'
   /** No `invariant()` of the consensus core or the signer rules fails. */
   | 'assertion'
-  /** No input ends a core. */
+  /** No input crashes a core. */
   | 'crash';
 
 /** An invariant does not hold. */
@@ -46,7 +46,7 @@ export class Violation extends Error {
   }
 }
 
-/** A simulated node as the judge sees it. */
+/** The part of a simulated node that the checker reads. */
 interface Machine {
   readonly name: string;
   readonly options: { readonly address: Uint8Array; readonly liar: boolean };
@@ -60,24 +60,24 @@ interface Lock {
 }
 
 /**
- * Watches all that is signed and committed. It shares no code with the rules that it checks: certificates are read
- * field by field, and a signature is genuine if it is in the list of all that were ever made.
+ * Observes every signature and commit. It shares no code with the rules that it checks: it decodes certificates field
+ * by field, and accepts a signature only if it has seen it being made.
  */
 export class InvariantChecker {
-  /** Who decides a height, as the first honest node to commit the one before computed it; the index is height - 1. */
+  /** The validator set of each height, as the first honest node computed it. The index is height - 1. */
   readonly #sets: ValidatorSet[];
-  /** Signatures ever made on votes: by place and block, of each validator. */
+  /** All vote signatures, by position and block, then by validator. */
   readonly #votes = new Map<string, Map<string, string>>();
-  /** What honest keys signed, by key and place. */
+  /** The blocks that honest nodes signed, by node and position. */
   readonly #contents = new Map<string, string>();
-  /** What a machine has voted to commit last. */
+  /** Each node's last COMMIT vote. */
   readonly #locks = new Map<Machine, Lock>();
-  /** The height at which a machine voted last. */
+  /** The height of each node's last vote. */
   readonly #voted = new Map<Machine, bigint>();
   readonly #blocks: string[] = [];
   readonly #states: string[] = [];
 
-  /** @param validators those of the genesis */
+  /** @param validators the genesis set */
   constructor(validators: ValidatorSet) {
     this.#sets = [validators];
   }
@@ -87,7 +87,7 @@ export class InvariantChecker {
     return this.#blocks.length;
   }
 
-  /** Somebody, honest or not, made a signature. */
+  /** Records a signature by any key, honest or not. */
   made(address: Uint8Array, view: SignedView, signature: Uint8Array) {
     if (view.type !== MESSAGE_VOTE || !view.blockHash) return;
     const place = placeOf(view.height, view.round, view.step, toHex(view.blockHash));
@@ -96,7 +96,7 @@ export class InvariantChecker {
     votes.set(toHex(address), toHex(signature));
   }
 
-  /** A signature leaves the signer of a machine. */
+  /** Checks a signature that a node's signer has released. */
   released(machine: Machine, request: SignRequest) {
     if (machine.options.liar || request.step === STEP_NEWROUND || !request.blockHash) return;
     const blockHash = toHex(request.blockHash);
@@ -113,7 +113,7 @@ export class InvariantChecker {
     if (step === STEP_COMMIT) this.#locks.set(machine, { height, round, blockHash });
   }
 
-  /** True of a machine that has voted above a height, and of one that is no validator now. */
+  /** True if the node has voted above this height, or is not a validator now. */
   takesPart(machine: Machine, height: number): boolean {
     const isValidator = this.#sets.at(-1)?.byAddress(toHex(machine.options.address)) !== undefined;
     return !isValidator || (this.#voted.get(machine) ?? 0n) > BigInt(height);
@@ -133,7 +133,7 @@ export class InvariantChecker {
     );
   }
 
-  /** A machine has committed the block of a height. */
+  /** Checks a block that a node has committed. */
   committed(machine: Machine, height: number) {
     const last = machine.disk.committed[height - 1]!;
     if (machine.options.liar) return;
@@ -171,7 +171,7 @@ export class InvariantChecker {
     );
   }
 
-  /** More than two thirds of the power of those who decide the height; each of them once. */
+  /** True if the distinct voters hold more than two thirds of the height's voting power. */
   #isQuorum(height: bigint, voters: Iterable<string>): boolean {
     const names = new Set(voters);
     let all = 0n;

@@ -4,18 +4,18 @@ import { EXTENSION } from '../../runtime/built.ts';
 import type { SimulationArgs } from './args.ts';
 import { addTally, type Failure, runSeed, type Tally } from './batch.ts';
 
-/** Seeds that a thread takes at a time: few enough that all threads end together. */
+/** Seeds per batch: few enough that all threads finish together. */
 const BATCH = 8;
-/** What a thread is told: the seeds to run. */
+/** The seeds for one thread to run. */
 export interface Batch {
   readonly order: SimulationArgs;
   readonly seeds: readonly number[];
 }
 
 /**
- * Runs the seeds of an order on as many threads as it says.
- * @param total is added to as seeds are done: what they came to so far
- * @param ends says of a failure that seeds after it need not run; those before it do
+ * Runs all seeds on `jobs` threads.
+ * @param total is updated as seeds finish
+ * @param ends true for a failure after which later seeds are skipped
  */
 export async function runAll(order: SimulationArgs, total: Tally, ends: (failure: Failure) => boolean): Promise<void> {
   const [first, last] = order.seeds;
@@ -34,7 +34,7 @@ export async function runAll(order: SimulationArgs, total: Tally, ends: (failure
   if (order.jobs === 1 || first === last) {
     for (; next <= end; next++) {
       add(runSeed(order, next));
-      // Timers and signals have their turn.
+      // Yield to timers and signals.
       await setImmediate();
     }
   } else {
@@ -43,7 +43,7 @@ export async function runAll(order: SimulationArgs, total: Tally, ends: (failure
   }
 }
 
-/** One thread takes batches until there are no more. */
+/** Runs batches on one thread until none is left. */
 function work(order: SimulationArgs, take: () => number[], add: (tally: Tally) => void): Promise<void> {
   const worker = new Worker(new URL(`./job${EXTENSION}`, import.meta.url));
   return new Promise<void>((resolve, reject) => {

@@ -44,7 +44,7 @@ interface Journaled {
 interface Options {
   seed: number;
   maxBytes?: number;
-  /** What happens to a file before a life opens it. */
+  /** Damages the file before a restarted node opens it. */
   tear?: (world: World, path: string) => void;
   circumstances?: () => string;
 }
@@ -84,7 +84,7 @@ async function count(
   return wanted.reduce((sum, { value }) => sum + value, 0);
 }
 
-/** All but caches, and what the last input led to. Sets are their lists: each has a function of its own. */
+/** The state without its caches and last effects. Validator sets become lists, because they contain functions. */
 function comparable({ verified, due, out, voters, validators, relay, ...own }: State) {
   const sync = { ...own.sync, set: null, setHash: null };
   return { ...own, sync, wanted: relay.wanted, voters: voters.list, validators: validators.list };
@@ -101,7 +101,7 @@ test('replaying the journal restores the state from before the crash', async () 
     const { world, nodes } = network({ seed, maxBytes: seed % 2 ? 64_000 : 1 << 20 });
     trouble(world);
     const [a, b, c, d] = nodes.map(({ node }) => node);
-    // What is passed on is looked at earlier.
+    // Later seeds use a line topology, which adds forwarded messages.
     if (seed > 4)
       world.mesh.connect(world.nodes, [
         [a!, b!],
@@ -117,7 +117,7 @@ test('replaying the journal restores the state from before the crash', async () 
       node.start();
       if ((await count(metrics.replayed)) === replayed) continue;
       recovered += 1;
-      // What the new life begins with, the old one would have gone on with.
+      // The recovered state must equal the one that the old incarnation would have continued with.
       step(before, { kind: 'recovered' }, world.nowMs + node.options.skewMs);
       assert.deepEqual(comparable(node.state!), comparable(before), `seed ${seed}, death ${death}`);
     }
@@ -129,7 +129,7 @@ test('replaying the journal restores the state from before the crash', async () 
   assert.ok(recovered > 200, `${recovered} recoveries`);
 });
 
-/** As a power failure leaves it: the end is missing, wherever it was written last. */
+/** Truncates the journal at a random point, as a power failure would. */
 function lose(world: World, path: string) {
   if (!existsSync(path) || world.chance.happens(0.5)) return;
   const { length } = readFileSync(path);
@@ -173,7 +173,7 @@ test('nodes recover without a fork after crashes, including simultaneous ones, w
   assert.ok(!reasons.has('diverged'), 'no replay took another course');
 });
 
-/** One of four dies and lives again at once; why its journal was of no use, if it was not. */
+/** Restarts one node at once. Returns the reason if its journal was discarded. */
 async function reborn({ node, metrics }: Journaled, meanwhile: () => void = () => undefined): Promise<string | null> {
   const sum = async () => ({
     replayed: await count(metrics.replayed),
@@ -341,7 +341,7 @@ test('on a full disk a validator continues without a journal, and resumes it whe
 
 test('a journal that fails in the middle of a height resumes at the next one, without a restart', async () => {
   const { world, nodes, first } = running({ maxBytes: 40_000 });
-  // What cannot be made is the file that takes the place of one that has grown too large.
+  // Blocks the creation of the file that replaces an oversized journal.
   mkdirSync(`${first.path}.new`);
   world.isolate(first.node, nodes[1]!.node);
   assert.ok(world.run(300_000, () => readFileSync(first.path).length > 20_000));

@@ -29,8 +29,8 @@ import { HostedValidator } from './node/hosted.ts';
 import { keysOf, NETWORK_ID } from './node/keys.ts';
 
 /**
- * The lives of one validator's signer and consensus, whose three fellow validators are this test: they have keys of
- * their own, a quorum without it, and say whatever is wanted.
+ * Restarts of one validator's signer and consensus actors. The test plays the other three validators, which form a
+ * quorum without it and can send any message.
  */
 
 const HEIGHT = 1n;
@@ -62,7 +62,7 @@ function said(from: Uint8Array, place: Place, content: Partial<ConsensusMessage>
   return { ...message, address: from, signature: sign(seeds.get(toHex(from))!, consensusSignBytes(message)) };
 }
 
-/** A block of the leader of a round; blocks of different numbers differ. */
+/** A block by the leader of a round. Each number gives a different block. */
 function block(round: number, number: number): { block: Uint8Array; blockHash: Uint8Array } {
   const { blockHash: parent } = new Disk(validators).tip();
   const bytes = new Disk(validators).propose(
@@ -85,7 +85,7 @@ function qc(round: number, step: number, hash: Uint8Array): Uint8Array {
   return encodeQc({ ...vote, signatures });
 }
 
-/** All validators have entered a round. */
+/** A timeout certificate of all validators. */
 function timeoutFor(round: number): Uint8Array {
   const entries = validators.list.map(({ address }) => {
     const { signature } = said(address, { type: MESSAGE_PROPOSE, round, step: STEP_NEWROUND });
@@ -133,16 +133,16 @@ for (const { dead, journal } of DEATHS) {
     validator.said.length = 0;
     await validator.replace(dead, () => journal === 'lost' && rmSync(validator.journal));
     await validator.host.advance(10);
-    // It does not go on in a round of which it forgot what it said; else it is led out of it by two others.
+    // Without a journal it skips the round. With one, two other validators lead it to the next round.
     if (journal === 'kept') {
       const { round } = await validator.answer(validator.consensus.ask('state', {}));
-      // The signer's start takes time, and an old life's clock goes on meanwhile.
+      // The signer takes time to start, and a surviving consensus actor's clock keeps running.
       if (dead.includes('consensus')) assert.equal(round, 0);
       await validator.hear(...others.slice(1).map(({ address }) => entered(address, 1)));
     }
     const state = await validator.answer(validator.consensus.ask('state', {}));
     assert.deepEqual([state.height, state.round], [HEIGHT, 1]);
-    // What was asked of a signer that was down is asked again after a second at most.
+    // A request to a signer that was down is retried within a second.
     const announced = await validator.says((one) => one.step === STEP_NEWROUND && one.round === 1, 1_500);
     assert.deepEqual(announced.justify, qc(0, STEP_PREPARE, mine.blockHash));
 
@@ -223,7 +223,7 @@ test('a journal that is torn anywhere in its last record loses that record, but 
   await validator.host.stop();
 });
 
-/** What the record says that its key has signed behind its end. */
+/** The signature that marked the record as stale, if any. */
 function staleness({ record }: HostedValidator) {
   return RecordFile.look(record)!.stored.guard.stale;
 }
@@ -246,7 +246,7 @@ function entered(from: Uint8Array, round: number): ConsensusMessage {
 }
 
 const action = fc.oneof(
-  // Leaders that contradict themselves, with certificates for every block they name.
+  // Equivocating leaders, with certificates for every block that they propose.
   fc.record({
     kind: fc.constant('propose' as const),
     round: fc.nat(2),
@@ -259,7 +259,7 @@ const action = fc.oneof(
   fc.record({
     kind: fc.constant('die' as const),
     dead: fc.constantFrom(['signer'], ['consensus'], ['signer', 'consensus'], ['consensus', 'signer']),
-    /** Bytes of the journal that a power failure takes. */
+    /** Bytes of the journal that a power failure loses. */
     torn: fc.oneof(fc.constant(0), fc.nat(3_000)),
   }),
 );
@@ -285,7 +285,7 @@ function tear(path: string, bytes: number) {
   truncateSync(path, Math.max(0, size - bytes));
 }
 
-/** Different contents under one height, round, step and type. */
+/** Messages with different contents for one height, round, step and type. */
 function contradictions(messages: readonly ConsensusMessage[]): string[] {
   const contents = new Map<string, ConsensusMessage>();
   const found: string[] = [];

@@ -5,16 +5,16 @@ import type { Invariant } from './invariants.ts';
 import type { FailedRun } from './scenario.ts';
 import { perNodeAndBlock } from './world/traffic.ts';
 
-/** Events at the end of a history that are worth reading. */
+/** The number of final events to print. */
 const EVENTS = 40;
-/** What a mistake in the safety rules shows in; that a network is stuck shows nothing about them. */
+/** The invariants that reveal a safety bug. A liveness failure does not. */
 const SAFETY: readonly Invariant[] = ['agreement', 'quorum', 'double_vote', 'lock', 'state', 'assertion'];
 
 export function isSafetyViolation(failure: Failure): boolean {
   return SAFETY.includes(failure.invariant);
 }
 
-/** One line for machines. @param seconds of real time. @param rules the broken ones, if any */
+/** One line of JSON. @param seconds real time @param rules the broken rules, if any */
 export function formatJson(tally: Tally, seconds: number, rules: BrokenRulesName | null): string {
   const caught = rules === null ? undefined : tally.failures.find(isSafetyViolation);
   const { seeds, steps, blocks, faults, failures } = tally;
@@ -49,7 +49,6 @@ function meanIntervalMs({ elapsedMs, blocks }: Tally): number {
   return Math.round(elapsedMs / Math.max(1, blocks));
 }
 
-/** How far it is, for who waits. */
 export function formatProgress(
   { seeds, failures }: Tally,
   [first, last]: readonly [number, number],
@@ -63,7 +62,7 @@ function counted(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`;
 }
 
-/** The shortest history found, and how to see it again. */
+/** The shortest failing history, and the command that reproduces it. */
 export function formatFailure(failed: FailedRun): string {
   return [
     `seed ${failed.scenario.seed} violates ${failed.violation.message}`,
@@ -74,7 +73,7 @@ export function formatFailure(failed: FailedRun): string {
   ].join('\n');
 }
 
-/** What became of a broken rule set. */
+/** Whether a broken rule was caught. */
 export function formatVerdict(rules: BrokenRulesName, caught: Failure | undefined, seeds: number): string {
   if (caught) return `${rules} was caught at seed ${caught.seed}: ${caught.message}`;
   return `${rules} was not caught in ${counted(seeds, 'seed')}: the simulator does not see this mistake`;

@@ -13,7 +13,7 @@ import {
 import { failureOf, shrink } from './shrink.ts';
 
 const PROGRESS_MS = 3_000;
-/** 128 and the number of SIGINT, as shells have it. */
+/** 128 plus the number of SIGINT, as in shells. */
 const EXIT_INTERRUPTED = 130;
 
 try {
@@ -42,7 +42,7 @@ async function run(order: SimulationArgs): Promise<number> {
   return 1;
 }
 
-/** Says now and then how far it is, and in the end, or when it is interrupted, what it came to. */
+/** Prints progress periodically, and the totals at the end or on an interrupt. */
 async function runWatched(order: SimulationArgs): Promise<Tally> {
   const tally = emptyTally();
   const beganMs = performance.now();
@@ -56,11 +56,11 @@ async function runWatched(order: SimulationArgs): Promise<Tally> {
     process.exit(EXIT_INTERRUPTED);
   };
   const timer = setInterval(tell, PROGRESS_MS);
-  // Not once: npm sends Ctrl-C twice.
+  // Use `on`, not `once`, because npm sends Ctrl-C twice.
   process.on('SIGINT', interrupted);
   await runAll(order, tally, (failure) => order.rules !== null && isSafetyViolation(failure));
   clearInterval(timer);
-  // What follows does not pause for signals.
+  // The rest is synchronous, so a handler could not run.
   process.off('SIGINT', interrupted);
   conclude();
   return tally;

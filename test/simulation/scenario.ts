@@ -17,9 +17,9 @@ import { World } from './world/world.ts';
 
 /** Blocks that every node must still commit once the faults are over. */
 const BLOCKS_AFTER = 3;
-/** Ample for rounds that grew long while the faults lasted, and for as many bad leaders as there may be. */
+/** Enough for rounds that grew long during the faults, and for the most consecutive Byzantine leaders. */
 const RECOVERY_MS = 90_000;
-/** Who has not come after the others by then is not coming. */
+/** A node that is still behind after this many more blocks is stuck. */
 const BLOCKS_BEHIND = 60;
 /** The share of runs in which the fault `wan` happens. */
 const WAN_SHARE = 0.25;
@@ -35,20 +35,20 @@ const WAN_KBIT_PER_SECOND: readonly Range[] = [
   [100, 20_000],
   [20_000, 100_000],
 ];
-/** Honest nodes forward a bounded part of a validator's flood. Its messages are not scaled down, and would fill the slowest links. */
+/** Honest nodes forward part of a flood. Its messages are not scaled down, and would fill the slowest links. */
 const FLOODED_KBIT_PER_SECOND: Range = [2_000, 20_000];
 
 export interface Scenario {
   readonly seed: number;
-  /** Validators; one number, or the least and the most. */
+  /** The number of validators, or its range. */
   readonly nodes: number | readonly [number, number];
-  /** What may go wrong; all of it unless said otherwise. */
+  /** The enabled faults. The default is all. */
   readonly faults?: readonly Fault[];
-  /** A known mistake, made by all honest nodes: the simulation must find it. */
+  /** A known bug to inject into all honest nodes. */
   readonly rules?: BrokenRulesName | null;
-  /** How long faults go on, in ms of virtual time; drawn from the seed unless given. */
+  /** The duration of the faults in virtual time. By default it is derived from the seed. */
   readonly faultsMs?: number;
-  /** Signatures by Ed25519. */
+  /** Use real Ed25519 signatures. */
   readonly real?: boolean;
   /** Drawn from the seed unless given. */
   readonly election?: LeaderElection | null;
@@ -67,7 +67,7 @@ export interface Outcome {
   readonly validators: number;
   /** Heights that honest nodes committed. */
   readonly height: number;
-  /** Inputs that cores took. */
+  /** Inputs that the cores processed. */
   readonly steps: number;
   readonly faults: FaultCounts;
   /** Virtual time from the end of the faults until all had committed three more blocks. */
@@ -75,16 +75,16 @@ export interface Outcome {
   /** Virtual time of the whole run. */
   readonly elapsedMs: number;
   readonly traffic: Traffic;
-  /** Digest of all that happened. */
+  /** A digest of the whole trace. */
   readonly digest: string;
 }
 
-/** A scenario with nothing left to the seed but the dice of its run. */
+/** A scenario with all defaults resolved. */
 export interface Drawn extends Required<Scenario> {
   readonly nodes: number;
 }
 
-/** A run that ended in a violation: how it was, and the end of its history. */
+/** A run that ended in a violation, with the end of its history. */
 export class FailedRun extends Error {
   readonly scenario: Drawn;
   readonly violation: Violation;
@@ -111,8 +111,8 @@ export class FailedRun extends Error {
 const HISTORY = 60;
 
 /**
- * Faults at random, then calm. The same scenario is always the same run.
- * @param broken the mistake of the scenario, or one that has no name
+ * Injects random faults, then checks recovery. The same scenario always gives the same run.
+ * @param broken overrides the scenario's known bug
  * @throws FailedRun
  */
 export function simulate(scenario: Scenario, broken: BrokenRules | null = mistakeOf(scenario)): Outcome {
@@ -141,7 +141,7 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
     misfortune.end();
     const calmMs = world.nowMs;
     recover(world);
-    // With a broken rule honest nodes hand on what is false, and are rightly accused of it.
+    // With a broken rule, honest nodes forward invalid data and are rightly accused.
     if (!broken) checkAccusations(world);
     addCounts(counts, misfortune.counts);
     if (wideArea) addCounts(counts, { wan: 1 });
@@ -162,7 +162,7 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
   }
 }
 
-/** In one run of three votes have weights. Keys wait to be validators only where they can become some. */
+/** About a third of the runs have weighted votes. Spare keys exist only if the validator set can change. */
 function drawMembership(chance: RandomSource, faults: ReadonlySet<Fault>): Membership {
   const weighted = chance.happens(0.3);
   const powers = Array.from({ length: 64 }, () => BigInt(chance.between(1, 6)));
@@ -207,7 +207,7 @@ function drawSettings(chance: RandomSource): Partial<WorldSettings> {
   };
 }
 
-/** All honest nodes go on together: with the blocks alone, nobody would decide any. @throws Violation */
+/** All honest nodes must commit new blocks, and the validators must also vote. @throws Violation */
 function recover(world: World) {
   const { honest, judge } = world;
   const reached = Math.max(...honest.map(({ disk }) => disk.committed.length));
@@ -235,7 +235,7 @@ function checkAccusations({ honest }: World) {
   }
 }
 
-/** How a run fails; null if it does not. */
+/** The failure of a run, or null if it passes. */
 export function failure(scenario: Scenario): FailedRun | null {
   try {
     simulate(scenario);

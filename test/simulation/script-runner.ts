@@ -23,7 +23,7 @@ const STEPS: Readonly<Record<string, number>> = {
   decide: STEP_DECIDE,
 };
 const TYPES: Readonly<Record<string, number>> = { proposal: MESSAGE_PROPOSE, vote: MESSAGE_VOTE };
-/** How long an expectation without `within` is waited for. */
+/** The timeout of an expectation without `within`. */
 const AT_ONCE_MS = 0;
 const MOST_NODES = 22;
 
@@ -35,16 +35,16 @@ interface Drop {
   readonly to: readonly string[];
 }
 
-/** A network that does what a script says: docs/develop/simulation.md has the commands. */
+/** Runs a script on a simulated network. docs/develop/simulation.md lists the commands. */
 export class ScriptRunner {
   #world: World | null = null;
   readonly #drops: Drop[] = [];
-  /** Contents of what was signed and sent, by key and place. */
+  /** The block hashes that were sent, by key and position. */
   readonly #said = new Map<string, string>();
-  /** Keys that signed two contents for one place. */
+  /** Keys that signed two blocks at one position. */
   readonly #doubleSigners = new Set<string>();
 
-  /** Runs a command. @returns what it puts out. @throws if it does not hold, or is no command */
+  /** Runs a command. @returns its output @throws if it fails or is unknown */
   run({ words }: Command): string[] {
     const [name = '', ...rest] = words;
     const silent = (done: unknown): string[] => {
@@ -106,13 +106,13 @@ export class ScriptRunner {
     return world.add({ address, rules: rulesWith(world.keys), signer: 'safe', liar, skewMs: 0, manual: false });
   }
 
-  /** Replaces a node by two that have its key: honest both, and each with a disk of its own. */
+  /** Adds a second honest node with the same key and its own disk. */
   #twin(node: SimulatedNode) {
     if (node.disk.committed.length > 0) throw new Error('make twins before the first block');
     this.#add(this.#on, node.options.address, true).start();
   }
 
-  /** Everything that is sent passes here. */
+  /** Sees every message that is sent. Returns false to drop it. */
   #passes(from: SimulatedNode, to: SimulatedNode, message: ConsensusMessage): boolean {
     const { height, round, step, type, blockHash } = message;
     if (blockHash) {
@@ -140,14 +140,14 @@ export class ScriptRunner {
     this.#on.network.split(this.#on.nodes, ({ index }) => group.get(index) ?? -1 - index);
   }
 
-  /** `connect a-b b-c`: nobody else is connected. */
+  /** `connect a-b b-c`: keeps only these links. */
   #connect(words: readonly string[]) {
     const links = words.map((pair) => pair.split('-').map((name) => this.#node(name)));
     if (links.some(({ length }) => length !== 2)) throw new Error('connect NAME-NAME NAME-NAME …');
     this.#on.mesh.connect(this.#on.nodes, links as [SimulatedNode, SimulatedNode][]);
   }
 
-  /** `cut a to b c`: these do not hear it any more. */
+  /** `cut a to b c`: drops messages from a to b and c. */
   #cut(words: readonly string[]) {
     const to = words.indexOf('to');
     if (to < 1) throw new Error('cut NAMES to NAMES');
@@ -193,7 +193,7 @@ export class ScriptRunner {
     if (first) throw new Error(`expected ${words.join(' ')}, but ${holds(first)}`);
   }
 
-  /** True, or what is the case instead. */
+  /** The returned check gives true, or a description of the actual state. */
   #expectation(what: string, [subject = '']: readonly string[]): (node: SimulatedNode) => true | string {
     switch (what) {
       case 'height':
@@ -243,7 +243,7 @@ function reports(node: SimulatedNode, address: Uint8Array): boolean {
   return node.facts.some((fact) => fact.fact === 'equivocation' && fact.address === toHex(address));
 }
 
-/** A node in a line: what it has committed, where it is, what it holds on to. */
+/** One line with a node's blocks, view and certificates. */
 function statusOf(node: SimulatedNode): string {
   const committed = node.disk.committed.length;
   if (!node.state) return `${node.name}: ${committed} blocks, down`;

@@ -7,7 +7,7 @@ export interface Command {
   readonly expected: readonly string[] | null;
 }
 
-/** A line of a script does not hold, or is none. */
+/** A line of a script is invalid or has failed. */
 export class ScriptError extends Error {
   constructor(file: string, line: number, message: string, options?: ErrorOptions) {
     super(`${file}:${line}: ${message}`, options);
@@ -39,7 +39,7 @@ function wordsOf(line: string): string[] {
   return (line.split('#')[0] ?? '').split(/\s+/).filter((word) => word !== '');
 }
 
-/** The script with what its commands put out in the place of what was expected. @param outputs by line of the command */
+/** The script with its expectations replaced by the actual outputs. @param outputs by the line of the command */
 export function rewritten(text: string, outputs: ReadonlyMap<number, readonly string[]>): string {
   const lines = text.split('\n');
   const out: string[] = [];

@@ -6,10 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { type Command, parseScript, rewritten, ScriptError } from './script.ts';
 import { ScriptRunner } from './script-runner.ts';
 
-/** Beside the sources: the build copies no text. */
+/** The scripts are read from the sources, because the build does not copy them. */
 const folder = fileURLToPath(new URL('../../../test/simulation/scripts', import.meta.url));
 const files = readdirSync(folder).filter((name) => name.endsWith('.txt'));
-/** SCRIPTS=rewrite takes what the commands put out for what is expected of them. */
+/** SCRIPTS=rewrite replaces the expected outputs with the actual ones. */
 const rewrites = process.env.SCRIPTS === 'rewrite';
 
 function play(file: string, text: string): Map<number, string[]> {

@@ -1,15 +1,15 @@
 import { type Drawn, FailedRun, type Scenario, simulate } from './scenario.ts';
 
-/** Runs that a search may take: a network that is stuck simulates minutes. */
+/** The most runs in a search. A stuck network simulates minutes. */
 const MOST_RUNS = 48;
 /** The smallest network that tolerates a fault. */
 const LEAST_NODES = 4;
-/** Cutting finer tells no more. */
+/** A finer cut does not help. */
 const LEAST_CUT_MS = 100;
 
 /**
- * Looks for a shorter run that violates the same invariant: with fewer kinds of faults, for a shorter time, on fewer nodes.
- * What one kind of fault does is drawn from dice of its own, so that leaving out another one mostly leaves it as it was.
+ * Searches for a smaller run that violates the same invariant: fewer kinds of faults, less time, fewer nodes. Each kind
+ * has its own random stream, so removing one mostly leaves the others unchanged.
  */
 export function shrink(failed: FailedRun): FailedRun {
   let best = failed;

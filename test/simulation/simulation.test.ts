@@ -9,7 +9,7 @@ import { NETWORK_ID, signaturesFit } from './node/keys.ts';
 import { safeSigner } from './node/signer.ts';
 import { FailedRun, type Scenario, simulate } from './scenario.ts';
 
-/** Runs the seeds; a failure says how to run it again. */
+/** Runs the seeds. A failure includes the command that reproduces it. */
 function run(from: number, count: number, scenario: Omit<Scenario, 'seed'>) {
   for (let seed = from; seed < from + count; seed++) {
     try {
@@ -21,7 +21,7 @@ function run(from: number, count: number, scenario: Omit<Scenario, 'seed'>) {
   }
 }
 
-/** The invariant that a mistake violates first, and at which of the seeds; null if none does. */
+/** The first seed at which a bug violates a safety invariant, and that invariant. Null if there is none. */
 function caught(
   from: number,
   count: number,
@@ -40,7 +40,6 @@ function caught(
   return null;
 }
 
-/** Some seconds are a slice of the ten thousand seeds of `npm run sim`. */
 test('networks of 4 to 10 validators stay safe and live under any fault', () => run(1, 12, { nodes: [4, 10] }));
 
 test('networks too small to tolerate a faulty validator stay safe and live', () => {
@@ -96,7 +95,7 @@ test('validators whose core forgets its locks are stopped by their signers alone
     },
   };
   const scenario: Omit<Scenario, 'seed'> = { nodes: [4, 10], faults: careless.shownBy };
-  // From where it is caught soon, as in broken-rules.test.ts.
+  // Start near a seed that catches it, as in broken-rules.test.ts.
   const found = caught(104, 200, scenario, careless);
   assert.ok(found);
   const [seed] = found;

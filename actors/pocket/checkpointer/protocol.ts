@@ -1,13 +1,13 @@
 import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
 
-/** The checkpointer runs only while the feature `ibc` is on. Otherwise its messages are dropped and its requests fail. */
+/** The checkpointer runs only while the feature `ibc` is on. Otherwise messages are dropped and requests fail. */
 export const checkpointerProtocol = defineProtocol('checkpointer', {
   tell: {
-    /** Tries to complete the checkpoint of a committed height with the help of peers. The sender repeats it if need be. */
+    /** Tries to complete the checkpoint of a committed height with votes from peers. The sender retries. */
     want: message<{ height: bigint }>('bulk', ['height']),
   },
   ask: {
-    /** The canonical votes that this node has for a height, for a peer. If it has none, it starts to sign that height. */
+    /** This node's canonical votes for a height, for a peer. If it has none, it starts to sign that height. */
     votes: question<{ height: bigint }, { votes: Uint8Array[] }>('sync', 5_000, ['height'], ['votes']),
   },
 });

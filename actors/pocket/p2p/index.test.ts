@@ -61,7 +61,7 @@ async function actor(index: number, port: number, peers: string[]) {
 describe('the p2p actor', () => {
   it('implements its protocol', async () => {
     const ports = [await freePort(), await freePort()];
-    // One of them dials: where both do, one of two connections is given up, with what is on its way there.
+    // Only one dials. After simultaneous dials, one connection is closed and its messages are lost.
     const first = await actor(0, ports[0]!, []);
     const second = await actor(1, ports[1]!, [`/ip4/127.0.0.1/tcp/${ports[0]}`]);
     await until(() => [first, second].every(({ events }) => events('connected').at(-1)?.validators === 1), 'the peers');

@@ -73,8 +73,8 @@ export const p2pProtocol = defineProtocol('p2p', {
     /** Sends a consensus message (canonical bytes) to all other validators. */
     broadcast: message<{ message: Uint8Array }>('consensus', ['message']),
     /**
-     * Like `broadcast`, for a NEWROUND. `certificate` is the part of the message that peers have probably verified already.
-     * They get its hash instead, and request it if they have not.
+     * Like `broadcast`, for a NEWROUND. `certificate` is the part of the message that peers have probably verified
+     * already. They get its hash instead, and request it if they have not.
      */
     broadcastByReference: message<{ message: Uint8Array; certificate: Uint8Array | null }>('consensus', [
       'message',
@@ -90,7 +90,7 @@ export const p2pProtocol = defineProtocol('p2p', {
     ]),
     /** Sends a consensus message to the validators with these 20-byte addresses. */
     send: message<{ to: readonly Uint8Array[]; message: Uint8Array }>('consensus', ['to', 'message']),
-    /** Like `send`, for a proposal that was broadcast before. A large one travels again only to those who ask for it. */
+    /** Like `send`, for a proposal that was broadcast before. A large one is resent only on request. */
     remind: message<{ to: readonly Uint8Array[]; message: Uint8Array }>('consensus', ['to', 'message']),
     /** Forwards a verified message to the peers that are not connected to its author, except `from`. */
     relay: message<{ author: Uint8Array; from: Uint8Array; message: Uint8Array }>('consensus', [
@@ -100,7 +100,7 @@ export const p2pProtocol = defineProtocol('p2p', {
     ]),
     /** Gossips admitted transactions (canonical bytes). */
     gossip: message<{ transactions: ByteList }>('bulk', ['transactions']),
-    /** Penalizes a peer that gossiped transactions which fail the stateless checks. An honest node never forwards those. */
+    /** Penalizes a peer that gossiped transactions which fail the stateless checks. No honest node does. */
     worthless: message<{ peerId: string }>('bulk', ['peerId']),
     /** Joins or leaves the topic of checkpoint votes. A new incarnation of this actor has not joined it. */
     followCheckpoints: message<{ isOn: boolean }>('control', ['isOn']),
@@ -111,8 +111,8 @@ export const p2pProtocol = defineProtocol('p2p', {
     /** Penalizes a peer that sent a checkpoint vote which no honest node would send. */
     invalidCheckpointVote: message<{ peerId: string }>('bulk', ['peerId']),
     /**
-     * Subscribes to the block announcements of all peers, or unsubscribes. The peer with the address `source` also pushes its
-     * blocks. A new incarnation of this actor is not subscribed.
+     * Subscribes to the block announcements of all peers, or unsubscribes. The peer with the address `source` also
+     * pushes its blocks. A new incarnation of this actor is not subscribed.
      */
     followBlocks: message<{ isOn: boolean; source: Uint8Array | null }>('control', ['isOn', 'source']),
     /** No peer has the blocks that this node needs. For a few seconds, discovery dials more peers. */
@@ -160,7 +160,7 @@ export const p2pProtocol = defineProtocol('p2p', {
     plannedTree: question<{ id: string }, { tree: PlannedTree | null }>('bulk', 5_000, ['id'], ['tree']),
     /** For `potoroo peer`. The control lane keeps these usable while a peer floods the node. */
     peerList: question<object, { list: PeerList }>('control', 10_000, [], ['list']),
-    /** The change is durable when the response is sent. @throws PEER_INVALID, PEER_UNKNOWN, PEER_BANNED, PEER_RULES_* */
+    /** The change is durable before the response. @throws PEER_INVALID, PEER_UNKNOWN, PEER_BANNED, PEER_RULES_* */
     changePeers: question<{ change: PeerChange }, { result: PeerChangeResult }>(
       'control',
       10_000,
@@ -169,7 +169,7 @@ export const p2pProtocol = defineProtocol('p2p', {
     ),
   },
   emit: {
-    /** An undecoded consensus message. `from` names the peer or route that delivered it, which need not be its author. */
+    /** An undecoded consensus message. `from` is the delivering peer or route, not necessarily the author. */
     consensusMessage: message<{ from: Uint8Array; message: Uint8Array }>('consensus', ['from', 'message']),
     /**
      * Undecoded gossiped transactions. If they came from a validator, they are already forwarded.
@@ -185,8 +185,8 @@ export const p2pProtocol = defineProtocol('p2p', {
     /** An undecoded checkpoint vote. It is forwarded if `checkpointVerdict` accepts it within ten seconds. */
     checkpointVote: message<{ id: number; peerId: string; vote: Uint8Array }>('bulk', ['id', 'peerId', 'vote']),
     /**
-     * The number of validators that are reached directly or through sentries, and the addresses of up to 1,000 peers with
-     * consensus streams in both directions, including non-validators.
+     * The number of validators that are reached directly or through sentries, and the addresses of up to 1,000 peers
+     * with consensus streams in both directions, including non-validators.
      */
     connected: message<{ validators: number; addresses: Uint8Array[] }>('control', ['validators', 'addresses']),
     /** The validators whose messages must be forwarded because some peer is not connected to them. */

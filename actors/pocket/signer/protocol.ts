@@ -122,8 +122,8 @@ export const signerProtocol = defineProtocol('signer', {
      */
     trust: question<ShownHeader, { from: bigint }>('sync', 5_000, ['header', 'commitQc', 'validators'], ['from']),
     /**
-     * Signs the IBC checkpoint of a decided header. `validators` is the next height's set if the header changes it, and otherwise
-     * empty. A height has one decided block, so nothing is recorded.
+     * Signs the IBC checkpoint of a decided header. `validators` is the next height's set if the header changes it, and
+     * otherwise empty. A height has one decided block, so nothing is recorded.
      * @throws LIGHT_*, QC_*, HEADER_*, SIGNER_VOTERS_* if the header cannot be verified; SIGNER_OUTDATED
      */
     checkpoint: question<ShownHeader, { signature: Uint8Array }>(
@@ -144,7 +144,7 @@ export const signerProtocol = defineProtocol('signer', {
       ['peerId', 'expires_ms'],
       ['certificate', 'expires_ms'],
     ),
-    /** Issues the same kind of certificate for a sentry. It is not cached, because without its signer a node cannot vote. */
+    /** Issues such a certificate for a sentry. It is not cached, because a node cannot vote without its signer. */
     certifySentry: question<{ peerId: string; expires_ms: number }, { certificate: Uint8Array; expires_ms: number }>(
       'control',
       5_000,

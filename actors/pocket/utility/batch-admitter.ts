@@ -76,8 +76,8 @@ export class BatchAdmitter {
   }
 
   /**
-   * Journals and then gossips every transaction that a client is about to be told is accepted, including those that first
-   * arrived by gossip. @throws JOURNAL_FULL, JOURNAL_IO
+   * Journals and then gossips every transaction that a client is about to be told is accepted, including those that
+   * first arrived by gossip. @throws JOURNAL_FULL, JOURNAL_IO
    */
   async journal({ batch, codes }: Admission): Promise<void> {
     const { mempool, journal } = this.#keeper;

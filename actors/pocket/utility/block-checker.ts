@@ -11,12 +11,12 @@ import type { Mempool } from './core/mempool/mempool.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { Verifier } from './verifier.ts';
 
-/** Decodes the transactions of other nodes' blocks, and verifies the signatures that this node has not verified before. */
+/** Decodes the transactions of other nodes' blocks, and verifies the signatures that are new to this node. */
 export class BlockChecker {
   readonly #mempool: Mempool;
   readonly #verifier: Verifier;
   readonly #metrics: UtilityMetrics;
-  /** A later round often proposes the same transactions. The hash covers the signature, so a result never goes stale. */
+  /** Later rounds often propose the same transactions. The hash covers the signature, so results stay valid. */
   readonly #verified = new RecentHashes();
 
   constructor(mempool: Mempool, verifier: Verifier, metrics: UtilityMetrics) {

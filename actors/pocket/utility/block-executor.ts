@@ -53,7 +53,7 @@ const MAX_LOOKAHEAD_BLOCKS = 65_536;
 interface Basis {
   /** The parameters in that state. */
   readonly params: Params;
-  /** They assume an empty state, so they only decide what to read and how large a block may be. The ledger must not get them. */
+  /** They assume an empty state, so they only decide what to read and the block size. Not for the ledger. */
   readonly rules: LedgerRules;
 }
 
@@ -207,9 +207,9 @@ export class BlockExecutor {
   }
 
   /**
-   * Fills a proposal. The state is read for one block of candidates, and usually all of them are taken. If the ledger rejects
-   * some, the selection is repeated without them over twice as many, so the number of reads is logarithmic in the size of the
-   * mempool. The last pass has only the chosen ones.
+   * Fills a proposal. The state is read for one block of candidates, and usually all of them are taken. If the ledger
+   * rejects some, the selection is repeated without them over twice as many, so the number of reads is logarithmic in
+   * the size of the mempool. The last pass has only the chosen ones.
    */
   async #select(
     terms: ProposalTerms & BlockTerms,

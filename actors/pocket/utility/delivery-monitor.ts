@@ -26,7 +26,7 @@ interface MonitorParts {
 /** Reports the transactions that this node has accepted from clients, and that stay pending or are dropped. */
 export class DeliveryMonitor {
   readonly #parts: MonitorParts;
-  /** The mempool's number of arrivals at each of the last checks, oldest first. This spares a timestamp per transaction. */
+  /** The mempool's arrival count at each recent check, oldest first. This spares a timestamp per transaction. */
   readonly #arrivals: number[] = [];
   readonly #overdueChecks: number;
   #overdue: DeliveryStatus['overdue'] = null;

@@ -8,7 +8,7 @@ import { isAlwaysInvalid } from './core/result-codes.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
 
-/** A proposer admits gossip in steps of this many. It bounds what one validator's invalid signatures can delay a proposal. */
+/** A proposer admits gossip in steps of this many, which bounds the delay from invalid signatures. */
 const PROPOSAL_STEP = 2_000;
 /** A few refusals are normal, because nodes see balances at different heights. This many cost about 5 ms. */
 const TOLERATED_REFUSALS = 256;
@@ -111,7 +111,7 @@ export class GossipIntake {
   }
 }
 
-/** The peers whose transactions were mostly refused. Unfunded or committed transfers are free to send, but not to verify. */
+/** Peers whose transactions were mostly refused. Such transfers are free to send, but not to verify. */
 function findWasteful({ sources }: TakenGossip, codes: Uint16Array): string[] {
   const peers = new Map<string, { sent: number; refused: number }>();
   let first = 0;

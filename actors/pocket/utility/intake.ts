@@ -9,7 +9,7 @@ import { MAX_SUBMITTED, type SubmitReply } from './protocol.ts';
 
 /** The limit of the submission queue: about a second of work, which is far less than the request's deadline. */
 const MAX_WAITING = 40_000;
-/** A batch takes whole requests until it has this many transactions: about 50 ms of work, for which a block may have to wait. */
+/** A batch takes whole requests up to this many transactions: about 50 ms of work, which may delay a block. */
 const BATCH = 2_000;
 /** The delay before a failed request to persistence is retried. */
 const RETRY_MS = 500;
@@ -71,7 +71,7 @@ export class Intake {
     });
   }
 
-  /** Checks the whole mempool against the tip before admitting anything else. Call when events may have been lost, or prices have risen. */
+  /** Rechecks the whole mempool before admitting more. Call when events may be lost, or prices have risen. */
   reconcile(): void {
     this.#mustReconcile = true;
     this.wake();

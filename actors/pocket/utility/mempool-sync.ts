@@ -38,14 +38,14 @@ type Committed = MessageOf<(typeof persistenceProtocol)['emit']['committed']>;
 const RECONCILE_PAGE = 4_000;
 /** A read is repeated if a block is committed before its result is used. That is rare, even while the node syncs. */
 const MAX_READS = 8;
-/** Staged blocks whose slots are remembered until they are committed. Committing a forgotten one costs a reconciliation. */
+/** Staged blocks whose slots are remembered until they commit. A forgotten one costs a reconciliation. */
 const REMEMBERED_BLOCKS = 64;
-/** A node is catching up while it commits blocks more than twice as fast as a chain produces them, apart from a burst. */
+/** A node is catching up while it commits more than twice as fast as a chain produces blocks, apart from a burst. */
 const LIVE_SPEED = 2;
 const LIVE_BURST_BLOCKS = 8;
 /** It has caught up when that has not happened for this long. */
 const CAUGHT_UP_MS = 2_000;
-/** Finds one transaction that is worth an early block. Claims, reports and proofs are not: their windows are counted in blocks. */
+/** Finds a transaction worth an early block. Claims, reports and proofs are not: their windows count blocks. */
 const ONE_URGENT: BlockLimits = {
   bytes: Number.POSITIVE_INFINITY,
   overheadBytes: 0,
@@ -109,7 +109,7 @@ export class MempoolSync {
     return this.#rules;
   }
 
-  /** Records the slots that a block will fill if it is committed, and whether it is full. @param maxTransactions what this node would propose */
+  /** Records a staged block's slots, and whether it is full. @param maxTransactions this node's own limit */
   staged(blockHash: Uint8Array, batch: TransactionBatch, maxTransactions: number): void {
     // The proposer's own limit is unknown, so half counts as full.
     const isFull =
@@ -117,7 +117,7 @@ export class MempoolSync {
     this.#staged.set(toHex(blockHash), { slots: slotsFilledBy(batch.decodeOthers()), isFull });
   }
 
-  /** Applies a committed block to the mempool. Returns true if the event was not enough and the mempool must be reconciled. */
+  /** Applies a committed block to the mempool. True if the mempool must also be reconciled. */
   committed(event: Committed): boolean {
     if (event.height <= this.#height) return false;
     const missed = event.height > this.#height + 1n;
@@ -159,8 +159,8 @@ export class MempoolSync {
   }
 
   /**
-   * Reads the tip for a batch and uses it. The tip is at least as new as the last block that the mempool has seen, so nothing
-   * is admitted that this block would have removed.
+   * Reads the tip for a batch and uses it. The tip is at least as new as the last block that the mempool has seen, so
+   * nothing is admitted that this block would have removed.
    * @param others as for `readTip`
    * @throws INTAKE_FULL, or an error from persistence
    */
@@ -210,8 +210,8 @@ export class MempoolSync {
   }
 
   /**
-   * Tells consensus when the mempool becomes empty or non-empty, or unconditionally with `always`. Unfunded transactions
-   * do not count. Deferred gossip does, because a proposal would take it.
+   * Tells consensus when the mempool becomes empty or non-empty, or unconditionally with `always`. Unfunded
+   * transactions do not count. Deferred gossip does, because a proposal would take it.
    */
   announce(always = false): void {
     const { size, bytes } = this.mempool;

@@ -88,7 +88,7 @@ describe('validators on the real database', () => {
     await restart();
 
     const other = await start('second');
-    // Evidence against a validator staked in the same block cannot have been verified: its key is not in the parent state.
+    // Evidence against a validator staked in the same block is unverifiable: the parent state lacks its key.
     const { header, transactions } = decodeBlock(blocks[0]!);
     const accusing = [...transactions, doubleSign({ ...dave, seed: alice.seed }, 1n, MAX_AGE)];
     const forged = { header: { ...header, bodyRoot: bodyRoot(accusing) }, transactions: accusing };

@@ -103,8 +103,8 @@ export const utilityProtocol = defineProtocol('utility', {
       ['blockHash'],
     ),
     /**
-     * Executes and stages consecutive decided blocks on top of each other. Replies with the number that succeeded before
-     * the first failure. `execute` reports the reason for that one. The caller has checked the body roots.
+     * Executes and stages consecutive decided blocks on top of each other. Replies with the number that succeeded
+     * before the first failure. `execute` reports the reason for that one. The caller has checked the body roots.
      */
     executeRun: question<{ blocks: Uint8Array[] }, { executed: number }>('consensus', 30_000, ['blocks'], ['executed']),
     /** A page of the mempool, oldest first. Pages start at 1. */

@@ -38,8 +38,8 @@ export interface StorageResult {
 }
 
 /**
- * Kills the only validator of a network at points in its journal, commits, indexer and pruning. No peer has its transactions
- * or blocks, so nothing can hide a loss.
+ * Kills the only validator of a network at points in its journal, commits, indexer and pruning. No peer has its
+ * transactions or blocks, so nothing can hide a loss.
  * @param isBroken the disk ignores flushes of the journal, which must lose transfers
  */
 export async function sweepStorage(options: SweepOptions, isBroken: boolean): Promise<StorageResult> {

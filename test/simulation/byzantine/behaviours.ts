@@ -7,7 +7,7 @@ import { replay } from './replay.ts';
 import { silent } from './silent.ts';
 import { withhold } from './withhold.ts';
 
-/** The ways of being faulty, by name: the order is that in which they change what is said. */
+/** Byzantine behaviours by name, in the order in which they are applied to a message. */
 export const BEHAVIOURS = { lie, equivocate, forge, withhold, silent, replay, flood } satisfies Record<
   string,
   BehaviourOf

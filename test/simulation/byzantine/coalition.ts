@@ -11,12 +11,12 @@ import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts'
 import type { Rules, VerifiedQc } from '../../../actors/pocket/consensus/core/rules.ts';
 import type { SimulatedNode } from '../node/node.ts';
 
-/** What one faulty validator knows all of them know: votes, certificates, and the use of all their keys. */
+/** Byzantine validators share their votes, certificates and keys. */
 export class Coalition {
   readonly members: SimulatedNode[] = [];
-  /** A member makes up certificates. */
+  /** True if a member forges certificates. */
   forges = false;
-  /** PrepareQCs of the present height, by the block and the round. */
+  /** The prepareQCs of the current height, by block and round. */
   readonly #hoard = new Map<string, VerifiedQc>();
   readonly #votes = new Map<string, PartialSignature[]>();
   #height = 0n;
@@ -25,14 +25,14 @@ export class Coalition {
     return this.members.some((member) => equalBytes(member.options.address, address));
   }
 
-  /** Keeps the certificates that a message shows. */
+  /** Stores the certificates that a message carries. */
   learn(rules: Rules, message: ConsensusMessage) {
     if (!message.justify) return;
     try {
       const qc = rules.decodeQc(message.justify);
       if (qc.step === STEP_PREPARE) this.#keep({ qc, bytes: message.justify });
     } catch {
-      // Nothing of use to anyone.
+      // Ignore an invalid certificate.
     }
   }
 
@@ -46,7 +46,7 @@ export class Coalition {
     this.#hoard.set(`${one.qc.round} ${toHex(one.qc.blockHash)}`, one);
   }
 
-  /** The prepareQC of the earliest round of a height: the worst to go on with. */
+  /** The prepareQC of a height's earliest round, which is the most dangerous one to build on. */
   stalest(height: bigint): VerifiedQc | null {
     if (height !== this.#height) return null;
     return [...this.#hoard.values()].reduce<VerifiedQc | null>(
@@ -55,13 +55,13 @@ export class Coalition {
     );
   }
 
-  /** True if its members have something to go on with against a lock of this view. */
+  /** True if the members can attack a lock of this view. */
   isReady(height: bigint, round: number): boolean {
     const stalest = this.stalest(height);
     return this.forges || (stalest !== null && stalest.qc.round < round);
   }
 
-  /** Counts a vote, and those of all members for the same; the certificate once they are enough. */
+  /** Counts a vote, and adds the same vote from every member. Returns the certificate once there is a quorum. */
   collect(vote: ConsensusMessage, validators: ValidatorSet): VerifiedQc | null {
     const { height, round, step, blockHash } = vote;
     if (vote.type !== MESSAGE_VOTE || !blockHash) return null;

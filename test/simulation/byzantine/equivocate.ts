@@ -10,8 +10,8 @@ import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Behaviour, Liar } from './liar.ts';
 
 /**
- * Proposes one block to some and another one to the others, goes on with whichever gets its votes, with both if it can,
- * and votes for everything that anyone proposes.
+ * Proposes different blocks to different validators, continues with each one that gets a quorum, and votes for every
+ * proposal.
  */
 export function equivocate(liar: Liar): Behaviour {
   const { address } = liar.node.options;

@@ -13,7 +13,7 @@ import type { Behaviour, Liar } from './liar.ts';
 /** Messages at a time. */
 const BURST = 6;
 
-/** Messages of any place, near and far, with blocks and certificates that are none. */
+/** Floods peers with messages of random views, which carry invalid blocks and certificates. */
 export function flood(liar: Liar): Behaviour {
   return {
     acts() {

@@ -15,7 +15,7 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { QuorumCertificateSchema } from '../../../actors/pocket/chain/gen/consensus_pb.ts';
 import type { Behaviour, Liar } from './liar.ts';
 
-/** What a certificate says, without who signed it. */
+/** A certificate without its signatures. */
 interface Claim {
   readonly height: bigint;
   readonly round: number;
@@ -24,8 +24,8 @@ interface Claim {
 }
 
 /**
- * Shows certificates that nobody made: with signatures that are none, or with its own as often as there are validators. As a leader it
- * proposes a block of its own under one, else it announces a decision.
+ * Forges certificates, with invalid signatures or with its own one repeated. As the leader it uses one to justify its
+ * own block, and otherwise to announce a decision.
  */
 export function forge(liar: Liar): Behaviour {
   return {
@@ -51,7 +51,7 @@ export function forge(liar: Liar): Behaviour {
   };
 }
 
-/** What an author has not signed can be changed by whoever passes it on: the body, the timeout certificate, the proof. */
+/** Alters the unsigned parts of a forwarded message: the body, the timeout certificate or the proof. */
 function altered({ chance }: Liar, message: ConsensusMessage): ConsensusMessage {
   const garbage = (bytes: Uint8Array) => Uint8Array.from(bytes, () => chance.between(0, 256));
   const { block, timeout, proof } = message;
@@ -76,7 +76,7 @@ function proposesOwnBlock(liar: Liar, message: ConsensusMessage): ConsensusMessa
   return liar.node.forge({ ...message, ...block, justify: certificate(liar, claim) });
 }
 
-/** A block on the tip that is nobody else's; whoever asks gets it. */
+/** A new block on the tip, which this node serves on request. */
 function ownBlock(liar: Liar): { block: Uint8Array; blockHash: Uint8Array } | null {
   const { node, chance } = liar;
   const { state } = node;
@@ -97,7 +97,7 @@ function certificate(liar: Liar, claim: Claim): Uint8Array {
   return liar.chance.happens(0.5) ? ofOneSigner(liar, claim) : ofNobody(liar, claim);
 }
 
-/** Its own signature, once for each validator. The codec writes no such thing, so the fields are written by themselves. */
+/** Its own signature, once for each validator. The codec rejects that, so the fields are encoded directly. */
 function ofOneSigner(liar: Liar, claim: Claim): Uint8Array {
   const vote = liar.node.forge({ ...claim, type: MESSAGE_VOTE });
   const own = { address: toHex(vote.address), signature: vote.signature };

@@ -7,32 +7,32 @@ import type { RandomSource } from '../world/random-source.ts';
 import type { World } from '../world/world.ts';
 import type { Coalition } from './coalition.ts';
 
-/** One way of being faulty. What it leaves out is done as the core wants it. */
+/** One Byzantine behaviour. Without a hook, the node behaves as its core does. */
 export interface Behaviour {
-  /** What is sent instead of a letter of the core, or of a behaviour before this one. */
+  /** Replaces a message from the core or from an earlier behaviour. */
   says?(letter: SimulatedMessage): readonly SimulatedMessage[];
   hears?(message: ConsensusMessage): void;
-  /** What it passes on instead of the words of another one; null: nothing. */
+  /** Replaces a message that the node forwards. Null drops it. */
   passes?(message: ConsensusMessage): ConsensusMessage | null;
   claims?(height: bigint): bigint;
   serves?(blocks: readonly SyncedBlock[], asked: BlockRange): SyncedBlock[];
-  /** Now and then. */
+  /** Called periodically. */
   acts?(): void;
 }
 
 /** Makes the behaviour of one node. */
 export type BehaviourOf = (liar: Liar) => Behaviour;
 
-/** How often behaviours act by themselves, in ms of virtual time. */
+/** The interval of `onTick`, in virtual time. */
 const ACTS_EVERY_MS = 150;
 
-/** A byzantine node: its core says what it would, and its behaviours make something else of it. */
+/** A Byzantine node: a real core whose messages are altered by behaviours. */
 export class Liar implements Mask {
   readonly node: SimulatedNode;
   readonly world: World;
   readonly chance: RandomSource;
   readonly coalition: Coalition;
-  /** What its behaviours did, for the report. */
+  /** How often its behaviours acted, for the report. */
   deeds = 0;
   readonly #behaviours: Behaviour[];
 
@@ -94,7 +94,7 @@ export class Liar implements Mask {
     return this.#behaviours.reduce(serve, [...blocks]);
   }
 
-  /** Past its core and the other behaviours. */
+  /** Sends a message directly, bypassing the core and the other behaviours. */
   send(message: ConsensusMessage, to: readonly Uint8Array[]) {
     if (!this.node.up) return;
     this.deeds++;

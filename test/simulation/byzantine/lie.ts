@@ -6,18 +6,17 @@ import type { BlockRange } from '../node/node.ts';
 import type { Coalition } from './coalition.ts';
 import type { Behaviour, Liar } from './liar.ts';
 
-/** Heights more than it has, that a liar claims: more than a run ever has. */
+/** The extra heights that a liar claims. No run is that long. */
 const CLAIMED = 1_000n;
 
 /**
- * Reports an old prepareQC or none, whatever it has seen, and keeps every other one that it makes to itself; its core goes
- * on with the stalest one that it knows. Of blocks it serves some with
- * a wrong certificate, or it claims heights to come and makes them up.
+ * Reports an old prepareQC or none, withholds half of those that it builds, and builds on the oldest that it knows. In
+ * block sync, it serves wrong certificates, or claims future heights and forges their blocks.
  */
 export function lie(liar: Liar): Behaviour {
   let view = '';
   let hoards = false;
-  // One that is known to serve what is wrong is not asked any more.
+  // Each liar uses one method, because it gets no more requests after it is caught.
   const plants = liar.node.index % 2 === 0;
   return {
     says(letter) {
@@ -41,7 +40,7 @@ export function lie(liar: Liar): Behaviour {
   };
 }
 
-/** Each second one with a certificate of another block. */
+/** Gives half of the blocks another block's certificate. */
 function miscertified({ node, chance }: Liar, blocks: readonly SyncedBlock[]): SyncedBlock[] {
   const first = node.disk.committed[0];
   return blocks.map(({ block, commitQc }) => ({
@@ -50,7 +49,7 @@ function miscertified({ node, chance }: Liar, blocks: readonly SyncedBlock[]): S
   }));
 }
 
-/** No block that there is; made-up ones of heights to come. */
+/** Serves no real block, and forges those of future heights. */
 function planted({ node }: Liar, { height, count }: BlockRange): SyncedBlock[] {
   const { committed } = node.disk;
   const last = committed.at(-1);
@@ -59,8 +58,8 @@ function planted({ node }: Liar, { height, count }: BlockRange): SyncedBlock[] {
 }
 
 /**
- * What the core of a liar believes: any lock may be broken, and the stalest prepareQC of all is the one to go on with,
- * where there is one; else the block of an earlier round is passed over.
+ * A liar's rules: any lock may be broken, and the oldest prepareQC is preferred. Without one, it ignores the block of
+ * an earlier round.
  */
 export function lyingRules(coalition: Coalition): Partial<Rules> {
   return {

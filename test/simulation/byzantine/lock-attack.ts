@@ -4,25 +4,25 @@ import type { RandomSource } from '../world/random-source.ts';
 import type { World } from '../world/world.ts';
 import type { Coalition } from './coalition.ts';
 
-/** How long the network keeps a height open for a byzantine leader, in ms of virtual time. */
+/** The longest time that a height is kept open for a Byzantine leader, in virtual time. */
 const LONGEST_MS = 12_000;
-/** In calm weather a message takes at most that long. */
+/** The longest delay of a message without faults. */
 const FLIGHT_MS = 30;
 
 /**
- * The network as an ally of the byzantine validators. It lets some lock a block and nobody decide it: the leader that
- * says COMMIT is heard by some and cut off, and the honest leaders after it are not heard, until a byzantine one
- * proposes. No safety rule may depend on the network, and this is the moment at which a wrong one shows.
+ * A network that helps the Byzantine validators, by keeping a block locked but undecided. The leader's COMMIT reaches
+ * only some validators, and later honest leaders are cut off until a Byzantine one proposes. A wrong lock rule shows at
+ * that point.
  */
 export class LockAttack {
-  /** How many there were. */
+  /** The number of attacks so far. */
   count = 0;
   readonly #world: World;
   readonly #chance: RandomSource;
   readonly #coalition: Coalition;
   /** The height kept open, and since when. */
   #open: { readonly height: bigint; readonly sinceMs: number } | null = null;
-  /** The height that was looked at last: one siege for each. */
+  /** The last height considered. Each is attacked at most once. */
   #seen = 0n;
 
   constructor(world: World, chance: RandomSource, coalition: Coalition) {
@@ -31,7 +31,7 @@ export class LockAttack {
     this.#coalition = coalition;
   }
 
-  /** What of these letters is heard. */
+  /** Returns the messages that get through. */
   overhear(from: SimulatedNode, letters: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
     const message = letters[0]?.message;
     if (!message || message.type !== MESSAGE_PROPOSE || message.step < STEP_PREPARE) return letters;

@@ -1,10 +1,10 @@
 import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { Behaviour, Liar } from './liar.ts';
 
-/** Messages it keeps: enough for a few heights of the past. */
+/** The number of messages kept, which covers a few heights. */
 const KEPT = 64;
 
-/** Says again what anyone said long ago, to anyone. */
+/** Replays old messages of any author to random nodes. */
 export function replay(liar: Liar): Behaviour {
   const kept: ConsensusMessage[] = [];
   const keep = (message: ConsensusMessage) => {

@@ -1,6 +1,6 @@
 import type { Behaviour, Liar } from './liar.ts';
 
-/** Says nothing at all in every other view, whichever that is. */
+/** Sends nothing in every second view. */
 export function silent(liar: Liar): Behaviour {
   let view = '';
   let mute = false;

@@ -8,8 +8,8 @@ import {
 import type { Behaviour, Liar } from './liar.ts';
 
 /**
- * Tells a decision to one in three, its proposals to most, its votes not always: each knows something else. In some views it
- * keeps the prepareQC that it made to itself, in some it lets others lock and not decide.
+ * Sends a decision to a third of the validators and its proposals to most, and omits some votes. In some views it
+ * withholds its prepareQC, and in others it lets validators lock but not decide.
  */
 export function withhold(liar: Liar): Behaviour {
   let view = '';

@@ -1,6 +1,6 @@
 import { BEHAVIOURS, type BehaviourName } from '../byzantine/behaviours.ts';
 
-/** What can go wrong in a run, by the name that `--faults` takes. */
+/** The faults, by their names in `--faults`. */
 export const FAULTS = {
   loss: 'messages are lost',
   delay: 'messages are delayed, along with later ones on the same link',
@@ -33,7 +33,7 @@ export type Fault = keyof typeof FAULTS;
 const BYZANTINE: readonly Fault[] = [...(Object.keys(BEHAVIOURS) as BehaviourName[]), 'siege', 'twins'];
 export const ALL_FAULTS = Object.keys(FAULTS) as Fault[];
 
-/** Names for several at once. */
+/** Names for groups of faults. */
 export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {
   all: ALL_FAULTS,
   none: [],

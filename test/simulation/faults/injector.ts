@@ -17,21 +17,21 @@ import { CALM } from '../world/settings.ts';
 import type { World } from '../world/world.ts';
 import type { Fault, FaultCounts } from './faults.ts';
 
-/** Before the first of them, the network has a moment to start. */
+/** The network gets this long to start before the first fault. */
 const FIRST_MS = 500;
 
-/** The faults that come from outside of the nodes, at their times: each kind has dice of its own. */
+/** Injects the faults that are external to the nodes. Each kind has its own random stream. */
 export class FaultInjector {
   readonly world: World;
   readonly #seed: number;
   readonly #faults: ReadonlySet<Fault>;
   readonly #endMs: number;
-  /** How likely a kind of fault is part of this run: some runs have few kinds, and blocks; others have all at once. */
+  /** The probability that a kind of fault is enabled. Some runs have few kinds, and others have all. */
   readonly #density: number;
   readonly #counts: FaultCounts = {};
   readonly #siege: LockAttack | null;
   #over = false;
-  /** What befalls the next leader that says this step: few hear it. */
+  /** The pending ambush: the next leader that proposes this step reaches only a few validators. */
   #ambush: { readonly step: number; readonly chance: RandomSource; strike(leader: SimulatedNode): void } | null = null;
 
   constructor(world: World, seed: number, faults: ReadonlySet<Fault>, durationMs: number, coalition: Coalition) {
@@ -65,7 +65,7 @@ export class FaultInjector {
     return { ...this.#counts, ...Object.fromEntries(happened) };
   }
 
-  /** Calm: what is broken is repaired, and who is down starts. */
+  /** Ends all faults, and starts the stopped nodes. */
   end() {
     this.#over = true;
     this.#ambush = null;
@@ -105,7 +105,7 @@ export class FaultInjector {
         world.network.split(nodes, ({ index }) => groups.get(index)!);
       } else if (what === 2) world.isolate(chance.pick(nodes));
       else {
-        // What it has said still arrives.
+        // Messages already sent still arrive.
         const { longestDelayMs } = world.network;
         this.#lieInWait(chance, (leader) => world.after(longestDelayMs, () => !this.#over && world.isolate(leader)));
       }
@@ -122,7 +122,7 @@ export class FaultInjector {
     });
   }
 
-  /** The honest validators that stay are a connected graph by themselves, whoever else is there: that is all there has to be. */
+  /** Changes the topology. Only the honest validators that stay in the set are guaranteed to form a connected graph. */
   #links() {
     const { world } = this;
     const core = stayingHonest(world);
@@ -133,7 +133,7 @@ export class FaultInjector {
     });
   }
 
-  /** The worst moment for a leader to fall silent is when it has told a certificate to some only. */
+  /** The worst moment for a leader to fail is after it has sent a certificate to only some validators. */
   #lieInWait(chance: RandomSource, strike: (leader: SimulatedNode) => void) {
     this.#ambush = { step: chance.between(STEP_PREPARE, STEP_DECIDE + 1), chance, strike };
   }
@@ -141,7 +141,7 @@ export class FaultInjector {
   #overhear(leader: SimulatedNode, letters: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
     const ambush = this.#ambush;
     const [first, second] = letters;
-    // A broadcast; what is repeated goes to one at a time.
+    // Only a broadcast counts. Resends go to one validator at a time.
     if (!ambush || !first || !second || first.message.step !== ambush.step) return letters;
     if (first.message.type !== MESSAGE_PROPOSE) return letters;
     this.#ambush = null;
@@ -149,7 +149,7 @@ export class FaultInjector {
     return ambush.chance.sample(letters, ambush.chance.between(0, letters.length));
   }
 
-  /** Honest keys become validators and cease to be, but never so many that the byzantine ones could be too many. */
+  /** Honest keys join and leave the validator set. The Byzantine ones always stay below a third. */
   #validators() {
     const { world } = this;
     const changes = harmlessChanges(world);
@@ -200,7 +200,7 @@ export class FaultInjector {
     }
   }
 
-  /** Lets a fault happen at times drawn from its own dice. */
+  /** Injects a fault repeatedly, at times from its own random stream. */
   #often(fault: Fault, [leastMs, mostMs]: readonly [number, number], happen: (chance: RandomSource) => void) {
     const chance = RandomSource.of(this.#seed, fault);
     if (!this.#faults.has(fault) || !chance.happens(this.#density)) return;
@@ -218,7 +218,7 @@ export class FaultInjector {
   }
 }
 
-/** Transactions of which any may happen in any order. */
+/** True if these validators hold more voting power than may be faulty. */
 function mayFail(set: ValidatorSet, faulty: readonly { readonly address: Uint8Array }[]): boolean {
   return isAboveFaultThreshold(set, powerOf(set, faulty));
 }
@@ -229,7 +229,7 @@ function harmlessChanges(world: World): Uint8Array[] {
   return all.flatMap((one, index) => (staying.includes(one) ? [] : [joins(index), leaves(index)]));
 }
 
-/** So many honest validators never leave that the byzantine ones cannot be too many. */
+/** The honest validators that never leave the set, which keeps the Byzantine ones below a third. */
 function stayingValidators(world: World): Validator[] {
   const { validators } = world.keys;
   const byzantine = world.nodes.filter(({ options }) => options.liar).map(({ options }) => options);

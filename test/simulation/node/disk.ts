@@ -30,14 +30,14 @@ interface Stored {
   readonly hash: Uint8Array;
 }
 
-/** A committed block, its certificate, who decided it, and the state that this node computed of it. */
+/** A committed block, with its certificate, its validator set and the state that this node computed. */
 export interface Committed extends Stored {
   readonly commitQc: Uint8Array;
   readonly voters: ValidatorSet;
   readonly state: LedgerState;
 }
 
-/** A block as the ledger is asked for it. */
+/** The parameters of a new block. */
 export interface Plan {
   parent: Uint8Array;
   height: bigint;
@@ -47,31 +47,27 @@ export interface Plan {
   lateVotes?: Uint8Array;
 }
 
-/** Reading a block is pure, and all nodes of a world read the same bytes. */
+/** A cache of decoded blocks. All nodes of a world share the same byte arrays. */
 const READ = new WeakMap<Uint8Array, Stored>();
 
 /**
- * What outlives a crash of a simulated node: a model of the signer's record, and of what ledger and database answer by
- * their protocols. A change of the database is a transaction: it is seen once it is synced, and may or may not have
- * happened if the machine stops while it is under way.
+ * The durable state of a simulated node: the signer's record, and a model of the ledger and the database. A database
+ * change is a transaction. It is visible once synced, and may or may not survive a crash before that.
  */
 export class Disk {
   readonly record = new Durable<SafetyState>(UNSIGNED_STATE);
   readonly committed: Committed[] = [];
   readonly #staged = new Map<string, Stored>();
-  /** Of the staged blocks those that only memory has. */
+  /** The staged blocks that are only in memory. */
   readonly #fleeting = new Set<string>();
   readonly #genesis: LedgerState;
-  /** All that may be validators, by ascending address. */
+  /** All possible validators, by ascending address. */
   readonly #keys: readonly Validator[];
   readonly #headers: HeaderRules | null;
-  /** Transactions under way, in order. */
+  /** Pending transactions, in order. */
   #open: (() => void)[] = [];
 
-  /**
-   * @param keys who may become a validator later; those of the genesis are among them
-   * @param headers null for protocol version 1
-   */
+  /** @param keys all possible validators, including the genesis set @param headers null for protocol version 1 */
   constructor(genesis: ValidatorSet, keys: readonly Validator[] = genesis.list, headers: HeaderRules | null = null) {
     this.#genesis = { hash: GENESIS_HASH, validators: genesis, voters: genesis, missed: new Map() };
     this.#headers = headers;
@@ -83,7 +79,7 @@ export class Disk {
     return this.committed.at(-1)?.state ?? this.#genesis;
   }
 
-  /** Who decides, or decided, a height up to the next. */
+  /** The validator set of a height, up to the next one. */
   votersOf(height: bigint): ValidatorSet {
     return this.committed[Number(height) - 1]?.voters ?? this.state.validators;
   }
@@ -159,10 +155,7 @@ export class Disk {
     this.#staged.set(name, stored);
   }
 
-  /**
-   * Of a block that is staged, with those between the tip and it; a second time changes nothing.
-   * @throws BLOCK_NOT_STAGED, COMMIT_CONFLICT
-   */
+  /** Commits a staged block and its staged ancestors. It is idempotent. @throws BLOCK_NOT_STAGED, COMMIT_CONFLICT */
   commit(hash: Uint8Array, commitQc: Uint8Array) {
     const path = this.committable(hash);
     for (const [index, stored] of path.entries()) {
@@ -178,7 +171,7 @@ export class Disk {
     }
   }
 
-  /** The staged blocks from the tip to this one; none if it is committed already. @throws BLOCK_NOT_STAGED, COMMIT_CONFLICT */
+  /** The staged blocks from the tip to this one. @throws BLOCK_NOT_STAGED, COMMIT_CONFLICT */
   committable(hash: Uint8Array): Stored[] {
     const tip = this.#tipHash;
     const path: Stored[] = [];
@@ -218,7 +211,7 @@ export class Disk {
     return found?.bytes ?? null;
   }
 
-  /** Sends a transaction on its way; the answer ends it, and it is seen. */
+  /** Begins a transaction. The returned function commits it. */
   begin(change: () => void): () => void {
     this.#open.push(change);
     return () => {
@@ -228,7 +221,7 @@ export class Disk {
     };
   }
 
-  /** The process ended. @param happened whether a transaction under way reached the database's log */
+  /** Handles a crash. @param happened decides whether a pending transaction reached the database's log */
   interrupt(happened: () => boolean) {
     for (const change of this.#open) if (happened()) change();
     this.#open = [];

@@ -1,4 +1,4 @@
-/** A value on a disk with a cache: what is written survives the process, what is synced survives the power. */
+/** A value on a cached disk. A write survives a process crash, and a sync survives a power failure. */
 export class Durable<T> {
   #synced: T;
   #written: T;
@@ -21,7 +21,7 @@ export class Durable<T> {
     this.#synced = this.#written;
   }
 
-  /** The power fails. @param reached the cache had been written back just before */
+  /** Simulates a power failure. @param reached true if the cache had just been written back */
   lose(reached: boolean) {
     if (reached) this.#synced = this.#written;
     else this.#written = this.#synced;

@@ -24,15 +24,15 @@ import { type HostedActor, SingleThreadHost } from '../../../runtime/testing/sin
 import { Disk, GENESIS_MS } from './disk.ts';
 import { NETWORK_ID } from './keys.ts';
 
-/** What the real actors are started with. */
+/** The configurations of the real actors. */
 interface OwnConfigs {
   readonly signer: SignerStart;
   readonly consensus: ConsensusStart;
 }
 
 /**
- * One validator: the real actors signer and consensus in virtual time, with the record and the key in real files, over
- * the simulation's database and ledger. Its network is whoever holds this object.
+ * One validator with the real signer and consensus actors in virtual time. Its key and record are real files, and its
+ * database and ledger are the simulator's. The test acts as its network.
  */
 export class HostedValidator {
   readonly disk: Disk;
@@ -41,7 +41,7 @@ export class HostedValidator {
   readonly journal: string;
   /** Path of its signer's record. */
   readonly record: string;
-  /** What it has said to other validators, in order. */
+  /** The messages that it has sent, in order. */
   readonly said: ConsensusMessage[] = [];
   #network: Context<typeof p2pProtocol, unknown> | undefined;
   #probe: Context<typeof PROBE, unknown> | undefined;
@@ -59,7 +59,7 @@ export class HostedValidator {
     this.host = new SingleThreadHost(actors, { seed: 1n, startMs: GENESIS_MS });
   }
 
-  /** @param home directory of its key and its record, which a former life may have left */
+  /** @param home the directory of its key and its record, which may exist from an earlier run */
   static async start(home: string, validators: ValidatorSet, seed: Uint8Array): Promise<HostedValidator> {
     const { path } = await createKey(home, { unencrypted: true, name: 'validator', seed });
     const own: OwnConfigs = {
@@ -89,7 +89,7 @@ export class HostedValidator {
     return this.#probe!.peer(consensusProtocol);
   }
 
-  /** A message of another validator arrives, and what follows from it at once happens. */
+  /** Delivers messages of other validators, and processes their immediate effects. */
   async hear(...messages: ConsensusMessage[]): Promise<void> {
     for (const message of messages) {
       this.#network?.emit('consensusMessage', { from: message.address, message: encodeConsensusMessage(message) });
@@ -97,7 +97,7 @@ export class HostedValidator {
     }
   }
 
-  /** Lets virtual time pass until it has said such a message. @throws if it does not within `limitMs` */
+  /** Advances virtual time until it has sent a matching message. @throws after `limitMs` */
   async says(wanted: (message: ConsensusMessage) => boolean, limitMs: number): Promise<ConsensusMessage> {
     for (const endMs = this.host.clock.now() + limitMs; this.host.clock.now() < endMs; await this.host.advance(10)) {
       const found = this.said.find(wanted);
@@ -106,17 +106,14 @@ export class HostedValidator {
     throw new Error(`it did not say so within ${limitMs} ms of its time`);
   }
 
-  /**
-   * The actors die, in this order, and live again, in the order of a node: consensus waits for the signer.
-   * @param meanwhile what happens while they are dead
-   */
+  /** Kills the actors in this order, and restarts them in a node's order. @param meanwhile runs while they are down */
   async replace(names: readonly string[], meanwhile: () => void = () => undefined): Promise<void> {
     for (const name of names) await this.host.kill(name);
     meanwhile();
     for (const name of ORDER.filter((one) => names.includes(one))) await this.host.restart(name);
   }
 
-  /** Sum of a metric of one actor's present life, over the series with this label value. */
+  /** The sum of a metric of an actor's current incarnation, over the series with this label value. */
   async metric(actor: string, name: string, label = ''): Promise<number> {
     const observed = await this.answer(this.#probe!.observe());
     const metrics = observed.find((one) => one.actor === actor)?.metrics as Observation['metrics'];
@@ -125,7 +122,7 @@ export class HostedValidator {
     return wanted.reduce((sum, { value }) => sum + value, 0);
   }
 
-  /** Awaits what an actor is asked, while virtual time goes on. */
+  /** Awaits a request to an actor while virtual time advances. */
   async answer<T>(asked: Promise<T>): Promise<T> {
     asked.catch(() => undefined); // awaited below
     await this.host.advance(1);
@@ -255,7 +252,7 @@ function unreachable(): never {
   throw new CodedError('PEER_UNREACHABLE', 'nobody else has blocks');
 }
 
-/** What arrives in a frame is a view of it. */
+/** Copies the byte arrays, which are views into a frame. */
 function copied<T extends object>(fields: T): T {
   const entries = Object.entries(fields).map(([name, value]) => [
     name,

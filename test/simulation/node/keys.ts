@@ -27,11 +27,11 @@ import { hotpokt, type Rules } from '../../../actors/pocket/consensus/core/rules
 import { CodedError } from '../../../runtime/errors.ts';
 import { publicKeyOf, sign, verify } from '../../../wasm/ed25519/ed25519.ts';
 
-/** The keys of a simulated network and what checks their signatures. */
+/** The keys of a simulated network, and their signature checks. */
 export interface Keys {
-  /** Who decides the first height. */
+  /** The genesis set. */
   readonly validators: ValidatorSet;
-  /** All that may ever be validators, by ascending address. */
+  /** All possible validators, by ascending address. */
   readonly all: readonly Validator[];
   sign(address: Uint8Array, bytes: Uint8Array): Uint8Array;
   verify(address: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean;
@@ -46,11 +46,11 @@ export interface Keys {
   draw: Rules['draw'];
 }
 
-/** Who else there is, and what votes weigh. */
+/** Spare keys and voting powers. */
 export interface Membership {
-  /** Keys that are not validators in the beginning. */
+  /** The number of keys outside the genesis set. */
   readonly waiting?: number;
-  /** Power of the validator that was made as the nth; 1 unless given. */
+  /** The voting power of the nth validator. The default is 1. */
   readonly powerOf?: (index: number) => bigint;
 }
 
@@ -65,7 +65,7 @@ interface Named {
   readonly seeds: Map<string, Uint8Array>;
 }
 
-/** Networks by their size: deriving keys is a tenth of a short run. */
+/** A cache by network size, because deriving keys takes a tenth of a short run. */
 const NETWORKS = new Map<number, Named>();
 
 /** A network's validators, and the seeds of their keys by address. */
@@ -114,7 +114,7 @@ export function realKeys(count: number, membership: Membership = {}): Keys {
   };
 }
 
-/** Signatures by a keyed hash whose keys the simulation alone knows: as unforgeable in it, and a hundred times faster. */
+/** Signatures by a keyed hash. They are unforgeable within the simulation, and a hundred times faster. */
 export function modelKeys(count: number, membership: Membership = {}): Keys {
   const { all, validators, seeds } = members(count, membership);
   const signatureOf = (address: Uint8Array, bytes: Uint8Array): Uint8Array =>
@@ -166,7 +166,7 @@ export function modelKeys(count: number, membership: Membership = {}): Keys {
 
 const NOBODY = new Uint8Array(32);
 
-/** Remembers which certificates are valid: in one world, all nodes see the same objects. */
+/** Caches valid certificates. All nodes of a world share the same objects. */
 function once(check: Rules['verifyQc']): Rules['verifyQc'] {
   const valid = new WeakMap<QuorumCertificate, string>();
   return (qc, set, networkId) => {
@@ -179,7 +179,7 @@ function once(check: Rules['verifyQc']): Rules['verifyQc'] {
 
 const SETS = new WeakMap<ValidatorSet, string>();
 
-/** Sets of the same members have the same name: each node has objects of its own. */
+/** A cache key that is equal for sets with the same members, since each node has its own set objects. */
 function nameOf(set: ValidatorSet): string {
   const known = SETS.get(set);
   if (known !== undefined) return known;
@@ -201,10 +201,10 @@ export function signaturesFit(
   );
 }
 
-/** Certificates by the bytes that they were read from. */
+/** A cache of decoded certificates. */
 const READ = new WeakMap<Uint8Array, QuorumCertificate>();
 
-/** The codec, once for the same bytes: they travel by reference here. */
+/** Decodes a certificate, once for each byte array. */
 function readQc(bytes: Uint8Array): QuorumCertificate {
   const earlier = READ.get(bytes);
   if (earlier) return earlier;
@@ -220,17 +220,17 @@ export function rulesWith(keys: Keys, changes: Partial<Rules> = {}): Rules {
 
 const TEXTS = new WeakMap<Uint8Array, string>();
 
-/** An address in hex: the same few objects stand in all messages. */
+/** A cached `toHex`. All messages share a few address objects. */
 function hexOf(address: Uint8Array): string {
   const known = TEXTS.get(address) ?? toHex(address);
   TEXTS.set(address, known);
   return known;
 }
 
-/** What the shell of a node does before its core sees a message: anyone can send anything. */
+/** The checks that a node's shell makes before the core sees a message. */
 export class Door {
   readonly #keys: Keys;
-  /** Verdicts by message: all receivers get the same object. */
+  /** Results by message. All receivers get the same object. */
   readonly #known = new WeakMap<ConsensusMessage, boolean>();
   readonly #sizes = new WeakMap<ConsensusMessage, number>();
 

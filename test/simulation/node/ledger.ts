@@ -9,15 +9,15 @@ import {
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 
-/** First byte of a transaction that makes its second byte, a place in the list of all keys, a validator or none. */
+/** The first byte of a transaction that adds or removes a validator. The second byte is the index of its key. */
 const JOINS = 0xa0;
 const LEAVES = 0xa1;
 
-/** The state of the model chain: a digest of all that happened, and who decides the next height. */
+/** The state of the model chain: a digest of its history, and the next validator set. */
 export interface LedgerState {
   readonly hash: Uint8Array;
   readonly validators: ValidatorSet;
-  /** Who decided the last block. */
+  /** The validator set of the last block. */
   readonly voters: ValidatorSet;
   /** Consecutive missed blocks by hex address, of those that have any. */
   readonly missed: ReadonlyMap<string, number>;
@@ -32,8 +32,8 @@ export function leaves(index: number): Uint8Array {
 }
 
 /**
- * Executes a block. Transactions that would change nothing, or leave no validator, do nothing.
- * @param keys all that may be validators, by ascending address
+ * Executes a block. A transaction that would leave no validator has no effect.
+ * @param keys all possible validators, by ascending address
  */
 export function applyBlock(
   state: LedgerState,
@@ -55,7 +55,7 @@ export function applyBlock(
   return { hash, validators, voters: state.validators, missed: countMissedBlocks(state, header) };
 }
 
-/** Who a header proves present. All nodes of a world execute the same header object. */
+/** A cache of the validators that a header proves present. */
 const PRESENT = new WeakMap<HeaderCertificates, ReadonlySet<string>>();
 
 /** As the real ledger counts, but nobody is paused. */
@@ -76,7 +76,7 @@ export function setHash(set: ValidatorSet): Uint8Array {
   return known;
 }
 
-/** Its length goes before it, so that no two lists have one digest. */
+/** Prefixes the length, so that different lists have different digests. */
 function framed(bytes: Uint8Array): Uint8Array {
   return Uint8Array.of(bytes.length >> 8, bytes.length & 255, ...bytes);
 }

@@ -44,7 +44,7 @@ export interface NodeOptions {
   readonly address: Uint8Array;
   readonly rules: Rules;
   readonly signer: 'safe' | 'signs anything' | SignerModel;
-  /** Its key is a byzantine one: nothing that it does breaks an invariant. */
+  /** True if its key is Byzantine. Invariants are not checked for it. */
   readonly liar: boolean;
   /** How far its clock is off, in ms. */
   readonly skewMs: number;
@@ -55,7 +55,7 @@ export interface NodeOptions {
   readonly broadcastsNewRound?: boolean;
   /** Sends its votes only to leaders, and counts them only as one, as releases before 0.6 do. */
   readonly isOlderRelease?: boolean;
-  /** Opens what its lives leave to each other; without, each begins anew. */
+  /** Opens its journal. Without one, each restart begins from the signer's record. */
   readonly journal?: () => Journal;
 }
 
@@ -65,24 +65,24 @@ export interface SimulatedMessage {
   readonly message: ConsensusMessage;
 }
 
-/** What every message says. */
+/** The fields that every message has. */
 type MessagePlace = Pick<ConsensusMessage, 'type' | 'height' | 'round' | 'step' | 'blockHash'>;
 
-/** What a byzantine node does with what its core says, hears and serves. */
+/** Hooks with which a Byzantine node alters what its core sends, receives and serves. */
 export interface Mask {
   says(letters: readonly SimulatedMessage[]): readonly SimulatedMessage[];
   hears(message: ConsensusMessage): void;
-  /** What it makes of the words of another one that it is to pass on; null: nothing. */
+  /** Replaces a message that the node forwards. Null drops it. */
   passes(message: ConsensusMessage): ConsensusMessage | null;
-  /** @param height that it has reached */
+  /** @param height its real height */
   claims(height: bigint): bigint;
   serves(blocks: readonly SyncedBlock[], asked: BlockRange): SyncedBlock[];
 }
 
-/** Blocks that somebody asks for. */
+/** The blocks of a sync request. */
 export type BlockRange = Pick<Extract<PeerRequest, { kind: 'fetchBlocks' }>, 'height' | 'count'>;
 
-/** How a node ends: its consensus actor alone, its process, or its machine, which forgets what is not synced. */
+/** What crashes: the consensus actor, the process, or the machine, which loses unsynced data. */
 export type Crash = 'actor' | 'process' | 'power';
 
 /** The world around a node. */
@@ -91,13 +91,13 @@ export interface NodeEnvironment {
   readonly keys: Keys;
   readonly settings: WorldSettings;
   readonly headers: HeaderRules;
-  /** What its own actors do, and what its crash leaves. */
+  /** The randomness of its own actors and crashes. */
   readonly chance: RandomSource;
   readonly trouble: number;
   readonly intercept: (node: SimulatedNode, effect: Effect) => boolean;
   after(delayMs: number, run: () => void): void;
   post(from: SimulatedNode, letters: readonly SimulatedMessage[]): void;
-  /** Passes on what another one said, to those who miss it. */
+  /** Forwards another validator's message to the peers that want it. */
   relay(by: SimulatedNode, message: ConsensusMessage, from: Uint8Array): void;
   started(node: SimulatedNode): void;
   /** True if one of these validators signed it. */
@@ -112,7 +112,7 @@ export interface NodeEnvironment {
   stepped(node: SimulatedNode, what: string, message: ConsensusMessage | null): void;
 }
 
-/** Services answer in the order in which they are asked, as actors do. */
+/** Like actors, services respond in request order. */
 type Service = 'signer' | 'utility' | 'persistence' | 'network';
 const SERVICE: Record<CoreRequest['kind'], Service> = {
   sign: 'signer',
@@ -135,11 +135,11 @@ const SERVICE: Record<CoreRequest['kind'], Service> = {
   restoreEnd: 'persistence',
 };
 
-/** How long a healthy disk takes to sync: something small, and a block. */
+/** A healthy disk's sync time for a small write, and for a block. */
 const SYNC_MS = [1, 8] as const;
 const COMMIT_MS = [20, 40] as const;
 
-/** Something that a service has begun: what it answers once it is on the disk. */
+/** A request in progress. A durable one responds only after the disk has synced. */
 interface Work {
   readonly durable: boolean;
   finish(): Input;
@@ -153,7 +153,7 @@ export class SimulatedNode {
   readonly name: string;
   readonly facts: CoreEvent[] = [];
   readonly evidence: Evidence[] = [];
-  /** Whom it told p2p of for what is provably false. */
+  /** The peers that it reported to p2p for provably false data. */
   readonly accused: Uint8Array[] = [];
   state: State | null = null;
   mask: Mask | null = null;
@@ -163,9 +163,9 @@ export class SimulatedNode {
   readonly #world: NodeEnvironment;
   readonly #signer: SignerModel;
   readonly #busyUntilMs = new Map<Service, number>();
-  /** The latest token of each. */
+  /** The latest token of each timer. */
   readonly #timers = new Map<TimerName, number>();
-  /** What the actors of an ended process had under way happens no more. */
+  /** Counts process crashes, which cancel the pending work of all actors. */
   #process = 0;
   #journal: Journal | null = null;
 
@@ -184,7 +184,7 @@ export class SimulatedNode {
     return this.state !== null;
   }
 
-  /** What it remembers to have signed. */
+  /** The signer's record. */
   get record(): SafetyState {
     return this.disk.record.value;
   }
@@ -224,7 +224,7 @@ export class SimulatedNode {
     this.#take(input);
   }
 
-  /** @param from who brings it */
+  /** @param from the peer that delivers it */
   receive(message: ConsensusMessage, from: Uint8Array) {
     if (!this.state || isStale(this.state, message)) return;
     const isForLeader = message.type === MESSAGE_VOTE && message.step !== STEP_COMMIT;
@@ -245,7 +245,7 @@ export class SimulatedNode {
     this.#perform(effects);
   }
 
-  /** A message with a signature of its key, whatever its signer would say. */
+  /** Signs a message with this node's key, bypassing its signer. */
   forge(content: MessagePlace & Partial<ConsensusMessage>): ConsensusMessage {
     const message = { block: null, justify: null, proof: null, timeout: null, ...content, networkId: NETWORK_ID };
     return { ...message, address: this.options.address, signature: this.#world.sign(this, message) };
@@ -316,13 +316,13 @@ export class SimulatedNode {
     this.#world.post(this, this.mask ? this.mask.says(letters) : letters);
   }
 
-  /** A service takes the question when it has done what it was asked before, and syncs before it answers. */
+  /** A service handles requests in order, and syncs before it responds. */
   #serve(id: number, ask: CoreRequest) {
     const world = this.#world;
     const { chance } = world;
     const service = SERVICE[ask.kind];
     const beginMs = Math.max(world.nowMs, this.#busyUntilMs.get(service) ?? 0) + chance.between(0, 8);
-    // A block is more than a record: the leader says DECIDE while it commits.
+    // A commit takes longer than a signature, so the leader sends DECIDE while it commits.
     const [leastMs, mostMs] = ask.kind === 'commit' ? COMMIT_MS : SYNC_MS;
     const syncMs = chance.between(leastMs, mostMs) + this.slownessMs;
     if (service !== 'network') this.#busyUntilMs.set(service, beginMs + syncMs);
@@ -426,7 +426,7 @@ export class SimulatedNode {
     };
   }
 
-  /** What a disk does by itself with what nobody syncs. */
+  /** The kernel eventually writes back unsynced data. */
   #syncLater() {
     const process = this.#process;
     this.#world.after(this.#world.chance.between(100, 3_000), () => {
@@ -439,7 +439,7 @@ function fixed(answer: Input): Work {
   return { durable: false, finish: () => answer };
 }
 
-/** What throws is answered as a failure. */
+/** Turns an error into a failure response. */
 function attempt(id: number, run: () => Work): Work {
   try {
     return run();

@@ -6,24 +6,20 @@ import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { NETWORK_ID } from './keys.ts';
 
-/** What of its node's chain a signer needs. */
+/** The part of the chain that a signer reads. */
 export interface Chain {
   votersOf(height: bigint): ValidatorSet;
 }
 
-/** How a simulated node decides what it signs, and when the signature leaves. */
+/** How a simulated node decides what to sign, and when it releases the signature. */
 export interface SignerModel {
-  /**
-   * @param bytes what would be signed
-   * @param chain who decides a height, as far as this node knows
-   * @throws SIGN_*, QC_*
-   */
+  /** @param bytes the bytes to sign @throws SIGN_*, QC_* */
   decide(state: SafetyState, request: SignRequest, bytes: Uint8Array, chain: Chain): Decision;
-  /** The record is on the disk before the signature leaves. */
+  /** True if the record is synced before the signature is released. */
   readonly persistsFirst: boolean;
 }
 
-/** The signer of a node: its real rules, and the check of the certificate that its actor adds to them. */
+/** The real signer rules, with the certificate check that the signer actor adds. */
 export function safeSigner(rules: Rules): SignerModel {
   return {
     persistsFirst: true,
@@ -35,14 +31,14 @@ export function safeSigner(rules: Rules): SignerModel {
   };
 }
 
-/** A QC can release a lock: whether it is one is not taken on trust. @throws QC_* */
+/** A QC can release a lock, so the signer verifies it. @throws QC_* */
 export function verifyJustify(rules: Rules, { justify }: SignRequest, chain: Chain) {
   if (!justify) return;
   const qc = rules.decodeQc(justify);
   rules.verifyQc(qc, chain.votersOf(qc.height), NETWORK_ID);
 }
 
-/** A byzantine node's: signs whatever its core wants, and remembers nothing. */
+/** A Byzantine signer, which signs every request and records nothing. */
 export const signsAnything: SignerModel = {
   persistsFirst: true,
   decide: () => ({ kind: 'sign', next: () => UNSIGNED_STATE }),

@@ -13,7 +13,7 @@ interface Surroundings {
   after(delayMs: number, run: () => void): void;
 }
 
-/** Announces a committed block to the connected nodes outside the validator set, and pushes it to those that chose this source. */
+/** Announces a block to connected full nodes, and pushes it to those that chose this source. */
 export function announceBlock(world: Surroundings, server: SimulatedNode, height: bigint) {
   const { network } = world;
   const { address: from } = server.options;

@@ -4,8 +4,8 @@ import type { RandomSource } from './random-source.ts';
 export type Link<N> = readonly [N, N];
 
 /**
- * Draws who is connected with whom. The core is a connected graph by itself; everyone else is connected with one of it. Some can
- * only dial, so that there is no line between two of them but those that the graph needs.
+ * A random topology. The core nodes form a connected graph, and every other node links to one of them. Nodes that can
+ * only dial have no links to each other, except those that the graph needs.
  */
 export function drawLinks<N>(chance: RandomSource, core: readonly N[], others: readonly N[]): Link<N>[] {
   const links: Link<N>[] = [];

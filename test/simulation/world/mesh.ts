@@ -9,7 +9,7 @@ interface Neighbour extends Forwarder {
   readonly node: SimulatedNode;
 }
 
-/** What p2p does where not all nodes are connected: it tells who is there and who is missed, and finds ways around. */
+/** Models p2p in a sparse network: it reports connected peers and wanted authors, and picks forwarders. */
 export class Mesh {
   readonly #network: Network;
   readonly #neighbours = new Map<SimulatedNode, readonly Neighbour[]>();
@@ -26,7 +26,7 @@ export class Mesh {
       const reached = nodes.filter((other) => other !== node && this.#network.areConnected(node, other));
       const wants = new Set(missed.map(({ options }) => toHex(options.address)));
       for (const { options } of reached) wants.delete(toHex(options.address));
-      // Half of the liars say that they are connected with everybody.
+      // Half of the liars claim to be connected to every node.
       return { node, wants: node.options.liar && node.index % 2 === 0 ? new Set() : wants };
     });
     for (const node of nodes) {
@@ -38,7 +38,7 @@ export class Mesh {
     for (const node of nodes) this.introduce(node);
   }
 
-  /** Tells a node who is connected with it, and whose words they miss. */
+  /** Tells a node its peers, and the authors that they want forwarded. */
   introduce(node: SimulatedNode) {
     const neighbours = this.#neighbours.get(node);
     if (!neighbours) return;
@@ -48,12 +48,12 @@ export class Mesh {
     node.input({ kind: 'wanted', addresses: [...wanted].map((address) => Buffer.from(address, 'hex')) });
   }
 
-  /** Whom a node tells what it has to say to an address that it is not connected with. */
+  /** The peers through which a node sends to an address that it is not connected to. */
   waysTo(from: SimulatedNode, address: Uint8Array): SimulatedNode[] {
     return selectForwarders(this.#neighbours.get(from) ?? [], toHex(address), false).map(({ node }) => node);
   }
 
-  /** Who wants the words of an author from this node; not who brought them. */
+  /** The peers that want an author's messages from this node, except the one that delivered the message. */
   wanting(by: SimulatedNode, author: Uint8Array, from: Uint8Array): SimulatedNode[] {
     const name = toHex(author);
     return (this.#neighbours.get(by) ?? [])

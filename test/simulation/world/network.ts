@@ -4,29 +4,29 @@ import { CALM, type NetworkConditions } from './settings.ts';
 import type { Timeline } from './timeline.ts';
 import { WideArea, type WideAreaProfile } from './wide-area.ts';
 
-/** What stands between two nodes: their indices in the world. */
+/** One end of a link: a node's index in the world. */
 interface End {
   readonly index: number;
 }
 
-/** Far more nodes than a world has: makes one number of a pair. */
+/** An upper bound on node indexes, for encoding a pair as one number. */
 const NODES_MAX = 1_024;
 /** A message between nearby nodes takes less than this, unless a fault delays it. */
 const NEARBY_MS = 30;
 
-/** Ways between nodes: each delivers in the order of sending, unless the weather says otherwise, and may be cut. */
+/** The links between nodes. Each direction can be cut, and delivers in order unless a fault reorders it. */
 export class Network {
   weather: NetworkConditions = { ...CALM };
   /** What happened to messages so far. */
   readonly counts = { lost: 0, delayed: 0, duplicated: 0, reordered: 0, cut: 0 };
-  /** Whether a message gets onto the way at all. */
+  /** Returns false to drop a message before it is sent. */
   filter: (from: End, to: End, message: ConsensusMessage) => boolean = () => true;
   readonly #timeline: Timeline;
   readonly #chance: RandomSource;
-  /** When the last message of a way arrives. */
+  /** When the last message on each link arrives. */
   readonly #busyMs = new Map<number, number>();
   readonly #cut = new Set<number>();
-  /** Who is connected with whom, both ways; null: everyone with everyone. */
+  /** The links, in both directions. Null means a full mesh. */
   #links: ReadonlySet<number> | null = null;
   #wideArea: WideArea | null = null;
 
@@ -68,7 +68,7 @@ export class Network {
     this.#cut.clear();
   }
 
-  /** Both of them hear each other only within a group; whoever is in none is alone. */
+  /** Partitions the nodes into groups. A node without a group is isolated. */
   split(nodes: readonly End[], groupOf: (node: End) => number) {
     this.heal();
     for (const from of nodes) {

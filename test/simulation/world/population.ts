@@ -12,20 +12,20 @@ import type { NodeOptions } from '../node/node.ts';
 import { RandomSource } from './random-source.ts';
 import type { World } from './world.ts';
 
-/** Within this, two clocks differ by less than a validator tolerates (TEST_SETTINGS.maxClockDriftMs), drift included. */
+/** Two clocks then differ by less than TEST_SETTINGS.maxClockDriftMs, drift included. */
 const SKEW_MS = 2_000;
-/** A hundred times what a bad quartz does. */
+/** A hundred times the drift of a bad quartz clock. */
 const DRIFT = 0.01;
 
 export interface Population {
   readonly coalition: Coalition;
-  /** Faults that nodes are born with. */
+  /** The faults that are assigned to nodes at the start. */
   readonly counts: FaultCounts;
 }
 
 /**
- * The nodes of a seed: at most a third of the keys, less one, are byzantine.
- * @param broadcast all of them broadcast every NEWROUND
+ * Creates the nodes of a seed. Less than a third of the voting power is Byzantine.
+ * @param broadcast all nodes broadcast every NEWROUND
  */
 export function populate(
   world: World,
@@ -44,7 +44,7 @@ export function populate(
   const releases = RandomSource.of(seed, 'mixed');
   const olderShare = faults.has('mixed') ? releases.pick([0, 0, 0.3, 0.7]) : 0;
   list.forEach(({ address }, index) => {
-    // Drawn whether used or not: another fault less must not set other clocks.
+    // Always drawn, so that removing a fault does not change the other clocks.
     const skewMs = clocks.between(-SKEW_MS, SKEW_MS);
     const drift = (clocks.between(-100, 101) / 100) * DRIFT;
     const skewed = faults.has('skew');
@@ -83,7 +83,7 @@ export function populate(
   return { coalition, counts };
 }
 
-/** Which of the keys are byzantine, and how: as many as may be, or fewer. */
+/** Picks the Byzantine keys, up to the tolerated number, and their roles. */
 function byzantineRoles(
   seed: number,
   { all, validators }: Keys,
@@ -105,7 +105,7 @@ function byzantineRoles(
   return roles;
 }
 
-/** One role in five is that of twins; the others have one to four behaviours. */
+/** One Byzantine key in five runs as twins. The others get one to four behaviours. */
 function rolesOf(seed: number, index: number): Fault[] {
   const chance = RandomSource.of(seed, `role ${index}`);
   if (chance.happens(0.2)) return ['twins'];

@@ -1,14 +1,14 @@
 import type { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
 
-/** What the network and the actors do to messages; probabilities from 0 to 1. */
+/** Probabilities of faults, from 0 to 1. */
 export interface NetworkConditions {
   loss: number;
   duplication: number;
-  /** How likely a message takes up to a second more, and all that follow it on that way wait for it. */
+  /** A message takes up to a second longer, and delays those behind it on the link. */
   lateness: number;
-  /** How likely a message overtakes those sent before it. */
+  /** A message overtakes those sent before it. */
   reordering: number;
-  /** How likely an actor answers with an unexpected error. */
+  /** An actor responds with an unexpected error. */
   trouble: number;
 }
 

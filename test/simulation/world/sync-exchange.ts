@@ -14,8 +14,8 @@ interface Surroundings {
 const OVERHEAD_BYTES = 100;
 
 /**
- * Runs a sync request. A nearby peer responds at once. On a wide-area link, one round trip opens the stream and another carries
- * the request and the response, which queues behind the link's other traffic.
+ * Runs a sync request. A nearby peer responds at once. On a wide-area link, one round trip opens the stream and another
+ * carries the request and the response, which queues behind the link's other traffic.
  * @param server undefined if no such peer is running and connected
  */
 export function exchangeSync(

@@ -6,7 +6,7 @@ interface Task {
   readonly run: () => void;
 }
 
-/** Virtual time: what is due, in order of time and then of entry, in a binary heap. */
+/** Virtual time: a binary heap of events, ordered by time and then by insertion. */
 export class Timeline {
   nowMs = GENESIS_MS;
   readonly #tasks: Task[] = [];

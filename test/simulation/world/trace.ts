@@ -1,7 +1,7 @@
 import { type ConsensusMessage, MESSAGE_VOTE } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { GENESIS_MS } from '../node/disk.ts';
 
-/** What is printed of a run that failed. */
+/** The number of events kept for a failure report. */
 const KEPT = 400;
 const STEPS = ['', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'];
 
@@ -12,7 +12,7 @@ interface Entry {
   readonly message: ConsensusMessage | null;
 }
 
-/** The history of a run: the digest of all of it, and the end in words. */
+/** The history of a run: a digest of all events, and the last ones as text. */
 export class Trace {
   readonly #entries: Entry[] = [];
   #next = 0;
@@ -28,7 +28,7 @@ export class Trace {
     this.#next = (this.#next + 1) % KEPT;
   }
 
-  /** Two runs with one digest were the same. 16 hex digits. */
+  /** 16 hex digits. Equal digests mean equal runs. */
   digest(): string {
     return [this.#a, this.#b].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('');
   }
@@ -60,7 +60,7 @@ function word(bytes: Uint8Array): number {
   return (bytes[0]! << 24) | (bytes[1]! << 16) | (bytes[2]! << 8) | bytes[3]!;
 }
 
-/** A message as people speak of it: `PREPARE vote 3/1 for 9fc2a0`. */
+/** Formats a message: `PREPARE vote 3/1 for 9fc2a0`. */
 function inWords({ type, height, round, step, blockHash }: ConsensusMessage): string {
   const what = `${STEPS[step]} ${type === MESSAGE_VOTE ? 'vote' : 'proposal'} ${height}/${round}`;
   return blockHash ? `${what} for ${Buffer.from(blockHash.subarray(0, 3)).toString('hex')}` : what;

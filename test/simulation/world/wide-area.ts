@@ -1,7 +1,7 @@
 import { RandomSource } from './random-source.ts';
 import type { Timeline } from './timeline.ts';
 
-/** The least and the most, both included. */
+/** An inclusive range. */
 export type Range = readonly [number, number];
 
 /** Each pair of nodes draws its own link from these ranges. */

@@ -34,7 +34,7 @@ import { Trace } from './trace.ts';
 
 const PADDING_TRANSACTION_BYTES = 1_000;
 
-/** Virtual time, the network, the nodes on it, and the judge of all they do. One seed, one run. */
+/** Virtual time, the network, its nodes and the invariant checker. A seed determines the whole run. */
 export class World implements NodeEnvironment {
   readonly keys: Keys;
   readonly settings: WorldSettings;
@@ -45,20 +45,20 @@ export class World implements NodeEnvironment {
   readonly judge: InvariantChecker;
   readonly trace = new Trace();
   readonly nodes: SimulatedNode[] = [];
-  /** Inputs that cores took. */
+  /** Inputs that the cores processed. */
   steps = 0;
   /** Consensus messages that were sent, counted once for each receiver. */
   readonly sent = { messages: 0, bytes: 0 };
-  /** How likely one of two nodes with one key does not hear what is sent to the key: each gets about half. */
+  /** The probability that a twin misses a message sent to its key. */
   twinDeafness = 0.4;
   /** Decides whether an effect happens; a test may crash nodes in it. */
   intercept: (node: SimulatedNode, effect: Effect) => boolean = () => true;
-  /** Sees what a node posts, and says which of it gets as far as the network. */
+  /** Filters the messages that a node sends, before they reach the network. */
   overhear: (node: SimulatedNode, letters: readonly SimulatedMessage[]) => readonly SimulatedMessage[] = (_, letters) =>
     letters;
   readonly #timeline = new Timeline();
   readonly #door: Door;
-  /** Who hears what is sent to an address: addresses are objects that all of a world share. */
+  /** The streams that have carried each proposal's block. */
   readonly #blockStreams = new WeakMap<ConsensusMessage, Set<string>>();
   readonly #receivers = new WeakMap<Uint8Array, readonly SimulatedNode[]>();
   /** What the next proposer puts into its block. */
@@ -90,7 +90,7 @@ export class World implements NodeEnvironment {
     return this.nodes.filter(({ options }) => !options.liar);
   }
 
-  /** Before the first message is sent. Nodes are named a to z, then n27 and up, by address. A twin has a stroke. */
+  /** Call before the first message. Nodes are named by address: a to z, then n27 and up. A twin of b is b'. */
   add(options: NodeOptions): SimulatedNode {
     const place = this.keys.all.findIndex(({ address }) => equalBytes(address, options.address));
     const letter = 'abcdefghijklmnopqrstuvwxyz'[place] ?? `n${place + 1}`;
@@ -118,7 +118,7 @@ export class World implements NodeEnvironment {
     }
   }
 
-  /** These nodes hear each other, and the others each other. */
+  /** Partitions these nodes from the others. */
   isolate(...nodes: SimulatedNode[]) {
     this.network.split(this.nodes, (node) => (nodes.includes(this.nodes[node.index]!) ? 1 : 0));
   }

@@ -16,10 +16,10 @@ export const MAX_LATE_HEIGHTS = 128;
 /** Gossip completes a checkpoint well within this time. After it, peers are asked, with exponential backoff. */
 const FIRST_REPAIR_MS = 1_000;
 const LAST_REPAIR_MS = 16_000;
-/** How long an incomplete height stays open outside the window. A client cannot pass a change of the set without its checkpoint. */
+/** How long an incomplete height stays open outside the window. Clients need every set change's checkpoint. */
 const PATIENCE_MS = { change: 600_000, requested: 30_000 };
 
-/** Why a height is opened. For a `peer`, this node only signs: if it asked peers too, two nodes could keep each other busy for ever. */
+/** Why a height is opened. For a `peer` it is only signed, or two nodes could request it from each other forever. */
 export type Reason = 'recent' | 'wanted' | 'peer';
 
 /** A decided block, ready to be signed. */
@@ -131,7 +131,7 @@ export class Collector {
     return vote === null ? [judged(source, 'invalid')] : this.#judge({ ...source, vote });
   }
 
-  /** Takes a peer's response to a request for a height. The first invalid vote ends it, which bounds the cost of a lie. */
+  /** Takes a peer's votes for a height. It stops at the first invalid one, which bounds the cost of a lie. */
   receiveResponse(height: bigint, votes: readonly Uint8Array[], peerId: string): Effect[] {
     const source = { peerId, id: null };
     const effects: Effect[] = [];

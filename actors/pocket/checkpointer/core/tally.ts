@@ -8,7 +8,7 @@ import {
   verifyCheckpointVote,
 } from '../../chain/ibc/checkpoint-vote.ts';
 
-/** `invalid`: forged, or not by a validator of the height. `false`: a validator's real signature over another checkpoint. */
+/** `invalid`: forged, or not by a validator of the height. `false`: a real signature over another checkpoint. */
 export type VoteResult = 'counted' | 'unneeded' | 'invalid' | 'false';
 
 /** The verified votes for one checkpoint. */

@@ -17,7 +17,7 @@ export interface CommittedHeader {
   readonly commitQc: Uint8Array;
 }
 
-/** Reads decided blocks from persistence and stores their checkpoints. A validator set crosses threads once, not with each block. */
+/** Reads decided blocks and stores their checkpoints. Each validator set crosses threads only once. */
 export class BlockSource {
   readonly #persistence: Peer<PersistenceProtocol>;
   /** By the hex hash in headers. */

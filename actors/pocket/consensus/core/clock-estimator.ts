@@ -6,7 +6,7 @@ const SAMPLES = 4;
 const MAX_AGE_MS = 1_800_000;
 /** A smaller offset cannot be told from the time that a block travels. */
 const MIN_TOLERANCE_MS = 2_000;
-/** An offset is an error once it has been steady for this many timestamps and this long. Delays vary, and a clock does not. */
+/** An offset counts as a clock error once it is steady for this many timestamps and this long. Delays vary. */
 const STEADY_SAMPLES = 5;
 const STEADY_MS = 5_000;
 
@@ -26,8 +26,8 @@ export interface LocalTime {
 }
 
 /**
- * Estimates the offset of the local clock as the median over recent proposers, so a minority cannot move it. Their clocks are
- * kept relative to the monotonic clock, so setting the local clock changes the estimate at once.
+ * Estimates the offset of the local clock as the median over recent proposers, so a minority cannot move it. Their
+ * clocks are kept relative to the monotonic clock, so setting the local clock changes the estimate at once.
  */
 export class ClockEstimator {
   /** Least recent first. An origin is the proposer's time at monotonic zero, less the delay of its block. */

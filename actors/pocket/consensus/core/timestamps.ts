@@ -11,7 +11,7 @@ export function reportProposedTimestamp(s: State, header: Header, isRejected: bo
   if (!isRejected || countOthers(s) > 1) reportTimestamp(s, header);
 }
 
-/** Reports another validator's timestamp. A block that may be old says nothing about the clock, but one from the future does. */
+/** Reports another validator's timestamp. A possibly old block counts only if its time is in the future. */
 export function reportTimestamp(s: State, { proposerAddress, timestamp_ms }: Header) {
   const proposer = toHex(proposerAddress);
   if (proposer === s.selfHex || (mayBeOld(s) && timestamp_ms <= wallClockMs(s))) return;

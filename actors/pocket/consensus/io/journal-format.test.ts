@@ -6,7 +6,7 @@ import type { Input } from '../core/input.ts';
 import type { JournaledInput } from '../core/recovery.ts';
 import { decodeHead, decodeInput, encodeHead, encodeInput, type Head, scanRecords } from './journal-format.ts';
 
-/** A record as code writes it; fast-check makes some without a prototype. */
+/** Like fc.record, but always with a prototype. */
 function record<T>(fields: { [K in keyof T]: fc.Arbitrary<T[K]> }): fc.Arbitrary<T> {
   return fc.record(fields, { noNullPrototype: true }) as fc.Arbitrary<T>;
 }
@@ -62,7 +62,7 @@ const taken: fc.Arbitrary<JournaledInput> = record({
   number: fc.nat(),
   input,
 });
-/** The form of a memory does not matter here: any tree of what a state is made of. */
+/** Any tree of the value types that a checkpoint contains. */
 const tree = fc.letrec((tie) => ({
   node: fc.oneof(
     { depthSize: 'small' },
@@ -81,7 +81,7 @@ function encode(one: { head: Head; inputs: readonly JournaledInput[] }): Buffer 
   return Buffer.concat([encodeHead(one.head), ...one.inputs.map((each, index) => encodeInput(index + 1, each))]);
 }
 
-/** What is read of a journal must be what was written, from its beginning on. */
+/** Asserts that the records read are a prefix of those written. */
 function assertPrefix(read: Uint8Array, written: { head: Head; inputs: readonly JournaledInput[] }): number {
   const { payloads, whole } = scanRecords(read);
   const [first, ...others] = payloads;
@@ -110,7 +110,7 @@ test('a journal truncated at any offset yields the complete records and their en
       const count = assertPrefix(cut, one);
       const { whole } = scanRecords(cut);
       assert.equal(assertPrefix(cut.subarray(0, whole), one), count, 'what is left after the cut is whole');
-      // Whatever lies behind it: zeros of a file that was made longer before it was written, or anything else.
+      // The tail may be zeros, from a file that was extended before it was written, or garbage.
       assert.equal(assertPrefix(Buffer.concat([cut.subarray(0, whole), new Uint8Array(64)]), one), count);
       assert.equal(assertPrefix(Buffer.concat([cut.subarray(0, whole), garbage]), one), count);
     }),

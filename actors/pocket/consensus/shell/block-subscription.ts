@@ -3,7 +3,7 @@ import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { State } from '../core/state.ts';
 import type { SyncPeer } from '../core/sync/state.ts';
 
-/** Keeps p2p's subscriptions to announcements in line with the core: on for a full node, with blocks from its source. */
+/** Keeps p2p's subscriptions in line with the core: announcements for a full node, and blocks from its source. */
 export class BlockSubscription {
   readonly #p2p: Peer<P2pProtocol>;
   /** What p2p knows. */

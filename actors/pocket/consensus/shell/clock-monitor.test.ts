@@ -8,7 +8,7 @@ import { ClockMonitor } from './clock-monitor.ts';
 
 const DELAY_MS = 200;
 
-/** A node that gets a block every second from the other validators in turn. @param errorsMs how far each one's clock is ahead */
+/** A node that gets a block every second from each validator in turn. @param errorsMs their clock offsets */
 function nodeAmong(errorsMs: readonly number[]) {
   const clock = new VirtualClock(1_000_000);
   const { log, lines } = recordLog();

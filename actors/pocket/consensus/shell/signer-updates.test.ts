@@ -17,14 +17,14 @@ interface Body {
 }
 type Answers = Record<string, (body: Body) => unknown>;
 
-/** Of a height, as far as the stand-ins look at it. */
+/** A placeholder certificate that encodes only its height. */
 function certificate(height: number): Uint8Array {
   const qc = new Uint8Array(4);
   new DataView(qc.buffer).setUint32(0, height);
   return qc;
 }
 
-/** A peer that is away while `fails` names a code. */
+/** A mock actor that fails with the code in `fails` while it is set. */
 function standIn(answers: Answers) {
   const peer = {
     fails: '',

@@ -70,13 +70,13 @@ export class SignerUpdates {
     return this.#toFollow;
   }
 
-  /** Like `follow`, but does not wait for an unreachable signer: it refuses what it cannot verify, and the core retries. */
+  /** Like `follow`, without waiting for an unreachable signer. It refuses unknown sets, and the core retries. */
   async followBriefly(): Promise<void> {
     const { clock } = this.#parts;
     await Promise.race([this.follow(), new Promise<void>((resolve) => clock.after(FOLLOW_TIMEOUT_MS, resolve))]);
   }
 
-  /** Reports committed blocks. The signer must know the next validator set before it is asked to sign at that height. */
+  /** Reports committed blocks. The signer must know the next validator set before it signs at that height. */
   async onCommitted(headers: readonly Header[]): Promise<void> {
     if (headers.some(changesValidators)) await this.followBriefly();
   }

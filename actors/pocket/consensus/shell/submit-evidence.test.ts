@@ -23,7 +23,7 @@ const statement = (block: number): Statement => ({
 });
 const evidence: Evidence = { first: statement(1), second: statement(2), address: new Uint8Array(20) };
 
-/** Accuses before a ledger that refuses with these codes, one after the other. @returns what it was asked, at last with success */
+/** Submits evidence to a ledger that fails with these codes, then succeeds. @returns its requests */
 async function asked(codes: string[], heights = 1_000): Promise<number> {
   const clock = new VirtualClock();
   let asks = 0;

@@ -1,8 +1,9 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 
 /**
- * Sorts addresses along a ring of their hashes, starting after this node's own. Nodes that share a list and start together then
- * dial different peers at any moment, and of each pair one dials early and the other late, when it is already connected.
+ * Sorts addresses along a ring of their hashes, starting after this node's own. Nodes that share a list and start
+ * together then dial different peers at any moment, and of each pair one dials early and the other late, when it is
+ * already connected.
  * @param own this node's address, without a peer id
  * @param addressOf returns an item's address, without a peer id
  */

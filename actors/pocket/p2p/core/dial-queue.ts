@@ -2,7 +2,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 
 /** Handshakes share one thread, so starting more at once only makes each of them slower. */
 export const MAX_ACTIVE_DIALS = 4;
-/** A dial that has no TCP connection by then continues without its slot, so that unreachable hosts do not hold up others. */
+/** A dial without a TCP connection by then gives up its slot, so that unreachable hosts do not delay others. */
 export const SLOT_MS = 2_000;
 
 /** It must not reject. It calls `onConnected` when its handshake begins, and then keeps its slot to the end. */

@@ -6,14 +6,14 @@ export interface KnownConnection {
 }
 
 /**
- * Connections opened within this time of each other are a simultaneous dial, and both ends see both. A later dial means that
- * the dialler has lost the old connection.
+ * Connections opened within this time of each other are a simultaneous dial, and both ends see both. A later dial means
+ * that the dialler has lost the old connection.
  */
 const SIMULTANEOUS_MS = 10_000;
 
 /**
- * Chooses which connection to a peer to keep, so that both ends agree: after a simultaneous dial, the one dialled by the
- * smaller peer id; otherwise the newer one.
+ * Chooses which connection to a peer to keep, so that both ends agree: after a simultaneous dial, the one dialled by
+ * the smaller peer id; otherwise the newer one.
  */
 export function chooseConnection(self: string, peer: string, connections: readonly KnownConnection[]): string {
   const byAge = [...connections].sort((a, b) => a.openedMs - b.openedMs);

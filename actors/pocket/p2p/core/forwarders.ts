@@ -9,8 +9,8 @@ const MAX_WAYS = 3;
 
 /**
  * Chooses the peers that forward a message to a validator this node is not connected to. A small message goes to all,
- * because any one may lie about its connections or drop it. A large one was already broadcast, and goes to a few peers that
- * are connected to the validator.
+ * because any one may lie about its connections or drop it. A large one was already broadcast, and goes to a few peers
+ * that are connected to the validator.
  */
 export function selectForwarders<W extends Forwarder>(
   peers: readonly W[],

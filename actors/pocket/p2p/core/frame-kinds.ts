@@ -22,7 +22,7 @@ export const FRAME_HAVE = 10;
 export const FRAME_WANT = 11;
 /** A consensus message whose certificate is replaced by its hash. */
 export const FRAME_BRIEF = 12;
-/** The hello of a sentry: a list of a plain hello and the certificates that it carries. This and the following need version 1.3. */
+/** A sentry's hello: a plain hello and the certificates that it carries. This and later kinds need version 1.3. */
 export const FRAME_SENTRY_HELLO = 13;
 /** The hash and size of a consensus message that the sender has for the receiver. */
 export const FRAME_OFFER = 14;

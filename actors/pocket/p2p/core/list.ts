@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { toArrays } from '../../../../wasm/slices.ts';
 import { LENGTH_BYTES, splitByteList } from '../../chain/encoding/byte-list.ts';
 
-/** Limits of a `ByteList` from a peer. Its encoding is canonical because lengths have a fixed width and empty entries are invalid. */
+/** Limits of a peer's `ByteList`. Fixed-width lengths and the ban on empty entries make its encoding canonical. */
 export interface ListLimits {
   readonly maxItems: number;
   readonly maxItemBytes: number;

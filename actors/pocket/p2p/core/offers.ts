@@ -72,8 +72,9 @@ interface Awaited extends Offer {
 }
 
 /**
- * Sends a large message by name where the receiver may have it already: when a leader repeats its proposal, and when several
- * peers forward the same one. A receiver that has the message passes it to consensus again. Any other pulls one copy.
+ * Sends a large message by name where the receiver may have it already: when a leader repeats its proposal, and when
+ * several peers forward the same one. A receiver that has the message passes it to consensus again. Any other pulls one
+ * copy.
  */
 export class Offers {
   readonly #host: OfferHost;

@@ -15,8 +15,9 @@ const SHARE_MS = 24 * 3_600_000;
 export const MET_BEFORE_START_MS = 1;
 
 /**
- * A signed peer record and a certificate for the same peer id. Each signature is valid, but the node key does not sign the
- * certificate: any key can certify any peer id. Only the peer confirms the pair, by presenting the certificate in a handshake.
+ * A signed peer record and a certificate for the same peer id. Each signature is valid, but the node key does not sign
+ * the certificate: any key can certify any peer id. Only the peer confirms the pair, by presenting the certificate in a
+ * handshake.
  */
 export interface PeerEntry {
   readonly peerId: string;
@@ -49,8 +50,8 @@ export interface KnownPeer {
 type Report = Omit<KnownPeer, 'failures' | 'nextMs'>;
 
 /**
- * The bounded address book. It has one entry per pair of peer id and validator address, so a false certificate for a node
- * neither replaces nor blocks the true one. When the peer confirms one of its entries, the others are dropped.
+ * The bounded address book. It has one entry per pair of peer id and validator address, so a false certificate for a
+ * node neither replaces nor blocks the true one. When the peer confirms one of its entries, the others are dropped.
  */
 export class PeerBook {
   readonly #isValidator: (address: string) => boolean;
@@ -129,7 +130,7 @@ export class PeerBook {
     return this.all.filter(({ metMs }) => metMs > 0 && nowMs - metMs < SHARE_MS);
   }
 
-  /** Takes over the certificate if it is confirmed or lasts longer. Returns true if this is the entry's first confirmation. */
+  /** Adopts the certificate if it is confirmed or lasts longer. True on the entry's first confirmation. */
   #refresh(known: KnownPeer, { entry: { certificate, expiresMs }, metMs }: Report): boolean {
     if (metMs > 0 || expiresMs > known.entry.expiresMs) known.entry = { ...known.entry, certificate, expiresMs };
     const isFirst = known.metMs === 0 && metMs > 0;
@@ -143,7 +144,7 @@ export class PeerBook {
     return metMs === 0 && !this.#isValidator(entry.address);
   }
 
-  /** Returns false, and evicts nothing, if the entry cannot be added. An unconfirmed entry never evicts a confirmed one. */
+  /** False, with nothing evicted, if there is no room. An unconfirmed entry never evicts a confirmed one. */
   #makeRoom({ entry, source, metMs }: Report): boolean {
     const isValidator = this.#isValidator(entry.address);
     if (metMs > 0) this.#trimConfirmed(entry.address, MAX_PER_ADDRESS - 1);
@@ -169,7 +170,7 @@ export class PeerBook {
   }
 }
 
-/** Copies the record of `from`, but not its certificate. Returns true if the addresses changed, which resets the backoff. */
+/** Copies the record of `from`, except its certificate. True if the addresses changed, which resets backoff. */
 function updateRecord(peer: KnownPeer, from: Report, nextDialMs: number): boolean {
   const { record, seq, multiaddrs } = from.entry;
   const hasMoved = from.dialable.join() !== peer.dialable.join();

@@ -2,8 +2,8 @@
 const TWICE = 67;
 
 /**
- * Protocol violations and their weights. A peer is banned temporarily at BAN_SCORE. Scores halve every HALF_LIFE_MS, so an
- * honest peer soon recovers. Weight 0 means counted, but no evidence of malice.
+ * Protocol violations and their weights. A peer is banned temporarily at BAN_SCORE. Scores halve every HALF_LIFE_MS, so
+ * an honest peer soon recovers. Weight 0 means counted, but no evidence of malice.
  */
 const OFFENCES = {
   /** A failed or abandoned libp2p handshake. The peer id is not known yet. */

@@ -6,8 +6,8 @@ import { encodeFragment } from './fragmentation.ts';
 import { FRAME_MESSAGES } from './frame-kinds.ts';
 
 /**
- * Target payload size of a frame. Encryption and multiplexing cost per write (about 40 µs at 1 KB), so many messages share a
- * frame. libp2p splits writes at the same size.
+ * Target payload size of a frame. Encryption and multiplexing cost per write (about 40 µs at 1 KB), so many messages
+ * share a frame. libp2p splits writes at the same size.
  */
 export const FRAME_FILL_BYTES = 64 * 1024;
 

@@ -50,7 +50,7 @@ type Attacker = Awaited<ReturnType<typeof startUnknownPeer>>;
 
 const msgIdFn = ({ data }: { data: Uint8Array }): Uint8Array => createHash('sha256').update(data).digest();
 
-/** A libp2p node that says what a test wants. */
+/** A libp2p node whose messages the test writes. */
 async function attacker(limits: { maxInboundDataLength?: number } = {}): Promise<Attacker> {
   const made = await startUnknownPeer(limits);
   cleanups.push(() => made.stop());
@@ -83,7 +83,7 @@ async function certificateOf(index: number, peerId: string, lifetimeMs = 60_000)
   return (await signer.ask('certify', { peerId, expires_ms: 0 })).certificate;
 }
 
-/** Makes the victim believe that the attacker is a validator; `then` gets the stream that the victim opened. */
+/** Authenticates the attacker as a validator. The callback gets the stream that the victim opened. */
 async function proveAs(index: number, peer: Attacker, victim: TestNode, then: (stream: Stream) => void): Promise<void> {
   await peer.handle(CONSENSUS_PROTOCOL, (stream) => {
     const reader = new FrameReader(1_000_000);
@@ -208,7 +208,7 @@ describe('invalid input', () => {
     const sockets = Array.from({ length: 10 }, () => connect(victim.port, '127.0.0.1'));
     for (const socket of sockets) {
       socket.on('error', () => {});
-      // Unread, the end of the connection would not be noticed.
+      // The socket reports its end only if it is read.
       socket.resume();
       socket.write(random.bytes(2_000));
     }
@@ -258,7 +258,7 @@ describe('invalid input', () => {
         if (n % 5 === 0) stream.abort(new Error('gone'));
         await pause(5);
       } catch {
-        // Shut out.
+        // The connection was refused.
       }
     }
     await until(async () => (await victim.metric('potoroo_p2p_bans_total')) >= 1, 'the ban');
@@ -291,7 +291,7 @@ describe('invalid input', () => {
 describe('gossip', () => {
   const topic = gossipTopic('test');
 
-  /** A gossiping peer of `victim` that takes no more at once than nodes before this one. */
+  /** A gossip peer of `victim` with the message size limit of earlier releases. */
   async function gossiper(victim: TestNode): Promise<Attacker> {
     const peer = await attacker({ maxInboundDataLength: 80 * 1024 });
     peer.services.pubsub.subscribe(topic);
@@ -334,7 +334,7 @@ describe('gossip', () => {
     victim.network.gossip(joinByteList(transactions));
     await until(() => heard.length >= 3, 'the batches');
     const messageIDs = heard.map((data) => msgIdFn({ data }));
-    // Gossipsub asks by itself only where messages were lost.
+    // Gossipsub itself sends IWANT only for lost messages.
     const internals = peer.services.pubsub as unknown as { sendRpc(id: string, rpc: object): boolean };
     const control = { iwant: [{ messageIDs }], ihave: [], graft: [], prune: [], idontwant: [] };
     internals.sendRpc(victim.network.peerId, { subscriptions: [], messages: [], control });
@@ -345,7 +345,7 @@ describe('gossip', () => {
   });
 
   it('that is rate-limited from one peer is accepted from another', async () => {
-    // Time stands still, so that what was used up stays so.
+    // The clock is frozen, so that rate limits do not refill.
     const nowMs = Date.now();
     const victim = await node({ index: 0, clock: { ...systemClock, now: () => nowMs } });
     const honest = await node({ index: 1, peers: [victim.address] });
@@ -369,7 +369,7 @@ describe('limits', () => {
   it('cap the number of connections', async () => {
     const victim = await node({ maxConnections: 8 });
     const attackers = await Promise.all(Array.from({ length: 12 }, () => attacker()));
-    // One after the other, and again: on a busy machine, twelve handshakes at once all outlast their time.
+    // Dial in turn and retry: on a busy machine, twelve concurrent handshakes all time out.
     await until(async () => {
       for (const one of attackers) await one.dial(multiaddr(victim.address)).catch(() => undefined);
       return (await victim.metric(VIOLATIONS, { reason: 'too_many_connections' })) >= 1;
@@ -379,7 +379,7 @@ describe('limits', () => {
 
   it('reserve slots for validators, regardless of earlier or idle connections', async () => {
     const victim = await node({ index: 0, maxConnections: 8 });
-    // Some of them are sent away while they come.
+    // Some of them are disconnected while they connect.
     const open = () =>
       Promise.allSettled(Array.from({ length: 8 }, async () => (await attacker()).dial(multiaddr(victim.address))));
     await open();
@@ -388,7 +388,7 @@ describe('limits', () => {
     cleanups.push(() => sockets.forEach((socket) => void socket.destroy()));
     await Promise.all([1, 2].map((index) => node({ index, peers: [victim.address] })));
     await until(() => victim.network.provenValidators === 2, 'the validators');
-    // Observers take what is left, and no more.
+    // Observers get only the remaining slots.
     for (let number = 0; number < 6; number++) {
       const { stream } = await openConsensus(await attacker(), victim);
       stream.send(hello());
@@ -422,10 +422,10 @@ describe('limits', () => {
     await until(() => victim.network.provenValidators + validator.network.provenValidators === 2, 'the proof');
     const ask = () => validator.network.request(addressOfValidator(0), encodeSyncRequest({ kind: 'metadata' }), 2_000);
     await ask();
-    // Silent streams, and a new one for each that is given up.
+    // Holds idle streams open, and replaces each one that is closed.
     const hold = async (connection: Connection): Promise<void> => {
       while (connection.status === 'open') {
-        // Where all places are taken it is refused, and tries again.
+        // The stream is refused while all slots are taken, so retry.
         const stream = await connection.newStream(SYNC_PROTOCOL).catch(() => null);
         if (stream?.status === 'open')
           await new Promise<void>((resolve) => stream.addEventListener('close', () => resolve()));

@@ -20,8 +20,8 @@ export type Host = Libp2p<{ identify: Identify; pubsub: GossipSub }>;
 /** A connection attempt or a libp2p handshake fails after this much silence. */
 const STALL_MS = 6_000;
 /**
- * Time for a handshake that keeps making progress. On a busy machine all handshakes slow down together. With a short limit they
- * would all fail together too, and their retries would keep the machine busy.
+ * Time for a handshake that keeps making progress. On a busy machine all handshakes slow down together. With a short
+ * limit they would all fail together too, and their retries would keep the machine busy.
  */
 const HANDSHAKE_TIMEOUT_MS = 30_000;
 /** An established connection is closed after this much silence. Pings detect a dead peer sooner. */
@@ -68,7 +68,7 @@ export async function startHost(options: HostOptions): Promise<Host> {
   }
 }
 
-/** Extends a socket's inactivity timeout once its handshake is complete. The socket is private to libp2p's TCP transport. */
+/** Extends a socket's inactivity timeout after its handshake. The socket is private to libp2p's TCP transport. */
 function relaxAfterHandshake(gate: ConnectionGater): ConnectionGater {
   const relax = (connection: MultiaddrConnection): void => {
     (connection as unknown as { socket: Socket }).socket.setTimeout(IDLE_MS);

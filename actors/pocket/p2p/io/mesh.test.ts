@@ -57,7 +57,7 @@ describe('four validators that dial each other simultaneously', () => {
     nodes[1]!.network.send([addressOfValidator(2)], bytes('after it'));
     await until(() => nodes[2]!.received.length === 2, 'the proposal');
     assert.deepEqual(
-      // What is small does not wait for what is large.
+      // Small messages overtake large ones.
       nodes[2]!.received.map(({ message }) => message.length).sort((a, b) => a - b),
       [8, 4_000_000],
     );
@@ -74,7 +74,7 @@ describe('four validators that dial each other simultaneously', () => {
   });
 
   it('gossip each transaction to everyone once', async () => {
-    // Gossip runs once the peers have told each other what they subscribe to.
+    // Gossip starts once the peers have exchanged their subscriptions.
     await until(() => nodes.every(({ network }) => network.gossipPeers === 3), 'the subscriptions');
     const transactions = Array.from({ length: 500 }, (_, n) => bytes(`transaction number ${n}`));
     nodes[3]!.network.gossip(joinByteList(transactions));
@@ -83,7 +83,7 @@ describe('four validators that dial each other simultaneously', () => {
     await until(() => counts().every((count) => count >= 500), 'the gossip');
     assert.deepEqual(counts(), [500, 500, 500]);
     assert.equal(nodes[0]!.batches.length, 1, 'in one batch');
-    // Had others handed on a copy, it would have come before their own words.
+    // A forwarded copy would have arrived before this message.
     nodes[1]!.network.gossip(joinByteList([bytes('1')]));
     nodes[2]!.network.gossip(joinByteList([bytes('2')]));
     await until(() => counts()[0] === 502, 'their own words');
@@ -99,7 +99,7 @@ describe('four validators that dial each other simultaneously', () => {
     await until(() => nodes.slice(0, 3).every(({ network }) => network.provenValidators === 2), 'the loss');
     assert.ok(nodes.slice(0, 3).every(({ connected }) => connected.at(-1) === 2));
     nodes[0]!.network.send([addressOfValidator(3)], bytes('to nobody'));
-    // It dials nobody: the others come back to it.
+    // It dials nobody, so the others must redial it.
     nodes[3] = await testNode({ index: 3, port: old.port, key: old.key });
     await until(() => nodes.every(({ network }) => network.provenValidators === 3), 'the return');
     nodes[0]!.network.send([addressOfValidator(3)], bytes('welcome'));
@@ -173,7 +173,7 @@ describe('a node whose signer restarts', () => {
   it('is authenticated once the signer responds, using the one correct address out of three', async (t) => {
     const first = await testNode({ index: 0 });
     t.after(() => first.stop());
-    // The first two lead nowhere: nobody listens there, and another peer answers.
+    // The first two addresses are bad: one has no listener, and the other belongs to a different peer.
     const other = '12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5';
     const peers = ['/ip4/127.0.0.1/tcp/1', `/ip4/127.0.0.1/tcp/${first.port}/p2p/${other}`];
     peers.push(first.address.replace('/ip4/127.0.0.1', '/dns4/localhost'));
@@ -186,7 +186,7 @@ describe('a node whose signer restarts', () => {
 
 describe('validators in a line topology, each connected to its neighbours', () => {
   let nodes: TestNode[];
-  /** What the consensus actor does with a message: it checks it, and has it passed on. Here the first byte is the author. */
+  /** Forwards a message as the consensus actor does. Here the first byte is the author. */
   const passOn = (node: TestNode, index: number): void => {
     for (const { from, message } of node.received.splice(0)) {
       node.heard.push(`${message[0]}: ${new TextDecoder().decode(message.subarray(1))}`);
@@ -208,7 +208,7 @@ describe('validators in a line topology, each connected to its neighbours', () =
     for (const index of [1, 2, 3]) {
       nodes.push(await testNode({ index, peers: [nodes[index - 1]!.address], discover: false }));
     }
-    // What the neighbours of each are not connected with.
+    // For each node, the authors that its neighbours cannot reach.
     const missed = [[3], [0, 2, 3], [0, 1, 3], [0]].map((indices) =>
       indices.map((one) => toHex(addressOfValidator(one))).sort(),
     );

@@ -313,7 +313,7 @@ export class Network implements ConsensusSender {
     this.#offences.count(peerId, 'checkpoint_invalid');
   }
 
-  /** Asks only a peer that follows the votes: an earlier release would ban this node for the request. @throws as `request` */
+  /** Asks only peers that follow the votes, because an earlier release would ban it. @throws as `request` */
   async requestCheckpointVotes(height: bigint): Promise<{ peerId: string; votes: Uint8Array[] }> {
     const connections = this.#checkpoints.peers.flatMap((peerId) => this.#sessions.get(peerId)?.current ?? []);
     const connection = connections[Math.floor(this.#options.random.fraction() * connections.length)];

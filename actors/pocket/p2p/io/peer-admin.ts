@@ -63,7 +63,7 @@ export class PeerAdmin {
     for (const session of sessions.all) this.enforceBan(session);
   }
 
-  /** Disconnects a peer if its peer id is banned, or a validator address that it has or carries. Returns true if it is. */
+  /** Disconnects a peer whose id, or a validator address that it has or carries, is banned. True if so. */
   enforceBan(session: Session): boolean {
     const { ruleBook } = this.#options;
     for (const address of keysOf(session)) ruleBook.noteAddress(session.peerId, address);

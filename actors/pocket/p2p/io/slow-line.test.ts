@@ -25,7 +25,7 @@ it('on a slow link, votes and transactions arrive while a block is in transit, a
   t.after(() => Promise.all([first.stop(), second.stop(), line.stop()]));
   await until(() => first.network.gossipPeers === 1 && second.network.gossipPeers === 1, 'the peers');
 
-  // Twice as long on the line as the asker's patience.
+  // The transfer takes twice as long as the request timeout.
   const request = encodeSyncRequest({ kind: 'chunk', height: 1n, index: 0 });
   assert.ok((await second.network.request(addressOfValidator(0), request, 1_500)).length > CHUNK_BYTES);
   const before = line.carried();

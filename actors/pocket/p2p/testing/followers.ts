@@ -17,7 +17,7 @@ import {
 const GENESIS = parseGenesis(testGenesis(4));
 /** The size of a commit QC of four validators. */
 const QC_BYTES = 480;
-/** Followers have keys from this index on, which are no validator's. */
+/** Followers use keys from this index on, outside the validator set. */
 const FIRST_FOLLOWER = 10;
 
 /** The address of every `BlockServer`. */
@@ -93,7 +93,7 @@ export class Follower {
     return this.announcements.at(-1)?.height ?? -1n;
   }
 
-  /** Subscribes anew, and resolves once the tip is announced. */
+  /** Subscribes again, and resolves once the tip is announced. */
   async subscribe(to: 'tips' | 'blocks'): Promise<void> {
     this.node.network.followBlocks(false, null);
     this.announcements.length = 0;

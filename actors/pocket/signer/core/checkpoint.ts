@@ -7,7 +7,8 @@ import type { ShownHeader } from '../protocol.ts';
 import { nextSet, type Voters, votersOf } from './voters.ts';
 
 /**
- * The checkpoint rule: the signer builds the checkpoint itself, and only from a header that its own verified set has committed.
+ * The checkpoint rule: the signer builds the checkpoint itself, and only from a header that its own verified set has
+ * committed.
  * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_INVALID, SIGNER_VOTERS_*
  */
 export function decidedCheckpoint(voters: Voters, networkId: string, shown: ShownHeader): Checkpoint {

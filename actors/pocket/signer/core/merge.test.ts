@@ -31,7 +31,7 @@ interface Step {
   block: number;
 }
 
-/** The certificate of a height that was decided; null for the genesis. */
+/** The commit QC of a height, or null for genesis. */
 function decided(height: bigint): Uint8Array | null {
   const signatures = [{ address: new Uint8Array(20).fill(9), signature: new Uint8Array(64) }];
   return height === 0n ? null : encodeQc({ height, round: 0, step: STEP_COMMIT, blockHash: blocks[0]!, signatures });
@@ -89,7 +89,7 @@ test('a merge of two records signs nothing new that either refuses, and lowers n
         if (one.height < merged.height || one.lockedQc === null) continue;
         assert.ok(merged.lockedQc !== null && decodeQc(merged.lockedQc).round >= decodeQc(one.lockedQc).round);
       }
-      // The lock of an older record may yield to a proof that the newer one has seen used; the place never does.
+      // A newer record may have released the older one's lock, but its position never moves back.
       const kindOf = (state: SafetyState) => judged({ ...state, lockedQc: null }, step).kind;
       const kinds = [kindOf(a), kindOf(b)];
       const together = kindOf(merged);

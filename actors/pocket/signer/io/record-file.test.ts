@@ -66,7 +66,7 @@ test('a torn write preserves the previous record, and the next write succeeds', 
   file.write({ state: state(1n) });
   file.write({ state: state(2n) });
   file.close();
-  // Sequence 2 lies in slot 0. Its prefix arrived, its payload did not.
+  // Sequence 2 is in slot 0. Its prefix was written, but its payload was not.
   const bytes = readFileSync(path);
   bytes.fill(0, 60, 200);
   writeFileSync(path, bytes);
@@ -81,8 +81,8 @@ test('a torn write preserves the previous record, and the next write succeeds', 
 });
 
 /**
- * What a power failure would leave of a record, while this process writes it: bytes are on the disk once they are synced,
- * and never if that failed, because the system then takes them for written.
+ * Tracks what a power failure would leave of a record. Bytes are durable once they are synced. After a failed sync they
+ * never are, because the kernel marks them as clean.
  */
 function watchDisk(t: TestContext, path: string) {
   const disk = new Uint8Array(readFileSync(path));

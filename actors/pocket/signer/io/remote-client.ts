@@ -310,7 +310,7 @@ export class RemoteClient {
   }
 }
 
-/** True for requests that an outdated signer would not understand. It would close the connection on an unknown method. */
+/** True for requests that an outdated signer lacks. It would close the connection on an unknown method. */
 function needsBeacon({ ask, body }: RemoteRequest): boolean {
   return ask === 'beacon' || (ask === 'trust' && decodeHeader(body.header).beacon !== undefined);
 }

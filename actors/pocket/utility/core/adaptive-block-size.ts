@@ -1,6 +1,6 @@
 /**
- * The target time to build or execute a block. A round pays it twice: once on the leader, once on the replicas. With 500 ms,
- * saturated validators commit no more, and some rounds time out.
+ * The target time to build or execute a block. A round pays it twice: once on the leader, once on the replicas. With
+ * 500 ms, saturated validators commit no more, and some rounds time out.
  */
 const AIM_MS = 300;
 /** Smaller blocks are too noisy to measure. This is also the lowest limit that is ever returned. */

@@ -141,7 +141,7 @@ function prepared({ from, to, amount, nonce }: Plan['sends'][number]): PreparedT
 const planned = ({ balances, pot }: Plan): MapState =>
   view(Object.fromEntries(keys.map(({ hex }, i) => [hex, balances[i]!])), { [fees]: pot });
 
-/** A naive model of the ledger: plain numbers in one object, no overlay. Returns the error code if the block is invalid. */
+/** A naive model of the ledger, without overlays. Returns the error code if the block is invalid. */
 function oracle(plan: Plan): { state: Record<string, bigint>; codes: number[] } | string {
   const state: Record<string, bigint> = { fees: plan.pot, dao: 0n };
   keys.forEach(({ hex }, i) => {

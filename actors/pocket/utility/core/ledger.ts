@@ -64,7 +64,7 @@ export interface BlockTerms {
   readonly height: bigint;
   readonly timestamp_ms: bigint;
   readonly proposer: Uint8Array;
-  /** Hex addresses in the parent's certificate and the late votes. Null at height 1, because genesis has no certificate. */
+  /** Hex addresses in the parent's certificate and the late votes. Null at height 1, which has no certificate. */
   readonly parentSigners: ReadonlySet<string> | null;
 }
 
@@ -72,8 +72,9 @@ export interface BlockTerms {
 export type LedgerChanges = Omit<ChangeSet, 'accounts'>;
 
 /**
- * The general ledger, for one block: the constructor begins it, transactions are applied in order, and `end` finishes it.
- * `BatchLedger` drives it, and applies successful plain transfers itself. A rule for Send that is added here must be added there.
+ * The general ledger, for one block: the constructor begins it, transactions are applied in order, and `end` finishes
+ * it. `BatchLedger` drives it, and applies successful plain transfers itself. A rule for Send that is added here must
+ * be added there.
  */
 export class BlockLedger {
   readonly budget: GrowthBudget;
@@ -127,8 +128,8 @@ export class BlockLedger {
   /**
    * Checks that a transaction is valid at this point of the block. An error makes a block that contains it invalid.
    * @param isReplay its replay key is in the window, or was used earlier in the block
-   * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, GROUP_UNKNOWN, NOT_MEMBER, INSUFFICIENT_FUNDS (for the fee), BLOCK_TOO_LARGE,
-   * MAX_FEE_EXCEEDED, STATE_FULL (for the replay key of an unbound transaction)
+   * @throws CodedError TX_*, EVIDENCE_*, claim and proof errors, GROUP_UNKNOWN, NOT_MEMBER, INSUFFICIENT_FUNDS (for the
+   * fee), BLOCK_TOO_LARGE, MAX_FEE_EXCEEDED, STATE_FULL (for the replay key of an unbound transaction)
    */
   admit(prepared: PreparedTransaction, isReplay: boolean): void {
     const { rules, height, accounts, validators, relays } = this.#state;
@@ -214,7 +215,7 @@ export class BlockLedger {
     return '';
   }
 
-  /** Executes a message and charges its sender for the bytes that it adds, or undoes it. @throws STATE_FULL, MAX_FEE_EXCEEDED, INSUFFICIENT_FUNDS */
+  /** Executes and charges for growth, or undoes. @throws STATE_FULL, MAX_FEE_EXCEEDED, INSUFFICIENT_FUNDS */
   #executeMetered(prepared: PreparedTransaction): string {
     const { journal } = this.#state;
     return journal.atomically(() => {
@@ -235,8 +236,8 @@ export class BlockLedger {
   }
 
   /**
-   * Ends the block: splits the fees between the proposer (rounded down) and the DAO, settles due reports and claims, pays out due
-   * stakes, and unstakes actors that have been paused too long.
+   * Ends the block: splits the fees between the proposer (rounded down) and the DAO, settles due reports and claims,
+   * pays out due stakes, and unstakes actors that have been paused too long.
    * @throws CodedError TX_SERVICE_URL_INVALID
    */
   end(proposer: Uint8Array): LedgerChanges {
@@ -288,7 +289,8 @@ function runMessage(state: BlockState, message: Message): string[] {
 }
 
 /**
- * The message handlers, apart from those of claims, IBC and proposals. A handler throws only before it writes, and its error code becomes the transaction's result.
+ * The message handlers, apart from those of claims, IBC and proposals. A handler throws only before it writes, and its
+ * error code becomes the transaction's result.
  */
 const HANDLERS: {
   readonly [T in Exclude<Message, ClaimId | IbcTransactionMessage | MemberMessage | MessageGroupUpdate>['type']]: (
@@ -335,8 +337,8 @@ function send({ accounts }: BlockState, { from, to, amount }: MessageSend): void
 }
 
 /**
- * Checks the block's result and not its messages: a stake that fails, or whose URL is replaced in the same block, writes no such
- * row, so existing chains may contain one.
+ * Checks the block's result and not its messages: a stake that fails, or whose URL is replaced in the same block,
+ * writes no such row, so existing chains may contain one.
  * @throws CodedError TX_SERVICE_URL_INVALID
  */
 function requireStorable({ address, serviceUrl }: Actor): void {
@@ -346,8 +348,8 @@ function requireStorable({ address, serviceUrl }: Actor): void {
 }
 
 /**
- * The uPOKT that a transaction costs its sender, judged by its bytes alone. An EditStake counts only its fee, because the increase
- * depends on the state.
+ * The uPOKT that a transaction costs its sender, judged by its bytes alone. An EditStake counts only its fee, because
+ * the increase depends on the state.
  */
 export function costOf(prepared: PreparedTransaction, rules: LedgerRules): bigint {
   return feeOf(rules, prepared) + spentBy(prepared.transaction.message);

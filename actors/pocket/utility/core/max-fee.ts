@@ -11,8 +11,8 @@ export function accountPrice({ space }: LedgerRules): bigint {
 /**
  * Null if a transaction allows its fee and this price of its growth.
  *
- * The growth of a Send is known before it runs, so a Send above its maximum is in no block. Other messages must run first. They
- * fail and pay their fee, because anyone could otherwise make proposers run them for nothing.
+ * The growth of a Send is known before it runs, so a Send above its maximum is in no block. Other messages must run
+ * first. They fail and pay their fee, because anyone could otherwise make proposers run them for nothing.
  */
 export function maxFeeError(prepared: PreparedTransaction, rules: LedgerRules, growthPrice: bigint): CodedError | null {
   const { maxFee } = prepared.transaction;

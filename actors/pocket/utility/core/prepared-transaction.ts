@@ -132,7 +132,7 @@ export function requirePrintableUrl({ transaction }: PreparedTransaction): void 
   throw new CodedError('TX_SERVICE_URL_INVALID', 'The service URL contains a control character. Remove it.');
 }
 
-/** Without a last valid height, it would stay in the mempool after its window has closed. @throws CodedError TX_UNBOUND */
+/** Without a last valid height, it would stay in the mempool after its window closes. @throws TX_UNBOUND */
 export function requireBoundClaim({ transaction, claim }: PreparedTransaction): void {
   if (claim === null || transaction.validUntilHeight !== 0n) return;
   throw new CodedError('TX_UNBOUND', 'A claim or proof must set network_id and a valid_until_height in its window.');

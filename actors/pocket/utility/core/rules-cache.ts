@@ -7,8 +7,9 @@ import { type LedgerRules, rulesAt } from './rules.ts';
 const KEPT_BLOCKS = 8;
 
 /**
- * Spares a block the request for all parameters, and their parsing. Nothing here needs invalidation: a block's hash determines
- * the parameters after it, on any branch, and what depends on the height or on the state's size is derived for every block.
+ * Spares a block the request for all parameters, and their parsing. Nothing here needs invalidation: a block's hash
+ * determines the parameters after it, on any branch, and what depends on the height or on the state's size is derived
+ * for every block.
  */
 export class RulesCache {
   readonly genesis: LedgerRules;

@@ -149,7 +149,8 @@ export function ledgerRules(genesis: Genesis, schedule: Schedule = { relaysFrom:
  * @param rules the network's rules at genesis
  * @param parent the parameters in the state before the block
  * @param stateBytes the size of that state
- * @param earlier any earlier result for these `rules`. If it has the same parameters in force, they are not parsed again
+ * @param earlier any earlier result for these `rules`. If it has the same parameters in force, they are not parsed
+ * again
  */
 export function rulesAt(
   rules: LedgerRules,
@@ -269,7 +270,7 @@ function stakingRulesOf(
   };
 }
 
-/** An older genesis file may hold any number for these unused parameters. They are clamped, so that the upgrade cannot fail. */
+/** An older genesis may hold any number for these unused parameters. Clamping keeps the upgrade from failing. */
 function laterStakingRulesOf(params: Params, { name, pool }: (typeof LATER_TYPES)[number]): StakingRules {
   const blocks = (suffix: string): bigint => minAmount(integerParam(params, `${name}_${suffix}`), LARGEST);
   return {

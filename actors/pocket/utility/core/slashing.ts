@@ -10,8 +10,8 @@ import { stakingRules } from './rules.ts';
 import { beginUnstaking } from './staking.ts';
 
 /**
- * Runs at the start of a block. A still-active validator of the parent's set that is not in the parent's certificate has
- * missed one more block. A late vote excuses it. Only the header counts, so all nodes agree.
+ * Runs at the start of a block. A still-active validator of the parent's set that is not in the parent's certificate
+ * has missed one more block. A late vote excuses it. Only the header counts, so all nodes agree.
  * @param voters hex addresses of the parent's validator set
  * @param signers hex addresses in its certificate and in the header's late votes
  */
@@ -80,7 +80,7 @@ export function slash(state: BlockState, evidence: EvidenceMessage): void {
   punish(state, { ...offender, punishedHeight: height, pausedHeight }, rules.doubleSignBurnPercentage, offence);
 }
 
-/** A vote for a future height counts as an offence in this block. Otherwise one slash would excuse all until that height. */
+/** A vote for a future height counts as an offence in this block, or one slash would excuse all until then. */
 function offenceHeight(evidence: EvidenceMessage, record: CheckpointRecord | null): bigint {
   const { height } = offenceOf(evidence);
   return 'vote' in evidence && height > record!.height ? record!.height : height;

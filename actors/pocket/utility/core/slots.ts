@@ -8,9 +8,9 @@ import { requireSlashable } from './slashing.ts';
 import type { StateView } from './state-view.ts';
 
 /**
- * Claims, reports, proofs and evidence compete for slots. The chain accepts one claim per seat in a session, one report per
- * fisherman and seat, and one proof of each. It punishes a validator once for all heights up to an offence. Once a slot is
- * filled, other transactions for it can never be included.
+ * Claims, reports, proofs and evidence compete for slots. The chain accepts one claim per seat in a session, one report
+ * per fisherman and seat, and one proof of each. It punishes a validator once for all heights up to an offence. Once a
+ * slot is filled, other transactions for it can never be included.
  */
 
 /** The slots that a block fills. */

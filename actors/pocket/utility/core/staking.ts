@@ -33,7 +33,10 @@ import { stakingRules } from './rules.ts';
  * result, and the fee is kept.
  */
 
-/** @throws INSUFFICIENT_FUNDS, STAKE_BELOW_MINIMUM, ACTOR_EXISTS, ACTORS_FULL, FISHERMAN_NOT_LISTED, VALIDATOR_NOT_LISTED */
+/**
+ * @throws INSUFFICIENT_FUNDS, STAKE_BELOW_MINIMUM, ACTOR_EXISTS, ACTORS_FULL, FISHERMAN_NOT_LISTED,
+ * VALIDATOR_NOT_LISTED
+ */
 export function stake(state: BlockState, message: MessageStake): void {
   const rules = stakingRules(state.rules, message.actorType);
   const book = actorsOfType(state, message.actorType);

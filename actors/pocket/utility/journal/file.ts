@@ -35,9 +35,9 @@ interface Tail {
 }
 
 /**
- * The journal's file. It is filled with zeros when it is created, so that an append changes no metadata and its flush is
- * one disk write. Only flushes leave this thread: a killed actor cannot write after its successor has started. Calls must
- * not overlap.
+ * The journal's file. It is filled with zeros when it is created, so that an append changes no metadata and its flush
+ * is one disk write. Only flushes leave this thread: a killed actor cannot write after its successor has started. Calls
+ * must not overlap.
  */
 export class JournalFile {
   readonly #path: string;
@@ -73,7 +73,7 @@ export class JournalFile {
     }
   }
 
-  /** Appends a record durably. Returns false, with nothing written, if the file must be rewritten. @throws JOURNAL_IO */
+  /** Appends a record durably. False, with nothing written, if the file must be rewritten. @throws JOURNAL_IO */
   async append(record: JournalRecord): Promise<boolean> {
     const tail = this.#tail;
     if (tail === null) return false;

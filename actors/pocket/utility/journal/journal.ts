@@ -47,8 +47,8 @@ interface JournalContext {
 }
 
 /**
- * Keeps accepted transactions on disk until they are committed. A commit writes nothing: a replay refuses what is already
- * committed, and a full file is replaced by one with the transactions that are still pending.
+ * Keeps accepted transactions on disk until they are committed. A commit writes nothing: a replay refuses what is
+ * already committed, and a full file is replaced by one with the transactions that are still pending.
  */
 export class MempoolJournal {
   readonly #context: JournalContext;
@@ -106,7 +106,8 @@ export class MempoolJournal {
 
   /**
    * Resolves when the transactions are on disk.
-   * @param onDurable must add them to the mempool's journaled transactions, from which the next write may rebuild the file
+   * @param onDurable must add them to the mempool's journaled transactions, from which the next write may rebuild the
+   * file
    * @throws JOURNAL_FULL, JOURNAL_IO
    */
   async append(transactions: ByteList, onDurable: () => void): Promise<void> {
@@ -126,14 +127,14 @@ export class MempoolJournal {
     done();
   }
 
-  /** Records, in the background, that the mempool has dropped these transactions, so that a restart does not bring them back. */
+  /** Records in the background that these transactions were dropped, so a restart does not restore them. */
   forget(hashes: HashList): void {
     if (hashes.length > 0 && !this.#isClosed) this.#nextRecord().forgotten.push(hashes);
   }
 
   /**
-   * Offers the next batch to the mempool. A transaction that was accepted above the current height waits until the chain
-   * is there again: an older state, after a rollback or a database failover, could refuse it wrongly.
+   * Offers the next batch to the mempool. A transaction that was accepted above the current height waits until the
+   * chain is there again: an older state, after a rollback or a database failover, could refuse it wrongly.
    * @param admit returns the result codes
    */
   async replay(admit: (transactions: ByteList) => Promise<ArrayLike<number>>): Promise<void> {
@@ -164,7 +165,7 @@ export class MempoolJournal {
     return code !== RESULT_OK && !isPermanentFailure(code);
   }
 
-  /** Moves a page of the rows that a rollback or an earlier release left in the database. A crash at most duplicates them. */
+  /** Moves a page of the rows left by a rollback or an earlier release. A crash at most duplicates them. */
   async #importRows(after: bigint): Promise<void> {
     const persistence = this.#context.peer(persistenceProtocol);
     const { transactions, last } = await persistence.ask('journaled', { after, limit: REPLAY_BATCH });

@@ -10,7 +10,7 @@ interface Waiting {
   readonly transactions: readonly Uint8Array[];
 }
 
-/** Journaled transactions that are not in the mempool yet. Each waits until the chain has reached its batch's height. */
+/** Journaled transactions that are not in the mempool yet. Each waits for the chain to reach its batch's height. */
 export class ReplayQueue {
   #waiting: Waiting[] = [];
   #size = 0;

@@ -44,14 +44,14 @@ import { applyBlock, type LedgerBlock, type MapState } from './ledger.ts';
 
 export type OptionalFields = Pick<UnsignedTransaction, 'memo' | 'maxFee'>;
 
-/** What a block of a test chain is made of. */
+/** The contents of a test block. */
 export interface TestBlock {
   readonly transactions?: readonly PreparedTransaction[];
-  /** Those that do not sign the parent's certificate. */
+  /** The validators missing from the parent's certificate. */
   readonly absent?: readonly TestKey[];
 }
 
-/** What a chain asks persistence for, where it has relays. */
+/** The part of persistence that a chain with relays reads. */
 export interface RelayStore {
   readonly stateBytes: number;
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply;
@@ -59,14 +59,14 @@ export interface RelayStore {
   apply(changes: ChangeSet): void;
 }
 
-/** What a chain asks persistence for, where it has IBC. */
+/** The part of persistence that a chain with IBC reads. */
 interface IbcStore {
   readonly stateBytes: number;
   answer(request: IbcRequest): IbcEntry[];
   apply(changes: ChangeSet): void;
 }
 
-/** A chain of blocks through the pure ledger, each on the state that the one before left: no database, no threads. */
+/** A chain that runs the pure ledger, without a database or threads. */
 export class TestChain {
   readonly #genesisRules: LedgerRules;
   /** The parameters in the state. */
@@ -121,7 +121,7 @@ export class TestChain {
     return this.view.accounts.get(hex) ?? 0n;
   }
 
-  /** All uPOKT that there are: stakes lie in their pool. */
+  /** The total supply in uPOKT. Stakes are counted in their pools. */
   get supply(): bigint {
     return [...this.view.accounts.values(), ...this.view.pools.values()].reduce((sum, n) => sum + n, 0n);
   }
@@ -142,7 +142,7 @@ export class TestChain {
     return prepareTransaction(signTransaction(unsigned, by.seed).bytes);
   }
 
-  /** One block after the tip, proposed by the first active validator. */
+  /** Adds a block, proposed by the first active validator. */
   next({ transactions = [], absent = [] }: TestBlock = {}): ReceiptRow[] {
     const { block, result } = this.execute({ transactions, absent });
     const { changes, receipts } = result;
@@ -167,7 +167,7 @@ export class TestChain {
     return receipts;
   }
 
-  /** Hash of the block of a height: any, as long as every height has another. */
+  /** A placeholder block hash, unique for each height. */
   hashOf(height: bigint): Uint8Array {
     return sha256(new TextEncoder().encode(`block ${height}`));
   }
@@ -252,7 +252,7 @@ export function actorMessageOf(verb: 'Unstake' | 'Pause' | 'Unpause', key: TestK
   return { type: `utility.Message${verb}`, actorType: ACTOR_VALIDATOR, address: key.address, signer: signer.address };
 }
 
-/** Bytes of a transaction that proves two commit votes of one height and round; `variant` makes other blocks. */
+/** Encoded evidence of two COMMIT votes in one view. `variant` selects other block hashes. */
 export function doubleSign(key: TestKey, height: bigint, maxAge: bigint, variant = 0): Uint8Array {
   const vote = (block: number): ConsensusMessage => {
     const message: ConsensusMessage = {

@@ -3,10 +3,10 @@ import { type Served, serve } from './relays.ts';
 
 type Place = Parameters<typeof serve>[0];
 
-/** What each of them claims, in compute units. */
+/** The compute units that each cheat claims. */
 export const FALSE_UNITS = 500_000n;
 
-/** How servicers try to be paid for what they have not served, whoever signs for the application. */
+/** Ways for a servicer to claim relays that it did not serve, even with the application's help. */
 export const CHEATS: Readonly<Record<string, (place: Place, servicer: TestKey, gateway: TestKey) => Served>> = {
   'asks for its relays itself': (place, servicer) => serve(place, { servicer, gateway: servicer }, [FALSE_UNITS]),
   'counts more units than were asked for': (place, servicer, gateway) =>
@@ -15,7 +15,7 @@ export const CHEATS: Readonly<Record<string, (place: Place, servicer: TestKey, g
     serve({ ...place, sessionId: new Uint8Array(32) }, { servicer, gateway }, [FALSE_UNITS]),
   'has weights whose sum runs over': (place, servicer, gateway) =>
     serve(place, { servicer, gateway }, [1n, 2n, 3n], [2n ** 63n, 2n ** 63n, FALSE_UNITS]),
-  // Found with the chance of what is false.
+  // It is caught with a probability equal to the false share of the claim.
   'adds many relays to a true one': (place, servicer, gateway) =>
     serve(place, { servicer, gateway }, [1n, 1n], [FALSE_UNITS - 1n, 1n]),
 };

@@ -6,7 +6,7 @@ import type { JournalSettings } from '../journal/journal.ts';
 const ROOT = mkdtempSync(join(tmpdir(), 'potoroo-journal-'));
 process.once('exit', () => rmSync(ROOT, { recursive: true, force: true }));
 
-/** A place for a real journal file, whose flushes the test controls. */
+/** A directory for a real journal file, whose flushes the test controls. */
 export class TestDisk {
   readonly path = join(mkdtempSync(join(ROOT, 'home-')), 'mempool', 'journal');
   flushes = 0;

@@ -40,7 +40,7 @@ export function send(
   return signTransaction({ message, nonce, networkId: NETWORK, validUntilHeight: 10n, ...rest }, from.seed).bytes;
 }
 
-/** The same transaction under another valid signature: its signer may choose the number that usually follows from the message. */
+/** The same transaction with another valid signature, made with a different Ed25519 nonce. */
 export function signedAgain(bytes: Uint8Array, { seed, publicKey }: TestKey): Uint8Array {
   const transaction = decodeTransaction(bytes);
   const chosen = 7n;

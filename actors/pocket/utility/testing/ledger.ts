@@ -64,7 +64,7 @@ export function touchedAccounts(transactions: readonly PreparedTransaction[], pr
   return unreadOf(new BlockBalances(batchOf(transactions), proposer));
 }
 
-/** Applies a block as a node does. Only the balances that it would read are loaded, so a payment to any other account shows up as lost funds. */
+/** Applies a block as a node does. A payment to an account that a node would not read shows as lost funds. */
 export function applyBlock(state: MapState, block: LedgerBlock, rules: LedgerRules): BlockRows {
   return applyBatch(state, batchOf(block.transactions, rules.networkId), block, rules);
 }
@@ -101,7 +101,7 @@ function assertFundsBacked(state: MapState, { accounts, pools, actors, removedAc
   assert.deepEqual(staked, expected.changes(), 'the stake pools hold the stakes');
 }
 
-/** Every ledger test also checks that the recorded reasons, with the transfers, add up to the change of each balance. */
+/** Every ledger test also checks that the recorded reasons and the transfers explain each balance change. */
 function assertExplained(
   state: MapState,
   batch: TransactionBatch,

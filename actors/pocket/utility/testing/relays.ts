@@ -11,20 +11,20 @@ import type { ClaimId } from '../../chain/state/claim.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import type { TestKey } from './fixtures.ts';
 
-/** Relays of one session that were really asked for, answered and signed. */
+/** Signed relays of one session. */
 export interface Served {
   readonly place: ClaimId;
   readonly root: Uint8Array;
   /** The canonical CountedRelay of each. */
   readonly records: readonly Uint8Array[];
-  /** What proves a claim with this root, once the block is known that draws it. */
+  /** The proof for a claim with this root, given the seed of its draw. */
   prove(proofSeed: Uint8Array, signer: TestKey): Message;
 }
 
 /**
  * With a target, each relay is retried with another nonce until it counts.
  * @param units of each relay
- * @param weights what the trie says of them: a cheat may say something else
+ * @param weights their weights in the trie, which a cheat may falsify
  */
 export function serve(
   {

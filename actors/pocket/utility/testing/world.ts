@@ -36,7 +36,7 @@ interface State {
   readonly staged: Stage | null;
 }
 
-/** What persistence does, in memory; it outlives the actors, as a database does. */
+/** An in-memory persistence. Like a database, it survives actor restarts. */
 export class Store {
   tip: State;
   readonly validators: Actor[];
@@ -45,7 +45,7 @@ export class Store {
   /** The rows of table `journal`, by hex hash. */
   readonly journal = new Map<string, { number: bigint; bytes: Uint8Array }>();
   reads = 0;
-  /** Set to let the next questions of a kind fail. */
+  /** The request kinds that currently fail. */
   failing = new Set<string>();
   #journaled = 0n;
 
@@ -209,9 +209,9 @@ export class World {
   readonly host: SingleThreadHost;
   /** Hex hashes handed to the network. */
   readonly gossiped: string[] = [];
-  /** Peers that were reported for worthless transactions. */
+  /** Peers that were reported for invalid transactions. */
   readonly worthless: string[] = [];
-  /** What consensus heard of the mempool. */
+  /** The mempool sizes that were reported to consensus. */
   readonly heard: number[] = [];
   emitGossip: (transactions: Uint8Array[], peerId?: string) => void = () => undefined;
   emitConnected: (...addresses: Uint8Array[]) => void = () => undefined;
@@ -237,7 +237,7 @@ export class World {
     return this.#utility!;
   }
 
-  /** Lets a question travel and its answer come back. */
+  /** Advances virtual time until the request completes. */
   async settle<T>(promise: Promise<T>): Promise<T> {
     const outcome = promise.then(
       (value) => ({ value }),
@@ -272,7 +272,7 @@ export class World {
     );
   }
 
-  /** A commit QC of all validators, with signatures that nobody here looks at. */
+  /** A commit QC of all validators, with placeholder signatures. */
   #certificate(blockHash: Uint8Array, height: bigint): Uint8Array {
     const signatures = this.store.validators.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
     return encodeQc({ height, round: 0, step: STEP_COMMIT, blockHash, signatures });

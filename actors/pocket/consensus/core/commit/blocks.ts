@@ -98,7 +98,7 @@ export function otherValidators(s: State): readonly Validator[] {
   return s.validators.list.filter(({ address }) => toHex(address) !== s.selfHex);
 }
 
-/** Who may have a block: the other validators, and then the other peers, which are all that a hidden validator reaches. */
+/** The other validators, followed by the other peers, which are all that a hidden validator reaches. */
 export function blockSources(s: State): Uint8Array[] {
   const peers = s.sync.connected.filter((address) => s.validators.byAddress(toHex(address)) === undefined);
   return [...otherValidators(s).map(({ address }) => address), ...peers];

@@ -8,8 +8,8 @@ import type { State } from '../state.ts';
  * - the newest with a vote by its key. If its record has that vote, older ones are below its position anyway.
  * - the last one, from which a new record takes the height of the chain.
  *
- * A validator that has signed in the deciding view shows none. Its record has reached this height, and the signer checks
- * the commit QC when it signs its first message of the next height.
+ * A validator that has signed in the deciding view shows none. Its record has reached this height, and the signer
+ * checks the commit QC when it signs its first message of the next height.
  * @param blocks the committed blocks, oldest first
  */
 export function certificatesToWitness(s: State, blocks: readonly DecidedBlock[]): Uint8Array[] {

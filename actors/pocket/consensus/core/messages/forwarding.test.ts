@@ -27,7 +27,7 @@ import { forwardMessage, isRedundant } from './forwarding.ts';
 import type { ReceivedMessage } from './forwarding-state.ts';
 import { isStale } from './inbox.ts';
 
-/** `other` brings what somebody else has said. */
+/** A message of another author, forwarded by `other`. */
 const brought = (said: ConsensusMessage): ReceivedMessage => ({ ...said, via: other! });
 
 function wantedBy(...authors: Uint8Array[]): Harness {
@@ -91,7 +91,7 @@ for (const [what, alter] of Object.entries(ALTERED)) {
     assert.deepEqual(node.accused, [other]);
     assert.deepEqual(node.relayed, []);
     assert.equal(node.state.view.round, 0, 'the round goes on');
-    // The author's own words are taken as if nothing had happened.
+    // The copy that comes directly from the author is still accepted.
     node.take(said);
     assert.equal(node.votes(STEP_PREPARE).length, 1);
   });

@@ -29,9 +29,10 @@ export function anchorAtTip(s: State, goal: bigint): Anchor {
 }
 
 /**
- * What to request from this peer on the way to the goal, or null if it cannot help. A list of the changes comes first. Without
- * one, the goal is probed, and if its validator set differs, bisection finds the last header signed by the trusted set, which names
- * the next set. Bisection skips a set that is replaced by the trusted one again; the changes that it finds still form a chain.
+ * What to request from this peer on the way to the goal, or null if it cannot help. A list of the changes comes first.
+ * Without one, the goal is probed, and if its validator set differs, bisection finds the last header signed by the
+ * trusted set, which names the next set. Bisection skips a set that is replaced by the trusted one again; the changes
+ * that it finds still form a chain.
  */
 export function nextQuery(anchor: Anchor, peer: SyncPeer): HeaderQuery | null {
   const { goal, trusted, changed } = anchor;
@@ -60,7 +61,7 @@ export function verifyHeaders(
   const isRequested = query.select === 'exact' ? header?.height === query.height : isAhead(anchor, header);
   if (!header || !isRequested) return penalizePeer(s, peer, 'header_malformed');
   if (query.select === 'exact') return verifyProbe(s, anchor, header, shown, peer);
-  // An honest peer that started from a snapshot may lack earlier changes, and one that went on pruning may have passed the goal.
+  // An honest peer may lack changes before its snapshot, or may have pruned beyond the goal.
   if (header.height <= anchor.goal && isOfTrustedSet(anchor, header)) advance(s, anchor, header, shown, peer);
   else anchor.lacking.add(peer);
 }

@@ -6,8 +6,8 @@ import type { BlockSource, SyncPeer } from './state.ts';
 import { discardPeerBlocks, onPushedBlock } from './window.ts';
 
 /**
- * Following the chain. Every peer announces its new blocks, and one of them, the source, also pushes them. An announcement is
- * a claim like a peer's metadata, and a pushed block is verified like a fetched one.
+ * Following the chain. Every peer announces its new blocks, and one of them, the source, also pushes them. An
+ * announcement is a claim like a peer's metadata, and a pushed block is verified like a fetched one.
  */
 
 /** Pushes are of use within this distance of the tip. It is also the number of announcements kept per peer. */
@@ -90,7 +90,7 @@ function isLeading({ leads, misses }: SyncPeer): boolean {
   return leads >= LEADS * 2 ** Math.min(misses, MAX_EXPONENT);
 }
 
-/** Picks the candidate with the fewest misses, and among those the one that is furthest ahead. Without one, nothing changes. */
+/** Picks the candidate with the fewest misses, then the one furthest ahead. Without one, nothing changes. */
 function setSource(s: State, candidates: SyncPeer[]) {
   const [peer] = candidates.sort((a, b) => {
     const [first, second] = [a.announced.at(-1)!, b.announced.at(-1)!];

@@ -9,14 +9,14 @@ import { type PendingRequest, type SyncPeer, smoothed } from './state.ts';
 const MAX_REQUESTS_PER_PEER = 2;
 /** Concurrent requests in total. The p2p actor allows eight. */
 const MAX_REQUESTS = 6;
-/** The requests that block download leaves to a snapshot in progress: half, or one while it verifies headers in turn. */
+/** The requests that block download leaves to a snapshot in progress: half, or one while it verifies headers. */
 const SNAPSHOT_REQUESTS = MAX_REQUESTS / 2;
 const HEADER_REQUESTS = 1;
 /** Concurrent metadata requests. */
 const MAX_METADATA_REQUESTS = 4;
 /** The poll interval of a full node or a node that is behind, so that it learns of a block within a second. */
 const POLL_MS = 1_000;
-/** The poll interval for a peer that announces its blocks. A poll shows what it has pruned, and if it has fallen silent. */
+/** The poll interval for a peer that announces its blocks. A poll shows what it has pruned, and if it is silent. */
 const POLL_ANNOUNCING_MS = 10_000;
 /** The poll interval of a voting validator, which learns of blocks through consensus. Each poll opens a stream. */
 const POLL_IN_ROUNDS_MS = 60_000;
@@ -131,8 +131,8 @@ function pollIntervalOf(s: State, peer: SyncPeer): number {
 }
 
 /**
- * A validator with many peers polls one per second, or a few while it is behind. Each poll opens a stream. If every validator
- * of a stalled network polled every other, that load alone could keep the network stalled.
+ * A validator with many peers polls one per second, or a few while it is behind. Each poll opens a stream. If every
+ * validator of a stalled network polled every other, that load alone could keep the network stalled.
  * @param due in polling order. Those that `askSoon` has marked are not limited
  */
 function limitPolls(s: State, due: readonly SyncPeer[]): readonly SyncPeer[] {
@@ -189,8 +189,9 @@ export function choosePeer(s: State, isEligible: (peer: SyncPeer) => boolean): S
 }
 
 /**
- * Picks a peer for the blocks from this height. A snapshot in progress keeps its share of the requests, and one request at
- * each peer that it may need. Otherwise a block download that is limited by the link would take every slot as it comes free.
+ * Picks a peer for the blocks from this height. A snapshot in progress keeps its share of the requests, and one request
+ * at each peer that it may need. Otherwise a block download that is limited by the link would take every slot as it
+ * comes free.
  */
 export function choosePeerForBlocks(s: State, from: bigint): SyncPeer | null {
   const { snapshot, flights } = s.sync;

@@ -15,8 +15,8 @@ export interface MissingBlock {
 }
 
 /**
- * The lowest height that any peer serves, if all peers that are ahead have pruned the next block. Null if one has it, or
- * if none is ahead.
+ * The lowest height that any peer serves, if all peers that are ahead have pruned the next block. Null if one has it,
+ * or if none is ahead.
  */
 export function prunedUpTo(s: State): bigint | null {
   let earliest: bigint | null = null;

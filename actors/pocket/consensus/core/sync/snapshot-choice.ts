@@ -6,7 +6,7 @@ import { highestOffer } from './window.ts';
 
 /** How long a node looks for a peer with its next block before it gives up history that its retention covers. */
 const LAST_RESORT_MS = 20_000;
-/** How long a new node waits for a snapshot, or for the next verified header on the way to one, before it starts from genesis. */
+/** How long a new node waits for a snapshot, or for its next verified header, before it starts from genesis. */
 const NEW_NODE_WAIT_MS = 20_000;
 
 /** The height of the snapshot to fetch, or null if none is worthwhile and permitted. */
@@ -55,8 +55,8 @@ export function isReached(s: State, height: bigint): boolean {
 }
 
 /**
- * A new node that keeps its history could not use a snapshot after its first block. If it is far behind, it fetches no block
- * until persistence has recorded that it joins from a snapshot, or until the wait is over. It waits only once.
+ * A new node that keeps its history could not use a snapshot after its first block. If it is far behind, it fetches no
+ * block until persistence has recorded that it joins from a snapshot, or until the wait is over. It waits only once.
  */
 export function holdFirstBlock(s: State) {
   const { sync } = s;

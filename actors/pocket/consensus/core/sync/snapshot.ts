@@ -95,7 +95,7 @@ function begin(s: State): SnapshotSync | null {
   return snapshot;
 }
 
-/** Any peer may supply the headers, because one that offers the snapshot may lack earlier changes of the validator set. */
+/** Any peer may supply the headers, because one that offers the snapshot may lack earlier validator set changes. */
 function askHeader(s: State, snapshot: SnapshotSync) {
   if (isPending(s, 'fetchHeader') || snapshot.storing > 0) return;
   const { anchor } = snapshot;
@@ -112,7 +112,7 @@ function askHeader(s: State, snapshot: SnapshotSync) {
   } else if (![...s.sync.peers.values()].some((one) => isAvailable(s, one) && canHelp(one))) abandon(s, snapshot);
 }
 
-/** Verifies headers, and has the changes among them stored. Once the snapshot's header is verified, its height is proven to be decided. */
+/** Verifies headers and stores the set changes among them. The snapshot's header proves its height decided. */
 export function onHeader(s: State, { peer, ask: question }: PendingRequest, headers: readonly SyncedHeader[]) {
   const { snapshot } = s.sync;
   if (snapshot?.stage !== 'headers' || question.kind !== 'fetchHeader') return;

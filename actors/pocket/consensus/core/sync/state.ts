@@ -149,7 +149,7 @@ export interface Sync {
   enteredMs: number;
   /** The hash of the current validator set, computed on first use. */
   setHash: { readonly set: ValidatorSet; readonly hash: Uint8Array } | null;
-  /** No blocks are fetched before this time: the last one contradicted the local chain, or a new node waits for a snapshot. */
+  /** Block fetching pauses until then: a block contradicted the chain, or a new node waits for a snapshot. */
   holdUntilMs: number;
   /** When the last block arrived. */
   arrivedMs: number;

@@ -6,7 +6,7 @@ import { Chain, member } from '../../testing/chain.ts';
 import { type Behaviour, type ScriptedPeer, SyncWorld, type WorldOptions } from '../../testing/sync-world.ts';
 import { getSyncStatus } from './sync.ts';
 
-/** A key that is no validator's. */
+/** A key outside the validator set. */
 const FOLLOWER = member(99).address;
 const TEN_MINUTES_MS = 600_000;
 /** Bounds that core/sync/window.ts and core/sync/peers.ts promise. */
@@ -22,7 +22,7 @@ const LIES: readonly Behaviour[] = [
 ];
 const OTHERS: readonly Behaviour[] = ['honest', 'slow', 'moody', 'stalls', 'away', 'boasts', 'empty'];
 
-/** Connected peers of these behaviours, which are no validators: what they serve proves itself. */
+/** Connected non-validator peers with these behaviours. */
 function peersOf(...behaviours: Behaviour[]): ScriptedPeer[] {
   return behaviours.map((behaviour, index) => ({ address: member(index + 41).address, behaviour }));
 }
@@ -182,7 +182,7 @@ describe('block sync', () => {
         const chain = new Chain(70, changesAt);
         const index = at % (mix.length + 1);
         const peers = peersOf(...mix.slice(0, index), 'honest', ...mix.slice(index));
-        // A validator of the last set, which learns of blocks like everybody else while it is silent.
+        // A validator of the last set, which syncs like a full node while it receives no consensus messages.
         const self = isValidator ? chain.set.list.at(-1)!.address : FOLLOWER;
         const one = world({ chain, peers, self });
         catchesUp(one, chain);
@@ -381,7 +381,7 @@ describe('snapshot sync', () => {
         assert.equal(one.restores, 1);
         assert.deepEqual([...one.badPeers()], []);
         const headers = [...one.requests.values()].reduce((sum, count) => sum + count, 0);
-        // Halving: nine questions for each change of the set, and the rest.
+        // Bisection takes nine requests for each change of the set, plus a constant.
         assert.ok(headers < 40 + 12 * changes.length, `${headers} requests`);
       }),
       { numRuns: 15 },
@@ -467,7 +467,7 @@ describe('snapshot sync', () => {
   it('finds a snapshot when other peers falsely advertise higher ones and no peer has the blocks', () => {
     const chain = new Chain(320);
     const one = world({ chain, peers: peersOf('claims a summit'), snapshotAt: 300n });
-    // The liar is there first.
+    // The lying peer connects first.
     one.run(1_000);
     one.join(peersOf('claims a summit', 'claims a summit', 'pruned', 'pruned').slice(1));
     catchesUp(one, chain, 60_000);

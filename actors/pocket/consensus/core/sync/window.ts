@@ -158,7 +158,7 @@ function addBlocks(
     const height = from + BigInt(index);
     if (height < s.height || s.sync.window.has(height)) continue;
     const arrival = examine(s, peer, height, one);
-    // The network has upgraded. The blocks before this one are still needed, because the last of them names the version.
+    // The network has upgraded. The earlier blocks are still needed, because the last one names the version.
     if (arrival === NEWER_VERSION) {
       certifyWindow(s);
       return served(s, peer, height);

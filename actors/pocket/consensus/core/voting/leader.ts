@@ -52,8 +52,8 @@ function waitUntil(s: State, dueMs: number) {
 
 function plan(s: State): NonNullable<State['view']['lead']['plan']> | null {
   const { newRounds, isInStep } = s.view;
-  // No block can be prepared before round 0. A leader that may be behind still waits: if its signer has lost its record,
-  // a proposal for an old height would be a double sign.
+  // No block can be prepared before round 0. A leader that may be behind still waits: if its signer has lost its
+  // record, a proposal for an old height would be a double sign.
   if (isInStep && isLeaderOnlyView(s)) return { kind: 'fresh' };
   if (!s.rules.isQuorum(s.validators, newRounds)) return null;
   const reported = newRounds.map((one) => one.prepareQc).filter((one): one is VerifiedQc => one !== null);

@@ -18,14 +18,15 @@ export interface BlockDelivery {
 }
 
 /**
- * The most bytes of transactions that this validator proposes now, or null for no limit. With distant validators it starts
- * at the minimum: TCP needs several round trips for a first megabyte, and the same block would fail in round after round.
+ * The most bytes of transactions that this validator proposes now, or null for no limit. With distant validators it
+ * starts at the minimum: TCP needs several round trips for a first megabyte, and the same block would fail in round
+ * after round.
  */
 export function currentBudget({ blockBudget, distant }: State): number | null {
   return blockBudget ?? (distant.size > 0 ? MIN_BUDGET_BYTES : null);
 }
 
-/** Measures a view that ends. Null if this validator did not propose in it, or the view says nothing about its block. */
+/** Measures a view that ends. Null if this validator did not propose in it, or its block was not measured. */
 export function measureOwnBlock({ lead, proposals, step }: View): BlockDelivery | null {
   const [sent, prepared, locked] = [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT].map((one) => proposals.get(one));
   if (!lead.block || !sent) return null;

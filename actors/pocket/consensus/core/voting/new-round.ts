@@ -4,9 +4,9 @@ import { positionOf, type State } from '../state.ts';
 import { proposalDueMs, proposalTimeMs } from './schedule.ts';
 
 /**
- * Who receives a NEWROUND. It carries a whole certificate, so broadcasting it makes the traffic of a block grow with the
- * cube of the number of validators. In round 0 only the leader needs it. The others learn of the view from the leader's
- * own NEWROUND, which also replaces a lost DECIDE, or from the repetition if the block is overdue.
+ * Who receives a NEWROUND. It carries a whole certificate, so broadcasting it makes the traffic of a block grow with
+ * the cube of the number of validators. In round 0 only the leader needs it. The others learn of the view from the
+ * leader's own NEWROUND, which also replaces a lost DECIDE, or from the repetition if the block is overdue.
  */
 
 /** True if replicas send the first copy of this view's NEWROUND to the leader alone. */
@@ -16,8 +16,9 @@ export function isLeaderOnlyView(s: State): boolean {
 }
 
 /**
- * From protocol version 4, a network that is waiting for its next block sends no NEWROUND. A validator sends one only if
- * the block is overdue, the leader has sent its own, or it has a decision to announce. Earlier leaders need a quorum.
+ * From protocol version 4, a network that is waiting for its next block sends no NEWROUND. A validator sends one only
+ * if the block is overdue, the leader has sent its own, or it has a decision to announce. Earlier leaders need a
+ * quorum.
  */
 export function isNewRoundOmitted(s: State): boolean {
   if (!isQuietView(s) || s.owesDecide) return false;

@@ -7,7 +7,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { getKnownBlock, type State } from '../state.ts';
 
-/** Who proposes, as far as it is known in advance under the tip's protocol version, and when. */
+/** The leader schedule and the proposal times, under the tip's protocol version. */
 
 type ScheduleState = Pick<State, 'settings' | 'validators' | 'tip'>;
 
@@ -23,7 +23,7 @@ export function firstLeader(s: ScheduleState, height: bigint, round: number, abs
   return validators.byAddress(toHex(weightedRoundRobin(entries, height, round).address))!;
 }
 
-/** Like `firstLeader`, for this height or a later one. At the next height it is exact, unless the block changes the set. */
+/** Like `firstLeader`, for this or a later height. It is exact at the next one, unless the set changes. */
 export function expectedLeader(s: State, height: bigint, round: number): Validator {
   return firstLeader(s, height, round, height > s.height ? absentAfterBlock(s) : absentValidators(s));
 }

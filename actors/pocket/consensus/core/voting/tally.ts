@@ -19,7 +19,7 @@ import { acceptCertificate } from './replica.ts';
 /** In larger sets, sending votes to all would cost more than the two delays that it saves. */
 const MAX_VALIDATORS_FOR_DIRECT_VOTES = 32;
 
-/** Who gets this validator's vote: the leader, and those for whom the detour through the leader takes long. */
+/** The recipients of this validator's vote: the leader, and those for whom the path through the leader is slow. */
 export function voteRecipients(s: State): Uint8Array[] {
   const { leader, leads } = s.view;
   const { distant } = s;

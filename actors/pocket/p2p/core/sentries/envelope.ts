@@ -46,8 +46,8 @@ export function envelopeBytes({ addresses, detail, message }: Envelope): number 
 }
 
 /**
- * Encodes the envelopes of one direction of a link. Large messages are numbered, and a repeat of the last one is sent as its
- * number alone.
+ * Encodes the envelopes of one direction of a link. Large messages are numbered, and a repeat of the last one is sent
+ * as its number alone.
  */
 export class EnvelopeEncoder {
   #serial = 0;

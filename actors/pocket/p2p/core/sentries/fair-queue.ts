@@ -7,8 +7,8 @@ interface Lane {
 }
 
 /**
- * The envelopes that wait for a sentry link. All of a validator's traffic shares that link, so each source has a lane with its
- * own limit, and the lanes take turns. A source that floods the link loses only its own oldest envelopes.
+ * The envelopes that wait for a sentry link. All of a validator's traffic shares that link, so each source has a lane
+ * with its own limit, and the lanes take turns. A source that floods the link loses only its own oldest envelopes.
  */
 export class FairQueue {
   readonly #limits: SendQueueLimits;

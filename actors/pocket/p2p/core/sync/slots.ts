@@ -7,7 +7,7 @@ interface Usage {
   bytes: number;
 }
 
-/** No read starts at these limits. The byte limit is separate, because a distant peer takes far longer than the database. */
+/** No read starts at these limits. Bytes have their own, because a distant peer is far slower than the database. */
 const LIMIT: Readonly<Usage> = { reads: 8, bytes: 16 * MAX_SERVED_BYTES };
 /** The part of that for all non-validators together. A per-peer limit is not enough, because keys are free. */
 const OBSERVER_LIMIT: Readonly<Usage> = { reads: 4, bytes: 8 * MAX_SERVED_BYTES };

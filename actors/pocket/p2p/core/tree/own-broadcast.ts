@@ -24,7 +24,7 @@ export class OwnBroadcast {
   readonly #stepMs: number;
   readonly #deadlineAtMs: number;
   readonly #uploads: Uploads;
-  /** The members that said HAVE since their last announcement. */
+  /** The members that sent HAVE since their last announcement. */
   readonly #holders = new Set<string>();
   /** Requests that wait for the deadline. Undefined once it has passed. */
   #earlyRequests: Set<string> | undefined = new Set();
@@ -55,7 +55,7 @@ export class OwnBroadcast {
   announce(member: string): boolean {
     const place = this.#places.get(member);
     if (place === undefined) return false;
-    // A member that was catching up has forgotten its copy by now. Only a repeat, which consensus paces, grants another.
+    // A member that was catching up has dropped its copy. Only a repeat, paced by consensus, grants another.
     if (this.#holders.delete(member)) this.#uploads.allowAgain(member);
     this.#host.send(member, {
       kind: 'announce',

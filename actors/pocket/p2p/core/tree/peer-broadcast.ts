@@ -12,7 +12,7 @@ export class PeerBroadcast {
   readonly #stepMs: number;
   readonly #announcedAtMs: number;
   readonly #deadlineAtMs: number;
-  /** The children and neighbours that said HAVE, each with the time from which it may be asked. */
+  /** The children and neighbours that sent HAVE, each with the time from which it may be asked. */
   readonly #holders = new Map<string, number>();
   readonly #asked = new Set<string>();
   #body: Body | undefined;

@@ -73,7 +73,7 @@ export function treeEdges(size: number): [number, number][] {
   for (const offsets of levels) {
     for (const parent of [...reached.keys()]) for (const offset of offsets) attach(parent, (parent + offset) % size);
   }
-  // The published rule misses some nodes at most sizes. The nearest node before each adopts it, within the tree's limits.
+  // The published rule misses some nodes. The nearest node before each adopts it, within the tree's limits.
   const canAdopt = (index: number): boolean => {
     const node = reached.get(index);
     return node !== undefined && node.hops <= levels.length && node.children < 2 * levels.length;

@@ -6,7 +6,7 @@ import type { TreeHost } from './host.ts';
 import { type Outgoing, OwnBroadcast } from './own-broadcast.ts';
 import { PeerBroadcast } from './peer-broadcast.ts';
 
-/** A leader broadcasts PREPARE, PRECOMMIT, COMMIT and DECIDE. It is the limit per view, and on what is kept per author. */
+/** A leader broadcasts PREPARE, PRECOMMIT, COMMIT and DECIDE. This limits each view, and each author's state. */
 const MAX_PER_AUTHOR = 4;
 const MAX_BROADCASTS = 16;
 /** The leaders of this view and of the next height, each with its sentries. */

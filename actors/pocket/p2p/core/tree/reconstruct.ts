@@ -5,9 +5,9 @@ import { planTree } from './plan.ts';
 type Place = Pick<BroadcastRecord, 'id' | 'author' | 'parent' | 'children' | 'neighbours'>;
 
 /**
- * Reconstructs the tree that the author planned, for display. A node is told only its own place, but the plan follows from the
- * message id and the members. If the author had other members than this node assumes, the place differs, and only the node's
- * own branch is returned.
+ * Reconstructs the tree that the author planned, for display. A node is told only its own place, but the plan follows
+ * from the message id and the members. If the author had other members than this node assumes, the place differs, and
+ * only the node's own branch is returned.
  * @param peers the addresses of the connected validators that support the tree
  */
 export function reconstructTree(place: Place, self: string, peers: readonly string[]): PlannedTree {

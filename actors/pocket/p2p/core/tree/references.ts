@@ -18,7 +18,7 @@ export type ReferenceOutcome = 'known' | 'awaited' | 'fetched' | 'dropped';
 export interface ReferenceHost {
   readonly clock: Pick<Clock, 'after'>;
   send(peer: string, frame: TreeFrame): void;
-  /** Passes on a message, restored to its original bytes. */
+  /** Delivers a message, restored to its original bytes. */
   deliver(peer: string, message: Uint8Array): void;
   count(outcome: ReferenceOutcome): void;
 }
@@ -28,7 +28,7 @@ interface Waiting {
   readonly cancelWant: () => void;
 }
 
-/** Certificates by reference: sends a message without a certificate that the receiver has, and restores such messages. */
+/** Sends a message without a certificate that the receiver already has, and restores such messages. */
 export class CertificateReferences {
   readonly #host: ReferenceHost;
   /** By id, oldest first. Only consensus adds to it, so a peer cannot displace an entry. */
@@ -82,8 +82,8 @@ export class CertificateReferences {
   }
 
   /**
-   * Takes a body only from a peer that has referred to it. Otherwise a validator could name the id of a leader's broadcast
-   * in a BRIEF, and every copy of that broadcast would end here.
+   * Takes a body only from a peer that has referred to it. Otherwise a validator could name the id of a leader's
+   * broadcast in a BRIEF, and every copy of that broadcast would end here.
    * @returns false if no message of this peer waits for this body
    */
   onBody(peer: string, { id, body }: Body): boolean {

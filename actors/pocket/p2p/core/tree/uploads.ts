@@ -3,8 +3,8 @@ import type { Body } from './frames.ts';
 import type { TreeHost } from './host.ts';
 
 /**
- * Sends copies of one body, one at a time and at most one per peer. Sent side by side, every copy would arrive as late as
- * the last. The next copy starts when the stream has taken the previous one, or has made no progress for a step.
+ * Sends copies of one body, one at a time and at most one per peer. Sent side by side, every copy would arrive as late
+ * as the last. The next copy starts when the stream has taken the previous one, or has made no progress for a step.
  */
 export class Uploads {
   readonly #host: TreeHost;

@@ -105,8 +105,8 @@ export class ConnectionManager {
   }
 
   /**
-   * Evicts the least valuable connection: the oldest unauthenticated one, or else the newest non-validator. Returns false if
-   * that is the new connection itself.
+   * Evicts the least valuable connection: the oldest unauthenticated one, or else the newest non-validator. Returns
+   * false if that is the new connection itself.
    */
   #makeRoom(connection: Connection): boolean {
     const { sessions, offences } = this.#options;

@@ -2,8 +2,8 @@ import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { ConnectionGater, MultiaddrConnection } from '@libp2p/interface';
 
 /**
- * Limits on pending handshakes, per host and in total. Nodes that share an address (behind a proxy, or on one machine) dial
- * only a few at a time, and each handshake takes a few round trips.
+ * Limits on pending handshakes, per host and in total. Nodes that share an address (behind a proxy, or on one machine)
+ * dial only a few at a time, and each handshake takes a few round trips.
  */
 const MAX_PENDING_PER_HOST = 16;
 export const MAX_PENDING = 64;
@@ -18,8 +18,8 @@ export interface GaterEvents {
 }
 
 /**
- * Tracks inbound connections from their first byte, which libp2p does not report. At the limit it evicts the oldest pending
- * connection of the host with the most, so silent clients cannot lock others out.
+ * Tracks inbound connections from their first byte, which libp2p does not report. At the limit it evicts the oldest
+ * pending connection of the host with the most, so silent clients cannot lock others out.
  */
 export function createConnectionGater(events: GaterEvents): ConnectionGater {
   /** In arrival order. */

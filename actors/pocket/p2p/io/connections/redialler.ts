@@ -3,14 +3,14 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 /** Lets the returning peer finish its handshakes, and its neighbours come back with it. */
 const DELAY_MS = 1_000;
 /**
- * Backoff is short anyway if a peer has returned this recently, as while a mesh forms. It is also the shortest interval between
- * the rounds of dials that a flapping peer can cause.
+ * Backoff is short anyway if a peer has returned this recently, as while a mesh forms. It is also the shortest interval
+ * between the rounds of dials that a flapping peer can cause.
  */
 const QUIET_MS = 4_000;
 
 /**
- * Ends the wait for the next dial when an outage seems to be over. After hours without a network every peer has the longest
- * backoff, and the first one to return is the sign that the others are back too.
+ * Ends the wait for the next dial when an outage seems to be over. After hours without a network every peer has the
+ * longest backoff, and the first one to return is the sign that the others are back too.
  */
 export class Redialler {
   readonly #clock: Clock;

@@ -51,7 +51,7 @@ export class RuleBook {
     return this.#addresses.get(peerId);
   }
 
-  /** Extends the ban of a validator address to a peer id that has proven it, so that its next handshake is refused early. */
+  /** Extends a validator address's ban to a peer id that proved it, so its next handshake is refused early. */
   noteAddress(peerId: string, address: string): void {
     if (!this.isBanned(address)) return;
     this.#addresses.set(peerId, address);

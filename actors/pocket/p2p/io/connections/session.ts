@@ -95,7 +95,7 @@ export class Session {
     return this.#open.get(connection.id)?.admitted ?? false;
   }
 
-  /** True if the peer advertises this address and is connected from the same host. Any peer could make the claim alone. */
+  /** True if the peer advertises this address and connects from that host. The claim alone proves nothing. */
   listensAt(address: Multiaddr): boolean {
     const host = (one: Multiaddr | undefined): string | undefined => one?.getComponents()[0]?.value;
     const text = address.toString();

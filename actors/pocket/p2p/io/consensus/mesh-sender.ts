@@ -94,7 +94,7 @@ export class MeshSender implements ConsensusSender {
     if (lacking.length > 0 || routes.length === 0) this.#send(lacking, message);
   }
 
-  /** Forwards a message to the peers that are not connected to its author. All their peers do, so a large one is offered. */
+  /** Forwards a message to the peers that cannot reach its author. Others do too, so a large one is offered. */
   relay(author: Uint8Array, from: Uint8Array, view: Uint8Array): void {
     const subscribers = this.#options.forwarding.findSubscribers(author, from);
     if (subscribers.length === 0) return;
@@ -150,8 +150,8 @@ export class MeshSender implements ConsensusSender {
   }
 
   /**
-   * Makes one copy for all queues: a message from another thread is a view that would retain its whole frame. A repeated block
-   * maps to the same object, so a stream can recognize it.
+   * Makes one copy for all queues: a message from another thread is a view that would retain its whole frame. A
+   * repeated block maps to the same object, so a stream can recognize it.
    */
   #copyOf(message: Uint8Array): Uint8Array {
     if (this.#lastBlock && equalBytes(this.#lastBlock, message)) return this.#lastBlock;

@@ -39,7 +39,7 @@ export interface OutboundEvents {
   offence(offence: Violation, error: unknown): void;
 }
 
-/** The stream on which this node sends consensus messages to one peer. It is reopened for as long as the connection is open. */
+/** The stream of consensus messages to one peer. It is reopened for as long as the connection is open. */
 export class OutboundStream {
   readonly connection: Connection;
   readonly #clock: Clock;

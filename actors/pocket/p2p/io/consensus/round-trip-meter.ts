@@ -12,8 +12,8 @@ const FIRST_DELAY_MS = 250;
 const LAST_DELAY_MS = 60_000;
 
 /**
- * Finds the distant validators. A connection is pinged at growing intervals until one ping is fast, so a local network has no
- * timer. A peer that delays its answers only gets more votes.
+ * Finds the distant validators. A connection is pinged at growing intervals until one ping is fast, so a local network
+ * has no timer. A peer that delays its answers only gets more votes.
  */
 export class RoundTripMeter {
   readonly #clock: Clock;

@@ -30,8 +30,8 @@ export interface ConsensusRouterEvents extends ConsensusStreamsEvents {
 }
 
 /**
- * Decides which way consensus messages take. A public node uses the mesh of validators. A hidden one uses its sentries instead,
- * and a sentry passes messages between the mesh and its private validators.
+ * Decides which way consensus messages take. A public node uses the mesh of validators. A hidden one uses its sentries
+ * instead, and a sentry passes messages between the mesh and its private validators.
  */
 export class ConsensusRouter {
   readonly streams: ConsensusStreams;

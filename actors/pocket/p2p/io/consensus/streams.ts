@@ -49,8 +49,8 @@ const AUTHORS_PER_SHARE = 16;
 /** Hellos per peer: one per stream and one per renewal. Each costs a signature check. */
 const HELLO_RATE = { perSecond: 2, burst: 20 };
 /**
- * Peers per validator key: its sentries, or a node, its replacement and their stale connections. `max_observers` does not cover
- * validators.
+ * Peers per validator key: its sentries, or a node, its replacement and their stale connections. `max_observers` does
+ * not cover validators.
  */
 const MAX_PEERS_OF_ADDRESS = 4;
 
@@ -245,8 +245,8 @@ export class ConsensusStreams {
   }
 
   /**
-   * To a release without sentries, a sentry presents its first validator's certificate as its own. Current validators come first,
-   * in an order on which all their sentries agree.
+   * To a release without sentries, a sentry presents its first validator's certificate as its own. Current validators
+   * come first, in an order on which all their sentries agree.
    */
   #encodeHello(isLatestVersion: boolean): Uint8Array | undefined {
     const { genesis, certificates, validators } = this.#options;

@@ -21,7 +21,7 @@ import {
   until,
 } from '../../testing/network.ts';
 
-/** Validators 0 and 1 of the genesis; 2 is none yet. */
+/** Validators 0 and 1 are in the genesis. Validator 2 joins later. */
 const GENESIS = parseGenesis(testGenesis(2));
 const NEWCOMER = 2;
 
@@ -34,7 +34,7 @@ function validators(...indices: number[]): Validator[] {
   }));
 }
 
-/** Persistence whose tip the test says, once it is not down any more. */
+/** A mock persistence whose tip the test sets. It is down at first. */
 class Tips {
   tip = testTip(GENESIS);
   failures = 0;
@@ -83,7 +83,7 @@ describe('validator set tracking', () => {
     assert.equal(member.received[0]?.from, toHex(addressOfValidator(NEWCOMER)));
     assert.equal(member.network.connections, connections);
 
-    // Gone from the set: for one more set it is still heard, because others may be a block behind.
+    // A removed validator is accepted for one more set, because others may be a block behind.
     member.network.committed(2n, validators(0, 1));
     assert.equal(member.network.provenValidators, 0);
     newcomer.network.send([addressOfValidator(0)], Uint8Array.of(3));

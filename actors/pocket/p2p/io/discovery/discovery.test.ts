@@ -16,7 +16,7 @@ import {
 } from '../../testing/network.ts';
 import { openEntry } from './peer-entry.ts';
 
-/** Peers in such a file. */
+/** The number of peers in a peer file. */
 const kept = (path: string): number => (existsSync(path) ? readFileSync(path, 'utf8').split('"record"').length - 1 : 0);
 
 describe('nodes configured with one peer', () => {
@@ -42,7 +42,7 @@ describe('nodes configured with one peer', () => {
   it('rediscover each other after the configured peer is permanently gone, and share peers with a new node', async () => {
     await until(() => kept(file(3)) === 3, 'the file');
     await nodes[0]!.stop();
-    // Both ends forget what they had in memory.
+    // Both nodes lose their in-memory peer lists.
     await Promise.all([nodes[2]!.stop(), nodes[3]!.stop()]);
     const again = ({ key, port }: TestNode, index: number) =>
       testNode({ index, key, port, peersFile: file(index), peers: [nodes[0]!.address] });
@@ -64,7 +64,7 @@ describe('nodes configured with one peer', () => {
     const port = await freePort();
     const proxy = await slowLine(port, 10_000_000);
     const announce = [`/ip4/127.0.0.1/tcp/${proxy.port}`];
-    // It dials the one peer that it was told of, and nobody else.
+    // It dials only its one configured peer.
     const hidden = await testNode({ index: 0, port, announce, peers: [nodes[0]!.address], discover: false });
     nodes.push(hidden);
     const { peerId } = hidden.network;

@@ -137,7 +137,7 @@ export class Discovery {
   onRefused(peerId: string): void {
     const { clock, validators } = this.#options;
     for (const known of this.#book.entriesOf(peerId)) {
-      // A validator may only have refused because it was a block behind, or this sentry's validator was still connecting.
+      // A validator may have refused only because it was a block behind, or the private one was still connecting.
       const isNeeded = this.#isInMesh() && validators.isCurrent(known.entry.address);
       known.nextMs = clock.monotonicMs() + (isNeeded ? LONGEST_REDIAL_MS : LONGEST_DIAL_MS);
     }
@@ -160,7 +160,7 @@ export class Discovery {
     if (this.#started) this.#markUnsaved();
   }
 
-  /** Dials one more peer each second, however many are connected. At the connection limit, other observers make room. */
+  /** Dials one more peer each second, however many are connected. At the limit, other observers make room. */
   seek(): void {
     this.#seekUntilMs = this.#options.clock.monotonicMs() + SEEK_MS;
     this.wake();
@@ -346,8 +346,8 @@ export class Discovery {
   }
 
   /**
-   * Tries the addresses in turn, each with its own timeout. They are separate dials because libp2p merges concurrent dials of
-   * one peer: a configured address would otherwise wait behind the whole list.
+   * Tries the addresses in turn, each with its own timeout. They are separate dials because libp2p merges concurrent
+   * dials of one peer: a configured address would otherwise wait behind the whole list.
    */
   async #dialEach(peerId: string, addresses: readonly Multiaddr[]): Promise<boolean> {
     const { host, log } = this.#options;

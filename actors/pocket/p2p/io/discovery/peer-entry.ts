@@ -8,8 +8,9 @@ import type { PeerEntry } from '../../core/peer-book.ts';
 export const MAX_RECORD_BYTES = 2_048;
 
 /**
- * Verifies the signatures of a record and a certificate, and that both name the same peer. This does not prove that the peer
- * uses that certificate: see PeerEntry. An expired certificate is accepted, because it still tells whose node this was.
+ * Verifies the signatures of a record and a certificate, and that both name the same peer. This does not prove that the
+ * peer uses that certificate: see PeerEntry. An expired certificate is accepted, because it still tells whose node this
+ * was.
  * @throws LIST_MALFORMED, CERTIFICATE_*, or libp2p's error for a malformed record
  */
 export async function openEntry(record: Uint8Array, certificate: Uint8Array, networkId: string): Promise<PeerEntry> {

@@ -82,8 +82,9 @@ export class BatchPublisher {
   }
 
   /**
-   * A validator's batch needs a nonce only if gossipsub has seen the same bytes. Any other node's always gets one: a peer of
-   * release 0.5.0 publishes the transactions that it admits without a nonce, and could not if it had received just those.
+   * A validator's batch needs a nonce only if gossipsub has seen the same bytes. Any other node's always gets one: a
+   * peer of release 0.5.0 publishes the transactions that it admits without a nonce, and could not if it had received
+   * just those.
    */
   async #sendUnique({ bytes, transactions }: Batch): Promise<boolean> {
     if (this.#isValidator() && (await this.#send(bytes, transactions))) return true;

@@ -13,8 +13,8 @@ const GOSSIP_DELAY_MS = 500;
 /** Interval of the check that an authenticated peer is still subscribed. */
 const GOSSIP_CHECK_MS = 10_000;
 /**
- * The first check waits this many times as long as identify took, within a limit. Subscribing takes several more round trips,
- * and reconnecting a peer that is only busy adds to its load.
+ * The first check waits this many times as long as identify took, within a limit. Subscribing takes several more round
+ * trips, and reconnecting a peer that is only busy adds to its load.
  */
 const SUBSCRIBE_FACTOR = 20;
 const LONGEST_SUBSCRIBE_MS = 120_000;
@@ -28,9 +28,9 @@ export interface GossipStarterOptions {
 }
 
 /**
- * Starts gossip with an admitted peer. Gossipsub keeps one stream per peer and forgets the peer when it is reset, even if
- * another connection is open, so gossip starts only after duplicates are resolved. It also forgets a slow peer whose stream
- * was reset, and only a new connection repairs that.
+ * Starts gossip with an admitted peer. Gossipsub keeps one stream per peer and forgets the peer when it is reset, even
+ * if another connection is open, so gossip starts only after duplicates are resolved. It also forgets a slow peer whose
+ * stream was reset, and only a new connection repairs that.
  */
 export class GossipStarter {
   readonly #options: GossipStarterOptions;

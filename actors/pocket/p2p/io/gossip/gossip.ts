@@ -16,8 +16,8 @@ import { limitGossipsub } from './gossipsub-limits.ts';
 import { gossipTopic, ibcGossipTopic } from './topics.ts';
 
 /**
- * Gossip rate limit per peer: about 16,000 transactions a second, several times what blocks can take. The burst covers a
- * peer that was disconnected for a few seconds.
+ * Gossip rate limit per peer: about 16,000 transactions a second, several times what blocks can take. The burst covers
+ * a peer that was disconnected for a few seconds.
  */
 const RATE = { perSecond: 4 * 1024 * 1024, burst: 16 * 1024 * 1024 };
 /** Batch rate limit for non-validators. A node sends at most 50 batches a second, whatever its load. */

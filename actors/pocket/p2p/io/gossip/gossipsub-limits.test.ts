@@ -9,7 +9,7 @@ const TOPIC = 'test';
 
 type OpenStream = (...parameters: unknown[]) => Promise<void>;
 
-/** Has the streams of gossipsub to others open once the promise settles, as on a busy machine. */
+/** Delays gossipsub's outbound streams until the promise settles, as on a busy machine. */
 function delayStreams(pubsub: GossipSub, opened: Promise<void>): void {
   const internals = pubsub as unknown as { createOutboundStream: OpenStream };
   const open = internals.createOutboundStream.bind(pubsub);

@@ -37,7 +37,7 @@ export interface GossipLimits {
   hears(peerId: string, source: string): boolean;
 }
 
-/** Forwards all gossip to a peer that has no other source, which a full mesh would otherwise prune, or stops doing so. */
+/** Starts or stops forwarding all gossip to a peer with no other source, which a full mesh would prune. */
 export function setDirectPeer(pubsub: GossipSub, peerId: string, isDirect: boolean): void {
   const { direct } = pubsub as unknown as Internals;
   if (isDirect) direct.add(peerId);
@@ -45,13 +45,14 @@ export function setDirectPeer(pubsub: GossipSub, peerId: string, isDirect: boole
 }
 
 /**
- * Patches gossipsub in five ways. (1) A rate-limited message is dropped before it is marked as seen, so a copy from another
- * peer still counts. Dropping it in the topic validator would let a flood through one peer suppress the others. (2)
- * Requested messages are sent one by one, because a combined response could exceed the peer's limit and end the stream. (3)
- * Messages that do not fit in a slow peer's queue are dropped, and the stream stays open. (4) A message is forwarded only to
- * peers that are not connected to its source, so in a full mesh each peer gets one copy. It still reaches everyone: if every
- * possible forwarder left a node to its own source, the author would be connected to that node. (5) The author may have no
- * stream to that node yet, so a new stream is sent the recent message ids and the peer requests what it lacks.
+ * Patches gossipsub in five ways. (1) A rate-limited message is dropped before it is marked as seen, so a copy from
+ * another peer still counts. Dropping it in the topic validator would let a flood through one peer suppress the others.
+ * (2) Requested messages are sent one by one, because a combined response could exceed the peer's limit and end the
+ * stream. (3) Messages that do not fit in a slow peer's queue are dropped, and the stream stays open. (4) A message is
+ * forwarded only to peers that are not connected to its source, so in a full mesh each peer gets one copy. It still
+ * reaches everyone: if every possible forwarder left a node to its own source, the author would be connected to that
+ * node. (5) The author may have no stream to that node yet, so a new stream is sent the recent message ids and the peer
+ * requests what it lacks.
  */
 export function limitGossipsub(pubsub: GossipSub, { maxWaitingBytes, admits, dropped, hears }: GossipLimits): void {
   const internals = pubsub as unknown as Internals;

@@ -51,7 +51,7 @@ const copiesOf = (node: TestNode, message: Uint8Array) =>
 const arrives = (node: TestNode, message: Uint8Array, copies = 1): Promise<void> =>
   until(() => copiesOf(node, message).length >= copies, `${copies} copies of the message`);
 
-/** Validator 0 in the open, and validator 1 behind two sentries that know only validator 0. */
+/** A public validator 0, and validator 1 behind two sentries that know only validator 0. */
 async function startTwoSentries(t: TestContext, options: TestNodeOptions = {}) {
   const open = await start(t, { index: 0, ...options });
   const sentries = await Promise.all([0, 1].map(() => startSentry(t, [1], { peers: [open.address], ...options })));

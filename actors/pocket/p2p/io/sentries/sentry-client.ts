@@ -145,9 +145,9 @@ function copy(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * A release without sentries takes each of them for the validator, and would drop its DECIDE after too many copies of the
- * earlier steps. It gets broadcasts from one sentry only: the first in this order that reaches it. Sentries that are evidently
- * alive come first, the best connected one before the others.
+ * A release without sentries takes each of them for the validator, and would drop its DECIDE after too many copies of
+ * the earlier steps. It gets broadcasts from one sentry only: the first in this order that reaches it. Sentries that
+ * are evidently alive come first, the best connected one before the others.
  */
 function inOrderOfPreference(uplinks: Uplink[]): Uplink[] {
   const latestMs = Math.max(...uplinks.map(({ receivedAtMs }) => receivedAtMs));

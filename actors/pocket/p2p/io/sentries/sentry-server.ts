@@ -17,7 +17,7 @@ const REFUSAL_LINGER_MS = 1_000;
 /** The longest delay of a timer. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
-/** Peers attribute whatever a node delivers to its key. A validator must not answer for messages that it has not verified. */
+/** Peers attribute what a node delivers to its key, so a validator must not deliver unverified messages. */
 const IS_VALIDATOR = 'it is a validator itself, and a sentry must be a full node';
 
 export interface SentryServerOptions extends SentryLinkOptions {
@@ -51,7 +51,7 @@ interface Client {
   cancelTimer(): void;
 }
 
-/** The sentry's side: carries consensus messages between its private validators and the network, without reading them. */
+/** The sentry's side: carries consensus messages, unread, between its private validators and the network. */
 export class SentryServer {
   readonly #options: SentryServerOptions;
   readonly #events: SentryServerEvents;
@@ -91,7 +91,7 @@ export class SentryServer {
     return clients.length > 0;
   }
 
-  /** Tells the private validators which validators this node reaches, which are distant, or whose messages its peers want. */
+  /** Tells the private validators which validators are reachable, distant, or wanted by this node's peers. */
   report(kind: Report, addresses: readonly Uint8Array[]): void {
     this.#reports[kind] = addresses;
     for (const client of this.#carried()) this.#sendReport(client, kind);

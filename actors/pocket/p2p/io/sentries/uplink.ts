@@ -134,8 +134,8 @@ export class Uplink {
   }
 
   /**
-   * Consensus ignores, for a while, whoever delivers a forgery. The sentry verifies nothing, and may lie about the source. So
-   * the pair of the two is blamed, and neither can harm the other's remaining routes.
+   * Consensus ignores, for a while, whoever delivers a forgery. The sentry verifies nothing, and may lie about the
+   * source. So the pair of the two is blamed, and neither can harm the other's remaining routes.
    */
   #routeFrom(address: Uint8Array): Uint8Array {
     const origin = toHex(address);

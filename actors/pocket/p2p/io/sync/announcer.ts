@@ -45,8 +45,8 @@ interface Follower {
 }
 
 /**
- * Announces committed blocks to the peers that subscribe. A follower has no queue, only the last height that it was sent, so a
- * slow one delays nobody and holds at most one block in memory.
+ * Announces committed blocks to the peers that subscribe. A follower has no queue, only the last height that it was
+ * sent, so a slow one delays nobody and holds at most one block in memory.
  */
 export class Announcer {
   readonly #options: AnnouncerOptions;

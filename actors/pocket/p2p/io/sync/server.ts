@@ -25,7 +25,7 @@ const RATE = { perSecond: 100, burst: 200 };
 const MAX_PER_PEER = 4;
 /** Time for the request to arrive. It is sent as the stream opens. */
 const REQUEST_MS = 5_000;
-/** The longest wait for a slot. A client's shortest timeout is longer, so it gets a busy response and does not time out. */
+/** The longest wait for a slot. It is below a client's shortest timeout, so the client gets a busy response. */
 const QUEUE_MS = 1_000;
 /** Time for the end of the stream to be sent. */
 const FINISH_MS = 30_000;

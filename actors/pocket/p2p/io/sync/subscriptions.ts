@@ -44,7 +44,7 @@ interface Subscription {
   cancel(): void;
 }
 
-/** Keeps a following node subscribed to every authenticated peer: to the blocks of its source, and to the tips of the others. */
+/** Subscribes a full node to every authenticated peer: to the blocks of its source, and the tips of the others. */
 export class Subscriptions {
   readonly #options: SubscriptionsOptions;
   readonly #rates: RateLimiter;

@@ -40,7 +40,7 @@ const GENESIS = parseGenesis(testGenesis(4));
 const HASH = new Uint8Array(32).fill(9);
 const BLOCK = new Uint8Array(1_000).fill(5);
 
-/** Holds what it was asked, and answers as the test wants. */
+/** Records its requests, and responds as the test directs. */
 class FakePersistence {
   readonly asked: { type: string; body: Record<string, unknown> }[] = [];
   answer: (type: string, body: Record<string, unknown>) => Promise<object> = async () => ({ blocks: [] });
@@ -216,7 +216,7 @@ describe('sync with a peer that violates the protocol', () => {
   it('rate-limits a peer, and notifies it', async (t) => {
     const store = new FakePersistence();
     const nowMs = Date.now();
-    // Its clock stands, so that no tokens come back.
+    // Its clock is frozen, so that rate limits do not refill.
     const clock = { ...systemClock, now: () => nowMs };
     const server = await testNode({ index: 0, persistence: store.peer, clock });
     t.after(() => server.stop());

@@ -34,9 +34,9 @@ export interface BlockOutcome {
 }
 
 /**
- * Applies a batch as one block. The fast path handles one case: a plain transfer that succeeds. Every other transaction,
- * and every failure, goes to the general ledger, which works on the same balances. The caller has verified all signatures,
- * those in evidence against the keys in the parent's state.
+ * Applies a batch as one block. The fast path handles one case: a plain transfer that succeeds. Every other
+ * transaction, and every failure, goes to the general ledger, which works on the same balances. The caller has verified
+ * all signatures, those in evidence against the keys in the parent's state.
  */
 export class BatchLedger {
   readonly #batch: TransactionBatch;
@@ -73,7 +73,8 @@ export class BatchLedger {
 
   /**
    * Applies the transactions that a proposal can take, in order, until it is full.
-   * @returns `rejected`: those that would make the block invalid or cannot be paid in full. They use none of the limits.
+   * @returns `rejected`: those that would make the block invalid or cannot be paid in full. They use none of the
+   * limits.
    */
   select(limits: BlockLimits): { chosen: number[]; rejected: number[] } {
     const batch = this.#batch;
@@ -105,7 +106,7 @@ export class BatchLedger {
     return { receipts, balances: this.#accounts.changes(), changes: { ...changes, history } };
   }
 
-  /** Applies a plain transfer that is valid and fully funded, unless its recipient's account has a price. Otherwise changes nothing and returns false. */
+  /** Applies a valid, funded plain transfer that pays for no new account. Otherwise only returns false. */
   #tryTransfer(index: number): boolean {
     if (!this.#transferRules.allows(this.#batch, index)) return false;
     if (!this.#batch.allowsFee(index, this.#transferRules.fee)) return false;

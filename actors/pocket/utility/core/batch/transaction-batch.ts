@@ -70,7 +70,7 @@ export class TransactionBatch {
     return this.transactions.ends[index]! - this.transactions.starts[index]!;
   }
 
-  /** The transaction as an object, with a copy of its bytes, so that keeping it does not keep the batch. @throws TX_* */
+  /** The transaction as an object. Its bytes are copied, so it does not retain the batch. @throws TX_* */
   decode(index: number): PreparedTransaction {
     const known = this.#decoded.get(index);
     if (known !== undefined) return known;

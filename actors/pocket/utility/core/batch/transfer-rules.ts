@@ -23,7 +23,7 @@ export class TransferRules {
     this.#allowsOptionalFields = hasRule(rules.version, 'memoAndMaxFee');
   }
 
-  /** True only for a plain transfer that passes `checkStatelessRules`. Otherwise that function decides, and gives the reason. */
+  /** True only for a plain transfer that passes `checkStatelessRules`, which decides all other cases. */
   allows(batch: TransactionBatch, index: number): boolean {
     const last = batch.lastHeights[index]!;
     if (!batch.isPlain(index) || last < this.#height || last > this.#lastHeight) return false;

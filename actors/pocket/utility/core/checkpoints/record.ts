@@ -16,7 +16,7 @@ import { type LedgerRules, stakingRules } from '../rules.ts';
 const GROUP_HEIGHTS = 64n;
 /** The number of the oldest group that is not deleted, in decimal. */
 const OLDEST_KEY = `${CHECKPOINTS_PREFIX}oldest`;
-/** A validator with more offences than this can be slashed again for the earliest. By then it has lost nearly all its stake. */
+/** With more offences, a validator can be slashed again for the earliest. By then nearly all its stake is gone. */
 const MAX_OFFENCES = 64;
 /** Stands for a height at which the feature was off. */
 const NO_DIGEST = new Uint8Array(CHECKPOINT_DIGEST_BYTES);
@@ -41,8 +41,8 @@ export function checkpointKeys(parentHeight: bigint, votes: readonly CheckpointV
 }
 
 /**
- * The state's record of the true checkpoints of one unstaking period, and of the offences that were slashed, during one block.
- * With it, a node needs no history to tell a false vote from a true one.
+ * The state's record of the true checkpoints of one unstaking period, and of the offences that were slashed, during one
+ * block. With it, a node needs no history to tell a false vote from a true one.
  */
 export class CheckpointRecord {
   /** The height of the block. */
@@ -73,7 +73,8 @@ export class CheckpointRecord {
   }
 
   /**
-   * Checks that no honest validator signs this vote, and that it has not been slashed. The caller verifies the signature.
+   * Checks that no honest validator signs this vote, and that it has not been slashed. The caller verifies the
+   * signature.
    * @throws EVIDENCE_NOT_FALSE, EVIDENCE_EXPIRED, EVIDENCE_PUNISHED
    */
   requireFalse(vote: CheckpointVote): void {
@@ -83,7 +84,7 @@ export class CheckpointRecord {
       const message = `The validator was already slashed for a false checkpoint of height ${height}.`;
       throw new CodedError('EVIDENCE_PUNISHED', message, data);
     }
-    // An honest validator signs a height only after it is decided. If this block is decided too, no such signature preceded it.
+    // Honest validators sign only decided heights. If this block is decided too, no such signature preceded it.
     if (height >= this.height) return;
     const at = offsetOf(height);
     const digest = this.#get(groupKey(height / GROUP_HEIGHTS)).subarray(at, at + CHECKPOINT_DIGEST_BYTES);

@@ -44,8 +44,8 @@ export interface GovernanceView extends ChainMoment {
 type Entries = [name: string, value: string][];
 
 /**
- * Applies a governance message. It sees the block's earlier changes, so two changes in one block cannot together break a
- * condition, and a replaced owner loses its authority at once.
+ * Applies a governance message. It sees the block's earlier changes, so two changes in one block cannot together break
+ * a condition, and a replaced owner loses its authority at once.
  * @throws as checkGovernanceMessage and setRateLimit, before it writes
  */
 export function applyGovernanceMessage(state: BlockState, message: GovernanceMessage): void {
@@ -67,7 +67,8 @@ export function applyGovernanceMessage(state: BlockState, message: GovernanceMes
 
 /**
  * Validates a message and returns its changes to the parameter trie.
- * @throws NOT_OWNER, PARAM_*, UPGRADE_VERSION_INVALID, FEATURE_INVALID, ACTIVATION_HEIGHT_INVALID, DAO_FUNDS_INSUFFICIENT
+ * @throws NOT_OWNER, PARAM_*, UPGRADE_VERSION_INVALID, FEATURE_INVALID, ACTIVATION_HEIGHT_INVALID,
+ * DAO_FUNDS_INSUFFICIENT
  */
 export function checkGovernanceMessage(message: GovernanceMessage, view: GovernanceView): Entries {
   checkAuthority(message, view.params);

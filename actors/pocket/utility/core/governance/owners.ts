@@ -12,8 +12,8 @@ export function ownersIn(params: Params): ReadonlySet<string> {
 }
 
 /**
- * True for an owner's governance message. If the owner is a group, also for its members' messages about one, or about a change
- * of the group. Nobody else can get such a message into a block or a mempool, so it may have privileges.
+ * True for an owner's governance message. If the owner is a group, also for its members' messages about one, or about a
+ * change of the group. Nobody else can get such a message into a block or a mempool, so it may have privileges.
  */
 export function isGovernanceByOwner(message: Message, owners: ReadonlySet<string>): boolean {
   const inner = isMemberMessage(message) ? message.message : null;

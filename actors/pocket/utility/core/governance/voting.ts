@@ -21,7 +21,7 @@ export interface Electorate {
   readonly validators: readonly Actor[];
   /** The maximum size of the validator set. */
   readonly limit: number;
-  /** The hex addresses that the block's header proves present. Without a header, a validator that has missed no block counts. */
+  /** The hex addresses that the header proves present. If null, validators that missed no block count. */
   readonly signers: ReadonlySet<string> | null;
 }
 
@@ -39,8 +39,9 @@ export function keepsQuorum(params: Params, { validators, limit, signers }: Elec
 }
 
 /**
- * At the end of a session's last block, puts changed voting parameters into force and pauses the validators that are no longer
- * permitted. Validators may have come or gone since the change was accepted. If it is no longer safe, it waits for the next session.
+ * At the end of a session's last block, puts changed voting parameters into force and pauses the validators that are no
+ * longer permitted. Validators may have come or gone since the change was accepted. If it is no longer safe, it waits
+ * for the next session.
  */
 export function applyVotingChange(state: BlockState): void {
   const { rules, height, relays, changedParams, validators } = state;

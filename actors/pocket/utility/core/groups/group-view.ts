@@ -46,8 +46,8 @@ export function groupRequest(
 }
 
 /**
- * A block with a non-member's message is invalid. If the message only failed, anyone could pay to pass for a governing group in
- * the mempool, and to fill a group's history.
+ * A block with a non-member's message is invalid. If the message only failed, anyone could pay to pass for a governing
+ * group in the mempool, and to fill a group's history.
  * @throws CodedError GROUP_UNKNOWN, NOT_MEMBER
  */
 export function requireMember({ groups }: GroupOverlay, message: MemberMessage): Group {

@@ -25,8 +25,8 @@ import { checkAuthority } from '../governance/messages.ts';
 import { requireMember } from './group-view.ts';
 
 /**
- * The handlers of group messages. Each does all its checks, and runs the proposed message, before it writes. They return the IDs
- * for the receipt, such as `approval-3`, which are the history of the group's proposals.
+ * The handlers of group messages. Each does all its checks, and runs the proposed message, before it writes. They
+ * return the IDs for the receipt, such as `approval-3`, which are the history of the group's proposals.
  */
 
 /** Applies a message with the group as its signer. It throws only before it writes. @returns the IDs that it created */
@@ -148,8 +148,8 @@ function close(state: BlockState, group: Group, proposal: Proposal): string[] {
 }
 
 /**
- * Leaves a group those of the `wanted` proposals that have not expired, and removes the rest from the state. Expiry therefore
- * costs a block no work of its own: one message removes at most the proposals of one group.
+ * Leaves a group those of the `wanted` proposals that have not expired, and removes the rest from the state. Expiry
+ * therefore costs a block no work of its own: one message removes at most the proposals of one group.
  * @param current the proposal that the message is about
  */
 function keepProposals(

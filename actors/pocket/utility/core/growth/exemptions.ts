@@ -9,9 +9,9 @@ import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { hasSlot } from '../slots.ts';
 
 /**
- * True for a transaction that is never refused or charged for growth. Claims, reports and proofs expire, evidence burns a
- * stake, and governance and client recovery succeed only for their owners. ibc/messages.ts has the exemptions within an IBC
- * transaction. Only exempt transactions can change parameters, so the journal need not record those.
+ * True for a transaction that is never refused or charged for growth. Claims, reports and proofs expire, evidence burns
+ * a stake, and governance and client recovery succeed only for their owners. ibc/messages.ts has the exemptions within
+ * an IBC transaction. Only exempt transactions can change parameters, so the journal need not record those.
  */
 export function isExemptFromGrowth(prepared: PreparedTransaction, { rules, changedParams }: BlockState): boolean {
   const { message } = prepared.transaction;

@@ -2,8 +2,8 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import type { StateSpace } from '../../../chain/state/state-size.ts';
 
 /**
- * The room that a block has left below `max_state_bytes`, and its price. What a block frees is available from the next one
- * on. Before protocol version 4, growth is free and unlimited.
+ * The room that a block has left below `max_state_bytes`, and its price. What a block frees is available from the next
+ * one on. Before protocol version 4, growth is free and unlimited.
  */
 export class GrowthBudget {
   readonly #bytePrice: bigint;

@@ -1,6 +1,6 @@
 /**
- * The writes of the message that is being applied. Every overlay reports its writes here, so any message can be measured
- * and undone, whatever it changes. Writes outside `atomically` are not recorded.
+ * The writes of the message that is being applied. Every overlay reports its writes here, so any message can be
+ * measured and undone, whatever it changes. Writes outside `atomically` are not recorded.
  */
 export class WriteJournal {
   readonly #undoLog: (() => void)[] = [];
@@ -35,8 +35,8 @@ export class WriteJournal {
   }
 
   /**
-   * The writes of `apply` do not count as growth. The caller must bound them by other means. If they shrink the state, the rest
-   * of the transaction may use that room.
+   * The writes of `apply` do not count as growth. The caller must bound them by other means. If they shrink the state,
+   * the rest of the transaction may use that room.
    */
   exempt<T>(apply: () => T): T {
     const growth = this.#growth;

@@ -65,8 +65,8 @@ export function createClient(context: IbcContext, message: MsgCreateClient): voi
 }
 
 /**
- * Verifies a header and stores its consensus state. A valid header that contradicts the stored ones proves that the other
- * chain's validators misbehaved.
+ * Verifies a header and stores its consensus state. A valid header that contradicts the stored ones proves that the
+ * other chain's validators misbehaved.
  * @returns `frozen` in that case
  * @throws the errors of activeClient and verifyUpdate, IBC_HEIGHT_UNKNOWN
  */
@@ -196,10 +196,10 @@ function pruneExpired({ store, nowNs }: IbcContext, client: Client, heights: rea
 }
 
 /**
- * Prunes for an update. Once space is scarce, that includes a state that has used half of its trusting period. Younger ones
- * stay, because anyone can update a client, and pending proofs and evidence of misbehaviour need them.
- * @returns true if the update is exempt from growth: it replaces a state, or adds the client's second. A client can therefore
- * always be updated before it expires.
+ * Prunes for an update. Once space is scarce, that includes a state that has used half of its trusting period. Younger
+ * ones stay, because anyone can update a client, and pending proofs and evidence of misbehaviour need them.
+ * @returns true if the update is exempt from growth: it replaces a state, or adds the client's second. A client can
+ * therefore always be updated before it expires.
  */
 function makeRoom(context: IbcContext, client: Client, heights: readonly bigint[]): boolean {
   const { store, rules, nowNs } = context;

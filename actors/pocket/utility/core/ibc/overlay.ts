@@ -56,7 +56,7 @@ export class TrieOverlay {
     this.#written.set(key, value);
   }
 
-  /** Sets a key that the parent's state cannot have, such as one with a new ID or sequence. It need not have been read. */
+  /** Sets a key that cannot exist yet, such as one with a new ID or sequence. It need not have been read. */
   create(key: string, value: Uint8Array): void {
     this.#parent.set(key, null);
     this.set(key, value);
@@ -77,7 +77,7 @@ export class IbcOverlay {
   readonly ibc: TrieOverlay;
   readonly token: TrieOverlay;
   readonly #clients: IbcView['clients'];
-  /** The ascending heights of the consensus states that were read or written, by client ID. Some may be deleted since. */
+  /** The ascending heights of the consensus states read or written, by client ID. Some may be deleted since. */
   readonly #heights = new Map<string, bigint[]>();
   readonly #journal: WriteJournal;
 
@@ -88,7 +88,7 @@ export class IbcOverlay {
     this.#clients = view.clients;
   }
 
-  /** Ascending heights at which a client may have a consensus state: at least the oldest ones, and those next to `height`. */
+  /** Ascending heights where a client may have a consensus state: at least the oldest, and those near `height`. */
   heightsAround(clientId: string, height: bigint): readonly bigint[] {
     const read = this.#clients.get(clientId);
     if (read !== undefined && !read.around.has(height)) throw missedRead(`the neighbours of ${height} in ${clientId}`);

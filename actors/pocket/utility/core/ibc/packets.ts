@@ -38,7 +38,7 @@ import type { IbcContext } from './context.ts';
 import { counterpartyAt } from './counterparty.ts';
 import { confirmTokens, receiveTokens, refundTokens, sendTokens } from './tokens.ts';
 
-/** The life of a packet (ICS-04). A repeated message does nothing and is no error, so several relayers can work at once. */
+/** The packet lifecycle (ICS-04). A repeated message is a no-op, so several relayers can work at once. */
 
 export function sendPacket(context: IbcContext, transfer: MessageTransfer): void {
   const { ibc, token } = context.store;

@@ -16,8 +16,9 @@ import type { MessageRateLimit } from '../../../chain/transactions/governance-me
 import { type IbcContext, requireStored } from './context.ts';
 
 /**
- * Rate limits. Only final movements are flow: a packet that is received, and a sent one that is acknowledged as a success. An open
- * packet only reserves outflow. If it made room for inflow, a forger could take that inflow and then the packet's refund too.
+ * Rate limits. Only final movements are flow: a packet that is received, and a sent one that is acknowledged as a
+ * success. An open packet only reserves outflow. If it made room for inflow, a forger could take that inflow and then
+ * the packet's refund too.
  */
 
 /** More slots free the quota sooner after a window, and make the entry larger. */
@@ -103,8 +104,8 @@ export function settleOutflow(
 }
 
 /**
- * Adds flow in one direction, and cancels as much of the newest flow in the other. The slots of a direction then add up to the
- * largest net flow of any period that began within the window and ends now.
+ * Adds flow in one direction, and cancels as much of the newest flow in the other. The slots of a direction then add up
+ * to the largest net flow of any period that began within the window and ends now.
  */
 function withFlow(limit: RateLimit, direction: Direction, amount: bigint, nowMs: bigint): RateLimit {
   const [same, opposite] = [limit[direction], limit[OPPOSITE[direction]]];

@@ -23,10 +23,10 @@ type Reads<T> = Generator<IbcRequest, T, readonly IbcEntry[]>;
 type Users = Map<string, Reach[]>;
 
 /**
- * Reads all that a block's IBC messages can reach, whichever of them succeed. It follows their references in the parent's
- * state with one request for each step: channels, connections, clients, substitutes, consensus states. A block can change
- * those references in only two ways. A new end cannot be used in its block (`requireCommitted`), and a new substitute is
- * read for every message.
+ * Reads all that a block's IBC messages can reach, whichever of them succeed. It follows their references in the
+ * parent's state with one request for each step: channels, connections, clients, substitutes, consensus states. A block
+ * can change those references in only two ways. A new end cannot be used in its block (`requireCommitted`), and a new
+ * substitute is read for every message.
  */
 export class IbcReader {
   readonly #reaches: readonly Reach[];

@@ -100,7 +100,7 @@ export function confirmTokens(context: IbcContext, packet: Packet): void {
   if (!movement.isEscrowed) addSupply(context, movement, -movement.amount);
 }
 
-/** Undoes a send. @throws INSUFFICIENT_FUNDS if the other chain has sent back tokens that it claims not to have received */
+/** Undoes a send. @throws INSUFFICIENT_FUNDS if the other chain has returned tokens that it denies receiving */
 export function refundTokens(context: IbcContext, packet: Packet): void {
   const movement = outgoingMovement(packet)!;
   const { account, channelId, denom, amount, isEscrowed } = movement;

@@ -58,7 +58,7 @@ export interface TipView extends Pick<StateView, 'validators'> {
 const DUPLICATE = new CodedError('TX_DUPLICATE', 'The transaction is already in the mempool.');
 const COMMITTED = new CodedError('TX_COMMITTED', 'The transaction is already committed.');
 
-/** The way of one batch into the mempool: `precheck`, then the caller verifies signatures and reads the tip, then `admit`. */
+/** Admits one batch: `precheck`, then the caller verifies signatures and reads the tip, then `admit`. */
 export class Admission {
   readonly batch: TransactionBatch;
   /** The result code of each transaction so far. */
@@ -134,7 +134,7 @@ export class Admission {
     }
   }
 
-  /** A journaled transaction was accepted before, so it waits for funds or expires as it would have without a restart. */
+  /** A journaled transaction was already accepted, so it waits for funds or expires as without a restart. */
   #add(index: number, cost: bigint, balance: bigint): void {
     const other = this.batch.other(index);
     const isJournaled = this.#source === 'journal';
@@ -154,8 +154,9 @@ export class Admission {
   }
 
   /**
-   * A client's governance message that would fail in the next block is refused, so that the mistake costs no fee. One that
-   * follows a pending transaction of its sender may depend on it, and peers at other heights may have other owners.
+   * A client's governance message that would fail in the next block is refused, so that the mistake costs no fee. One
+   * that follows a pending transaction of its sender may depend on it, and peers at other heights may have other
+   * owners.
    * @throws CodedError EVIDENCE_*, and the errors of claims, proofs and governance messages
    */
   #checkMessage(
@@ -243,8 +244,8 @@ function requireUsableFeature({ transaction }: PreparedTransaction, rules: Ledge
 }
 
 /**
- * After a parameter change or an upgrade, drops the pending transactions that the new rules refuse. They would otherwise
- * be tried for every proposal until they expire, and outdated evidence would keep out its replacement.
+ * After a parameter change or an upgrade, drops the pending transactions that the new rules refuse. They would
+ * otherwise be tried for every proposal until they expire, and outdated evidence would keep out its replacement.
  */
 export function dropOutdated(mempool: Mempool, rules: LedgerRules, height: bigint): Dropped {
   const entries = mempool.page(0, mempool.size);

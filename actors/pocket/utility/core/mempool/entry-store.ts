@@ -7,7 +7,7 @@ import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { TransactionBatch } from '../batch/transaction-batch.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 
-/** The number of a pending transaction. It is reused once the transaction is removed, so it is not valid across an await. */
+/** The number of a pending transaction. It is reused after removal, so it is not valid across an await. */
 export type Entry = number;
 
 const MIN_ARENA_BYTES = 65_536;

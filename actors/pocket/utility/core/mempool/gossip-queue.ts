@@ -14,9 +14,9 @@ export const MAX_PEER_BYTES = 8 * 1024 * 1024;
 const MAX_BYTES = 4 * MAX_PEER_BYTES;
 /** A short transaction counts as this long, because refusing it costs as much as admitting a transfer. */
 const MIN_TRANSACTION_BYTES = 200;
-/** The memory of a queued batch, apart from its transactions. Without it, tiny batches would take five times the limits. */
+/** The memory of a queued batch, without its transactions. Otherwise tiny batches would use five times the limits. */
 const BATCH_OVERHEAD_BYTES = 1_024;
-/** For this long after a validator has delivered an invalid transaction, its gossip is kept out of proposals until it is admitted. */
+/** After an invalid transaction, a validator's gossip needs admission before it is proposed, for this long. */
 const SUSPECT_MS = 60_000;
 
 export interface Gossip {
@@ -49,7 +49,8 @@ interface PeerQueue {
 /**
  * Gossip that is not yet validated. Most transfers from validators turn up in a block, where they are verified in any
  * case, so they are deferred: they leave the queue when they are committed, when this node proposes, or after DEFER_MS.
- * Everything else is due at once. Peers are served in turn, and a peer that sends too much loses only its own oldest batches.
+ * Everything else is due at once. Peers are served in turn, and a peer that sends too much loses only its own oldest
+ * batches.
  */
 export class GossipQueue {
   readonly #reader: PlainTransferReader;
@@ -105,7 +106,7 @@ export class GossipQueue {
     }
   }
 
-  /** Stops deferring a validator's gossip. It is not penalized, because validators forward each other's gossip unchecked. */
+  /** Stops deferring a validator's gossip. There is no penalty, because validators forward gossip unchecked. */
   suspect(peerId: string, nowMs: number): void {
     for (const [other, untilMs] of this.#suspects) if (untilMs <= nowMs) this.#suspects.delete(other);
     this.#suspects.set(peerId, nowMs + SUSPECT_MS);
@@ -123,7 +124,7 @@ export class GossipQueue {
     return this.#take(limit, ({ dueMs }) => dueMs <= nowMs);
   }
 
-  /** Like `takeDue`, for a proposal: takes deferred batches whatever their age, and none that could delay it more than those. */
+  /** Like `takeDue`, for a proposal: takes deferred batches of any age, and none that could delay it more. */
   takeDeferred(limit: number, nowMs: number): TakenGossip {
     return this.#take(limit, ({ hashes, peerId }) => hashes !== null && (this.#suspects.get(peerId) ?? 0) <= nowMs);
   }

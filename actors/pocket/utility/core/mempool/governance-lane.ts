@@ -7,8 +7,9 @@ import type { Entry } from './entry-store.ts';
 const PRIORITY_PER_SENDER = 8;
 
 /**
- * The pending governance of the owners. Each sender's oldest messages enter a full mempool and go first in a block, so paying for
- * full blocks cannot keep the owners from responding. Anyone else's governance message is an ordinary transaction.
+ * The pending governance of the owners. Each sender's oldest messages enter a full mempool and go first in a block, so
+ * paying for full blocks cannot keep the owners from responding. Anyone else's governance message is an ordinary
+ * transaction.
  */
 export class GovernanceLane {
   #owners: ReadonlySet<string> = new Set();

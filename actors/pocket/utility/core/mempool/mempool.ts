@@ -28,7 +28,7 @@ export interface MempoolLimits {
 const CROWDED = 0.9;
 const ROOMY = 0.75;
 
-/** IBC transactions leave slowly, because blocks have little room for them. A backlog must not keep out other transactions. */
+/** Blocks have little room for IBC transactions, so their backlog must not keep out other transactions. */
 const IBC_SHARE = 0.25;
 
 /** One error serves all refusals, because an overloaded node makes thousands a second. */
@@ -230,7 +230,7 @@ export class Mempool {
     return this.drop(expired);
   }
 
-  /** Records the committed balance of the address at `offset`, if it has pending transactions. Call `dropUnpayable` next. */
+  /** Records the committed balance of the pending sender at `offset`, if any. Call `dropUnpayable` next. */
   setBalance(addresses: Uint8Array, offset: number, amounts: DataView, amountOffset: number): void {
     const sender = this.#senders.find(addresses, offset);
     if (sender === ABSENT) return;
@@ -278,8 +278,8 @@ export class Mempool {
   }
 
   /**
-   * The candidates for a proposal: evidence and the owners' governance, then claims and proofs, then the oldest of the rest. A
-   * transaction that its sender cannot pay at the tip uses none of the limits.
+   * The candidates for a proposal: evidence and the owners' governance, then claims and proofs, then the oldest of the
+   * rest. A transaction that its sender cannot pay at the tip uses none of the limits.
    * @param excluded transactions that the ledger has already rejected for this proposal
    */
   candidates(limits: BlockLimits, excluded?: ReadonlySet<Entry>): Entry[] {

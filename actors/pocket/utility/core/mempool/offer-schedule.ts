@@ -2,11 +2,11 @@ import { ABSENT, fitted } from '../../../../../wasm/key-table.ts';
 import { getOffence, ibcBytesOf, type PreparedTransaction } from '../prepared-transaction.ts';
 import type { Entry } from './entry-store.ts';
 
-/** Blocks with room before the first repeat. Gossip needs one or two to reach a leader. The wait doubles with each repeat. */
+/** Blocks with room before the first repeat, doubled for each later one. Gossip needs one or two to reach a leader. */
 const FIRST_WAIT_BLOCKS = 3;
 /** The longest wait is 24 blocks, so that a transaction with a short validity gets several attempts. */
 const MAX_DOUBLINGS = 3;
-/** A full block counts for this much of a block with room, so that a chain that is always full still strands nothing. */
+/** A full block counts as this share of a block with room, so that an always full chain strands nothing. */
 const FULL_BLOCK = 1 / 16;
 /** Orders a connection after the offers before it, without bringing any other offer noticeably closer. */
 const INSTANT = 2 ** -16;
@@ -104,7 +104,7 @@ export class OfferSchedule {
     this.#doublings[entry] = 0;
   }
 
-  /** False if at most evidence, governance and claims are due. A busy node then need not read its mempool after each block. */
+  /** False if at most evidence, governance and claims are due, so a busy node need not scan its mempool. */
   mayBeDue(oldest: Entry): boolean {
     if (oldest === ABSENT) return false;
     const offeredAt = this.#offeredAt[oldest]!;
@@ -132,8 +132,8 @@ export class OfferSchedule {
   }
 
   /**
-   * Records an offer of as many of these entries as `fits` allows, and returns them. After those that go first in a block
-   * come those that have waited longest, so a backlog of any size is offered in turn.
+   * Records an offer of as many of these entries as `fits` allows, and returns them. After those that go first in a
+   * block come those that have waited longest, so a backlog of any size is offered in turn.
    */
   offer(due: readonly Entry[], fits: (entry: Entry) => boolean): Entry[] {
     const offered: Entry[] = [];

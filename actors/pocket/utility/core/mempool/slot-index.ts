@@ -4,12 +4,13 @@ import { getOffence, type PreparedTransaction } from '../prepared-transaction.ts
 import { claimSlotOf, type FilledSlots } from '../slots.ts';
 import type { Entry } from './entry-store.ts';
 
-/** A validator can sign evidence against itself for every height of the evidence age; one piece is enough to pause it. */
+/** A validator can sign evidence against itself for every height of the evidence age. One piece pauses it. */
 const MAX_EVIDENCE_PER_OFFENDER = 16;
 
 /**
- * The pending evidence, claims, reports and proofs. A full mempool must not block slashing or payment for relays, so these
- * have their own limits: one piece of evidence per offender and height, and one of each other kind per seat in a session.
+ * The pending evidence, claims, reports and proofs. A full mempool must not block slashing or payment for relays, so
+ * these have their own limits: one piece of evidence per offender and height, and one of each other kind per seat in a
+ * session.
  */
 export class SlotIndex {
   /** By hex offender, then by the height of the offence. */

@@ -24,7 +24,7 @@ export function addReport(state: BlockState, book: RelayOverlay, report: Report)
   else book.cards.put(cards);
 }
 
-/** The cards that decide a servicer's pay. Expired reports are removed first, so that the state shows what decided it. */
+/** The cards that decide a servicer's pay. Expired reports are removed first, so the state shows the basis. */
 export function currentCards(state: BlockState, book: RelayOverlay, servicer: Uint8Array): ReportCards | undefined {
   const stored = storedCards(book.cards, servicer);
   if (stored === undefined || !hasRule(state.rules.version, 'expiringReports')) return stored;

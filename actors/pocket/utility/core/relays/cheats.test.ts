@@ -13,7 +13,7 @@ import { claimOf, serve } from '../../testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
 const SESSIONS = 100n;
-/** Sessions of four blocks: claims in the first after it, proofs in the fourth, with which they settle. */
+/** Sessions of four blocks. Claims go into the first block after one, and proofs into the fourth. */
 const TIMES = {
   blocks_per_session: '4',
   session_grace: '0',

@@ -4,8 +4,8 @@ import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 
 /**
- * Returns the session if its window for these messages is open. Reports share the window of claims. The transaction must
- * also expire within the window, or it would stay pending after it has become invalid.
+ * Returns the session if its window for these messages is open. Reports share the window of claims. The transaction
+ * must also expire within the window, or it would stay pending after it has become invalid.
  * @throws SESSION_UNKNOWN, WINDOW_CLOSED
  */
 export function requireOpenWindow(

@@ -14,12 +14,12 @@ import type { RelayOverlay } from './relay-overlay.ts';
 
 const NO_SECRET = new Uint8Array();
 
-/** Caches verified records with the session that they were verified for. Each costs two signature checks, and often a VRF check. */
+/** Caches verified records with their session. Each costs two signature checks, and often a VRF check. */
 const verified = new WeakMap<PreparedTransaction, { readonly session: string; readonly shown: VerifiedRecord }>();
 
 /**
- * Verifies the relay record in a proof, once per session. It reads the parent's state, because this block's writes do not
- * affect past sessions.
+ * Verifies the relay record in a proof, once per session. It reads the parent's state, because this block's writes do
+ * not affect past sessions.
  * @throws RELAY_*
  */
 export function verifyProofRecord(
@@ -72,7 +72,7 @@ function claimTerms(parties: Parties, { vrfProof }: MessageProof, settings: Serv
   throw new CodedError('RELAY_RECORD_INVALID', "vrf_proof must be the servicer's VRF proof for this session");
 }
 
-/** Any answered relay is a sample, whether or not it counts. A fisherman that finds no gateway signs the request itself. */
+/** Any answered relay is a sample, even if it does not count. Without a gateway, the fisherman signs it. */
 function sampleTerms(parties: Parties, { fisherman }: MessageReportProof): RecordTerms {
   return { ...parties, signers: [...parties.signers, fisherman], target: null, secret: NO_SECRET, minUnits: 1n };
 }

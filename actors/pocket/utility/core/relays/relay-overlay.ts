@@ -109,8 +109,8 @@ export class RelayOverlay {
   }
 
   /**
-   * A session's use of the block, and its limits. In protocol version 1 all sessions share one quota. Later each has its own,
-   * so that a lower limit cannot leave the claims of an earlier session without room for their proofs.
+   * A session's use of the block, and its limits. In protocol version 1 all sessions share one quota. Later each has
+   * its own, so that a lower limit cannot leave the claims of an earlier session without room for their proofs.
    */
   quotaOf(sessionHeight: bigint): { taken: Taken; rules: RelayRules } {
     const key = hasRule(this.rules.version, 'governance') ? sessionHeight : 0n;

@@ -7,7 +7,8 @@ import { actorsOfType, type BlockState } from '../block-state.ts';
 import { requireAuthorizedActor, requireNotUnstaking } from '../staking.ts';
 
 /**
- * Replaces a servicer's revenue shares from the next session on. The operator may not: it could redirect its owner's pay.
+ * Replaces a servicer's revenue shares from the next session on. The operator may not: it could redirect its owner's
+ * pay.
  * @throws ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID
  */
 export function setRevenueShares(state: BlockState, { servicer: address, shares, signer }: MessageRevenueShare): void {

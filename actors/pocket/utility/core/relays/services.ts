@@ -51,8 +51,8 @@ function requireFree({ rules, relays }: BlockState, { id, signer }: MessageServi
 }
 
 /**
- * In the first block of a session, updates the difficulty of the services that were paid for or whose target is below the
- * base. A service without an owner leaves the state when it has only default values left.
+ * In the first block of a session, updates the difficulty of the services that were paid for or whose target is below
+ * the base. A service without an owner leaves the state when it has only default values left.
  */
 export function retargetServices(book: RelayOverlay): void {
   const ended = hasRule(book.rules.version, 'sessionPricedDifficulty') ? book.sessions.at(-2) : undefined;

@@ -41,7 +41,7 @@ export function rewardProposer(state: BlockState, book: RelayOverlay, proposer: 
   state.accounts.add(proposer, reward, { reason: 'relay_reward' });
 }
 
-/** At the end of a block, settles the reports and claims that are due. Reports go first, so they affect these claims. */
+/** At the end of a block, settles due reports and claims. Reports go first, so they affect these claims. */
 export function settleDue(state: BlockState, book: RelayOverlay): void {
   for (const report of takeDue(book.reports, state.height)) settleReport(state, book, report);
   for (const claim of takeDue(book.claims, state.height)) settleClaim(state, book, claim);
@@ -109,7 +109,7 @@ function payClaim(state: BlockState, book: RelayOverlay, claim: Claim, servicer:
   }
 }
 
-/** What a payment adds to the traffic of its service, which the next session start divides by the current session's price. */
+/** A payment's addition to its service's traffic, which the next session start divides by the current price. */
 function countedAmount({ rules }: BlockState, book: RelayOverlay, { amount, service, sessionHeight }: Claim): bigint {
   if (!hasRule(rules.version, 'sessionPricedDifficulty')) return amount;
   const [own, current] = [book.session(sessionHeight)!, book.sessions.at(-1)!];

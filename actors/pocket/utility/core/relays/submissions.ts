@@ -15,8 +15,8 @@ import { validateReport, validateReportProof } from './reports.ts';
 import { reserve } from './settlement.ts';
 
 /**
- * Submissions are claims, reports and their proofs. Like evidence, an invalid one makes its block invalid, so failing ones
- * cannot use up a block's quota.
+ * Submissions are claims, reports and their proofs. Like evidence, an invalid one makes its block invalid, so failing
+ * ones cannot use up a block's quota.
  */
 type Submission = MessageClaim | MessageProof | MessageReport | MessageReportProof;
 

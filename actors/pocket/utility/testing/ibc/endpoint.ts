@@ -64,7 +64,7 @@ export function updateOf(clientId: string, trusted: Snapshot, { header }: Snapsh
   return create(MsgUpdateClientSchema, { clientId, clientMessage: pack(HeaderSchema, update) });
 }
 
-/** One side of a link. Its methods build the messages for its chain, with proofs from the state that its client saw last. */
+/** One side of a link. It builds the messages for its chain, with proofs from its client's latest state. */
 export class Endpoint {
   readonly chain: IbcChain;
   other!: Endpoint;

@@ -1,7 +1,7 @@
 import type { MessageStake } from '../../../chain/transactions/messages.ts';
 import type { PlainState } from './plain-state.ts';
 
-/** The limit and the price of the state. It knows the sizes of new accounts and stakes, and is told the size of the parent's state. */
+/** The limit and price of the state. It knows the sizes of new accounts and stakes, and is given the parent's. */
 export class PlainGrowth {
   readonly #state: PlainState;
   #price = 0n;

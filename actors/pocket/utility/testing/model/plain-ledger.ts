@@ -27,7 +27,7 @@ import { beginSessions, claim, prove, report, settle } from './plain-relays.ts';
 import { isActive, numberIn, type PlainActor, PlainState, STAKE_POOLS, TYPE_NAMES } from './plain-state.ts';
 import { PlainVoting } from './plain-voting.ts';
 
-/** What becomes of a transaction: it makes its block invalid, it costs its fee and does nothing, or it succeeds. */
+/** A transaction either invalidates its block, fails and pays its fee, or succeeds. */
 export type Verdict = 'invalid' | 'failed' | 'done';
 
 const NEW_ACTOR = { paused: null, leaves: null, punished: 0n, gateways: [], shares: [] };

@@ -21,7 +21,7 @@ import {
   windowsOf,
 } from './plain-state.ts';
 
-/** Sessions, claims and reports in the plain model. It shares only the hashes that the test vectors check with the ledger. */
+/** Sessions, claims and reports in the plain model. It shares only the vector-tested hashes with the ledger. */
 
 export function beginSessions(state: PlainState, beacon: Uint8Array): void {
   const last = state.sessions.at(-1);

@@ -4,8 +4,8 @@ import type { MessageReport } from '../../../chain/transactions/service-messages
 import type { TestKey } from '../fixtures.ts';
 
 /**
- * The state of a plain model of the ledger. It has no terms, indexes or overlays: every session keeps a copy of all actors,
- * services and parameters, and every block goes through everything.
+ * The state of a plain model of the ledger. It has no terms, indexes or overlays: every session keeps a copy of all
+ * actors, services and parameters, and every block goes through everything.
  */
 
 /** Names in parameters, by actor type. */
