@@ -108,7 +108,9 @@ export class Collector {
     if (!this.#open.has(height)) {
       const isChange = !equalBytes(validatorsHash, nextValidatorsHash);
       this.#open.set(height, {
-        ...{ tally: new Tally(checkpoint, isStored), shown, isStored },
+        tally: new Tally(checkpoint, isStored),
+        shown,
+        isStored,
         repairAtMs: Number.POSITIVE_INFINITY,
         repairDelayMs: FIRST_REPAIR_MS,
         keepUntilMs: isChange && reason !== 'peer' ? nowMs + PATIENCE_MS.change : nowMs,

@@ -68,7 +68,9 @@ export class Shell {
       return signerUpdates.followBriefly();
     };
     this.#backfill = new ChangeBackfill({
-      ...{ ...peers, clock, log },
+      ...peers,
+      clock,
+      log,
       peers: () => this.#reachability.connected,
       onFilled: () => void signerUpdates.follow(),
     });

@@ -17,7 +17,11 @@ import { submitEvidence } from './submit-evidence.ts';
 
 const genesis = parseGenesis(testGenesis());
 const statement = (block: number): Statement => ({
-  ...{ type: MESSAGE_VOTE, height: 7n, round: 0, step: STEP_COMMIT, justifyHash: new Uint8Array() },
+  type: MESSAGE_VOTE,
+  height: 7n,
+  round: 0,
+  step: STEP_COMMIT,
+  justifyHash: new Uint8Array(),
   blockHash: new Uint8Array(32).fill(block),
   signature: new Uint8Array(64),
 });

@@ -40,8 +40,15 @@ describe('the operator', { concurrency: true }, () => {
     await untilPeers(first, 2);
     const { direction, version, ...row } = list(first).peers.find(({ origin }) => origin === 'added')!;
     assert.deepEqual(row, {
-      ...{ peer_id: added.network.peerId, address: toHex(addressOfValidator(2)), multiaddr: address },
-      ...{ state: 'validator', origin: 'added', queue: 0, carries: [], private: false, score: 0 },
+      peer_id: added.network.peerId,
+      address: toHex(addressOfValidator(2)),
+      multiaddr: address,
+      state: 'validator',
+      origin: 'added',
+      queue: 0,
+      carries: [],
+      private: false,
+      score: 0,
     });
     assert.match(`${direction} ${version}`, /^outbound 1\.\d\.0$/);
     await change(first, 'remove', toHex(addressOfValidator(1)));

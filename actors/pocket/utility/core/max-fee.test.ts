@@ -139,7 +139,8 @@ test("the client's estimate covers the growth of the largest messages", () => {
     { type: 'utility.MessageDelegate', application: APP.address, gateway: addressOf(1), signer: APP.address },
     {
       type: 'utility.MessageRevenueShare',
-      ...{ servicer: SERVICER.address, signer: SERVICER.address },
+      servicer: SERVICER.address,
+      signer: SERVICER.address,
       shares: many(8, (n) => ({ address: addressOf(n), basisPoints: 1 })),
     },
     { type: 'utility.MessageGroupCreate', policy, salt: 0, signer: APP.address },

@@ -56,8 +56,10 @@ export function serve(
     digest: relayDigest(secret, sha256(meta)),
     computeUnits: weights[i]!,
     record: encodeCountedRelay({
-      ...{ meta, result: results[i]! },
-      ...{ request: leafSignature(request, i), response: leafSignature(response, i) },
+      meta,
+      result: results[i]!,
+      request: leafSignature(request, i),
+      response: leafSignature(response, i),
     }),
   }));
   const trie = SparseMerkleTrie.empty(CLAIM_TRIE).update(

@@ -26,7 +26,9 @@ export function serviceGenesis(params: Record<string, string> = {}, rest: object
       fishermen: [stakedEntry(FISHERMAN, STAKE)],
       params: {
         ...SHORT_SESSIONS,
-        ...{ acl_owner: GOVERNOR.hex, fisherman_allow_list: FISHERMAN.hex, proof_request_probability_ppm: '1000000' },
+        acl_owner: GOVERNOR.hex,
+        fisherman_allow_list: FISHERMAN.hex,
+        proof_request_probability_ppm: '1000000',
         ...params,
       },
       ...rest,

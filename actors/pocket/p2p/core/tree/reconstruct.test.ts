@@ -10,8 +10,12 @@ describe('reconstructing a tree', () => {
   const author = all[0]!;
   const { nodes } = planTree(fromHex(id), author, all.slice(1));
   const places = nodes.map((node) => ({
-    ...{ id, author, address: node.address, parent: node.parent },
-    ...{ children: [...node.children], neighbours: [...node.neighbours] },
+    id,
+    author,
+    address: node.address,
+    parent: node.parent,
+    children: [...node.children],
+    neighbours: [...node.neighbours],
   }));
 
   it("gives every node the author's plan", () => {

@@ -41,8 +41,11 @@ class GovernedChain extends TestChain {
   constructor(params: Record<string, string> = {}, version = 2, skipUpgrades: number[] = []) {
     const funded = [owner, other, app, servicer].map((key): [TestKey, bigint] => [key, 10n * STAKE]);
     const genesis = genesisText([validator], funded, {
-      ...{ protocol_version: version, relays_from_height: 0, pools: [{ address: DAO, amount: '5000' }] },
-      ...{ applications: [stakedEntry(app, STAKE)], servicers: [stakedEntry(servicer, STAKE)] },
+      protocol_version: version,
+      relays_from_height: 0,
+      pools: [{ address: DAO, amount: '5000' }],
+      applications: [stakedEntry(app, STAKE)],
+      servicers: [stakedEntry(servicer, STAKE)],
       params: { ...SHORT_SESSIONS, acl_owner: owner.hex, ...params },
     });
     const source = new RelaySource(genesis);
@@ -71,16 +74,30 @@ class GovernedChain extends TestChain {
 }
 
 const set = (name: string, value: string | bigint, by = owner): GovernanceMessage => ({
-  ...{ type: 'utility.MessageChangeParameter', name, value: String(value), signer: by.address },
+  type: 'utility.MessageChangeParameter',
+  name,
+  value: String(value),
+  signer: by.address,
 });
 const upgrade = (version: number, height: bigint, by = owner): GovernanceMessage => ({
-  ...{ type: 'utility.MessageUpgrade', version, height, signer: by.address },
+  type: 'utility.MessageUpgrade',
+  version,
+  height,
+  signer: by.address,
 });
 const feature = (name: string, enabled: boolean, height: bigint, by = owner): GovernanceMessage => ({
-  ...{ type: 'utility.MessageFeature', name, enabled, height, signer: by.address },
+  type: 'utility.MessageFeature',
+  name,
+  enabled,
+  height,
+  signer: by.address,
 });
 const spend = (amount: bigint, to: Uint8Array = new Uint8Array(), by = owner): GovernanceMessage => ({
-  ...{ type: 'utility.MessageDaoTreasury', action: to.length > 0 ? 'send' : 'burn', to, amount, signer: by.address },
+  type: 'utility.MessageDaoTreasury',
+  action: to.length > 0 ? 'send' : 'burn',
+  to,
+  amount,
+  signer: by.address,
 });
 const transfer: Message = { type: 'utility.MessageSend', from: other.address, to: other.address, amount: 1n };
 

@@ -194,7 +194,9 @@ test('new revenue shares pay for the accounts that settlement will create, so ro
   const chain = serviceChain();
   const sharesTo = (address: Uint8Array, basisPoints: number): Message => ({
     type: 'utility.MessageRevenueShare',
-    ...{ servicer: SERVICER.address, shares: [{ address, basisPoints }], signer: SERVICER.address },
+    servicer: SERVICER.address,
+    shares: [{ address, basisPoints }],
+    signer: SERVICER.address,
   });
   const first = newAddress();
   chain.do(sharesTo(first, 100));

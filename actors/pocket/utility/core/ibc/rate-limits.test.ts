@@ -189,8 +189,13 @@ function limiter(max: bigint, windowMs: bigint) {
   const context = () => ({ store, journal, nowNs: clock.nowMs * NS_PER_MS }) as IbcContext;
   const set = (windowMs: bigint): void =>
     setRateLimit(context(), {
-      ...{ type: 'utility.MessageRateLimit', channel: token.channelId, denom: token.denom, signer: OWNER.address },
-      ...{ maxInflow: max, maxOutflow: max, windowMs },
+      type: 'utility.MessageRateLimit',
+      channel: token.channelId,
+      denom: token.denom,
+      signer: OWNER.address,
+      maxInflow: max,
+      maxOutflow: max,
+      windowMs,
     });
   set(windowMs);
   return {

@@ -46,7 +46,11 @@ export function validateClaim(
   const { target } = book.settingsOf(service, session);
   const value = priceOfUnits(units, book.rulesOf(session), target === null ? BASE_TARGET : decodeTarget(target));
   return {
-    ...{ servicer, application, service, sessionHeight, root },
+    servicer,
+    application,
+    service,
+    sessionHeight,
+    root,
     amount: minAmount(value, claimCap(stake, chains.length, seats)),
     proved: false,
     settleHeight: settlementHeight(height, book.windowsOf(session)),

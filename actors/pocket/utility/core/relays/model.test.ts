@@ -46,16 +46,21 @@ function genesisOf(version: 1 | 2 | 4, more: object = {}): string {
     ...Object.fromEntries(
       types.flatMap((type) => Object.entries(staking).map(([name, value]) => [`${type}_${name}`, value])),
     ),
-    ...{ blocks_per_session: '4', session_grace: '0', servicers_per_session: '2', app_max_gateways: '1' },
-    ...{ claim_window_open_offset: '0', claim_window_close_offset: '1', proof_window_close_offset: '2' },
-    ...{
-      proof_requirement_threshold: '100000',
-      proof_missing_penalty: '200000',
-      proof_request_probability_ppm: '400000',
-    },
+    blocks_per_session: '4',
+    session_grace: '0',
+    servicers_per_session: '2',
+    app_max_gateways: '1',
+    claim_window_open_offset: '0',
+    claim_window_close_offset: '1',
+    proof_window_close_offset: '2',
+    proof_requirement_threshold: '100000',
+    proof_missing_penalty: '200000',
+    proof_request_probability_ppm: '400000',
   };
   const governed = {
-    ...{ acl_owner: KEYS[0]!.hex, target_num_relays: '2000', add_service_fee: '500000' },
+    acl_owner: KEYS[0]!.hex,
+    target_num_relays: '2000',
+    add_service_fee: '500000',
     fisherman_allow_list: KEYS.slice(2)
       .map(({ hex }) => hex)
       .sort()

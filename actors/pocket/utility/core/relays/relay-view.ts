@@ -26,9 +26,9 @@ export function relayRequest(
     height,
     pausedSince: pausedSince.filter((one) => one.height >= 0n),
     actors: messages.flatMap(actorsOf),
-    claims: messages.filter(isClaimOrProof).map(({ servicer, application, service, sessionHeight }) => ({
-      ...{ servicer, application, service, sessionHeight },
-    })),
+    claims: messages
+      .filter(isClaimOrProof)
+      .map(({ servicer, application, service, sessionHeight }) => ({ servicer, application, service, sessionHeight })),
     reports: messages.filter(isReportOrProof).map(reportIdOf),
     services: messages.flatMap((message) => (message.type === 'utility.MessageService' ? message.id : [])),
   };

@@ -90,7 +90,10 @@ function stakeOf(
   rest: { amount?: bigint; chains?: string[]; output?: TestKey } = {},
 ): Message {
   return {
-    ...{ type: 'utility.MessageStake', actorType: type, publicKey: key.publicKey, signer: key.address },
+    type: 'utility.MessageStake',
+    actorType: type,
+    publicKey: key.publicKey,
+    signer: key.address,
     chains: rest.chains ?? ['0001'],
     amount: rest.amount ?? STAKE,
     serviceUrl: type === ACTOR_APP ? '' : 'localhost:8545',

@@ -181,8 +181,14 @@ test('only listed fishermen can stake and are seated', () => {
 test("another account cannot stake a listed fisherman's or a gateway's key, which would let it act as the output address", () => {
   const chain = new Version2Chain({ fisherman_allow_list: OWNER.hex });
   const stake = (actorType: number, { address: signer }: TestKey): Message => ({
-    ...{ type: 'utility.MessageStake', actorType, chains: ['0001'], amount: STAKE, serviceUrl: 'localhost:1' },
-    ...{ publicKey: OWNER.publicKey, output: APP.address, signer },
+    type: 'utility.MessageStake',
+    actorType,
+    chains: ['0001'],
+    amount: STAKE,
+    serviceUrl: 'localhost:1',
+    publicKey: OWNER.publicKey,
+    output: APP.address,
+    signer,
   });
   for (const type of [ACTOR_FISHERMAN, ACTOR_GATEWAY]) {
     assert.throws(() => chain.check(stake(type, APP)), { code: 'TX_SIGNER_INVALID' });

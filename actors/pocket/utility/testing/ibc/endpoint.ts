@@ -109,8 +109,10 @@ export class Endpoint {
   connectionTry() {
     const { connectionId } = this.other;
     return create(MsgConnectionOpenTrySchema, {
-      ...{ clientId: this.clientId, counterparty: this.#counterparty(connectionId) },
-      ...{ counterpartyVersions: [CONNECTION_VERSION], proofHeight: this.seen.height },
+      clientId: this.clientId,
+      counterparty: this.#counterparty(connectionId),
+      counterpartyVersions: [CONNECTION_VERSION],
+      proofHeight: this.seen.height,
       proofInit: this.seen.prove(connectionKey(connectionId)),
     });
   }
@@ -118,8 +120,11 @@ export class Endpoint {
   connectionAck() {
     const { connectionId } = this.other;
     return create(MsgConnectionOpenAckSchema, {
-      ...{ connectionId: this.connectionId, counterpartyConnectionId: connectionId, version: CONNECTION_VERSION },
-      ...{ proofHeight: this.seen.height, proofTry: this.seen.prove(connectionKey(connectionId)) },
+      connectionId: this.connectionId,
+      counterpartyConnectionId: connectionId,
+      version: CONNECTION_VERSION,
+      proofHeight: this.seen.height,
+      proofTry: this.seen.prove(connectionKey(connectionId)),
     });
   }
 
@@ -138,16 +143,21 @@ export class Endpoint {
 
   channelTry() {
     return create(MsgChannelOpenTrySchema, {
-      ...{ portId: this.portId, channel: this.#channel(ChannelState.TRYOPEN, this.other.channelId) },
-      ...{ counterpartyVersion: ICS20_VERSION, proofHeight: this.seen.height },
+      portId: this.portId,
+      channel: this.#channel(ChannelState.TRYOPEN, this.other.channelId),
+      counterpartyVersion: ICS20_VERSION,
+      proofHeight: this.seen.height,
       proofInit: this.seen.prove(channelKey(this.other)),
     });
   }
 
   channelAck() {
     return create(MsgChannelOpenAckSchema, {
-      ...{ portId: this.portId, channelId: this.channelId, counterpartyChannelId: this.other.channelId },
-      ...{ counterpartyVersion: ICS20_VERSION, proofHeight: this.seen.height },
+      portId: this.portId,
+      channelId: this.channelId,
+      counterpartyChannelId: this.other.channelId,
+      counterpartyVersion: ICS20_VERSION,
+      proofHeight: this.seen.height,
       proofTry: this.seen.prove(channelKey(this.other)),
     });
   }

@@ -29,8 +29,12 @@ export function beginSessions(state: PlainState, beacon: Uint8Array): void {
   if (last !== undefined && state.height < windowsOf(last).next) return;
   state.sessionNumber++;
   state.sessions.push({
-    ...{ height: last === undefined ? 0n : state.height, seed: beacon, proofSeed: new Uint8Array() },
-    ...{ params: state.inForce, actors: state.before, services: structuredClone(state.services) },
+    height: last === undefined ? 0n : state.height,
+    seed: beacon,
+    proofSeed: new Uint8Array(),
+    params: state.inForce,
+    actors: state.before,
+    services: structuredClone(state.services),
   });
   for (const [id, service] of state.services) {
     if (service.paid === 0n && service.target === null) {
