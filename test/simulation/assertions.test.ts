@@ -11,10 +11,7 @@ import { World } from './world/world.ts';
 function stalledAt(lostStep: number, rules: Partial<Rules> = {}): World {
   const world = new World(modelKeys(4), seededRandom(1n));
   world.network.filter = (_from, _to, { type, step }) => type !== MESSAGE_VOTE || step !== lostStep;
-  const options = { rules: { ...rulesWith(world.keys), ...rules }, liar: false, skewMs: 0, manual: false };
-  for (const { address } of world.keys.all) world.add({ ...options, address, signer: 'safe' });
-  for (const node of world.nodes) node.start();
-  return world;
+  return world.addValidators(() => ({ rules: rulesWith(world.keys, rules) })).start();
 }
 
 function assertCaught(world: World, rule: string) {

@@ -24,14 +24,8 @@ function network(
   validators: number,
   options: { manual?: boolean; seed?: bigint; protocolVersion?: number } = {},
 ): World {
-  const keys = modelKeys(validators);
-  const world = new World(keys, seededRandom(options.seed ?? 3n), {}, options.protocolVersion);
-  for (const { address } of keys.validators.list) {
-    const manual = options.manual ?? false;
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual });
-  }
-  for (const node of world.nodes) node.start();
-  return world;
+  const world = new World(modelKeys(validators), seededRandom(options.seed ?? 3n), {}, options.protocolVersion);
+  return world.addValidators(() => ({ manual: options.manual ?? false })).start();
 }
 
 function height(node: SimulatedNode): number {
@@ -82,7 +76,7 @@ test('seven validators in a line topology make progress, although three that app
   const line = honest.slice(1).map((node, at) => [honest[at]!, node] as const);
   const liars = world.nodes.filter((node) => !honest.includes(node));
   world.mesh.connect(world.nodes, [...line, ...liars.flatMap((liar) => honest.map((node) => [liar, node] as const))]);
-  for (const node of world.nodes) node.start();
+  world.start();
   const isThere = () => honest.every((node) => height(node) >= 5);
   assert.ok(world.run(300_000, isThere), `stuck at ${honest.map(height).join(' ')}`);
 });
@@ -262,24 +256,14 @@ test('a node that joins late fetches the blocks that it missed', () => {
 });
 
 test('one clock that is ahead by less than the allowed drift does not stop the others', () => {
-  const keys = modelKeys(4);
-  const world = new World(keys, seededRandom(1n));
-  keys.validators.list.forEach(({ address }, index) => {
-    const skewMs = index === 0 ? 4_000 : 0;
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs, manual: false });
-  });
-  for (const node of world.nodes) node.start();
+  const world = new World(modelKeys(4), seededRandom(1n));
+  world.addValidators((index) => ({ skewMs: index === 0 ? 4_000 : 0 })).start();
   reach(world, 10, 15_000);
 });
 
 test('a clock that exceeds the allowed drift only gets its proposals rejected', () => {
-  const keys = modelKeys(4);
-  const world = new World(keys, seededRandom(1n));
-  keys.validators.list.forEach(({ address }, index) => {
-    const skewMs = index === 0 ? 60_000 : 0;
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs, manual: false });
-  });
-  for (const node of world.nodes) node.start();
+  const world = new World(modelKeys(4), seededRandom(1n));
+  world.addValidators((index) => ({ skewMs: index === 0 ? 60_000 : 0 })).start();
   reach(world, 8);
   assert.notEqual(facts(world.nodes[1]!, 'rejected').length, 0);
   assert.ok(facts(world.nodes[1]!, 'rejected').every(({ reason }) => reason === 'time_ahead'));

@@ -10,7 +10,7 @@ import {
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { MIN_BUDGET_BYTES } from '../../actors/pocket/consensus/core/voting/link-budget.ts';
 import { seededRandom } from '../../runtime/random.ts';
-import { modelKeys, rulesWith } from './node/keys.ts';
+import { modelKeys } from './node/keys.ts';
 import { World } from './world/world.ts';
 
 interface Options {
@@ -27,11 +27,7 @@ function network({ rttMs, validators = 4, older = 0, protocolVersion = 4, interv
   const settings = { blockIntervalMs: intervalMs, emptyBlockIntervalMs: intervalMs };
   const world = new World(keys, seededRandom(3n), settings, protocolVersion);
   world.network.spread(1, { rttMs: [rttMs, rttMs], kbitPerSecond: null });
-  for (const [index, { address }] of keys.validators.list.entries()) {
-    const options = { address, rules: rulesWith(keys), liar: false, skewMs: 0, manual: false };
-    world.add({ ...options, signer: 'safe', isOlderRelease: index < older });
-  }
-  for (const node of world.nodes) node.start();
+  world.addValidators((index) => ({ isOlderRelease: index < older })).start();
   advance(world, 2);
   return world;
 }
@@ -118,19 +114,16 @@ test('a flood of conflicting votes leaves one in the tally, and is reported as a
 
 test('a distant leader starts with a small block, and the next grows to what its link carries', () => {
   const budgets = (kbitPerSecond: number) => {
-    const keys = modelKeys(4);
-    const world = new World(keys, seededRandom(3n), { maxBlockBytes: 1_000_000 });
+    const world = new World(modelKeys(4), seededRandom(3n), { maxBlockBytes: 1_000_000 });
     world.network.spread(1, { rttMs: [100, 100], kbitPerSecond: [kbitPerSecond, kbitPerSecond] });
     world.paddingBytes = 600_000;
-    for (const { address } of keys.validators.list) {
-      world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
-    }
+    world.addValidators();
     const limits = new Set<number | undefined>();
     world.intercept = (_, effect) => {
       if (effect.kind === 'ask' && effect.ask.kind === 'propose') limits.add(effect.ask.maxBytes);
       return true;
     };
-    for (const node of world.nodes) node.start();
+    world.start();
     advance(world, 5);
     return [...limits];
   };

@@ -3,17 +3,12 @@ import { test } from 'node:test';
 import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { seededRandom } from '../../runtime/random.ts';
-import { type Keys, modelKeys, realKeys, rulesWith } from './node/keys.ts';
+import { type Keys, modelKeys, realKeys } from './node/keys.ts';
 import type { WorldSettings } from './world/settings.ts';
 import { World } from './world/world.ts';
 
 function network(keys: Keys, settings: Partial<WorldSettings>, seed = 1n): World {
-  const world = new World(keys, seededRandom(seed), settings);
-  for (const { address } of keys.validators.list) {
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
-  }
-  for (const node of world.nodes) node.start();
-  return world;
+  return new World(keys, seededRandom(seed), settings).addValidators().start();
 }
 
 function reach(world: World, height: number, withinMs: number) {

@@ -24,7 +24,7 @@ test('a validator that runs twice produces evidence against itself, and no other
   for (const { address } of honest) {
     world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
   }
-  for (const node of world.nodes) node.start();
+  world.start();
   const evidence = () => world.honest.flatMap((node) => node.evidence);
   assert.ok(world.run(30_000, () => evidence().length >= 3));
   for (const one of evidence()) {
@@ -38,12 +38,8 @@ test('a validator that runs twice produces evidence against itself, and no other
 });
 
 test('an honest network produces no evidence, whatever is lost, duplicated or restarted', () => {
-  const keys = realKeys(4);
-  const world = new World(keys, seededRandom(4n));
-  for (const { address } of keys.validators.list) {
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
-  }
-  for (const node of world.nodes) node.start();
+  const world = new World(realKeys(4), seededRandom(4n));
+  world.addValidators().start();
   world.network.weather = { loss: 0.1, duplication: 0.2, lateness: 0.2, reordering: 0, trouble: 0.02 };
   for (let turn = 0; turn < 8; turn++) {
     world.run(800);

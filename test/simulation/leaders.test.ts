@@ -5,7 +5,7 @@ import { ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/leader-
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import type { Committed } from './node/disk.ts';
-import { type Keys, modelKeys, rulesWith } from './node/keys.ts';
+import { type Keys, modelKeys } from './node/keys.ts';
 import type { SimulatedNode } from './node/node.ts';
 import type { WorldSettings } from './world/settings.ts';
 import { World } from './world/world.ts';
@@ -15,11 +15,7 @@ const ELECTIONS = ['round_robin', 'sortition'] as const;
 const [MINIMUM_STAKE, LARGE_STAKE] = [15_000n, 1_000_000n];
 
 function network(keys: Keys, settings: Partial<WorldSettings> = {}, protocolVersion = 4): World {
-  const world = new World(keys, seededRandom(3n), settings, protocolVersion);
-  for (const { address } of keys.validators.list) {
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
-  }
-  return world;
+  return new World(keys, seededRandom(3n), settings, protocolVersion).addValidators();
 }
 
 /** Starts the nodes under load. @returns the chain of the first */

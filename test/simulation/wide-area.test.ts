@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Input } from '../../actors/pocket/consensus/core/input.ts';
 import { seededRandom } from '../../runtime/random.ts';
-import { modelKeys, rulesWith } from './node/keys.ts';
+import { modelKeys } from './node/keys.ts';
 import { type Scenario, simulate } from './scenario.ts';
 import { Timeline } from './world/timeline.ts';
 import { WideArea, type WideAreaProfile } from './world/wide-area.ts';
@@ -13,14 +13,10 @@ const DISTANT: WideAreaProfile = { rttMs: [300, 300], kbitPerSecond: [800, 800] 
 
 /** Four validators on distant links, with blocks of 10 KB. */
 function distantNetwork(): World {
-  const keys = modelKeys(4);
-  const world = new World(keys, seededRandom(3n));
+  const world = new World(modelKeys(4), seededRandom(3n));
   world.network.spread(1, DISTANT);
   world.paddingBytes = 10_000;
-  for (const { address } of keys.validators.list) {
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
-  }
-  return world;
+  return world.addValidators();
 }
 
 /** Three validators have committed five blocks. The last node, which has never run, requests them from the first. */

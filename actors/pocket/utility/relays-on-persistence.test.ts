@@ -9,7 +9,7 @@ import { ACTOR_APP } from '../chain/state/actor.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { genesisText, NETWORK, type TestKey, testKey } from './testing/fixtures.ts';
+import { genesisText, NETWORK, stakedEntry, type TestKey, testKey } from './testing/fixtures.ts';
 import { claimOf, serve } from './testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
@@ -21,8 +21,8 @@ const GENESIS = genesisText(
   {
     relays_from_height: 0,
     tx_window_blocks: 50,
-    applications: [staked(app, ['0001'])],
-    servicers: [{ ...staked(servicer, ['0001']), service_url: 'localhost:1', output: owner.hex }],
+    applications: [stakedEntry(app, STAKE)],
+    servicers: [{ ...stakedEntry(servicer, STAKE), output: owner.hex }],
     params: {
       blocks_per_session: '10',
       session_grace: '1',
@@ -32,10 +32,6 @@ const GENESIS = genesisText(
     },
   },
 );
-
-function staked({ hex, publicKey }: TestKey, chains: string[]) {
-  return { address: hex, public_key: toHex(publicKey), chains, staked_amount: String(STAKE), output: hex };
-}
 
 let server: TestServer;
 let folder: string;

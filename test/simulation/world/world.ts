@@ -15,7 +15,7 @@ import { InvariantError } from '../../../runtime/errors.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
 import { HeaderRules } from '../node/header-rules.ts';
-import { Door, type Keys } from '../node/keys.ts';
+import { Door, type Keys, rulesWith } from '../node/keys.ts';
 import {
   type NodeEnvironment,
   type NodeOptions,
@@ -98,6 +98,19 @@ export class World implements NodeEnvironment {
     const node = new SimulatedNode(this, options, this.nodes.length, letter + "'".repeat(twins.length));
     this.nodes.push(node);
     return node;
+  }
+
+  /** Adds an honest node for each genesis validator. @param optionsOf overrides the defaults for one of them */
+  addValidators(optionsOf: (index: number) => Partial<NodeOptions> = () => ({})): this {
+    const honest = { rules: rulesWith(this.keys), signer: 'safe', liar: false, skewMs: 0, manual: false } as const;
+    for (const [at, { address }] of this.keys.validators.list.entries())
+      this.add({ ...honest, address, ...optionsOf(at) });
+    return this;
+  }
+
+  start(): this {
+    for (const node of this.nodes) node.start();
+    return this;
   }
 
   after(delayMs: number, run: () => void) {

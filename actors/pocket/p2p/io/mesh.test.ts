@@ -8,6 +8,7 @@ import {
   addressOfValidator,
   pause,
   seedOf,
+  startNode,
   type TestNode,
   testGenesis,
   testMesh,
@@ -152,33 +153,28 @@ describe('checkpoint votes', () => {
 
 describe('a starting node', () => {
   it('publishes an empty peer list, since subscribers may hold peers from before a restart', async (t) => {
-    const node = await testNode({ discover: false });
-    t.after(() => node.stop());
+    const node = await startNode(t, { discover: false });
     assert.deepEqual(node.connected, [0]);
   });
 });
 
 describe('a node with no peers yet', () => {
   it('holds transactions for the first peer that accepts them', async (t) => {
-    const first = await testNode({ index: 0 });
-    t.after(() => first.stop());
+    const first = await startNode(t, { index: 0 });
     first.network.gossip(joinByteList([bytes('early')]));
-    const second = await testNode({ index: 1, peers: [first.address] });
-    t.after(() => second.stop());
+    const second = await startNode(t, { index: 1, peers: [first.address] });
     await until(() => second.batches.length === 1, 'the transaction');
   });
 });
 
 describe('a node whose signer restarts', () => {
   it('is authenticated once the signer responds, using the one correct address out of three', async (t) => {
-    const first = await testNode({ index: 0 });
-    t.after(() => first.stop());
+    const first = await startNode(t, { index: 0 });
     // The first two addresses are bad: one has no listener, and the other belongs to a different peer.
     const other = '12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5';
     const peers = ['/ip4/127.0.0.1/tcp/1', `/ip4/127.0.0.1/tcp/${first.port}/p2p/${other}`];
     peers.push(first.address.replace('/ip4/127.0.0.1', '/dns4/localhost'));
-    const second = await testNode({ peers, signer: testSigner(seedOf(1), 'test', {}, 2) });
-    t.after(() => second.stop());
+    const second = await startNode(t, { peers, signer: testSigner(seedOf(1), 'test', {}, 2) });
     await until(() => first.network.provenValidators === 1 && second.network.provenValidators === 1, 'the proof');
     assert.equal(second.network.peers().self.address, toHex(addressOfValidator(1)));
   });
@@ -251,13 +247,10 @@ describe('validators in a line topology, each connected to its neighbours', () =
 
 describe('a peer that becomes a validator', () => {
   it('forwards what its peers currently request, not what they requested when it connected', async (t) => {
-    const late = await testNode({ index: 4, discover: false });
-    t.after(() => late.stop());
-    const first = await testNode({ index: 0, peers: [late.address], discover: false });
-    t.after(() => first.stop());
+    const late = await startNode(t, { index: 4, discover: false });
+    const first = await startNode(t, { index: 0, peers: [late.address], discover: false });
     await until(() => first.known().length === 1 && late.known().length === 1, 'the observer');
-    const second = await testNode({ index: 1, peers: [first.address], discover: false });
-    t.after(() => second.stop());
+    const second = await startNode(t, { index: 1, peers: [first.address], discover: false });
     await until(() => second.wantedOf().length === 2, 'what the first misses');
     const five = [...genesisValidators(parseGenesis(testGenesis(5))).list];
     for (const { network } of [late, first, second]) network.committed(1n, five);

@@ -3,20 +3,14 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, describe, it, type TestContext } from 'node:test';
+import { after, describe, it } from 'node:test';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { DEFAULT_BAN_MS } from '../core/peer-control.ts';
-import { addressOfValidator, type TestNode, type TestNodeOptions, testNode, until } from '../testing/network.ts';
+import { addressOfValidator, startNode, type TestNode, until } from '../testing/network.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-rules-'));
 after(() => rmSync(directory, { recursive: true }));
-
-async function start(t: TestContext, options: TestNodeOptions): Promise<TestNode> {
-  const node = await testNode(options);
-  t.after(() => node.stop());
-  return node;
-}
 
 const list = ({ network }: TestNode) => network.admin.list();
 const states = (node: TestNode): string[] => list(node).peers.map(({ origin, state }) => `${origin} ${state}`);
@@ -30,10 +24,10 @@ const dials = (node: TestNode): Promise<number> => node.metric('potoroo_p2p_dial
 
 describe('the operator', { concurrency: true }, () => {
   it('adds and removes peers, and both changes outlast a restart', async (t) => {
-    const configured = await start(t, { index: 1, discover: false });
-    const added = await start(t, { index: 2, discover: false });
+    const configured = await startNode(t, { index: 1, discover: false });
+    const added = await startNode(t, { index: 2, discover: false });
     const options = { index: 0, peers: [configured.address], rulesFile: join(directory, 'added.json') };
-    const first = await start(t, options);
+    const first = await startNode(t, options);
     const address = `/ip4/127.0.0.1/tcp/${added.port}`;
     assert.equal((await change(first, 'add', address)).changed, true);
     assert.equal((await change(first, 'add', address)).changed, false);
@@ -55,7 +49,7 @@ describe('the operator', { concurrency: true }, () => {
     await untilPeers(configured, 0);
     await first.stop();
 
-    const second = await start(t, options);
+    const second = await startNode(t, options);
     await untilPeers(second, 1);
     assert.deepEqual(states(second), ['added validator', 'config removed']);
     await change(second, 'remove', added.network.peerId);
@@ -67,9 +61,9 @@ describe('the operator', { concurrency: true }, () => {
   it('bans a peer in both directions and across a restart, until the ban expires', async (t) => {
     let aheadMs = 0;
     const clock = { ...systemClock, now: () => Date.now() + aheadMs };
-    const peer = await start(t, { index: 1 });
+    const peer = await startNode(t, { index: 1 });
     const options = { index: 0, peers: [peer.address], rulesFile: join(directory, 'banned.json'), clock };
-    const first = await start(t, options);
+    const first = await startNode(t, options);
     await untilPeers(first, 1);
     const { until: end, validator } = await first.network.admin.change({
       kind: 'ban',
@@ -81,7 +75,7 @@ describe('the operator', { concurrency: true }, () => {
     await assert.rejects(change(first, 'add', peer.address), { code: 'PEER_BANNED' });
     await first.stop();
 
-    const second = await start(t, options);
+    const second = await startNode(t, options);
     assert.deepEqual(list(second).bans, [{ peer: peer.network.peerId, until: end, by: 'operator' }]);
     assert.deepEqual(states(second), ['config banned']);
     await change(peer, 'add', second.address);
@@ -95,15 +89,15 @@ describe('the operator', { concurrency: true }, () => {
 
   it('bans a validator whatever its node key, also for discovery, and lifts the ban', async (t) => {
     const address = toHex(addressOfValidator(2));
-    const hub = await start(t, { index: 1 });
-    const node = await start(t, { index: 0 });
+    const hub = await startNode(t, { index: 1 });
+    const node = await startNode(t, { index: 0 });
     await ban(node, address);
-    const banned = await start(t, { index: 2, peers: [hub.address], discover: false });
+    const banned = await startNode(t, { index: 2, peers: [hub.address], discover: false });
     await until(() => hub.network.peers().peers[0]?.addresses.length === 1, 'the identified peer');
     await change(node, 'add', hub.address);
     await untilPeers(node, 1);
 
-    const replacement = await start(t, { index: 2, peers: [node.address], discover: false });
+    const replacement = await startNode(t, { index: 2, peers: [node.address], discover: false });
     await until(async () => (await dials(replacement)) >= 3, 'the repeated attempts');
     assert.deepEqual([node.known(), await dials(node)], [[toHex(addressOfValidator(1))], 1]);
     await replacement.stop();
@@ -114,8 +108,8 @@ describe('the operator', { concurrency: true }, () => {
   });
 
   it('sees and lifts a ban for protocol violations', async (t) => {
-    const peer = await start(t, { index: 1 });
-    const node = await start(t, { index: 0, peers: [peer.address] });
+    const peer = await startNode(t, { index: 1 });
+    const node = await startNode(t, { index: 0, peers: [peer.address] });
     await untilPeers(node, 1);
     node.network.accuse(addressOfValidator(1), 'a false block');
     assert.equal(list(node).peers[0]!.score, 67);
@@ -130,7 +124,7 @@ describe('the operator', { concurrency: true }, () => {
     const rulesFile = join(directory, 'damaged.json');
     const damaged = '{"version": 1, "bans": [{"peer": "nobody"}]}';
     writeFileSync(rulesFile, damaged);
-    const node = await start(t, { index: 0, rulesFile });
+    const node = await startNode(t, { index: 0, rulesFile });
     const other = toHex(addressOfValidator(1));
     const own = [node.address, node.network.peerId, `/ip4/127.0.0.1/tcp/${node.port}`];
     for (const text of ['nobody', '/ip4/127.0.0.1/udp/1', '/ip4/127.0.0.1/tcp/0', own[1]!.slice(0, -1), ...own]) {
@@ -144,7 +138,7 @@ describe('the operator', { concurrency: true }, () => {
     writeFileSync(rulesFile, Buffer.from('\ufeff{"version": 1}\r\n', 'utf16le'));
     assert.equal((await ban(node, other)).changed, true);
 
-    const homeless = await start(t, { index: 0, rulesFile: join(directory, 'absent', 'rules.json') });
+    const homeless = await startNode(t, { index: 0, rulesFile: join(directory, 'absent', 'rules.json') });
     await assert.rejects(ban(homeless, other), { code: 'PEER_RULES_UNWRITABLE' });
     assert.deepEqual(list(homeless).bans, []);
   });

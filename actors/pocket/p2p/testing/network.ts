@@ -1,3 +1,4 @@
+import type { TestContext } from 'node:test';
 import { toArrays } from '../../../../wasm/slices.ts';
 import { splitByteList } from '../../chain/encoding/byte-list.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
@@ -226,6 +227,13 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
     },
     stop: () => network.stop(),
   };
+}
+
+/** A `testNode` that stops when the test ends. */
+export async function startNode(t: TestContext, options: TestNodeOptions): Promise<TestNode> {
+  const node = await testNode(options);
+  t.after(() => node.stop());
+  return node;
 }
 
 /** Fully meshed validators. Each knows all addresses, its own included. */

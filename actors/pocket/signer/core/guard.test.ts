@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../../../runtime/errors.ts';
 import { MESSAGE_PROPOSE, MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../chain/consensus/consensus.ts';
 import {
   acceptAtHeight,
@@ -34,7 +33,6 @@ const at = (height: bigint, round = 0): SafetyState => ({
   step: STEP_COMMIT,
   signed: [{ type: MESSAGE_VOTE, step: STEP_COMMIT, digest: digest(1), signature: new Uint8Array(64) }],
 });
-const refused = (code: string) => (error: unknown) => hasCode(error, code);
 
 test('a vote by this key beyond the end of the safety record is unknown; votes that the record covers are not', () => {
   assert.equal(isUnknown(COMPLETE, at(5n, 2), shown(5n, 2)), false);
@@ -55,10 +53,10 @@ test('in the last view, every vote must be in the record and match it', () => {
 test('a stale record blocks signing until an operator accepts it, and then allows it only above the observed vote', () => {
   const stale = markStale(markStale(markStale(COMPLETE, shown(9n, 1)), shown(12n)), shown(11n, 7));
   assert.deepEqual(stale.stale, { height: 12n, round: 0 });
-  assert.throws(() => checkGuard(stale, at(5n), 100n), refused('SIGNER_RECORD_STALE'));
+  assert.throws(() => checkGuard(stale, at(5n), 100n), { code: 'SIGNER_RECORD_STALE' });
   const after = acceptAtHeight(stale, 0n);
   // The height after the observed one may be in progress, with votes by this key that have not been seen yet.
-  assert.throws(() => checkGuard(after, at(5n), 13n), refused('SIGN_BELOW_FLOOR'));
+  assert.throws(() => checkGuard(after, at(5n), 13n), { code: 'SIGN_BELOW_FLOOR' });
   checkGuard(after, at(5n), 14n);
   assert.equal(isUnknown(after, at(5n), shown(13n)), false);
   assert.equal(isUnknown(after, at(5n), shown(14n)), true);
@@ -71,11 +69,11 @@ test('a stale record blocks signing until an operator accepts it, and then allow
 
 test("an operator's assertion that nothing was signed from a height on allows signing there, unless a vote was seen there", () => {
   const stale = markStale(initializeFloor(FRESH, UNSIGNED_STATE, 40n), shown(42n));
-  assert.throws(() => acceptUnsignedFrom(stale, UNSIGNED_STATE, 42n), refused('SIGNER_RISK'));
-  assert.throws(() => acceptUnsignedFrom(COMPLETE, at(43n), 43n), refused('SIGNER_RISK'));
+  assert.throws(() => acceptUnsignedFrom(stale, UNSIGNED_STATE, 42n), { code: 'SIGNER_RISK' });
+  assert.throws(() => acceptUnsignedFrom(COMPLETE, at(43n), 43n), { code: 'SIGNER_RISK' });
   const guard = acceptUnsignedFrom(stale, UNSIGNED_STATE, 43n);
   checkGuard(guard, UNSIGNED_STATE, 43n);
-  assert.throws(() => checkGuard(guard, UNSIGNED_STATE, 42n), refused('SIGN_BELOW_FLOOR'));
+  assert.throws(() => checkGuard(guard, UNSIGNED_STATE, 42n), { code: 'SIGN_BELOW_FLOOR' });
   assert.equal(isUnknown(guard, UNSIGNED_STATE, shown(42n)), false);
   assert.equal(isUnknown(guard, UNSIGNED_STATE, shown(43n)), true, 'the word is not taken against what is seen');
   assert.deepEqual(initializeFloor(guard, UNSIGNED_STATE, 42n), guard);
@@ -83,7 +81,7 @@ test("an operator's assertion that nothing was signed from a height on allows si
 
 test('a fresh record on a running chain skips the observed height and the next', () => {
   const guard = initializeFloor(FRESH, UNSIGNED_STATE, 40n);
-  assert.throws(() => checkGuard(guard, UNSIGNED_STATE, 41n), refused('SIGN_BELOW_FLOOR'));
+  assert.throws(() => checkGuard(guard, UNSIGNED_STATE, 41n), { code: 'SIGN_BELOW_FLOOR' });
   checkGuard(guard, UNSIGNED_STATE, 42n);
   // Only the first one counts. Otherwise the signer would trail the chain forever.
   assert.equal(initializeFloor(guard, UNSIGNED_STATE, 41n), guard);

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import {
   consensusSignBytes,
@@ -74,7 +73,6 @@ const at = (
   justify: null,
   ...rest,
 });
-const refused = (code: string) => (error: unknown) => hasCode(error, code);
 
 test('a leader signs a whole view, proposals and votes interleaved', () => {
   const m = new Machine();
@@ -102,11 +100,11 @@ test('a repeated request returns the stored signature, and a different one is a 
   m.sign(at(1n, 0, STEP_PREPARE, MESSAGE_VOTE));
   m.crash();
   assert.equal(m.sign(proposal), first);
-  assert.throws(() => m.sign({ ...proposal, blockHash: B }), refused('SIGN_CONFLICT'));
-  assert.throws(() => m.sign(at(1n, 0, STEP_PREPARE, MESSAGE_VOTE, { blockHash: B })), refused('SIGN_CONFLICT'));
-  assert.throws(() => m.sign(at(1n, 0, STEP_NEWROUND, MESSAGE_PROPOSE)), refused('SIGN_BEHIND'));
+  assert.throws(() => m.sign({ ...proposal, blockHash: B }), { code: 'SIGN_CONFLICT' });
+  assert.throws(() => m.sign(at(1n, 0, STEP_PREPARE, MESSAGE_VOTE, { blockHash: B })), { code: 'SIGN_CONFLICT' });
+  assert.throws(() => m.sign(at(1n, 0, STEP_NEWROUND, MESSAGE_PROPOSE)), { code: 'SIGN_BEHIND' });
   m.sign(at(1n, 2, STEP_NEWROUND, MESSAGE_PROPOSE));
-  assert.throws(() => m.sign(proposal), refused('SIGN_BEHIND'));
+  assert.throws(() => m.sign(proposal), { code: 'SIGN_BEHIND' });
 });
 
 test('a vote is the same regardless of which validators signed its justification', () => {
@@ -125,10 +123,10 @@ test('entering a height requires a commit certificate for the previous one, so t
   m.sign(at(1n, 0, STEP_NEWROUND, MESSAGE_PROPOSE));
   const enter = (height: bigint, justify: Uint8Array | null) =>
     m.sign(at(height, 0, STEP_NEWROUND, MESSAGE_PROPOSE, { justify }));
-  assert.throws(() => enter(2n ** 64n - 1n, null), refused('SIGN_INVALID'));
-  assert.throws(() => enter(9n, qc(7n, 0, STEP_COMMIT, A)), refused('SIGN_INVALID'));
-  assert.throws(() => enter(9n, qc(8n, 0, STEP_PREPARE, A)), refused('SIGN_INVALID'));
-  assert.throws(() => enter(9n, qc(10n, 0, STEP_COMMIT, A)), refused('SIGN_INVALID'));
+  assert.throws(() => enter(2n ** 64n - 1n, null), { code: 'SIGN_INVALID' });
+  assert.throws(() => enter(9n, qc(7n, 0, STEP_COMMIT, A)), { code: 'SIGN_INVALID' });
+  assert.throws(() => enter(9n, qc(8n, 0, STEP_PREPARE, A)), { code: 'SIGN_INVALID' });
+  assert.throws(() => enter(9n, qc(10n, 0, STEP_COMMIT, A)), { code: 'SIGN_INVALID' });
   assert.equal(m.state.height, 1n);
   enter(9n, qc(8n, 3, STEP_COMMIT, A));
   enter(11n, qc(11n, 0, STEP_PREPARE, A));
@@ -140,12 +138,12 @@ test('a lock yields only to a newer prepareQC for the block voted on', () => {
   m.sign(at(1n, 1, STEP_COMMIT, MESSAGE_VOTE, { justify: qc(1n, 1, STEP_PRECOMMIT, A) }));
   const vote = (round: number, blockHash: Uint8Array, justify: Uint8Array | null) =>
     m.sign(at(1n, round, STEP_PREPARE, MESSAGE_VOTE, { blockHash, justify }));
-  assert.throws(() => vote(3, B, null), refused('SIGN_LOCKED'));
-  assert.throws(() => vote(3, B, qc(1n, 1, STEP_PREPARE, B)), refused('SIGN_LOCKED'));
-  assert.throws(() => vote(3, B, qc(1n, 2, STEP_PREPARE, A)), refused('SIGN_LOCKED'));
-  assert.throws(() => vote(3, B, qc(1n, 2, STEP_PRECOMMIT, B)), refused('SIGN_LOCKED'));
-  assert.throws(() => vote(3, B, qc(1n, 7, STEP_PREPARE, B)), refused('SIGN_LOCKED'));
-  assert.throws(() => vote(3, B, qc(2n, 2, STEP_PREPARE, B)), refused('SIGN_LOCKED'));
+  assert.throws(() => vote(3, B, null), { code: 'SIGN_LOCKED' });
+  assert.throws(() => vote(3, B, qc(1n, 1, STEP_PREPARE, B)), { code: 'SIGN_LOCKED' });
+  assert.throws(() => vote(3, B, qc(1n, 2, STEP_PREPARE, A)), { code: 'SIGN_LOCKED' });
+  assert.throws(() => vote(3, B, qc(1n, 2, STEP_PRECOMMIT, B)), { code: 'SIGN_LOCKED' });
+  assert.throws(() => vote(3, B, qc(1n, 7, STEP_PREPARE, B)), { code: 'SIGN_LOCKED' });
+  assert.throws(() => vote(3, B, qc(2n, 2, STEP_PREPARE, B)), { code: 'SIGN_LOCKED' });
   vote(3, B, qc(1n, 2, STEP_PREPARE, B));
   vote(4, A, null);
 });
@@ -168,7 +166,7 @@ test('malformed requests are refused', () => {
     at(1n, 1, STEP_PRECOMMIT, MESSAGE_VOTE, { justify: qc(1n, 0, STEP_PREPARE, A) }),
     at(1n, 0, STEP_COMMIT, MESSAGE_VOTE, { justify: qc(1n, 0, STEP_PREPARE, A) }),
   ];
-  for (const request of bad) assert.throws(() => m.sign(request), refused('SIGN_INVALID'));
+  for (const request of bad) assert.throws(() => m.sign(request), { code: 'SIGN_INVALID' });
   assert.throws(() => m.sign(at(1n, 0, STEP_PREPARE, MESSAGE_VOTE, { justify: new Uint8Array([255, 255]) })));
   assert.equal(m.state.height, 0n);
 });
@@ -293,7 +291,7 @@ test('a record round-trips, and no other bytes decode as a record', () => {
   }
   assert.ok(equalBytes(bytes, encode(5n, m.state)));
   const huge = { ...m.state, prepareQc: new Uint8Array(300_000) };
-  assert.throws(() => encode(5n, huge), refused('SIGNER_RECORD_TOO_LARGE'));
+  assert.throws(() => encode(5n, huge), { code: 'SIGNER_RECORD_TOO_LARGE' });
 });
 
 test('the record also stores the location binding and the guard', () => {

@@ -14,7 +14,6 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
-import { hasCode } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { detectCopy, machineDigest } from '../core/binding.ts';
 import { COMPLETE } from '../core/guard.ts';
@@ -25,7 +24,6 @@ import { RecordFile } from './record-file.ts';
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-signer-'));
 after(() => rmSync(directory, { recursive: true }));
 const owner = { address: new Uint8Array(20).fill(7), networkId: 'test' };
-const refused = (code: string) => (error: unknown) => hasCode(error, code);
 const state = (height: bigint): SafetyState => ({
   height,
   round: 0,
@@ -115,9 +113,9 @@ test('data that a previous run could not sync is flushed to disk before it is tr
   file.write({ state: state(1n) });
   const { disk, sync } = watchDisk(t, path);
   sync.fails = true;
-  assert.throws(() => file.write({ state: state(2n) }), refused('SIGNER_RECORD_IO'));
+  assert.throws(() => file.write({ state: state(2n) }), { code: 'SIGNER_RECORD_IO' });
   file.close();
-  assert.throws(() => open(path), refused('SIGNER_RECORD_IO'));
+  assert.throws(() => open(path), { code: 'SIGNER_RECORD_IO' });
   sync.fails = false;
   const again = open(path);
   assert.equal(again.state.height, 2n, 'what it signed is given again');
@@ -136,19 +134,19 @@ test('two corrupted copies or a truncated file are never mistaken for a new reco
   bytes[40] = bytes[40]! ^ 1;
   bytes[SLOT_BYTES + 40] = bytes[SLOT_BYTES + 40]! ^ 1;
   writeFileSync(path, bytes);
-  assert.throws(() => open(path), refused('SIGNER_RECORD_CORRUPT'));
+  assert.throws(() => open(path), { code: 'SIGNER_RECORD_CORRUPT' });
   writeFileSync(path, bytes.subarray(0, 1000));
-  assert.throws(() => open(path), refused('SIGNER_RECORD_CORRUPT'));
+  assert.throws(() => open(path), { code: 'SIGNER_RECORD_CORRUPT' });
   writeFileSync(path, '');
-  assert.throws(() => open(path), refused('SIGNER_RECORD_CORRUPT'));
+  assert.throws(() => open(path), { code: 'SIGNER_RECORD_CORRUPT' });
 });
 
 test('the record of another key or network is refused', () => {
   const path = join(directory, 'foreign');
   open(path).close();
-  assert.throws(() => RecordFile.open(path, { ...owner, networkId: 'other' }), refused('SIGNER_RECORD_FOREIGN'));
+  assert.throws(() => RecordFile.open(path, { ...owner, networkId: 'other' }), { code: 'SIGNER_RECORD_FOREIGN' });
   const address = new Uint8Array(20);
-  assert.throws(() => RecordFile.open(path, { ...owner, address }), refused('SIGNER_RECORD_FOREIGN'));
+  assert.throws(() => RecordFile.open(path, { ...owner, address }), { code: 'SIGNER_RECORD_FOREIGN' });
 });
 
 test('a write by another process stops this signer', () => {
@@ -161,8 +159,8 @@ test('a write by another process stops this signer', () => {
   other.write({ state: state(2n) });
   other.close();
   writeFileSync(path, readFileSync(copy));
-  assert.throws(() => file.write({ state: state(2n) }), refused('SIGNER_RECORD_CHANGED'));
-  assert.throws(() => file.write({ state: state(3n) }), refused('SIGNER_RECORD_IO'));
+  assert.throws(() => file.write({ state: state(2n) }), { code: 'SIGNER_RECORD_CHANGED' });
+  assert.throws(() => file.write({ state: state(3n) }), { code: 'SIGNER_RECORD_IO' });
   file.close();
 });
 
@@ -178,7 +176,7 @@ test('when two signers write simultaneously, one is stopped at its next write', 
   other.write({ state: state(3n) });
   other.close();
   writeFileSync(path, readFileSync(copy));
-  assert.throws(() => file.write({ state: state(4n) }), refused('SIGNER_RECORD_CHANGED'));
+  assert.throws(() => file.write({ state: state(4n) }), { code: 'SIGNER_RECORD_CHANGED' });
   file.close();
 });
 
@@ -192,7 +190,7 @@ test('a copy is rejected, even one that replaced the original; a renamed home is
 
   const copy = join(home, 'copy');
   copyFileSync(path, copy);
-  assert.throws(() => open(copy), refused('SIGNER_RECORD_COPIED'));
+  assert.throws(() => open(copy), { code: 'SIGNER_RECORD_COPIED' });
   assert.equal(RecordFile.look(copy)?.copied, 'file');
   assert.equal(RecordFile.look(path)?.copied, null);
 
@@ -202,7 +200,7 @@ test('a copy is rejected, even one that replaced the original; a renamed home is
   renamed.close();
 
   renameSync(join(directory, 'renamed', 'copy'), join(directory, 'renamed', 'record'));
-  assert.throws(() => open(join(directory, 'renamed', 'record')), refused('SIGNER_RECORD_COPIED'));
+  assert.throws(() => open(join(directory, 'renamed', 'record')), { code: 'SIGNER_RECORD_COPIED' });
 });
 
 test('a copy that an operator accepts is bound to its new location by the next write', () => {
@@ -211,7 +209,7 @@ test('a copy that an operator accepts is bound to its new location by the next w
   const copy = join(directory, 'taken');
   copyFileSync(path, copy);
   RecordFile.open(copy, owner, 'take').file.close();
-  assert.throws(() => open(copy), refused('SIGNER_RECORD_COPIED'), 'only looked at');
+  assert.throws(() => open(copy), { code: 'SIGNER_RECORD_COPIED' }, 'only looked at');
   const { file } = RecordFile.open(copy, owner, 'take');
   file.write({ guard: COMPLETE });
   file.close();
@@ -263,7 +261,7 @@ test('a record from the previous version is bound to its current location, in bo
   assert.equal(RecordFile.open(path, owner).adopted, false);
   const copy = join(directory, 'old-copy');
   copyFileSync(path, copy);
-  assert.throws(() => open(copy), refused('SIGNER_RECORD_COPIED'));
+  assert.throws(() => open(copy), { code: 'SIGNER_RECORD_COPIED' });
 });
 
 test('a new record is marked as possibly incomplete; the guard survives a restart', () => {
@@ -291,7 +289,7 @@ test('a running process locks others out; a dead one does not', async () => {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   await new Promise((resolve) => child.stdout.once('data', resolve));
-  assert.throws(() => open(path), refused('SIGNER_RECORD_LOCKED'));
+  assert.throws(() => open(path), { code: 'SIGNER_RECORD_LOCKED' });
   const gone = new Promise((resolve) => child.once('exit', resolve));
   child.kill('SIGKILL');
   await gone;
@@ -299,5 +297,5 @@ test('a running process locks others out; a dead one does not', async () => {
 });
 
 test('an unusable location gives a coded error', () => {
-  assert.throws(() => open(join(directory, 'plain', 'record')), refused('SIGNER_RECORD_IO'));
+  assert.throws(() => open(join(directory, 'plain', 'record')), { code: 'SIGNER_RECORD_IO' });
 });

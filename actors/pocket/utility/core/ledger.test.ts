@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
@@ -38,7 +37,6 @@ const block = (transactions: PreparedTransaction[], height = 5n): LedgerBlock =>
 });
 const rows = (list: readonly { address: Uint8Array; amount: bigint }[]) =>
   Object.fromEntries(list.map(({ address, amount }) => [toHex(address), amount]));
-const refused = (code: string) => (error: unknown) => hasCode(error, code);
 
 test('a transfer moves the amount, and its fee goes to the proposer and the DAO', () => {
   const tx = prepareTransaction(send(alice, bob.address, 5n, 'a'));
@@ -55,7 +53,7 @@ test('a sender who can pay the fee but not the amount loses the fee; one who can
   assert.equal(receipts[0]?.code, 41);
   assert.deepEqual(rows(changes.accounts), { [alice.hex]: 90_000n, [leader.hex]: 1_000n });
   const poor = view({ [alice.hex]: FEE - 1n });
-  assert.throws(() => applyBlock(poor, block([tx]), rules), refused('INSUFFICIENT_FUNDS'));
+  assert.throws(() => applyBlock(poor, block([tx]), rules), { code: 'INSUFFICIENT_FUNDS' });
 });
 
 test('funds received earlier in a block can be spent in the same block', () => {
@@ -64,7 +62,7 @@ test('funds received earlier in a block can be spent in the same block', () => {
   const start = view({ [alice.hex]: 60_000n });
   const { changes } = applyBlock(start, block([first, second]), rules);
   assert.deepEqual(rows(changes.accounts), { [alice.hex]: 0n, [carol.hex]: 40_000n, [leader.hex]: 2_000n });
-  assert.throws(() => applyBlock(start, block([second, first]), rules), refused('INSUFFICIENT_FUNDS'));
+  assert.throws(() => applyBlock(start, block([second, first]), rules), { code: 'INSUFFICIENT_FUNDS' });
 });
 
 test('transfers to oneself and to the proposer', () => {
@@ -98,7 +96,7 @@ test('a transaction that violates its validity conditions makes the block invali
     ['TX_SIGNER_INVALID', send({ ...alice, seed: bob.seed }, carol.address, 1n, 'a')],
   ];
   for (const [code, bytes] of cases) {
-    assert.throws(() => applyBlock(view(rich), block([prepareTransaction(bytes)]), rules), refused(code), code);
+    assert.throws(() => applyBlock(view(rich), block([prepareTransaction(bytes)]), rules), { code }, code);
   }
   for (const last of [5n, 25n]) {
     applyBlock(
@@ -114,8 +112,8 @@ test('a transaction that violates its validity conditions makes the block invali
 test('a replay makes the block invalid, from the window or from the block itself', () => {
   const tx = prepareTransaction(send(alice, bob.address, 1n, 'a'));
   const rich = { [alice.hex]: 10n ** 12n };
-  assert.throws(() => applyBlock(view(rich, {}, [toHex(tx.replayKey)]), block([tx]), rules), refused('TX_COMMITTED'));
-  assert.throws(() => applyBlock(view(rich), block([tx, tx]), rules), refused('TX_COMMITTED'));
+  assert.throws(() => applyBlock(view(rich, {}, [toHex(tx.replayKey)]), block([tx]), rules), { code: 'TX_COMMITTED' });
+  assert.throws(() => applyBlock(view(rich), block([tx, tx]), rules), { code: 'TX_COMMITTED' });
 });
 
 const anySend = fc.record({
@@ -178,7 +176,7 @@ test('the ledger matches a naive model, and neither creates nor loses funds', ()
       const expected = oracle(plan);
       const run = () => applyBlock(planned(plan), block(plan.sends.map(prepared)), rules);
       if (typeof expected === 'string') {
-        assert.throws(run, refused(expected));
+        assert.throws(run, { code: expected });
         return;
       }
       valid++;

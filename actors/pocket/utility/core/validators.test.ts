@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasCode } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { NO_HEIGHT } from '../../chain/state/actor.ts';
@@ -30,7 +29,6 @@ function chain(validators: readonly TestKey[] = [alice, bob, carol], params: Rec
   return new TestChain(genesisText(validators, rich, { params: { ...PARAMS, ...params } }));
 }
 const codes = (rows: readonly { code: number }[]) => rows.map(({ code }) => code);
-const refused = (code: string) => (error: unknown) => hasCode(error, code);
 const params = (values: Record<string, string>) => () =>
   ledgerRules(parseGenesis(genesisText([alice], [], { params: { ...PARAMS, ...values } })));
 
@@ -64,9 +62,9 @@ test('the owner of the funds may stake for an operator; a third party may not', 
   assert.equal(c.balance(owner), 2n * STAKE - FEE);
   assert.equal(c.validator(dave).stakedAmount, STAKE);
   const stranger = c.sign(stakeOf(owner, STAKE, { output: owner, signer: alice }), alice);
-  assert.throws(() => c.execute({ transactions: [stranger] }), refused('TX_SIGNER_INVALID'));
+  assert.throws(() => c.execute({ transactions: [stranger] }), { code: 'TX_SIGNER_INVALID' });
   const forged = c.sign(stakeOf(owner, STAKE), alice);
-  assert.throws(() => c.execute({ transactions: [forged] }), refused('TX_SIGNER_INVALID'));
+  assert.throws(() => c.execute({ transactions: [forged] }), { code: 'TX_SIGNER_INVALID' });
 });
 
 test('a failed transaction pays its fee, reports the reason and changes nothing else', () => {
@@ -103,12 +101,12 @@ test('an actor type or chains that cannot be staked make the transaction invalid
   const message = stakeOf(dave, STAKE);
   for (const actorType of [1, 2, 3]) {
     const tx = c.sign({ ...message, actorType } as typeof message, dave);
-    assert.throws(() => c.execute({ transactions: [tx] }), refused('TX_ACTOR_TYPE'));
+    assert.throws(() => c.execute({ transactions: [tx] }), { code: 'TX_ACTOR_TYPE' });
   }
   const withChain = c.sign({ ...message, chains: ['0001'] } as typeof message, dave);
-  assert.throws(() => c.execute({ transactions: [withChain] }), refused('TX_CHAINS_TOO_MANY'));
+  assert.throws(() => c.execute({ transactions: [withChain] }), { code: 'TX_CHAINS_TOO_MANY' });
   const toPool = c.sign({ ...message, output: POOL_VALIDATOR_STAKE } as typeof message, dave);
-  assert.throws(() => c.execute({ transactions: [toPool] }), refused('TX_RECIPIENT_POOL'));
+  assert.throws(() => c.execute({ transactions: [toPool] }), { code: 'TX_RECIPIENT_POOL' });
 });
 
 test('an edit pays the difference and replaces the URL', () => {
@@ -256,9 +254,9 @@ test('evidence slashes and pauses once per height, regardless of who submits it 
   assert.equal(c.supply, supply - burned);
   const { stakedAmount, pausedHeight, punishedHeight, unstakingHeight } = c.validator(alice);
   assert.deepEqual([stakedAmount, pausedHeight, punishedHeight, unstakingHeight], [STAKE - burned, 2n, 1n, 6n]);
-  assert.throws(() => c.execute({ transactions: [tx] }), refused('TX_COMMITTED'));
+  assert.throws(() => c.execute({ transactions: [tx] }), { code: 'TX_COMMITTED' });
   const other = prepareTransaction(doubleSign(alice, 1n, MAX_AGE, 1));
-  assert.throws(() => c.execute({ transactions: [other] }), refused('EVIDENCE_PUNISHED'));
+  assert.throws(() => c.execute({ transactions: [other] }), { code: 'EVIDENCE_PUNISHED' });
   const later = prepareTransaction(doubleSign(alice, 2n, MAX_AGE));
   c.next({ transactions: [later] });
   assert.equal(
@@ -279,20 +277,20 @@ test('evidence is valid only within its maximum age, not before its height, and 
     ['EVIDENCE_OFFENDER_UNKNOWN', doubleSign(dave, 1n, MAX_AGE)],
   ];
   for (const [code, bytes] of cases) {
-    assert.throws(() => c.execute({ transactions: [prepareTransaction(bytes)] }), refused(code), code);
+    assert.throws(() => c.execute({ transactions: [prepareTransaction(bytes)] }), { code }, code);
   }
   c.execute({ transactions: [prepareTransaction(doubleSign(alice, 2n, MAX_AGE))] });
   while (c.height < 4n) c.next();
   c.execute({ transactions: [old] });
   c.next();
-  assert.throws(() => c.execute({ transactions: [old] }), refused('TX_EXPIRED'));
+  assert.throws(() => c.execute({ transactions: [old] }), { code: 'TX_EXPIRED' });
 });
 
 test('evidence cannot accuse a validator staked in the same block, because it was not verified against that key', () => {
   const c = chain();
   c.next();
   const transactions = [c.sign(stakeOf(dave, STAKE), dave), prepareTransaction(doubleSign(dave, 1n, MAX_AGE))];
-  assert.throws(() => c.execute({ transactions }), refused('EVIDENCE_OFFENDER_UNKNOWN'));
+  assert.throws(() => c.execute({ transactions }), { code: 'EVIDENCE_OFFENDER_UNKNOWN' });
   c.next({ transactions: transactions.slice(0, 1) });
   assert.deepEqual(codes(c.next({ transactions: transactions.slice(1) })), [0]);
 });
@@ -305,7 +303,7 @@ test('a validator that stakes again has no earlier punishment, and evidence from
   c.next({ transactions: [c.sign(stakeOf(alice, STAKE), alice)] });
   assert.equal(c.validator(alice).punishedHeight, 0n);
   const old = prepareTransaction(doubleSign(alice, 1n, MAX_AGE, 1));
-  assert.throws(() => c.execute({ transactions: [old] }), refused('TX_EXPIRED'));
+  assert.throws(() => c.execute({ transactions: [old] }), { code: 'TX_EXPIRED' });
 });
 
 test('parameters that would let an offender unstake before punishment, or would halt the chain, are rejected', () => {

@@ -10,7 +10,7 @@ import { systemClock } from '../../../../../runtime/clock.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { p2pConfigSchema } from '../../config.ts';
 import { MAX_ACTIVE_DIALS, SLOT_MS } from '../../core/dial-queue.ts';
-import { freePort, pause, testGenesis, testNode, until } from '../../testing/network.ts';
+import { freePort, pause, startNode, testGenesis, testNode, until } from '../../testing/network.ts';
 import { startHost } from '../libp2p-host.ts';
 
 /** Starts a listener that accepts connections and never answers. */
@@ -64,8 +64,7 @@ describe('dialling', { concurrency: true }, () => {
       if (delayMs === SLOT_MS) timers.add(run);
       return () => timers.delete(run);
     };
-    const node = await testNode({ peers: silent.map(({ address }) => address), clock: { ...systemClock, after } });
-    t.after(() => node.stop());
+    const node = await startNode(t, { peers: silent.map(({ address }) => address), clock: { ...systemClock, after } });
     await until(() => accepted() >= MAX_ACTIVE_DIALS && timers.size === 0, 'handshakes that keep their slots');
     const [count, failed] = [accepted(), await node.metric(DIALS)];
     assert.ok(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Clock, systemClock } from '../../../../../runtime/clock.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import { freePort, testNode, until } from '../../testing/network.ts';
+import { freePort, startNode, testNode, until } from '../../testing/network.ts';
 import { Redialler } from './redialler.ts';
 
 test('only the first peer that returns after an outage causes a round of dials', () => {
@@ -34,8 +34,7 @@ test('a validator that waits out a long backoff is dialled when another one retu
       systemClock.after(delayMs > 1_000 && delayMs <= 2_000 ? 3_600_000 : delayMs, run),
   });
   const port = await freePort();
-  const node = await testNode({ index: 0, discover: false, peers: [`/ip4/127.0.0.1/tcp/${port}`], clock });
-  t.after(() => node.stop());
+  const node = await startNode(t, { index: 0, discover: false, peers: [`/ip4/127.0.0.1/tcp/${port}`], clock });
   await until(async () => (await node.metric('potoroo_p2p_dials_total', { outcome: 'failed' })) >= 4, 'the backoff');
   outageMs = 3_600_000;
   const listening = await testNode({ index: 1, discover: false, port });

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { connectValidator } from '../../../../../test/raintree/faulty-validator.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { addressOfValidator, type TestNode, testMesh, testNode, until } from '../../testing/network.ts';
+import { addressOfValidator, startNode, type TestNode, testMesh, testNode, until } from '../../testing/network.ts';
 import { TREE_PROTOCOL } from './outbound-stream.ts';
 
 const BLOCK_BYTES = 200_000;
@@ -55,8 +55,7 @@ describe('the body of a proposal', { concurrency: true }, () => {
   });
 
   it('crosses the stream to an earlier release once', async (t) => {
-    const leader = await testNode({ index: 0 });
-    t.after(() => leader.stop());
+    const leader = await startNode(t, { index: 0 });
     const { messages, stop } = await connectValidator(leader, TREE_PROTOCOL);
     const [block, marker] = [randomBytes(20_000), randomBytes(100)];
     for (let time = 0; time < 3; time++) leader.network.remind([addressOfValidator(3)], block);

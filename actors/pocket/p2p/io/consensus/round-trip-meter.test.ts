@@ -2,14 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DelayedLink } from '../../../../../test/generations/link.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { addressOfValidator, type TestNodeOptions, testNode, until } from '../../testing/network.ts';
+import { addressOfValidator, startNode, type TestNodeOptions, until } from '../../testing/network.ts';
 
 const hexOf = (index: number): string => toHex(addressOfValidator(index));
 
 test('validators behind a long link are distant, also for a hidden one, until they disconnect', async (t) => {
   const start = async (options: TestNodeOptions) => {
-    const node = await testNode({ ...options, discover: false });
-    t.after(() => node.stop());
+    const node = await startNode(t, { ...options, discover: false });
     return node;
   };
   const far = await start({ index: 0 });

@@ -13,7 +13,7 @@ import { Mempool } from '../../../utility/core/mempool/mempool.ts';
 import { isAlwaysInvalid } from '../../../utility/core/result-codes.ts';
 import { ledgerRules, rulesAt } from '../../../utility/core/rules.ts';
 import { hashedBatch } from '../../../utility/testing/ledger.ts';
-import { type TestNode, testGenesis, testNode, until } from '../../testing/network.ts';
+import { startNode, type TestNode, testGenesis, until } from '../../testing/network.ts';
 import { BatchNonce } from './batch-nonce.ts';
 import { gossipTopic } from './topics.ts';
 
@@ -25,8 +25,7 @@ const SENT = ['potoroo_p2p_messages_total', { protocol: 'gossip', direction: 'ou
 async function line(t: TestContext, indexes: number[]): Promise<TestNode[]> {
   const nodes: TestNode[] = [];
   for (const index of indexes) {
-    const node = await testNode({ index, discover: false, peers: nodes.slice(-1).map(({ address }) => address) });
-    t.after(() => node.stop());
+    const node = await startNode(t, { index, discover: false, peers: nodes.slice(-1).map(({ address }) => address) });
     nodes.push(node);
   }
   const links = (): number => nodes.reduce((sum, { network }) => sum + network.gossipPeers, 0) / 2;

@@ -16,9 +16,9 @@ import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
 import {
   addressOfValidator,
   seedOf,
+  startNode,
   type TestNode,
   type TestNodeOptions,
-  testNode,
   testSigner,
   until,
 } from '../../testing/network.ts';
@@ -30,9 +30,7 @@ const hexOf = (index: number): string => toHex(addressOfValidator(index));
 let nextFullNode = 10;
 
 async function start(t: TestContext, options: TestNodeOptions): Promise<TestNode> {
-  const node = await testNode({ index: nextFullNode++, ...options });
-  t.after(() => node.stop());
-  return node;
+  return startNode(t, { index: nextFullNode++, ...options });
 }
 
 function startSentry(t: TestContext, validators: number[], options: TestNodeOptions = {}): Promise<TestNode> {

@@ -12,7 +12,7 @@ import { FRAME_HELLO, FRAME_TIP, FRAME_VERDICT } from '../../core/frame-kinds.ts
 import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
 import { encodeTip } from '../../core/sync/announcement.ts';
 import { BlockServer, Follower, SERVER } from '../../testing/followers.ts';
-import { seedOf, type TestNode, type TestNodeOptions, testNode, testSigner, until } from '../../testing/network.ts';
+import { seedOf, startNode, type TestNode, type TestNodeOptions, testSigner, until } from '../../testing/network.ts';
 import { CONSENSUS_PROTOCOL } from '../consensus/outbound-stream.ts';
 import { BLOCKS_PROTOCOL, TIPS_PROTOCOL } from './announcer.ts';
 import { SYNC_PROTOCOL } from './client.ts';
@@ -153,8 +153,11 @@ describe('a node with followers', () => {
 describe('a follower', () => {
   async function follow(t: TestContext, serve: (stream: Stream) => void): Promise<[TestNode, Announcement[]]> {
     const announcements: Announcement[] = [];
-    const node = await testNode({ index: 10, discover: false, onAnnouncement: (_, one) => announcements.push(one) });
-    t.after(() => node.stop());
+    const node = await startNode(t, {
+      index: 10,
+      discover: false,
+      onAnnouncement: (_, one) => announcements.push(one),
+    });
     const [peer] = await admit(t, node, 0);
     await peer.handle(TIPS_PROTOCOL, serve);
     node.network.followBlocks(true, null);

@@ -26,6 +26,7 @@ import { encodeSyncReply, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core
 import {
   addressOfValidator,
   seedOf,
+  startNode,
   type TestNode,
   testGenesis,
   testNode,
@@ -202,8 +203,7 @@ describe('sync while every slot is taken', () => {
 describe('sync with a peer that violates the protocol', () => {
   it('serves no peer without a handshake', async (t) => {
     const store = new FakePersistence();
-    const server = await testNode({ index: 0, persistence: store.peer });
-    t.after(() => server.stop());
+    const server = await startNode(t, { index: 0, persistence: store.peer });
     const peer = await createLibp2p({ transports: [tcp()], connectionEncrypters: [noise()], streamMuxers: [yamux()] });
     t.after(() => peer.stop());
     const connection = await peer.dial(multiaddr(server.address));
@@ -218,10 +218,8 @@ describe('sync with a peer that violates the protocol', () => {
     const nowMs = Date.now();
     // Its clock is frozen, so that rate limits do not refill.
     const clock = { ...systemClock, now: () => nowMs };
-    const server = await testNode({ index: 0, persistence: store.peer, clock });
-    t.after(() => server.stop());
-    const client = await testNode({ index: 1, peers: [server.address] });
-    t.after(() => client.stop());
+    const server = await startNode(t, { index: 0, persistence: store.peer, clock });
+    const client = await startNode(t, { index: 1, peers: [server.address] });
     await until(() => client.network.provenValidators + server.network.provenValidators === 2, 'the proof');
     for (let n = 0; n < 50; n++) {
       const ask = () => client.network.request(addressOfValidator(0), blocks(1), 5_000);
@@ -234,8 +232,7 @@ describe('sync with a peer that violates the protocol', () => {
   });
 
   it('rejects and counts a response that does not match the request', async (t) => {
-    const client = await testNode({ index: 1 });
-    t.after(() => client.stop());
+    const client = await startNode(t, { index: 1 });
     const peer = await createLibp2p({ transports: [tcp()], connectionEncrypters: [noise()], streamMuxers: [yamux()] });
     t.after(() => peer.stop());
     const answers = [

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
 import { seededRandom } from '../../../../../runtime/random.ts';
-import { compareBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { MsgRecoverClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
 import { denomOf, encodeAck, pathPrefix } from '../../../chain/ibc/packet.ts';
 import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
@@ -12,7 +12,7 @@ import type { Message } from '../../../chain/transactions/messages.ts';
 import { signTransaction } from '../../../chain/transactions/transaction.ts';
 import { actorMessageOf, stakeOf, type TestChain } from '../../testing/chain.ts';
 import { SHORT_SESSIONS, type TestKey, testKey } from '../../testing/fixtures.ts';
-import { approve, propose, TestGroup } from '../../testing/groups.ts';
+import { approve, policyOf, propose, TestGroup } from '../../testing/groups.ts';
 import { createClientOf, TRUSTING_MS, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
 import { applyGenerally } from '../../testing/ledger.ts';
@@ -41,10 +41,7 @@ function change(name: string, value: number | string, { address: signer }: { add
   return { type: 'utility.MessageChangeParameter', name, value: String(value), signer } as const;
 }
 
-function policyOf(...keys: TestKey[]) {
-  const members = keys.map(({ address }) => address).sort(compareBytes);
-  return { members, threshold: keys.length, delayBlocks: 0n, votingBlocks: 100n };
-}
+const unanimous = (...keys: TestKey[]) => policyOf(keys, keys.length, 0n, 100n);
 
 function serviceChain(params: Record<string, string> = {}, rest: object = {}): ServiceChain {
   return new ServiceChain({ state_byte_price: '1', ...params }, { protocol_version: 4, ...rest });
@@ -164,7 +161,7 @@ test('the fast path equals the general ledger while growth is free, has a price 
 
 test('stakes, services, delegations, revenue shares, groups and proposals each fill the state, and no further', () => {
   let count = 0;
-  const group = groupAddress(APP.address, policyOf(APP, SERVICER), 0);
+  const group = groupAddress(APP.address, unanimous(APP, SERVICER), 0);
   const ways: Record<string, () => Message> = {
     accounts: () => sendOf(APP),
     stakes: () => stakeOf(testKey(100 + ++count), STAKE, { output: APP, signer: APP }),
@@ -175,7 +172,7 @@ test('stakes, services, delegations, revenue shares, groups and proposals each f
       gateway: newAddress(),
       signer: APP.address,
     }),
-    groups: () => ({ type: 'utility.MessageGroupCreate', policy: policyOf(APP), salt: ++count, signer: APP.address }),
+    groups: () => ({ type: 'utility.MessageGroupCreate', policy: unanimous(APP), salt: ++count, signer: APP.address }),
     proposals: () => ({
       type: 'utility.MessageGroupPropose',
       message: sendOf({ address: group }),
@@ -184,7 +181,7 @@ test('stakes, services, delegations, revenue shares, groups and proposals each f
   };
   for (const next of Object.values(ways)) {
     const chain = serviceChain({ app_max_gateways: '100' });
-    chain.do({ type: 'utility.MessageGroupCreate', policy: policyOf(APP, SERVICER), salt: 0, signer: APP.address });
+    chain.do({ type: 'utility.MessageGroupCreate', policy: unanimous(APP, SERVICER), salt: 0, signer: APP.address });
     leaveFree(chain, 7_000, GOVERNOR);
     fill(chain, next);
   }
@@ -257,7 +254,7 @@ test('in a full state, claims settle, stakes are paid out, and the owner governs
 
 test('a group that owns the limit raises it in a full state, but its other proposals and other groups are refused', () => {
   const chain = serviceChain();
-  const policy = policyOf(APP, SERVICER);
+  const policy = unanimous(APP, SERVICER);
   const [owner, other] = [0, 1].map((salt) => ({ address: groupAddress(APP.address, policy, salt) }));
   chain.do(
     ...[0, 1].map((salt): Message => ({ type: 'utility.MessageGroupCreate', policy, salt, signer: APP.address })),
@@ -278,7 +275,7 @@ test('a group that owns the limit raises it in a full state, but its other propo
 test('in a full state, the group that recovers clients can propose a recovery, and nothing else', () => {
   const [a] = linked();
   const { chain } = a;
-  const [council, other] = [0, 1].map((salt) => new TestGroup(ALICE, policyOf(ALICE, BOB), salt));
+  const [council, other] = [0, 1].map((salt) => new TestGroup(ALICE, unanimous(ALICE, BOB), salt));
   chain.do(council!.creation, other!.creation, change('ibc_recovery_address', council!.hex, OWNER));
   chain.clock.nowMs += TRUSTING_MS;
   const creation = createClientOf(a.other.chain.snapshot());

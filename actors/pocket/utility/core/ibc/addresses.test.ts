@@ -5,15 +5,13 @@ import { toBech32 } from '../../../chain/encoding/address-text.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
 import { denomOf, encodeAck, parseTransferData, pathPrefix } from '../../../chain/ibc/packet.ts';
-import { escrowKey } from '../../../chain/ibc/paths.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
-import { type Endpoint, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
+import { type Endpoint, escrowAt, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, OWNER } from '../../testing/ibc/ibc-chain.ts';
 
 const REFUSED = encodeAck('IBC_RECEIVER_INVALID');
 const senderOf = ({ data }: Packet) => parseTransferData(data)!.sender;
-const escrowAt = ({ chain, channelId }: Endpoint) => chain.amountAt(escrowKey(channelId, 'upokt'));
 
 /** Two chains of version 3. The first has the prefix `left`, and the second the default. */
 function linked() {

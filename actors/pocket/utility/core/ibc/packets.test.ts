@@ -10,21 +10,26 @@ import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
 import { HeightSchema } from '../../../chain/gen/ibc/client_pb.ts';
 import { checkIbcMessageForm } from '../../../chain/ibc/message-form.ts';
 import { type IbcMessage, packIbcMessage, unpackIbcMessage } from '../../../chain/ibc/messages.ts';
-import { denomOf, encodeAck, packetCommitment, pathPrefix } from '../../../chain/ibc/packet.ts';
-import { ackKey, commitmentKey, denomKey, escrowKey, receiptKey } from '../../../chain/ibc/paths.ts';
+import { encodeAck, packetCommitment, pathPrefix } from '../../../chain/ibc/packet.ts';
+import { ackKey, commitmentKey, denomKey, receiptKey } from '../../../chain/ibc/paths.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { mutations } from '../../../chain/ibc/testing/mutations.ts';
 import { decodeDenom } from '../../../chain/ibc/values.ts';
 import { POOL_DAO, POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { createClientOf, type Endpoint, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
+import {
+  createClientOf,
+  type Endpoint,
+  escrowAt,
+  voucherAt,
+  withChannel,
+  withClients,
+  withConnection,
+} from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, FUNDS, IbcChain, ibcGenesis, ibcOf } from '../../testing/ibc/ibc-chain.ts';
 
 const SUCCESS = encodeAck(null);
 const bytesOf = (text: string) => new TextEncoder().encode(text);
-/** The name that a token of this path gets when it arrives at an end. */
-const voucherAt = (end: Endpoint, path = 'upokt') => denomOf(pathPrefix(end) + path);
-const escrowAt = ({ chain, channelId }: Endpoint, denom = 'upokt') => chain.amountAt(escrowKey(channelId, denom));
 const poolOf = ({ chain }: Endpoint) => chain.view.pools.get(toHex(POOL_IBC_ESCROW)) ?? 0n;
 const tokensOf = (end: Endpoint) => [
   [...end.chain.values.token],

@@ -3,15 +3,22 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
-import { denomOf, packetCommitment, pathPrefix } from '../../../chain/ibc/packet.ts';
-import { channelKey, commitmentKey, escrowKey, nextSequenceSendKey, rateLimitKey } from '../../../chain/ibc/paths.ts';
+import { packetCommitment, pathPrefix } from '../../../chain/ibc/packet.ts';
+import { channelKey, commitmentKey, nextSequenceSendKey, rateLimitKey } from '../../../chain/ibc/paths.ts';
 import { availableOf, type Direction, decodeRateLimit, rateLimitAt } from '../../../chain/ibc/rate-limit.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { encodeUint64 } from '../../../chain/ibc/values.ts';
 import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
 import { checkMessage, decodeMessage, encodeMessage } from '../../../chain/transactions/message-codecs.ts';
 import { isDecodable } from '../../../persistence/core/ibc/facts.ts';
-import { type Endpoint, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
+import {
+  type Endpoint,
+  escrowAt,
+  voucherAt,
+  withChannel,
+  withClients,
+  withConnection,
+} from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
 import { WriteJournal } from '../growth/write-journal.ts';
 import type { IbcContext } from './context.ts';
@@ -21,9 +28,6 @@ import { admitInflow, reserveOutflow, setRateLimit, settleOutflow } from './rate
 const HOUR_MS = 3_600_000n;
 const REFUSED = 'IBC_AMOUNT_INVALID';
 const REMOVED = { maxInflow: null, maxOutflow: null, windowMs: 0n };
-
-const voucherAt = (end: Endpoint) => denomOf(`${pathPrefix(end)}upokt`);
-const escrowAt = ({ chain, channelId }: Endpoint) => chain.amountAt(escrowKey(channelId, 'upokt'));
 
 function limit(end: Endpoint, changed: Parameters<Endpoint['rateLimitOf']>[0]): void {
   assert.deepEqual(end.chain.do(end.rateLimitOf(changed)), ['ok']);

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../../../../runtime/errors.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { joinHashes } from '../../../chain/encoding/hash-list.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
@@ -25,20 +24,19 @@ function tx(from: number, nonce: number, validUntilHeight = 10n): PreparedTransa
 function limitsOf(bytes: number, transactions: number, overheadBytes: number, claims = 0): BlockLimits {
   return { bytes, transactions, overheadBytes, claims, proofs: claims, reports: claims, ibcBytes: 0 };
 }
-const refused = (code: string) => (error: unknown) => hasCode(error, code);
 
 test('a full mempool rejects transactions, by count, byte and per-sender limits', () => {
   const one = tx(0, 0);
   const byCount = new TestMempool({ max_transactions: 1, max_bytes: 10_000, max_per_sender: 9 });
   byCount.add(one, 5n, 100n, true);
-  assert.throws(() => byCount.checkRoom(tx(1, 0)), refused('MEMPOOL_FULL'));
+  assert.throws(() => byCount.checkRoom(tx(1, 0)), { code: 'MEMPOOL_FULL' });
   const byBytes = new TestMempool({ max_transactions: 9, max_bytes: one.bytes.length * 2 - 1, max_per_sender: 9 });
   byBytes.checkRoom(one);
   byBytes.add(one, 5n, 100n, true);
-  assert.throws(() => byBytes.checkRoom(tx(1, 0)), refused('MEMPOOL_FULL'));
+  assert.throws(() => byBytes.checkRoom(tx(1, 0)), { code: 'MEMPOOL_FULL' });
   const bySender = new TestMempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 1 });
   bySender.add(one, 5n, 100n, true);
-  assert.throws(() => bySender.checkRoom(tx(0, 1)), refused('SENDER_LIMIT'));
+  assert.throws(() => bySender.checkRoom(tx(0, 1)), { code: 'SENDER_LIMIT' });
   bySender.checkRoom(tx(1, 0));
 });
 
@@ -192,8 +190,8 @@ test("claims and proofs have reserved capacity, one per seat, and precede transf
     mempool.checkRoom(one);
     mempool.add(one, 1n, 100n, true);
   }
-  assert.throws(() => mempool.checkRoom(claim(0, 'Claim', '2')), refused('SENDER_LIMIT'));
-  assert.throws(() => mempool.checkRoom(tx(1, 0)), refused('MEMPOOL_FULL'));
+  assert.throws(() => mempool.checkRoom(claim(0, 'Claim', '2')), { code: 'SENDER_LIMIT' });
+  assert.throws(() => mempool.checkRoom(tx(1, 0)), { code: 'MEMPOOL_FULL' });
   assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 9)), [...claims, payment]);
   assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 1)), [claims[0], claims[2], payment]);
   const noProofs = { ...limitsOf(100_000, 9, 0, 2), proofs: 0 };
@@ -226,7 +224,7 @@ test('pending evidence is limited per offender', () => {
     mempool.checkRoom(evidence(0, height));
     mempool.add(evidence(0, height), 0n, 0n, true);
   }
-  assert.throws(() => mempool.checkRoom(evidence(0, 17)), refused('SENDER_LIMIT'));
+  assert.throws(() => mempool.checkRoom(evidence(0, 17)), { code: 'SENDER_LIMIT' });
   mempool.checkRoom(evidence(1, 17));
 });
 

@@ -8,7 +8,7 @@ import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { TestChain } from '../../testing/chain.ts';
 import { CHEATS } from '../../testing/cheats.ts';
-import { genesisText, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { genesisText, stakedEntry, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { claimOf, serve } from '../../testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
@@ -25,22 +25,17 @@ const [validator, app, honest, stranger, ...cheats] = Array.from({ length: 4 + w
   testKey(i + 1),
 ) as [TestKey, TestKey, TestKey, TestKey, ...TestKey[]];
 
-function staked(key: TestKey, rest: object = {}) {
-  const { hex, publicKey } = key;
-  const common = { address: hex, public_key: Buffer.from(publicKey).toString('hex'), chains: ['0001'], output: hex };
-  return { ...common, staked_amount: String(STAKE), ...rest };
-}
-
 test('over a hundred sessions, honest servicers are paid exactly and cheaters are never paid', () => {
   const genesis = genesisText(
     [validator],
     [app, honest, stranger, ...cheats].map((key): [TestKey, bigint] => [key, STAKE]),
     {
       relays_from_height: 0,
-      applications: [staked(app, { staked_amount: String(1_000n * STAKE) })],
-      servicers: [honest, stranger, ...cheats].map((key) =>
-        staked(key, { service_url: 'localhost:1', chains: [key === stranger ? '0002' : '0001'] }),
-      ),
+      applications: [stakedEntry(app, 1_000n * STAKE)],
+      servicers: [honest, stranger, ...cheats].map((key) => ({
+        ...stakedEntry(key, STAKE),
+        chains: [key === stranger ? '0002' : '0001'],
+      })),
       params: { ...TIMES, proof_window_close_offset: '0', proof_request_probability_ppm: '1000000' },
     },
   );

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasCode } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { missingProofFine, splitPayment } from '../../../chain/relays/payment.ts';
@@ -110,7 +109,6 @@ const staked = (params = {}): RelayChain => {
   assert.deepEqual(codes, [0, 0, 0]);
   return chain;
 };
-const refused = (code: string) => (error: unknown) => hasCode(error, code);
 const pool = (chain: RelayChain, address: Uint8Array) => chain.view.pools.get(toHex(address)) ?? 0n;
 
 test('applications and servicers stake into their own pools, pause, unstake and get their stake back', () => {
@@ -134,7 +132,7 @@ test('applications and servicers stake into their own pools, pause, unstake and 
 
 test('a session keeps the members that it started with, whatever they do during it', () => {
   const chain = staked();
-  assert.throws(() => chain.session(), refused('SESSION_APPLICATION_UNKNOWN'), 'who stakes waits for the next one');
+  assert.throws(() => chain.session(), { code: 'SESSION_APPLICATION_UNKNOWN' }, 'who stakes waits for the next one');
   chain.to(9n);
   const { height, number, application, servicers, id } = chain.session();
   assert.deepEqual([height, number, application.chains, servicers.length], [10n, 1n, ['0001'], 2]);
@@ -160,7 +158,7 @@ test('a session keeps the members that it started with, whatever they do during 
   assert.deepEqual([toHex(same.id), same.application.stakedAmount, same.application.gateways], [toHex(id), STAKE, []]);
   assert.equal(same.servicers.length, 2);
   chain.to(19n);
-  assert.throws(() => chain.session(), refused('SESSION_APPLICATION_UNKNOWN'));
+  assert.throws(() => chain.session(), { code: 'SESSION_APPLICATION_UNKNOWN' });
   assert.deepEqual(chain.actor(ACTOR_APP, app)?.gateways, [gateway.address]);
   // Only the data needed to validate claims is kept from the previous session, and only while claims are possible.
   assert.deepEqual(
@@ -175,7 +173,7 @@ test('a proven claim is paid from the stake to the servicer, the DAO and the pro
   const money = (): bigint => [...chain.view.accounts.values(), ...chain.view.pools.values()].reduce((a, b) => a + b);
   const all = money();
   chain.to(19n);
-  assert.throws(() => chain.do([claimOf(served, first), first]), refused('WINDOW_CLOSED'), 'too early');
+  assert.throws(() => chain.do([claimOf(served, first), first]), { code: 'WINDOW_CLOSED' }, 'too early');
   chain.next();
   assert.deepEqual(chain.do([claimOf(served, first), first]), [0]);
   const amount = 600_000n * 42n;
@@ -184,7 +182,7 @@ test('a proven claim is paid from the stake to the servicer, the DAO and the pro
   assert.deepEqual([chain.claim(served)?.amount, chain.claim(served)?.settleHeight], [amount, 31n]);
   chain.to(25n);
   const prove = served.prove(chain.hashOf(26n), owner);
-  assert.throws(() => chain.do([prove, owner]), refused('WINDOW_CLOSED'));
+  assert.throws(() => chain.do([prove, owner]), { code: 'WINDOW_CLOSED' });
   chain.next();
   assert.deepEqual(chain.do([prove, owner]), [0]);
   assert.equal(chain.claim(served)?.proved, true);
@@ -259,10 +257,10 @@ test('an invalid claim or proof makes the block invalid, and the error gives the
     ['NOT_IN_SESSION', tries({ ...claim, application: first.address }, first)],
     ['CLAIM_ROOT', tries({ ...claim, root: new Uint8Array(48) }, first)],
   ];
-  for (const [code, attempt] of cases) assert.throws(attempt, refused(code), code);
-  assert.throws(() => chain.do([claim, first], [claim, first]), refused('CLAIM_EXISTS'));
+  for (const [code, attempt] of cases) assert.throws(attempt, { code }, code);
+  assert.throws(() => chain.do([claim, first], [claim, first]), { code: 'CLAIM_EXISTS' });
   chain.do([claim, first]);
-  assert.throws(tries(claim, first), refused('CLAIM_EXISTS'));
+  assert.throws(tries(claim, first), { code: 'CLAIM_EXISTS' });
 
   chain.to(26n);
   const proof = served.prove(chain.hashOf(26n), first) as Extract<Message, { type: 'utility.MessageProof' }>;
@@ -276,10 +274,10 @@ test('an invalid claim or proof makes the block invalid, and the error gives the
     ['PROOF_INVALID', tries({ ...proof, path: { ...proof.path, sideNodes: [] } }, first)],
     ['WINDOW_CLOSED', tries(proof, first, 40n)],
   ];
-  for (const [code, attempt] of wrong) assert.throws(attempt, refused(code), code);
+  for (const [code, attempt] of wrong) assert.throws(attempt, { code }, code);
   assert.notDeepEqual(other.record.length, 0);
   chain.do([proof, first]);
-  assert.throws(tries(proof, first), refused('PROOF_NOT_NEEDED'));
+  assert.throws(tries(proof, first), { code: 'PROOF_NOT_NEEDED' });
 });
 
 test('relays signed by a gateway count for the sessions after the delegation to it', () => {
@@ -291,7 +289,7 @@ test('relays signed by a gateway count for the sessions after the delegation to 
   chain.to(21n).do([claimOf(served, first), first], [claimOf(strange, second), second]);
   chain.to(26n);
   const seed = chain.hashOf(26n);
-  assert.throws(() => chain.do([strange.prove(seed, second), second]), refused('PROOF_INVALID'));
+  assert.throws(() => chain.do([strange.prove(seed, second), second]), { code: 'PROOF_INVALID' });
   assert.deepEqual(chain.do([served.prove(seed, first), first]), [0]);
 });
 
@@ -299,15 +297,15 @@ test('a block may contain no relay-related transactions before relays are activa
   const genesis = genesisText([validator], [[app, 10n * STAKE]], { tx_window_blocks: 50 });
   const without = new TestChain(genesis);
   const stake = without.sign(stakeOf(ACTOR_APP, app), app);
-  assert.throws(() => without.execute({ transactions: [stake] }), refused('TX_ACTOR_TYPE'));
+  assert.throws(() => without.execute({ transactions: [stake] }), { code: 'TX_ACTOR_TYPE' });
   const delegate = { application: app.address, gateway: gateway.address, signer: app.address };
   const message = without.sign({ type: 'utility.MessageDelegate', ...delegate }, app);
-  assert.throws(() => without.execute({ transactions: [message] }), refused('TX_UNKNOWN_MESSAGE'));
+  assert.throws(() => without.execute({ transactions: [message] }), { code: 'TX_UNKNOWN_MESSAGE' });
 
   const later = new TestChain(genesis, new RelaySource(genesis, 60), { relaysFrom: 60 });
   while (later.height < 58n) later.next();
   const early = later.sign(stakeOf(ACTOR_APP, app), app);
-  assert.throws(() => later.execute({ transactions: [early] }), refused('TX_ACTOR_TYPE'));
+  assert.throws(() => later.execute({ transactions: [early] }), { code: 'TX_ACTOR_TYPE' });
   assert.deepEqual(later.execute({}).result.changes.values, []);
   later.next();
   const { changes } = later.execute({ transactions: [later.sign(stakeOf(ACTOR_APP, app), app)] }).result;

@@ -26,8 +26,24 @@ import { LATEST_VERSION } from '../../../chain/governance/versions.ts';
 import { ibcTrieKey } from '../../../chain/ibc/entries.ts';
 import { PROOF_SPECS } from '../../../chain/ibc/ics23/specs.ts';
 import { type IbcMessage, pack } from '../../../chain/ibc/messages.ts';
-import { ACK_ERRORS, destinationOf, encodeAck, ICS20_VERSION, sourceOf } from '../../../chain/ibc/packet.ts';
-import { ackKey, channelKey, commitmentKey, connectionKey, packetKey, receiptKey } from '../../../chain/ibc/paths.ts';
+import {
+  ACK_ERRORS,
+  denomOf,
+  destinationOf,
+  encodeAck,
+  ICS20_VERSION,
+  pathPrefix,
+  sourceOf,
+} from '../../../chain/ibc/packet.ts';
+import {
+  ackKey,
+  channelKey,
+  commitmentKey,
+  connectionKey,
+  escrowKey,
+  packetKey,
+  receiptKey,
+} from '../../../chain/ibc/paths.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { CONNECTION_VERSION, decodePacket } from '../../../chain/ibc/values.ts';
 import type { MessageRateLimit } from '../../../chain/transactions/governance-messages.ts';
@@ -271,3 +287,8 @@ export function withChannel([a, b]: Link = withConnection()): Link {
   b.must(b.update(), b.channelConfirm());
   return [a, b];
 }
+
+export const escrowAt = ({ chain, channelId }: Endpoint, denom = 'upokt') =>
+  chain.amountAt(escrowKey(channelId, denom));
+/** The name that a token of this path gets when it arrives at an end. */
+export const voucherAt = (end: Endpoint, path = 'upokt') => denomOf(pathPrefix(end) + path);
