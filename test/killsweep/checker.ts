@@ -8,7 +8,7 @@ import { isProven, keysOf, readMessage, STEP_NAMES, type Statement, signedBytes,
 export interface Contradiction {
   /** Address of the signer. */
   readonly address: string;
-  readonly place: string;
+  readonly position: string;
   /** For each: block hash, justifying certificate hash, signature, and how it was received. */
   readonly statements: readonly string[];
 }
@@ -33,16 +33,16 @@ export interface Verdict {
   readonly contradictions: readonly Contradiction[];
 }
 
-interface Place {
+interface Position {
   readonly name: string;
   /** By the signed bytes, as hex. */
-  readonly said: Map<string, { statement: Statement; how: string }>;
+  readonly statements: Map<string, { statement: Statement; how: string }>;
 }
 
 /** Collects statements by signer and position. */
 export class Ledger {
   readonly #keys: ReturnType<typeof keysOf>;
-  readonly #places = new Map<string, Place & { address: string }>();
+  readonly #positions = new Map<string, Position & { address: string }>();
   #unproven = 0;
 
   /** @param genesisFile the file's text, which lists the keys */
@@ -57,15 +57,15 @@ export class Ledger {
     const name = `network ${networkId}, height ${height}, round ${round}, ${kind}`;
     const id = `${address} ${networkId} ${type} ${height} ${round} ${step}`;
     const content = Buffer.from(signedBytes(statement)).toString('hex');
-    const place = this.#places.get(id) ?? { address, name, said: new Map() };
+    const position = this.#positions.get(id) ?? { address, name, statements: new Map() };
     // Ed25519 signatures are deterministic, so only the first copy is verified.
-    if (place.said.has(content)) return;
+    if (position.statements.has(content)) return;
     if (!isProven(statement, this.#keys)) {
       this.#unproven++;
       return;
     }
-    place.said.set(content, { statement, how });
-    this.#places.set(id, place);
+    position.statements.set(content, { statement, how });
+    this.#positions.set(id, position);
   }
 
   /** Adds a message's own statement and those in its certificates. */
@@ -76,9 +76,9 @@ export class Ledger {
   }
 
   get contradictions(): Contradiction[] {
-    return [...this.#places.values()]
-      .filter(({ said }) => said.size > 1)
-      .map(({ address, name, said }) => ({
+    return [...this.#positions.values()]
+      .filter(({ statements: said }) => said.size > 1)
+      .map(({ address, name, statements: said }) => ({
         address,
         place: name,
         statements: [...said.values()].map(
@@ -89,7 +89,7 @@ export class Ledger {
   }
 
   verdict(victim: string): Omit<Verdict, 'messages' | 'missed'> {
-    const all = [...this.#places.values()].flatMap(({ said }) => [...said.values()]);
+    const all = [...this.#positions.values()].flatMap(({ statements: said }) => [...said.values()]);
     const own = all.filter(({ statement }) => statement.address === victim);
     const votes = own.filter(({ statement }) => statement.type === VOTE);
     const byKind: Record<string, number> = {};

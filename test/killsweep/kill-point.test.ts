@@ -31,12 +31,12 @@ interface Death {
 }
 
 /** Runs a program in a thread of that name, in a process with the kill point armed. */
-function runArmed(thread: string, program: string, place: Pick<Point, 'target' | 'call' | 'moment' | 'nth'>): Death {
+function runArmed(thread: string, program: string, site: Pick<Point, 'target' | 'call' | 'moment' | 'nth'>): Death {
   const home = mkdtempSync(join(tmpdir(), 'potoroo-kill-point-'));
   after(() => rmSync(home, { recursive: true }));
   const control = join(home, 'control');
-  for (const folder of ['control', 'signer', 'consensus']) mkdirSync(join(home, folder));
-  const point: Point = { id: 5, phase: 'voting', power: 'none', part: 0.5, ...place };
+  for (const directory of ['control', 'signer', 'consensus']) mkdirSync(join(home, directory));
+  const point: Point = { id: 5, phase: 'voting', power: 'none', part: 0.5, ...site };
   writeFileSync(join(control, POINT_FILES.armed), JSON.stringify(point));
   const entry = join(home, 'thread.mjs');
   writeFileSync(entry, `const home = ${JSON.stringify(home)}; ${program}`);
@@ -68,10 +68,10 @@ test('the process dies before, during, or after the armed call', () => {
 });
 
 test('a kill point that is not reached kills nothing', () => {
-  const place = { target: 'journal', call: 'writeSync', moment: 'before' } as const;
+  const site = { target: 'journal', call: 'writeSync', moment: 'before' } as const;
   for (const death of [
-    runArmed('consensus', JOURNAL, { ...place, nth: 4 }),
-    runArmed('rpc', JOURNAL, { ...place, nth: 1 }),
+    runArmed('consensus', JOURNAL, { ...site, nth: 4 }),
+    runArmed('rpc', JOURNAL, { ...site, nth: 1 }),
   ]) {
     assert.equal(death.signal, null);
     assert.equal(statSync(join(death.home, 'consensus', 'journal')).size, 30);
@@ -81,11 +81,11 @@ test('a kill point that is not reached kills nothing', () => {
 test('a power failure before the sync loses the write, and one after the sync does not', () => {
   const heightAfter = (moment: Point['moment']) => {
     // The first call syncs the record as it is opened.
-    const place = { target: 'record', call: 'fdatasyncSync', moment, nth: 4 } as const;
-    const { home, control } = runArmed('signer', RECORD, place);
+    const site = { target: 'record', call: 'fdatasyncSync', moment, nth: 4 } as const;
+    const { home, control } = runArmed('signer', RECORD, site);
     const record = join(home, 'signer', 'record');
     const files = { record, journal: join(home, 'consensus', 'journal'), control };
-    losePower(files, { id: 5, phase: 'voting', power: 'lost', part: 0, ...place });
+    losePower(files, { id: 5, phase: 'voting', power: 'lost', part: 0, ...site });
     const { file } = RecordFile.open(record, { address: new Uint8Array(20).fill(7), networkId: 'test' });
     const { height } = file.state;
     file.close();

@@ -73,9 +73,9 @@ export class SweepNetwork {
         relays: false,
       });
       for (const { number } of nodes) prepareHome(layout, number, nodes[0]!.address, options);
-      const stage = new SweepNetwork(directory, nodes, database);
-      await Promise.race([once(stage.#observer, 'message'), stage.#ended.then(() => stage.#failed())]);
-      return stage;
+      const network = new SweepNetwork(directory, nodes, database);
+      await Promise.race([once(network.#observer, 'message'), network.#ended.then(() => network.#failed())]);
+      return network;
     } catch (error) {
       await database.stop();
       rmSync(directory, { recursive: true, force: true });
@@ -108,7 +108,7 @@ export class SweepNetwork {
   }
 }
 
-function prepareHome(layout: LocalnetLayout, number: number, victim: string, options: SweepNetworkOptions): void {
+function prepareHome(layout: LocalnetLayout, number, victim: string, options: SweepNetworkOptions): void {
   const { timeoutMs, indispensable, emptyBlockIntervalMs = BLOCK_INTERVAL_MS } = options;
   const { genesis, config } = homeLayout(layout.home(number));
   edit(genesis, (file: { validators: { address: string; staked_amount: string }[] }) => ({

@@ -2,11 +2,11 @@ import type { Call, Moment, Point, Power, Target } from './point.ts';
 import { numbersFrom } from './random.ts';
 
 /** A call at which the victim can be killed. Each moment and kind of power loss gives one kill point. */
-export interface Place {
+export interface Site {
   readonly phase: Point['phase'];
   readonly target: Target;
   readonly call: Call;
-  readonly ways: readonly (readonly [Moment, Power])[];
+  readonly variants: readonly (readonly [Moment, Power])[];
   /** Points are spread over this many consecutive calls. */
   readonly calls: number;
   /** Its relative frequency in the plan. */
@@ -25,54 +25,54 @@ export const SCATTERED = ['after', 'scattered'] as const;
 const TURN = 20;
 
 /** The creation of the record. The order matters, because only the last sites leave a record behind. */
-const CREATION: readonly Place[] = [
-  place('start', 'record.new', 'openSync', [BEFORE, AFTER]),
-  place('start', 'record.new', 'writeSync', [BEFORE, TORN, AFTER]),
-  place('start', 'record.new', 'fsyncSync', [BEFORE, AFTER]),
-  place('start', 'record.new', 'renameSync', [BEFORE, LOST_AFTER]),
-  place('start', 'record.folder', 'openSync', [LOST_BEFORE]),
-  place('start', 'record.folder', 'fsyncSync', [LOST_BEFORE, AFTER]),
+const CREATION: readonly Site[] = [
+  site('start', 'record.new', 'openSync', [BEFORE, AFTER]),
+  site('start', 'record.new', 'writeSync', [BEFORE, TORN, AFTER]),
+  site('start', 'record.new', 'fsyncSync', [BEFORE, AFTER]),
+  site('start', 'record.new', 'renameSync', [BEFORE, LOST_AFTER]),
+  site('start', 'record.folder', 'openSync', [LOST_BEFORE]),
+  site('start', 'record.folder', 'fsyncSync', [LOST_BEFORE, AFTER]),
 ];
 
 /** A restart: the record is locked and read, and the journal is read, truncated and replayed. */
-const RETURN: readonly Place[] = [
-  place('start', 'record.lock', 'writeFileSync', [BEFORE, AFTER]),
+const RETURN: readonly Site[] = [
+  site('start', 'record.lock', 'writeFileSync', [BEFORE, AFTER]),
   // The first call finds the previous process's lock, which is then moved aside.
-  place('start', 'record.lock', 'linkSync', [BEFORE, AFTER], 2),
-  place('start', 'record.lock', 'renameSync', [BEFORE, AFTER]),
-  place('start', 'record', 'openSync', [BEFORE, AFTER]),
-  place('start', 'record', 'readSync', [BEFORE, AFTER], 2),
-  place('start', 'journal', 'openSync', [BEFORE, AFTER]),
-  place('start', 'journal', 'readSync', [BEFORE, AFTER]),
-  place('start', 'journal', 'writeSync', [BEFORE, TORN, AFTER, LOST_AFTER], 3),
-  place('start', 'signer', 'postMessage', [BEFORE, AFTER], 6),
-  place('start', 'consensus', 'postMessage', [BEFORE, AFTER], 6),
-  place('start', 'p2p', 'socketWrite', [BEFORE, TORN, AFTER], 12),
+  site('start', 'record.lock', 'linkSync', [BEFORE, AFTER], 2),
+  site('start', 'record.lock', 'renameSync', [BEFORE, AFTER]),
+  site('start', 'record', 'openSync', [BEFORE, AFTER]),
+  site('start', 'record', 'readSync', [BEFORE, AFTER], 2),
+  site('start', 'journal', 'openSync', [BEFORE, AFTER]),
+  site('start', 'journal', 'readSync', [BEFORE, AFTER]),
+  site('start', 'journal', 'writeSync', [BEFORE, TORN, AFTER, LOST_AFTER], 3),
+  site('start', 'signer', 'postMessage', [BEFORE, AFTER], 6),
+  site('start', 'consensus', 'postMessage', [BEFORE, AFTER], 6),
+  site('start', 'p2p', 'socketWrite', [BEFORE, TORN, AFTER], 12),
 ];
 
 /** Signing and sending. */
-const VOTING: readonly Place[] = [
-  place('voting', 'record', 'readSync', [BEFORE, AFTER], TURN),
-  place('voting', 'record', 'writeSync', [BEFORE, TORN, AFTER, LOST_AFTER, LOST_TORN, SCATTERED], TURN),
-  place('voting', 'record', 'fdatasyncSync', [BEFORE, LOST_BEFORE, AFTER, LOST_AFTER], TURN),
-  place('voting', 'journal', 'writeSync', [BEFORE, TORN, AFTER, LOST_AFTER], 4 * TURN),
-  place('voting', 'journal', 'ftruncateSync', [BEFORE, AFTER, LOST_AFTER], 4),
-  place('voting', 'signer', 'postMessage', [BEFORE, AFTER], TURN),
-  place('voting', 'consensus', 'postMessage', [BEFORE, AFTER], 4 * TURN),
-  place('voting', 'p2p', 'socketWrite', [BEFORE, TORN, AFTER], 4 * TURN),
+const VOTING: readonly Site[] = [
+  site('voting', 'record', 'readSync', [BEFORE, AFTER], TURN),
+  site('voting', 'record', 'writeSync', [BEFORE, TORN, AFTER, LOST_AFTER, LOST_TORN, SCATTERED], TURN),
+  site('voting', 'record', 'fdatasyncSync', [BEFORE, LOST_BEFORE, AFTER, LOST_AFTER], TURN),
+  site('voting', 'journal', 'writeSync', [BEFORE, TORN, AFTER, LOST_AFTER], 4 * TURN),
+  site('voting', 'journal', 'ftruncateSync', [BEFORE, AFTER, LOST_AFTER], 4),
+  site('voting', 'signer', 'postMessage', [BEFORE, AFTER], TURN),
+  site('voting', 'consensus', 'postMessage', [BEFORE, AFTER], 4 * TURN),
+  site('voting', 'p2p', 'socketWrite', [BEFORE, TORN, AFTER], 4 * TURN),
 ];
 
 /** About every fourth point is in a restart, which recovers from the points before it. */
 const VOTING_PER_RETURN = 3;
 
-export function place(
-  phase: Place['phase'],
+export function site(
+  phase: Site['phase'],
   target: Target,
   call: Call,
-  ways: readonly (readonly [Moment, Power])[],
+  variants: readonly (readonly [Moment, Power])[],
   calls = 1,
-): Place {
-  return { phase, target, call, ways, calls, weight: calls >= TURN ? 2 : 1 };
+): Site {
+  return { phase, target, call, variants, calls, weight: calls >= TURN ? 2 : 1 };
 }
 
 /**
@@ -82,24 +82,24 @@ export function place(
 export function planKillPoints(points: number, seed: number): Point[] {
   const random = numbersFrom(seed);
   const next = { voting: cycle(VOTING, random), start: cycle(RETURN, random) };
-  const laid: Omit<Point, 'id'>[] =
+  const planned: Omit<Point, 'id'>[] =
     points >= 2 * CREATION.length ? CREATION.flatMap((one) => onceEach(one, random)) : [];
-  for (let voted = 0; laid.length < points; ) {
+  for (let voted = 0; planned.length < points; ) {
     const point = next.voting();
-    laid.push(point);
+    planned.push(point);
     voted++;
-    if (point.target === 'journal' && point.moment === 'torn') laid.push(repairOf(random));
+    if (point.target === 'journal' && point.moment === 'torn') planned.push(repairOf(random));
     // After a power failure, or a kill as the journal is created, there may be no journal to recover from.
     else if (voted >= VOTING_PER_RETURN && point.power === 'none' && point.target !== 'journal') {
-      laid.push(next.start());
+      planned.push(next.start());
       voted = 0;
     }
   }
-  return laid.slice(0, points).map((point, index) => ({ id: index + 1, ...point }));
+  return planned.slice(0, points).map((point, index) => ({ id: index + 1, ...point }));
 }
 
-function onceEach({ phase, target, call, ways }: Place, random: () => number): Omit<Point, 'id'>[] {
-  return ways.map(([moment, power]) => ({ phase, target, call, moment, power, nth: 1, part: random() }));
+function onceEach({ phase, target, call, variants }: Site, random: () => number): Omit<Point, 'id'>[] {
+  return variants.map(([moment, power]) => ({ phase, target, call, moment, power, nth: 1, part: random() }));
 }
 
 function repairOf(random: () => number): Omit<Point, 'id'> {
@@ -108,16 +108,16 @@ function repairOf(random: () => number): Omit<Point, 'id'> {
 }
 
 /** Cycles through every variant of every site, each time in a new order and at another call. */
-export function cycle(places: readonly Place[], random: () => number): () => Omit<Point, 'id'> {
-  const all = places.flatMap((one) =>
-    one.ways.flatMap((way) => Array.from({ length: one.weight }, () => ({ place: one, way }))),
+export function cycle(sites: readonly Site[], random: () => number): () => Omit<Point, 'id'> {
+  const all = sites.flatMap((one) =>
+    one.variants.flatMap((variant) => Array.from({ length: one.weight }, () => ({ site: one, variant }))),
   );
   let left: typeof all = [];
   return () => {
     if (left.length === 0) left = [...all];
-    const [{ place, way }] = left.splice(Math.floor(random() * left.length), 1) as [(typeof all)[number]];
-    const { phase, target, call, calls } = place;
-    const [moment, power] = way;
+    const [{ site, variant }] = left.splice(Math.floor(random() * left.length), 1) as [(typeof all)[number]];
+    const { phase, target, call, calls } = site;
+    const [moment, power] = variant;
     return { phase, target, call, moment, power, nth: 1 + Math.floor(random() * calls), part: random() };
   };
 }

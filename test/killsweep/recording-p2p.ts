@@ -16,10 +16,10 @@ export default defineActor<P2pProtocol, P2pStart>({
   async start(context) {
     // Three threads share the file. Each line is appended in one call, so lines do not interleave.
     const fd = openSync(process.env[STATEMENTS_FILE]!, 'a');
-    const heardBy = Number(/node-(\d+)/.exec(context.config.p2p.key_file)?.[1]);
+    const receiver = Number(/node-(\d+)/.exec(context.config.p2p.key_file)?.[1]);
     let recorded = 0;
     const record = (from: Uint8Array, message: Uint8Array): void => {
-      writeSync(fd, `${JSON.stringify(lineOf(heardBy, from, message))}\n`);
+      writeSync(fd, `${JSON.stringify(lineOf(receiver, from, message))}\n`);
       recorded++;
     };
     const behaviour = await p2p.start({
@@ -37,7 +37,7 @@ export default defineActor<P2pProtocol, P2pStart>({
       ...behaviour,
       async stop() {
         await behaviour.stop();
-        const end: EndLine = { end: true, heard_by: heardBy, recorded, dropped: await droppedBy(context.metrics) };
+        const end: EndLine = { end: true, heard_by: receiver, recorded, dropped: await droppedBy(context.metrics) };
         writeSync(fd, `${JSON.stringify(end)}\n`);
         closeSync(fd);
       },
@@ -45,12 +45,12 @@ export default defineActor<P2pProtocol, P2pStart>({
   },
 });
 
-function lineOf(heardBy: number, from: Uint8Array, message: Uint8Array): RecordLine {
+function lineOf(receiver: number, from: Uint8Array, message: Uint8Array): RecordLine {
   const { statement } = readMessage(message);
   const { type, height, round, step, blockHash, justifyHash, signature } = statement;
   return {
     time: new Date().toISOString(),
-    heard_by: heardBy,
+    heard_by: receiver,
     sender: Buffer.from(from).toString('hex'),
     type,
     height: height.toString(),

@@ -49,24 +49,24 @@ export class Follower {
     if ('end' in line || line.sender !== this.#sender) return;
     this.first ??= line;
     // A NEWROUND shows that the validator runs, but not that it votes.
-    const isVoice = line.type !== PROPOSAL || line.step > NEWROUND;
-    if (isVoice && BigInt(line.height) > this.height) this.height = BigInt(line.height);
+    const isVoteOrProposal = line.type !== PROPOSAL || line.step > NEWROUND;
+    if (isVoteOrProposal && BigInt(line.height) > this.height) this.height = BigInt(line.height);
     if (line.type === PROPOSAL && line.step === DECIDE) this.decided = BigInt(line.height);
   }
 
   /** Resolves when the validator has voted, or led, at a later height; false if it does not in time. */
   votesAfter(height: bigint, limitMs: number): Promise<boolean> {
-    return this.#comes(() => this.height > height, limitMs);
+    return this.#waitFor(() => this.height > height, limitMs);
   }
 
   /** Resolves when the validator has led one more height to its decision. False on timeout. */
   leads(limitMs: number): Promise<boolean> {
     this.read();
     const before = this.decided;
-    return this.#comes(() => this.decided > before, limitMs);
+    return this.#waitFor(() => this.decided > before, limitMs);
   }
 
-  async #comes(hasCome: () => boolean, limitMs: number): Promise<boolean> {
+  async #waitFor(hasCome: () => boolean, limitMs: number): Promise<boolean> {
     for (const end = performance.now() + limitMs; ; await sleep(POLL_MS)) {
       this.read();
       if (hasCome()) return true;

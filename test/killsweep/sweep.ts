@@ -20,9 +20,9 @@ const WRITES_TO_NEXT_LEAD = 16;
 /** For a restart and a vote. A message that the victim cannot repeat costs one or two rounds. */
 const LIMIT_MS = 120_000;
 /** How often to check that the victim is running. */
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 /** How often to check the received statements. */
-const JUDGE_MS = 500;
+const CHECK_MS = 500;
 /** The time to reach a point, which allows for two lost rounds. */
 const POINT_LIMIT_MS = 120_000;
 
@@ -52,7 +52,7 @@ export interface SweepOptions {
 
 /** Kills and restarts the victim at each point of the plan. @throws if it does not recover, or dies elsewhere */
 export async function sweep({ points, seed, progress, stop }: SweepOptions): Promise<SweepResult> {
-  return onStage(TIMEOUT_MS, async (stage, victim, follower) => {
+  return withNetwork(TIMEOUT_MS, async (network, victim, follower) => {
     const beganMs = performance.now();
     const run = new Run(victim, follower, progress, points);
     for (const point of planKillPoints(points, seed)) {
@@ -61,9 +61,9 @@ export async function sweep({ points, seed, progress, stop }: SweepOptions): Pro
     }
     await run.returns();
     await victim.stop();
-    await stage.endObserver();
+    await network.endObserver();
     const durationSeconds = Math.round((performance.now() - beganMs) / 1_000);
-    const observed = await findContradictions(stage.statements, stage.genesis, stage.victim.address);
+    const observed = await findContradictions(network.statements, network.genesis, network.victim.address);
     return { seed, points, ...run.figures(), starts: victim.starts, duration_s: durationSeconds, observed };
   });
 }
@@ -81,7 +81,7 @@ export interface BrokenResult {
  * the leader. The checker must catch that.
  */
 export async function brokenSweep({ points, seed, progress }: SweepOptions): Promise<BrokenResult> {
-  return onStage(BROKEN_TIMEOUT_MS, async (stage, victim, follower) => {
+  return withNetwork(BROKEN_TIMEOUT_MS, async (network, victim, follower) => {
     victim.lie();
     const run = new Run(victim, follower, progress, points);
     for (let count = 1; ; count++) {
@@ -89,11 +89,11 @@ export async function brokenSweep({ points, seed, progress }: SweepOptions): Pro
       if (!(await follower.leads(LIMIT_MS))) throw new Error('the victim leads no height to its end');
       const nth = WRITES_TO_NEXT_LEAD + ((seed + count) % 3);
       // On a busy machine, the point may fall on a later step.
-      const place = { phase: 'voting', target: 'record', call: 'writeSync', moment: 'before' } as const;
-      const point: Point = { ...place, id: count, nth, power: 'none', part: 0 };
+      const site = { phase: 'voting', target: 'record', call: 'writeSync', moment: 'before' } as const;
+      const point: Point = { ...site, id: count, nth, power: 'none', part: 0 };
       await run.kill(point, () => forgetHeight(victim.files));
       victim.start();
-      const observed = await verdictOnReturn(stage, follower);
+      const observed = await verdictOnReturn(network, follower);
       const caught = observed.contradictions.length > 0;
       if (caught || count >= points) return { points: count, caught, observed };
     }
@@ -101,30 +101,30 @@ export async function brokenSweep({ points, seed, progress }: SweepOptions): Pro
 }
 
 /** A double-signer is slashed and may never vote again, so check for contradictions first. */
-async function verdictOnReturn(stage: SweepNetwork, follower: Follower): Promise<Verdict> {
+async function verdictOnReturn(network: SweepNetwork, follower: Follower): Promise<Verdict> {
   const before = follower.height;
-  for (const end = performance.now() + LIMIT_MS; ; await sleep(JUDGE_MS)) {
+  for (const end = performance.now() + LIMIT_MS; ; await sleep(CHECK_MS)) {
     const voted = await follower.votesAfter(before, 0);
-    const observed = await findContradictions(stage.statements, stage.genesis, stage.victim.address);
+    const observed = await findContradictions(network.statements, network.genesis, network.victim.address);
     if (voted || observed.contradictions.length > 0) return observed;
     if (performance.now() > end) throw new Error('the victim neither votes nor contradicts itself');
   }
 }
 
-async function onStage<T>(
+async function withNetwork<T>(
   timeoutMs: number,
-  play: (stage: SweepNetwork, victim: Victim, follower: Follower) => Promise<T>,
+  play: (network: SweepNetwork, victim: Victim, follower: Follower) => Promise<T>,
 ): Promise<T> {
-  const stage = await SweepNetwork.open({ timeoutMs, indispensable: true });
-  const { home, log, address } = stage.victim;
-  const victim = new Victim(home, log, join(stage.directory, 'control'));
-  const follower = new Follower(stage.statements, address);
+  const network = await SweepNetwork.open({ timeoutMs, indispensable: true });
+  const { home, log, address } = network.victim;
+  const victim = new Victim(home, log, join(network.directory, 'control'));
+  const follower = new Follower(network.statements, address);
   try {
-    return await play(stage, victim, follower);
+    return await play(network, victim, follower);
   } finally {
     await victim.kill();
     follower.close();
-    await stage.close();
+    await network.close();
   }
 }
 
@@ -137,7 +137,7 @@ class Run {
   readonly #byLastSigned: Record<string, number> = {};
   readonly #notReached: string[] = [];
   #reached = 0;
-  #cameBack = 0;
+  #resumedInView = 0;
   /** The victim's last signature before the kill. Null once it has been seen again. */
   #diedAt: Signed | null = null;
   /** It must vote above this height after a kill. */
@@ -156,7 +156,7 @@ class Run {
       not_reached: this.#notReached,
       by_kind: this.#byKind,
       by_last_signed: this.#byLastSigned,
-      came_back_into_its_view: this.#cameBack,
+      came_back_into_its_view: this.#resumedInView,
     };
   }
 
@@ -190,9 +190,9 @@ class Run {
   async returns(): Promise<void> {
     if (!this.#victim.runs) this.#victim.start();
     const end = performance.now() + LIMIT_MS;
-    while (!(await this.#follower.votesAfter(this.#goal, LOOK_MS))) {
+    while (!(await this.#follower.votesAfter(this.#goal, POLL_MS))) {
       if (this.#victim.runs && performance.now() < end) continue;
-      throw new Error(`the victim does not vote after height ${this.#goal}\n${this.#victim.lastWords()}`);
+      throw new Error(`the victim does not vote after height ${this.#goal}\n${this.#victim.lastLogLines()}`);
     }
     this.#compare();
   }
@@ -209,7 +209,7 @@ class Run {
     this.#follower.read();
     const { first } = this.#follower;
     if (!this.#diedAt || !first) return;
-    if (BigInt(first.height) === this.#diedAt.height && first.round === this.#diedAt.round) this.#cameBack++;
+    if (BigInt(first.height) === this.#diedAt.height && first.round === this.#diedAt.round) this.#resumedInView++;
     this.#diedAt = null;
   }
 }

@@ -80,7 +80,7 @@ export class Victim {
     const mark = join(this.files.control, POINT_FILES.died);
     const reached = existsSync(mark) && readFileSync(mark, 'utf8') === String(point.id);
     if (how !== 'SIGKILL' || !reached)
-      throw new Error(`the victim ended otherwise than it should: ${how}\n${this.lastWords()}`);
+      throw new Error(`the victim ended otherwise than it should: ${how}\n${this.lastLogLines()}`);
     this.disarm();
     return true;
   }
@@ -96,7 +96,7 @@ export class Victim {
     await this.#ended;
   }
 
-  lastWords(): string {
+  lastLogLines(): string {
     return readFileSync(this.#log, 'utf8').trimEnd().split('\n').slice(-LAST_LINES).join('\n');
   }
 }

@@ -89,9 +89,9 @@ function bodyFrames(body: Uint8Array): Uint8Array {
 /** Announces a message that the receiver is to send back, and delivers it. */
 function announcedBody(sizeBytes: number): Uint8Array {
   const body = randomBytes(sizeBytes);
-  const place = { parent: ADDRESS, children: [ADDRESS], neighbours: [ADDRESS] };
+  const position = { parent: ADDRESS, children: [ADDRESS], neighbours: [ADDRESS] };
   const id = toHex(sha256(body));
-  const announce = encodeControl({ kind: 'announce', id, size: sizeBytes, stepMs: 0, deadlineMs: 9_000, ...place });
+  const announce = encodeControl({ kind: 'announce', id, size: sizeBytes, stepMs: 0, deadlineMs: 9_000, ...position });
   return Buffer.concat([announce, bodyFrames(body), encodeControl({ kind: 'want', id })]);
 }
 

@@ -6,19 +6,19 @@ import { ALL_FAULTS, FAULTS } from './faults/faults.ts';
 import { type FailedRun, failure } from './scenario.ts';
 import { shrink } from './shrink.ts';
 
-function order(...args: string[]) {
+function options(...args: string[]) {
   const parsed = parseSimulationArgs(args);
   assert.ok(parsed);
   return parsed;
 }
 
 test('seeds, nodes and faults are parsed as documented', () => {
-  const { seeds, nodes, faults, rules, json } = order('--seeds', '1..200', '--nodes', '4..10', '--json');
+  const { seeds, nodes, faults, rules, json } = options('--seeds', '1..200', '--nodes', '4..10', '--json');
   assert.deepEqual([seeds, nodes, faults, rules, json], [[1, 200], [4, 10], ALL_FAULTS, null, true]);
-  assert.deepEqual(order('--seed', '7').seeds, [7, 7]);
-  assert.deepEqual(order('--faults', 'loss,clocks').faults, ['loss', 'skew', 'drift']);
-  assert.deepEqual(order('--faults', 'none').faults, []);
-  assert.deepEqual(order('--rules', 'duplicate-signers').seeds, [1, 500]);
+  assert.deepEqual(options('--seed', '7').seeds, [7, 7]);
+  assert.deepEqual(options('--faults', 'loss,clocks').faults, ['loss', 'skew', 'drift']);
+  assert.deepEqual(options('--faults', 'none').faults, []);
+  assert.deepEqual(options('--rules', 'duplicate-signers').seeds, [1, 500]);
 });
 
 test('invalid arguments are rejected and named', () => {
@@ -48,10 +48,10 @@ test('invalid arguments are rejected and named', () => {
 });
 
 test('the command of a run repeats its links and its block size', () => {
-  const given = order('--rtt', '100..300', '--bandwidth', '20000', '--block-kb', '50');
+  const given = options('--rtt', '100..300', '--bandwidth', '20000', '--block-kb', '50');
   assert.deepEqual(given.wideArea, { rttMs: [100, 300], kbitPerSecond: [20_000, 20_000] });
   const command = commandOf({ ...given, seed: 1, nodes: 4, faultsMs: 1_000, real: false });
-  const again = order(...command.split(' ').slice(4));
+  const again = options(...command.split(' ').slice(4));
   assert.deepEqual([again.wideArea, again.blockKb], [given.wideArea, 50]);
 });
 
@@ -61,7 +61,7 @@ test('help names every fault and every rule set', () => {
 });
 
 test('a failure is shrunk to a shorter run with the same violation, and its command reproduces it', () => {
-  const broken = order('--rules', 'duplicate-signers');
+  const broken = options('--rules', 'duplicate-signers');
   let failed: FailedRun | null = null;
   for (let seed = 13; seed <= 72 && !failed; seed++) failed = failure(scenarioOf(broken, seed));
   assert.ok(failed);

@@ -35,10 +35,10 @@ export interface SimulationArgs {
 export class UsageError extends Error {}
 
 /** The model ledger indexes keys with one byte, and some keys are spare. */
-const MOST_NODES = 200;
+const MAX_NODES = 200;
 const ELECTIONS: readonly LeaderElection[] = ['round_robin', 'sortition'];
-const MOST_TIME_MS = 600_000;
-const MOST_JOBS = 256;
+const MAX_TIME_MS = 600_000;
+const MAX_JOBS = 256;
 /** A block takes eight one-way delays, and simulated rounds end after 5 s. */
 const MAX_RTT_MS = 1_000;
 const MAX_KBIT_PER_SECOND = 100_000_000;
@@ -60,16 +60,16 @@ export function parseSimulationArgs(args: readonly string[]): SimulationArgs | n
   const seeds = given === undefined ? defaults : range(option, given, [0, Number.MAX_SAFE_INTEGER]);
   return {
     seeds,
-    nodes: values.nodes === undefined ? [4, rules === null ? 4 : 10] : range('--nodes', values.nodes, [1, MOST_NODES]),
+    nodes: values.nodes === undefined ? [4, rules === null ? 4 : 10] : range('--nodes', values.nodes, [1, MAX_NODES]),
     faults: values.faults === undefined ? usualFaults(rules) : faultsNamed(values.faults),
     rules,
-    faultsMs: values.time === undefined ? null : range('--time', values.time, [0, MOST_TIME_MS])[0],
+    faultsMs: values.time === undefined ? null : range('--time', values.time, [0, MAX_TIME_MS])[0],
     election: values.election === undefined ? null : electionNamed(values.election),
     broadcast: values.broadcast,
     wideArea: wideAreaOf(values.rtt, values.bandwidth),
     blockKb: range('--block-kb', values['block-kb'], [0, MAX_BLOCK_KB])[0],
     protocolVersion: range('--protocol-version', values['protocol-version'], [1, LATEST_VERSION])[0],
-    jobs: values.jobs === undefined ? availableParallelism() : range('--jobs', values.jobs, [1, MOST_JOBS])[0],
+    jobs: values.jobs === undefined ? availableParallelism() : range('--jobs', values.jobs, [1, MAX_JOBS])[0],
     json: values.json,
   };
 }
@@ -159,10 +159,10 @@ function rulesNamed(name: string): BrokenRulesName {
 }
 
 /** The scenario of one seed. */
-export function scenarioOf(order: SimulationArgs, seed: number): Scenario {
-  const { nodes, faults, rules, election, broadcast, wideArea, blockKb, protocolVersion } = order;
+export function scenarioOf(args: SimulationArgs, seed: number): Scenario {
+  const { nodes, faults, rules, election, broadcast, wideArea, blockKb, protocolVersion } = args;
   const real = rules === null && seed > 0 && seed % REAL_EVERY === 0;
-  const faultsMs = order.faultsMs ?? (real ? REAL_FAULTS_MS : undefined);
+  const faultsMs = args.faultsMs ?? (real ? REAL_FAULTS_MS : undefined);
   return {
     seed,
     nodes,
@@ -207,7 +207,7 @@ safety at every step and liveness at the end. A seed gives the same run on every
   npm run sim -- [options]
 
   --seed S, --seeds A..B   seeds to run (default: 1; with --rules: 1..500)
-  --nodes N, --nodes A..B  number of validators, up to ${MOST_NODES}; the seed picks from a range (default: 4; with --rules: 4..10)
+  --nodes N, --nodes A..B  number of validators, up to ${MAX_NODES}; the seed picks from a range (default: 4; with --rules: 4..10)
   --faults LIST            comma-separated faults to inject (default: all; with --rules: those that expose the bug)
                            groups: none, ${Object.keys(FAULT_GROUPS)
                              .filter((name) => name !== 'all' && name !== 'none')

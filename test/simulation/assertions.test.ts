@@ -26,7 +26,7 @@ const CORRUPTIONS: Record<string, (s: State) => void> = {
     s.lockedQc = s.prepareQc;
   },
   'messages are signed in order': (s) => {
-    if (s.draft?.step === STEP_COMMIT) s.view.place = 99;
+    if (s.draft?.step === STEP_COMMIT) s.view.lastSignedPosition = 99;
   },
 };
 

@@ -37,11 +37,11 @@ export function addTally(to: Tally, one: Tally) {
   to.failures.push(...one.failures);
 }
 
-export function runSeed(order: SimulationArgs, seed: number): Tally {
+export function runSeed(args: SimulationArgs, seed: number): Tally {
   const tally = emptyTally();
   tally.seeds = 1;
   try {
-    const { steps, height, elapsedMs, faults, traffic } = simulate(scenarioOf(order, seed));
+    const { steps, height, elapsedMs, faults, traffic } = simulate(scenarioOf(args, seed));
     tally.steps = steps;
     tally.blocks = height;
     tally.elapsedMs = elapsedMs;

@@ -16,9 +16,9 @@ const SEEDS = 500;
 
 for (const name of RULES) {
   test(`a broken rule is caught: ${name}`, () => {
-    const order = parseSimulationArgs(['--rules', name])!;
+    const args = parseSimulationArgs(['--rules', name])!;
     for (let seed = FIRST[name]; seed < FIRST[name] + SEEDS; seed++) {
-      const failed = failure(scenarioOf(order, seed));
+      const failed = failure(scenarioOf(args, seed));
       if (failed) return assert.notEqual(failed.violation.invariant, 'liveness');
     }
     assert.fail(`not within ${SEEDS} seeds`);

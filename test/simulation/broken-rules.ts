@@ -123,29 +123,36 @@ function countingSigner(rules: Rules): SignerModel {
     decide(state, request, bytes, chain) {
       const { justify } = request;
       verifyJustify(rules, request, chain);
-      const shown = checkRequest({ ...request, justify: justify && eachOnce(justify) });
-      const decision = decide({ ...state, lockedQc: state.lockedQc && eachOnce(state.lockedQc) }, shown, sha256(bytes));
+      const shown = checkRequest({ ...request, justify: justify && deduplicate(justify) });
+      const decision = decide(
+        { ...state, lockedQc: state.lockedQc && deduplicate(state.lockedQc) },
+        shown,
+        sha256(bytes),
+      );
       if (decision.kind === 'repeat') return decision;
-      return { kind: 'sign', next: (signature) => asItCame(state, request, decision.next(signature), shown.justify) };
+      return {
+        kind: 'sign',
+        next: (signature) => withOriginalQcs(state, request, decision.next(signature), shown.justify),
+      };
     },
   };
 }
 
-function asItCame(
+function withOriginalQcs(
   before: SafetyState,
   request: SignRequest,
   after: SafetyState,
   shown: Uint8Array | null,
 ): SafetyState {
-  const came = (qc: Uint8Array | null, earlier: Uint8Array | null) => {
+  const original = (qc: Uint8Array | null, earlier: Uint8Array | null) => {
     if (qc === null) return null;
     return shown && qc === shown ? request.justify : earlier;
   };
-  const prepareQc = came(after.prepareQc, before.prepareQc);
-  return { ...after, prepareQc, lockedQc: came(after.lockedQc, before.lockedQc) };
+  const prepareQc = original(after.prepareQc, before.prepareQc);
+  return { ...after, prepareQc, lockedQc: original(after.lockedQc, before.lockedQc) };
 }
 
-function eachOnce(bytes: Uint8Array): Uint8Array {
+function deduplicate(bytes: Uint8Array): Uint8Array {
   const qc = readLoosely(bytes);
   const signatures = [...new Map(qc.signatures.map((one) => [toHex(one.address), one])).values()];
   return signatures.length === qc.signatures.length ? bytes : encodeQc({ ...qc, signatures });

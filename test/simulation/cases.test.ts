@@ -33,10 +33,10 @@ function height(node: SimulatedNode): number {
 }
 
 function reach(world: World, goal: number, withinMs = 60_000) {
-  const places = () => world.nodes.map((node) => `${height(node)}/${node.state?.view.round}`).join(' ');
+  const positions = () => world.nodes.map((node) => `${height(node)}/${node.state?.view.round}`).join(' ');
   assert.ok(
     world.run(withinMs, () => world.nodes.every((node) => height(node) >= goal)),
-    `stuck at ${places()}`,
+    `stuck at ${positions()}`,
   );
 }
 
@@ -58,8 +58,8 @@ function proposes(effect: Effect, step: number): boolean {
 }
 
 /** The events of one kind that a node reported. */
-function facts<F extends CoreEvent['fact']>(node: SimulatedNode, fact: F): Extract<CoreEvent, { fact: F }>[] {
-  return node.facts.filter((one): one is Extract<CoreEvent, { fact: F }> => one.fact === fact);
+function events<F extends CoreEvent['fact']>(node: SimulatedNode, event: F): Extract<CoreEvent, { fact: F }>[] {
+  return node.events.filter((one): one is Extract<CoreEvent, { fact: F }> => one.fact === event);
 }
 
 test('seven validators in a line topology make progress, although three that appear fully connected are silent', () => {
@@ -69,8 +69,8 @@ test('seven validators in a line topology make progress, although three that app
     const liar = index < 6 && index % 2 === 0;
     const node = world.add({ address, rules: rulesWith(keys), signer: 'safe', liar, skewMs: 0, manual: false });
     if (!liar) continue;
-    const hears = () => undefined;
-    node.mask = { says: () => [], hears, passes: () => null, claims: (one) => one, serves: () => [] };
+    const onReceive = () => undefined;
+    node.hooks = { onSend: () => [], onReceive, onForward: () => null, claims: (one) => one, serves: () => [] };
   }
   const { honest } = world;
   const line = honest.slice(1).map((node, at) => [honest[at]!, node] as const);
@@ -117,9 +117,9 @@ test('blocks are committed at the interval, in round 0, and nothing is refused o
   const world = network(4);
   reach(world, 10, 10 * 1_500);
   for (const node of world.nodes) {
-    assert.deepEqual(facts(node, 'timeout'), []);
-    assert.deepEqual(facts(node, 'refused'), []);
-    assert.deepEqual(facts(node, 'rejected'), []);
+    assert.deepEqual(events(node, 'timeout'), []);
+    assert.deepEqual(events(node, 'refused'), []);
+    assert.deepEqual(events(node, 'rejected'), []);
     const times = node.disk.committed.map(({ block }) => Number(block.header.timestamp_ms));
     times.slice(1).forEach((time, index) => {
       assert.ok(time - times[index]! >= 1_000, 'empty blocks keep the longer interval');
@@ -141,7 +141,7 @@ function intervalsMs(node: SimulatedNode): number[] {
 function assertNoDelay(world: World, blocks: number) {
   reach(world, blocks);
   assert.deepEqual(
-    world.nodes.flatMap((node) => facts(node, 'timeout')),
+    world.nodes.flatMap((node) => events(node, 'timeout')),
     [],
   );
   const intervals = intervalsMs(world.nodes[0]!);
@@ -225,7 +225,7 @@ test('a block that one validator decided alone is proposed again and decided by 
   world.run(50);
   for (const node of others()) {
     assert.equal(toHex(node.disk.committed[1]!.hash), proposed);
-    const decision = facts(node, 'committed').find((fact) => fact.height === 2n);
+    const decision = events(node, 'committed').find((event) => event.height === 2n);
     assert.ok(decision && decision.round > 0);
   }
   world.network.heal();
@@ -237,9 +237,9 @@ test('a validator that leaves the set has its blocks pushed', () => {
   const leaving = world.nodes.find(({ options }) => equalBytes(options.address, world.keys.all[4]!.address))!;
   world.pool.push(leaves(4));
   reach(world, 10);
-  leaving.facts.length = 0;
+  leaving.events.length = 0;
   reach(world, 20);
-  const outcomes = leaving.facts.flatMap((fact) => (fact.fact === 'fetched' ? fact.outcome : []));
+  const outcomes = leaving.events.flatMap((event) => (event.fact === 'fetched' ? event.outcome : []));
   assert.deepEqual(new Set(outcomes), new Set(['pushed']));
 });
 
@@ -251,8 +251,8 @@ test('a node that joins late fetches the blocks that it missed', () => {
   late.start();
   world.run(5_000);
   assert.ok(height(late) >= 40);
-  assert.equal(facts(late, 'behind').length, 1);
-  assert.equal(facts(late, 'caughtUp').length, 1);
+  assert.equal(events(late, 'behind').length, 1);
+  assert.equal(events(late, 'caughtUp').length, 1);
 });
 
 test('one clock that is ahead by less than the allowed drift does not stop the others', () => {
@@ -265,8 +265,8 @@ test('a clock that exceeds the allowed drift only gets its proposals rejected', 
   const world = new World(modelKeys(4), seededRandom(1n));
   world.addValidators((index) => ({ skewMs: index === 0 ? 60_000 : 0 })).start();
   reach(world, 8);
-  assert.notEqual(facts(world.nodes[1]!, 'rejected').length, 0);
-  assert.ok(facts(world.nodes[1]!, 'rejected').every(({ reason }) => reason === 'time_ahead'));
+  assert.notEqual(events(world.nodes[1]!, 'rejected').length, 0);
+  assert.ok(events(world.nodes[1]!, 'rejected').every(({ reason }) => reason === 'time_ahead'));
 });
 
 test('manual mode: each trigger commits one block', () => {
@@ -279,7 +279,7 @@ test('manual mode: each trigger commits one block', () => {
     const { state } = node;
     assert.deepEqual([height(node), state!.height, state!.view.round, state!.view.step], [1, 2n, 0, STEP_NEWROUND]);
     assert.deepEqual(
-      facts(node, 'committed').map(({ round }) => round),
+      events(node, 'committed').map(({ round }) => round),
       [0],
     );
   }

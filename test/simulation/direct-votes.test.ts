@@ -34,13 +34,13 @@ function network({ rttMs, validators = 4, older = 0, protocolVersion = 4, interv
 
 /** Commits more blocks. @returns the messages that were sent, and the mean block interval in virtual time */
 function advance(world: World, blocks: number) {
-  const [goal, startMs] = [world.judge.height + blocks, world.nowMs];
+  const [goal, startMs] = [world.checker.height + blocks, world.nowMs];
   const sent: ConsensusMessage[] = [];
-  world.overhear = (_, letters) => {
-    sent.push(...letters.map(({ message }) => message));
-    return letters;
+  world.filterSent = (_, outbound) => {
+    sent.push(...outbound.map(({ message }) => message));
+    return outbound;
   };
-  assert.ok(world.run(60_000, () => world.judge.height >= goal));
+  assert.ok(world.run(60_000, () => world.checker.height >= goal));
   return { sent, intervalMs: (world.nowMs - startMs) / blocks };
 }
 
@@ -66,7 +66,7 @@ test('validators that send their votes only to the leader take part, and no roun
   for (const older of [1, 2, 3]) {
     const world = network({ rttMs: 300, older, protocolVersion: 3 });
     assert.ok(advance(world, 8).sent.every(({ round }) => round === 0));
-    for (const node of world.nodes) assert.ok(world.judge.takesPart(node, 5));
+    for (const node of world.nodes) assert.ok(world.checker.takesPart(node, 5));
   }
 });
 

@@ -28,7 +28,7 @@ test('random leaders: blocks are committed at the interval, by every validator, 
   reach(world, 60, 60 * 1_300);
   const led = proposers(world).slice(0, 60);
   assert.equal(new Set(led).size, 4);
-  const timeouts = world.nodes.flatMap(({ facts }) => facts.filter(({ fact }) => fact === 'timeout'));
+  const timeouts = world.nodes.flatMap(({ events }) => events.filter(({ fact }) => fact === 'timeout'));
   assert.deepEqual(timeouts, []);
   const rotation = led.slice(0, 4);
   assert.notDeepEqual(
@@ -53,9 +53,9 @@ test('random leaders: an elected validator that is down costs only its own round
 test('random leaders: loss and delay make rounds fail, and the chain continues', () => {
   for (let seed = 1n; seed <= 10n; seed++) {
     const world = network(modelKeys(4), { election: 'sortition' }, seed);
-    world.network.weather = { loss: 0.1, duplication: 0.1, lateness: 0.2, reordering: 0, trouble: 0 };
+    world.network.conditions = { loss: 0.1, duplication: 0.1, lateness: 0.2, reordering: 0, errorRate: 0 };
     world.run(10_000);
-    world.network.weather = { loss: 0, duplication: 0, lateness: 0, reordering: 0, trouble: 0 };
+    world.network.conditions = { loss: 0, duplication: 0, lateness: 0, reordering: 0, errorRate: 0 };
     reach(world, Math.max(...world.nodes.map(({ disk }) => disk.committed.length)) + 3, 120_000);
   }
 });

@@ -40,7 +40,7 @@ test('a validator that runs twice produces evidence against itself, and no other
 test('an honest network produces no evidence, whatever is lost, duplicated or restarted', () => {
   const world = new World(realKeys(4), seededRandom(4n));
   world.addValidators().start();
-  world.network.weather = { loss: 0.1, duplication: 0.2, lateness: 0.2, reordering: 0, trouble: 0.02 };
+  world.network.conditions = { loss: 0.1, duplication: 0.2, lateness: 0.2, reordering: 0, errorRate: 0.02 };
   for (let turn = 0; turn < 8; turn++) {
     world.run(800);
     const node = world.nodes[turn % 4]!;

@@ -47,7 +47,7 @@ export class Violation extends Error {
 }
 
 /** The part of a simulated node that the checker reads. */
-interface Machine {
+interface CheckedNode {
   readonly name: string;
   readonly options: { readonly address: Uint8Array; readonly liar: boolean };
   readonly disk: { readonly committed: readonly Committed[] };
@@ -71,9 +71,9 @@ export class InvariantChecker {
   /** The blocks that honest nodes signed, by node and position. */
   readonly #contents = new Map<string, string>();
   /** Each node's last COMMIT vote. */
-  readonly #locks = new Map<Machine, Lock>();
+  readonly #locks = new Map<CheckedNode, Lock>();
   /** The height of each node's last vote. */
-  readonly #voted = new Map<Machine, bigint>();
+  readonly #voted = new Map<CheckedNode, bigint>();
   readonly #blocks: string[] = [];
   readonly #states: string[] = [];
 
@@ -90,67 +90,67 @@ export class InvariantChecker {
   /** Records a signature by any key, honest or not. */
   made(address: Uint8Array, view: SignedView, signature: Uint8Array) {
     if (view.type !== MESSAGE_VOTE || !view.blockHash) return;
-    const place = placeOf(view.height, view.round, view.step, toHex(view.blockHash));
-    const votes = this.#votes.get(place) ?? new Map<string, string>();
-    this.#votes.set(place, votes);
+    const position = positionOf(view.height, view.round, view.step, toHex(view.blockHash));
+    const votes = this.#votes.get(position) ?? new Map<string, string>();
+    this.#votes.set(position, votes);
     votes.set(toHex(address), toHex(signature));
   }
 
   /** Checks a signature that a node's signer has released. */
-  released(machine: Machine, request: SignRequest) {
-    if (machine.options.liar || request.step === STEP_NEWROUND || !request.blockHash) return;
+  released(node: CheckedNode, request: SignRequest) {
+    if (node.options.liar || request.step === STEP_NEWROUND || !request.blockHash) return;
     const blockHash = toHex(request.blockHash);
     const { height, round, step, type } = request;
-    const place = `${machine.name} ${height}/${round}/${step}/${type}`;
-    const earlier = this.#contents.get(place);
+    const position = `${node.name} ${height}/${round}/${step}/${type}`;
+    const earlier = this.#contents.get(position);
     if (earlier !== undefined && earlier !== blockHash) {
-      throw new Violation('double_vote', `${place} signs ${short(blockHash)} after ${short(earlier)}`);
+      throw new Violation('double_vote', `${position} signs ${short(blockHash)} after ${short(earlier)}`);
     }
-    this.#contents.set(place, blockHash);
+    this.#contents.set(position, blockHash);
     if (type !== MESSAGE_VOTE) return;
-    this.#voted.set(machine, height);
-    if (step === STEP_PREPARE) this.#checkLock(machine, { height, round, blockHash });
-    if (step === STEP_COMMIT) this.#locks.set(machine, { height, round, blockHash });
+    this.#voted.set(node, height);
+    if (step === STEP_PREPARE) this.#checkLock(node, { height, round, blockHash });
+    if (step === STEP_COMMIT) this.#locks.set(node, { height, round, blockHash });
   }
 
   /** True if the node has voted above this height, or is not a validator now. */
-  takesPart(machine: Machine, height: number): boolean {
-    const isValidator = this.#sets.at(-1)?.byAddress(toHex(machine.options.address)) !== undefined;
-    return !isValidator || (this.#voted.get(machine) ?? 0n) > BigInt(height);
+  takesPart(node: CheckedNode, height: number): boolean {
+    const isValidator = this.#sets.at(-1)?.byAddress(toHex(node.options.address)) !== undefined;
+    return !isValidator || (this.#voted.get(node) ?? 0n) > BigInt(height);
   }
 
-  #checkLock(machine: Machine, vote: Lock) {
-    const lock = this.#locks.get(machine);
+  #checkLock(node: CheckedNode, vote: Lock) {
+    const lock = this.#locks.get(node);
     if (!lock || lock.height !== vote.height || lock.blockHash === vote.blockHash) return;
     for (let round = lock.round + 1; round < vote.round; round++) {
-      const voters = this.#votes.get(placeOf(vote.height, round, STEP_PREPARE, vote.blockHash));
+      const voters = this.#votes.get(positionOf(vote.height, round, STEP_PREPARE, vote.blockHash));
       if (voters && this.#isQuorum(vote.height, voters.keys())) return;
     }
     const { height, round, blockHash } = vote;
     throw new Violation(
       'lock',
-      `${machine.name} votes in ${height}/${round} for ${short(blockHash)}, locked on ${short(lock.blockHash)} since round ${lock.round}`,
+      `${node.name} votes in ${height}/${round} for ${short(blockHash)}, locked on ${short(lock.blockHash)} since round ${lock.round}`,
     );
   }
 
   /** Checks a block that a node has committed. */
-  committed(machine: Machine, height: number) {
-    const last = machine.disk.committed[height - 1]!;
-    if (machine.options.liar) return;
+  committed(node: CheckedNode, height: number) {
+    const last = node.disk.committed[height - 1]!;
+    if (node.options.liar) return;
     const hash = toHex(last.hash);
     this.#blocks[height - 1] ??= hash;
     if (this.#blocks[height - 1] !== hash) {
       const other = short(this.#blocks[height - 1]!);
-      throw new Violation('agreement', `${machine.name} commits ${short(hash)} at height ${height}, others ${other}`);
+      throw new Violation('agreement', `${node.name} commits ${short(hash)} at height ${height}, others ${other}`);
     }
-    this.#checkQuorum(machine.name, height, last);
+    this.#checkQuorum(node.name, height, last);
     const { hash: stateHash, validators } = last.state;
     const members = validators.list.map(({ address, power }) => `${toHex(address)} ${power}`);
     const state = `${toHex(stateHash)} ${members}`;
     this.#sets[height] ??= validators;
     this.#states[height - 1] ??= state;
     if (this.#states[height - 1] !== state) {
-      throw new Violation('state', `${machine.name} has another state than the others at height ${height}`);
+      throw new Violation('state', `${node.name} has another state than the others at height ${height}`);
     }
   }
 
@@ -158,7 +158,7 @@ export class InvariantChecker {
     const header = fromBinary(BlockSchema, bytes).blockHeader!;
     const hash = toHex(sha256(toBinary(BlockHeaderSchema, header)));
     const qc = fromBinary(QuorumCertificateSchema, commitQc);
-    const genuine = this.#votes.get(placeOf(BigInt(height), qc.round, STEP_COMMIT, hash));
+    const genuine = this.#votes.get(positionOf(BigInt(height), qc.round, STEP_COMMIT, hash));
     const voters = new Set<string>();
     for (const { address, signature } of qc.thresholdSignature?.signatures ?? []) {
       if (genuine?.get(address) === toHex(signature)) voters.add(address);
@@ -184,7 +184,7 @@ export class InvariantChecker {
   }
 }
 
-function placeOf(height: bigint, round: number, step: number, blockHash: string): string {
+function positionOf(height: bigint, round: number, step: number, blockHash: string): string {
   return `${height}/${round}/${step}/${blockHash}`;
 }
 

@@ -8,7 +8,7 @@ import { addTally, type Failure, runSeed, type Tally } from './batch.ts';
 const BATCH = 8;
 /** The seeds for one thread to run. */
 export interface Batch {
-  readonly order: SimulationArgs;
+  readonly args: SimulationArgs;
   readonly seeds: readonly number[];
 }
 
@@ -17,8 +17,8 @@ export interface Batch {
  * @param total is updated as seeds finish
  * @param ends true for a failure after which later seeds are skipped
  */
-export async function runAll(order: SimulationArgs, total: Tally, ends: (failure: Failure) => boolean): Promise<void> {
-  const [first, last] = order.seeds;
+export async function runAll(args: SimulationArgs, total: Tally, ends: (failure: Failure) => boolean): Promise<void> {
+  const [first, last] = args.seeds;
   let next = first;
   let end = last;
   const take = (): number[] => {
@@ -31,26 +31,26 @@ export async function runAll(order: SimulationArgs, total: Tally, ends: (failure
     total.failures.sort((a, b) => a.seed - b.seed);
     for (const failure of tally.failures) if (ends(failure)) end = Math.min(end, failure.seed);
   };
-  if (order.jobs === 1 || first === last) {
+  if (args.jobs === 1 || first === last) {
     for (; next <= end; next++) {
-      add(runSeed(order, next));
+      add(runSeed(args, next));
       // Yield to timers and signals.
       await setImmediate();
     }
   } else {
-    const threads = Math.min(order.jobs, Math.ceil((last - first + 1) / BATCH));
-    await Promise.all(Array.from({ length: threads }, () => work(order, take, add)));
+    const threads = Math.min(args.jobs, Math.ceil((last - first + 1) / BATCH));
+    await Promise.all(Array.from({ length: threads }, () => work(args, take, add)));
   }
 }
 
 /** Runs batches on one thread until none is left. */
-function work(order: SimulationArgs, take: () => number[], add: (tally: Tally) => void): Promise<void> {
+function work(args: SimulationArgs, take: () => number[], add: (tally: Tally) => void): Promise<void> {
   const worker = new Worker(new URL(`./job${EXTENSION}`, import.meta.url));
   return new Promise<void>((resolve, reject) => {
     const give = () => {
       const seeds = take();
       if (seeds.length === 0) resolve();
-      else worker.postMessage({ order, seeds } satisfies Batch);
+      else worker.postMessage({ args, seeds } satisfies Batch);
     };
     worker.on('message', (tally: Tally) => {
       add(tally);

@@ -29,8 +29,8 @@ import { World } from './world/world.ts';
 
 /** Networks of the real core whose nodes keep the real journal, in real files. */
 
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-journals-'));
-after(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-journals-'));
+after(() => rmSync(directory, { recursive: true }));
 
 /** After a commit, the journal has no input until the next tick. */
 const UNTIL_INPUT_MS = 600;
@@ -53,7 +53,7 @@ function network({ seed, maxBytes = 1 << 20, tear, circumstances = () => '' }: O
   const keys = modelKeys(4);
   const world = new World(keys, seededRandom(BigInt(seed)));
   const nodes = keys.validators.list.map(({ address }, index): Journaled => {
-    const path = join(folder, `${seed}-${index}`);
+    const path = join(directory, `${seed}-${index}`);
     rmSync(path, { force: true });
     const { journal: metrics } = consensusMetrics(new Registry());
     const journal = (): Journal => {
@@ -65,7 +65,7 @@ function network({ seed, maxBytes = 1 << 20, tear, circumstances = () => '' }: O
       rules: rulesWith(keys),
       signer: 'safe',
       liar: false,
-      skewMs: world.chance.between(-200, 200),
+      skewMs: world.random.between(-200, 200),
       manual: false,
       journal,
     });
@@ -85,13 +85,13 @@ async function count(
 }
 
 /** The state without its caches and last effects. Validator sets become lists, because they contain functions. */
-function comparable({ verified, due, out, voters, validators, relay, ...own }: State) {
+function comparable({ verified, due, out, voters, validators, forwarding, ...own }: State) {
   const sync = { ...own.sync, set: null, setHash: null };
-  return { ...own, sync, wanted: relay.wanted, voters: voters.list, validators: validators.list };
+  return { ...own, sync, wanted: forwarding.wanted, voters: voters.list, validators: validators.list };
 }
 
-function trouble(world: World) {
-  world.network.weather = { loss: 0.15, duplication: 0.1, lateness: 0.2, reordering: 0, trouble: 0.02 };
+function injectFaults(world: World) {
+  world.network.conditions = { loss: 0.15, duplication: 0.1, lateness: 0.2, reordering: 0, errorRate: 0.02 };
 }
 
 test('replaying the journal restores the state from before the crash', async () => {
@@ -99,7 +99,7 @@ test('replaying the journal restores the state from before the crash', async () 
   for (let seed = 1; seed <= 8; seed++) {
     // Small journals are renewed in the middle of a height.
     const { world, nodes } = network({ seed, maxBytes: seed % 2 ? 64_000 : 1 << 20 });
-    trouble(world);
+    injectFaults(world);
     const [a, b, c, d] = nodes.map(({ node }) => node);
     // Later seeds use a line topology, which adds forwarded messages.
     if (seed > 4)
@@ -109,8 +109,8 @@ test('replaying the journal restores the state from before the crash', async () 
         [c!, d!],
       ]);
     for (let death = 0; death < 60; death++) {
-      world.run(world.chance.between(1, 400));
-      const { node, metrics } = nodes[world.chance.between(0, nodes.length)]!;
+      world.run(world.random.between(1, 400));
+      const { node, metrics } = nodes[world.random.between(0, nodes.length)]!;
       const before = node.state!;
       const replayed = await count(metrics.replayed);
       node.crash();
@@ -123,7 +123,7 @@ test('replaying the journal restores the state from before the crash', async () 
     }
     for (const { node, metrics } of nodes) {
       assert.equal(await count(metrics.discarded, 'diverged'), 0);
-      assert.ok(!node.facts.some(({ fact }) => fact === 'recordBehind'), 'the record has all that was said');
+      assert.ok(!node.events.some(({ fact }) => fact === 'recordBehind'), 'the record has all that was said');
     }
   }
   assert.ok(recovered > 200, `${recovered} recoveries`);
@@ -131,11 +131,11 @@ test('replaying the journal restores the state from before the crash', async () 
 
 /** Truncates the journal at a random point, as a power failure would. */
 function lose(world: World, path: string) {
-  if (!existsSync(path) || world.chance.happens(0.5)) return;
+  if (!existsSync(path) || world.random.happens(0.5)) return;
   const { length } = readFileSync(path);
   truncateSync(
     path,
-    length - Math.min(length, world.chance.between(0, world.chance.happens(0.3) ? length + 1 : 1_500)),
+    length - Math.min(length, world.random.between(0, world.random.happens(0.3) ? length + 1 : 1_500)),
   );
 }
 
@@ -143,27 +143,27 @@ test('nodes recover without a fork after crashes, including simultaneous ones, w
   const reasons = new Set<string>();
   for (let seed = 101; seed <= 112; seed++) {
     const { world, nodes } = network({ seed, tear: lose });
-    trouble(world);
-    for (let atMs = 200; atMs < 15_000; atMs += world.chance.between(100, 1_500)) {
-      const all = world.chance.happens(0.2);
-      const one = world.chance.between(0, nodes.length);
+    injectFaults(world);
+    for (let atMs = 200; atMs < 15_000; atMs += world.random.between(100, 1_500)) {
+      const all = world.random.happens(0.2);
+      const one = world.random.between(0, nodes.length);
       world.after(atMs, () => {
         for (const [index, { node }] of nodes.entries()) {
           if (!all && index !== one) continue;
           node.crash();
-          world.after(world.chance.between(1, 800), () => node.start());
+          world.after(world.random.between(1, 800), () => node.start());
         }
       });
     }
     world.run(16_000);
-    world.network.weather = { loss: 0, duplication: 0, lateness: 0, reordering: 0, trouble: 0 };
+    world.network.conditions = { loss: 0, duplication: 0, lateness: 0, reordering: 0, errorRate: 0 };
     const goal = 3 + Math.max(...nodes.map(({ node }) => node.disk.committed.length));
     assert.ok(
       world.run(300_000, () => nodes.every(({ node }) => node.disk.committed.length >= goal)),
       `seed ${seed} is stuck`,
     );
     for (const { node, metrics } of nodes) {
-      assert.ok(!node.facts.some(({ fact }) => fact === 'recordBehind'), 'the record has all that was said');
+      assert.ok(!node.events.some(({ fact }) => fact === 'recordBehind'), 'the record has all that was said');
       for (const { labels, value } of (await metrics.discarded.get()).values) {
         if (value > 0) reasons.add(String(labels.reason));
       }
@@ -174,7 +174,7 @@ test('nodes recover without a fork after crashes, including simultaneous ones, w
 });
 
 /** Restarts one node at once. Returns the reason if its journal was discarded. */
-async function reborn({ node, metrics }: Journaled, meanwhile: () => void = () => undefined): Promise<string | null> {
+async function restart({ node, metrics }: Journaled, meanwhile: () => void = () => undefined): Promise<string | null> {
   const sum = async () => ({
     replayed: await count(metrics.replayed),
     discarded: (await metrics.discarded.get()).values.map(({ value }) => value),
@@ -211,21 +211,21 @@ test('an input that crashes the core does so once: the journal that contains it 
     number,
     input: { kind: 'message', message: null },
   } as unknown as JournaledInput;
-  assert.equal(await reborn(first, () => appendFileSync(first.path, encodeInput(sequence, poison))), 'diverged');
+  assert.equal(await restart(first, () => appendFileSync(first.path, encodeInput(sequence, poison))), 'diverged');
   reach(world, nodes, 2);
 });
 
 test('a validator whose safety record was replaced by an old copy continues from what it knows it signed, and reports it', async () => {
   const { world, nodes } = running();
-  const proposed = (one: Journaled) => one.node.state!.view.said.size > 0;
+  const proposed = (one: Journaled) => one.node.state!.view.ownMessages.size > 0;
   assert.ok(world.run(5_000, () => nodes.every(proposed)));
   const [first] = nodes as [Journaled];
   const { round } = first.node.state!.view;
-  const said = [...first.node.state!.view.said];
+  const ownMessages = [...first.node.state!.view.ownMessages];
   first.node.disk.record.write(UNSIGNED_STATE);
-  assert.equal(await reborn(first), null);
-  assert.deepEqual([round, said], [first.node.state!.view.round, [...first.node.state!.view.said]]);
-  assert.equal(first.node.facts.filter(({ fact }) => fact === 'recordBehind').length, 1);
+  assert.equal(await restart(first), null);
+  assert.deepEqual([round, ownMessages], [first.node.state!.view.round, [...first.node.state!.view.ownMessages]]);
+  assert.equal(first.node.events.filter(({ fact }) => fact === 'recordBehind').length, 1);
   reach(world, nodes, 1);
 });
 
@@ -234,7 +234,7 @@ test('a replay that diverges from the recording is abandoned', async () => {
   const { nextNumber } = first.node.state!;
   const other = { nowMs: world.nowMs, number: nextNumber + 1, input: { kind: 'rebound' } } as const;
   const sequence = lengthOf(first.path);
-  assert.equal(await reborn(first, () => appendFileSync(first.path, encodeInput(sequence, other))), 'diverged');
+  assert.equal(await restart(first, () => appendFileSync(first.path, encodeInput(sequence, other))), 'diverged');
 });
 
 function lengthOf(path: string): number {
@@ -243,26 +243,26 @@ function lengthOf(path: string): number {
 
 test('state is recovered at most three times at one height', async () => {
   const { world, nodes, first } = running();
-  for (let death = 0; death < 3; death++) assert.equal(await reborn(first), null);
-  assert.equal(await reborn(first), 'recovered_too_often');
+  for (let death = 0; death < 3; death++) assert.equal(await restart(first), null);
+  assert.equal(await restart(first), 'recovered_too_often');
   reach(world, nodes, 1);
   world.run(UNTIL_INPUT_MS);
-  assert.equal(await reborn(first), null, 'the next height counts anew');
+  assert.equal(await restart(first), null, 'the next height counts anew');
 });
 
 test('consensus starts without a journal that is from other software, has other settings, or is invalid', async () => {
   let circumstances = 'these';
   const { world, nodes, first } = running({ circumstances: () => circumstances });
   circumstances = 'others';
-  assert.equal(await reborn(first), 'other_circumstances');
-  assert.equal(await reborn(first, () => writeFileSync(first.path, 'POTCJRN unknown')), 'unreadable');
+  assert.equal(await restart(first), 'other_circumstances');
+  assert.equal(await restart(first, () => writeFileSync(first.path, 'POTCJRN unknown')), 'unreadable');
   assert.equal(await count(first.metrics.tornBytes), 'POTCJRN unknown'.length);
-  assert.equal(await reborn(first, () => writeFileSync(first.path, new Uint8Array((1 << 20) + 1))), 'too_large');
+  assert.equal(await restart(first, () => writeFileSync(first.path, new Uint8Array((1 << 20) + 1))), 'too_large');
   reach(world, nodes, 2);
 });
 
 test('a file that is not a journal is rejected and left unchanged', () => {
-  const path = join(folder, 'genesis.json');
+  const path = join(directory, 'genesis.json');
   const { journal: metrics } = consensusMetrics(new Registry());
   const open = () =>
     Journal.open({ path, maxBytes: 1 << 20, circumstances: '', metrics, log: pino({ level: 'silent' }) });
@@ -285,7 +285,7 @@ test('a journal of a finished height is ignored at no cost', async () => {
   const old = readFileSync(first.path);
   reach(world, nodes, 1);
   world.run(UNTIL_INPUT_MS);
-  assert.equal(await reborn(first, () => writeFileSync(first.path, old)), 'other_tip');
+  assert.equal(await restart(first, () => writeFileSync(first.path, old)), 'other_tip');
   reach(world, nodes, 1);
 });
 
@@ -307,7 +307,7 @@ test('a long height does not grow the journal beyond its limit, and can still be
   }
   assert.ok((await count(first.metrics.records)) > 1_000);
   const { round } = first.node.state!.view;
-  assert.equal(await reborn(first), null);
+  assert.equal(await restart(first), null);
   assert.equal(first.node.state!.view.round, round);
   world.network.heal();
   reach(world, nodes, 2);
@@ -336,7 +336,7 @@ test('on a full disk a validator continues without a journal, and resumes it whe
   reach(world, nodes, 1);
   assert.equal(await count(first.metrics.active), 1);
   world.run(UNTIL_INPUT_MS);
-  assert.equal(await reborn(first), null);
+  assert.equal(await restart(first), null);
 });
 
 test('a journal that fails in the middle of a height resumes at the next one, without a restart', async () => {
@@ -352,7 +352,7 @@ test('a journal that fails in the middle of a height resumes at the next one, wi
   reach(world, nodes, 1);
   assert.equal(await count(first.metrics.active), 1);
   world.run(UNTIL_INPUT_MS);
-  assert.equal(await reborn(first), null);
+  assert.equal(await restart(first), null);
 });
 
 test('a syncing node keeps no journal, and resumes it once it has caught up', async () => {

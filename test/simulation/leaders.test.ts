@@ -172,5 +172,5 @@ test('a block with a forged late vote is rejected', () => {
   };
   reach(world, chain, 8);
   assert.equal(turnsOf(forger, chain.slice(2)), 0);
-  assert.ok(others[0]!.facts.some((one) => one.fact === 'rejected' && one.reason === 'block_invalid'));
+  assert.ok(others[0]!.events.some((one) => one.fact === 'rejected' && one.reason === 'block_invalid'));
 });

@@ -39,16 +39,16 @@ const { validators, seeds } = keysOf(4);
 const self = leaderOf(validators, HEIGHT, 3);
 const others = validators.list.filter((one) => one !== self);
 
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-lives-'));
-after(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-lives-'));
+after(() => rmSync(directory, { recursive: true }));
 
 function started(): Promise<HostedValidator> {
-  return HostedValidator.start(mkdtempSync(join(folder, 'home-')), validators, seeds.get(toHex(self.address))!);
+  return HostedValidator.start(mkdtempSync(join(directory, 'home-')), validators, seeds.get(toHex(self.address))!);
 }
 
-type Place = Pick<ConsensusMessage, 'type' | 'round' | 'step'>;
+type Position = Pick<ConsensusMessage, 'type' | 'round' | 'step'>;
 
-function said(from: Uint8Array, place: Place, content: Partial<ConsensusMessage> = {}): ConsensusMessage {
+function signedBy(from: Uint8Array, position: Position, content: Partial<ConsensusMessage> = {}): ConsensusMessage {
   const unsigned = {
     height: HEIGHT,
     networkId: NETWORK_ID,
@@ -58,7 +58,7 @@ function said(from: Uint8Array, place: Place, content: Partial<ConsensusMessage>
     proof: null,
     timeout: null,
   };
-  const message = { ...unsigned, ...place, ...content };
+  const message = { ...unsigned, ...position, ...content };
   return { ...message, address: from, signature: sign(seeds.get(toHex(from))!, consensusSignBytes(message)) };
 }
 
@@ -88,7 +88,7 @@ function qc(round: number, step: number, hash: Uint8Array): Uint8Array {
 /** A timeout certificate of all validators. */
 function timeoutFor(round: number): Uint8Array {
   const entries = validators.list.map(({ address }) => {
-    const { signature } = said(address, { type: MESSAGE_PROPOSE, round, step: STEP_NEWROUND });
+    const { signature } = signedBy(address, { type: MESSAGE_PROPOSE, round, step: STEP_NEWROUND });
     return { address, justifyHash: new Uint8Array(), signature };
   });
   return encodeTimeoutCertificate({ height: HEIGHT, round, entries });
@@ -106,13 +106,15 @@ function proposal(
     step === STEP_PREPARE
       ? { ...of, justify: prepared, timeout: round > 0 ? timeoutFor(round) : null }
       : { blockHash: of.blockHash, justify: qc(round, step - 1, of.blockHash) };
-  return said(leader, { type: MESSAGE_PROPOSE, round, step }, content);
+  return signedBy(leader, { type: MESSAGE_PROPOSE, round, step }, content);
 }
 
 /** A COMMIT vote goes to two leaders: it counts once. */
 function votes(validator: HostedValidator, round: number, step: number): ConsensusMessage[] {
-  const said = validator.said.filter((one) => one.type === MESSAGE_VOTE && one.round === round && one.step === step);
-  return [...new Map(said.map((one) => [toHex(one.signature), one])).values()];
+  const signedBy = validator.sent.filter(
+    (one) => one.type === MESSAGE_VOTE && one.round === round && one.step === step,
+  );
+  return [...new Map(signedBy.map((one) => [toHex(one.signature), one])).values()];
 }
 
 const DEATHS = [
@@ -127,10 +129,10 @@ for (const { dead, journal } of DEATHS) {
   test(`${name} the height continues under the lock that was taken before`, async () => {
     const validator = await started();
     const mine = block(0, 1);
-    for (const step of [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT]) await validator.hear(proposal(0, step, mine));
+    for (const step of [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT]) await validator.receive(proposal(0, step, mine));
     assert.equal(votes(validator, 0, STEP_COMMIT).length, 1, 'it has voted to commit, so it is locked');
 
-    validator.said.length = 0;
+    validator.sent.length = 0;
     await validator.replace(dead, () => journal === 'lost' && rmSync(validator.journal));
     await validator.host.advance(10);
     // Without a journal it skips the round. With one, two other validators lead it to the next round.
@@ -138,22 +140,22 @@ for (const { dead, journal } of DEATHS) {
       const { round } = await validator.answer(validator.consensus.ask('state', {}));
       // The signer takes time to start, and a surviving consensus actor's clock keeps running.
       if (dead.includes('consensus')) assert.equal(round, 0);
-      await validator.hear(...others.slice(1).map(({ address }) => entered(address, 1)));
+      await validator.receive(...others.slice(1).map(({ address }) => entered(address, 1)));
     }
     const state = await validator.answer(validator.consensus.ask('state', {}));
     assert.deepEqual([state.height, state.round], [HEIGHT, 1]);
     // A request to a signer that was down is retried within a second.
-    const announced = await validator.says((one) => one.step === STEP_NEWROUND && one.round === 1, 1_500);
+    const announced = await validator.waitForSent((one) => one.step === STEP_NEWROUND && one.round === 1, 1_500);
     assert.deepEqual(announced.justify, qc(0, STEP_PREPARE, mine.blockHash));
 
-    await validator.hear(proposal(1, STEP_PREPARE, block(1, 2)));
+    await validator.receive(proposal(1, STEP_PREPARE, block(1, 2)));
     assert.equal(votes(validator, 1, STEP_PREPARE).length, 0, 'another block does not get its vote');
     assert.equal(await validator.metric('consensus', 'potoroo_consensus_proposals_rejected_total', 'locked'), 1);
     assert.equal(await validator.metric('signer', 'potoroo_signer_refusals_total'), 0, 'it did not even ask for it');
 
-    await validator.hear(proposal(2, STEP_PREPARE, mine, qc(0, STEP_PREPARE, mine.blockHash)));
+    await validator.receive(proposal(2, STEP_PREPARE, mine, qc(0, STEP_PREPARE, mine.blockHash)));
     assert.equal(votes(validator, 2, STEP_PREPARE).length, 1, 'the locked block does');
-    await validator.hear(proposal(2, STEP_DECIDE, mine));
+    await validator.receive(proposal(2, STEP_DECIDE, mine));
     assert.equal(toHex(validator.disk.tip().blockHash), toHex(mine.blockHash));
     await validator.host.stop();
   });
@@ -163,46 +165,49 @@ test('a replica that crashes after each of its votes continues in the same round
   const validator = await started();
   const mine = block(0, 1);
   for (const step of [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT]) {
-    await validator.hear(proposal(0, step, mine));
+    await validator.receive(proposal(0, step, mine));
     const [vote] = votes(validator, 0, step);
-    const before = validator.said.length;
+    const before = validator.sent.length;
     await validator.replace(['consensus']);
     const { round } = await validator.answer(validator.consensus.ask('state', {}));
     assert.equal(round, 0);
     assert.deepEqual(votes(validator, 0, step), [vote], 'it has one vote');
-    const again = validator.said.slice(before);
+    const again = validator.sent.slice(before);
     assert.ok(
       again.some(({ signature }) => equalBytes(signature, vote!.signature)),
       'which may be lost, so it is said again',
     );
     assert.ok((await validator.metric('consensus', 'potoroo_consensus_journal_replayed_total')) > 0);
   }
-  await validator.hear(proposal(0, STEP_DECIDE, mine));
+  await validator.receive(proposal(0, STEP_DECIDE, mine));
   assert.equal(toHex(validator.disk.tip().blockHash), toHex(mine.blockHash));
-  assert.deepEqual(contradictions(validator.said), []);
+  assert.deepEqual(contradictions(validator.sent), []);
   await validator.host.stop();
 });
 
 test('a leader that crashes after its proposal counts both its earlier votes and new ones', async () => {
   const validator = await started();
-  await validator.hear(...others.map(({ address }) => entered(address, 3)));
-  const prepare = await validator.says((one) => one.step === STEP_PREPARE && one.type === MESSAGE_PROPOSE, 10_000);
+  await validator.receive(...others.map(({ address }) => entered(address, 3)));
+  const prepare = await validator.waitForSent(
+    (one) => one.step === STEP_PREPARE && one.type === MESSAGE_PROPOSE,
+    10_000,
+  );
   const vote = (from: Uint8Array) =>
-    said(from, { type: MESSAGE_VOTE, round: 3, step: STEP_PREPARE }, { blockHash: prepare.blockHash });
-  await validator.hear(vote(others[0]!.address));
+    signedBy(from, { type: MESSAGE_VOTE, round: 3, step: STEP_PREPARE }, { blockHash: prepare.blockHash });
+  await validator.receive(vote(others[0]!.address));
 
   await validator.replace(['consensus', 'signer']);
-  await validator.hear(vote(others[1]!.address));
-  const precommit = await validator.says((one) => one.step === STEP_PRECOMMIT, 1_500);
+  await validator.receive(vote(others[1]!.address));
+  const precommit = await validator.waitForSent((one) => one.step === STEP_PRECOMMIT, 1_500);
   assert.deepEqual([precommit.round, precommit.blockHash], [3, prepare.blockHash]);
-  assert.deepEqual(contradictions(validator.said), []);
+  assert.deepEqual(contradictions(validator.sent), []);
   await validator.host.stop();
 });
 
 test('a journal that is torn anywhere in its last record loses that record, but not the round', async () => {
   const validator = await started();
   const mine = block(0, 1);
-  for (const step of [STEP_PREPARE, STEP_PRECOMMIT]) await validator.hear(proposal(0, step, mine));
+  for (const step of [STEP_PREPARE, STEP_PRECOMMIT]) await validator.receive(proposal(0, step, mine));
   await validator.host.kill('consensus');
   const whole = readFileSync(validator.journal);
   const last = scanRecords(whole.subarray(0, -1)).whole;
@@ -217,9 +222,9 @@ test('a journal that is torn anywhere in its last record loses that record, but 
     await validator.host.kill('consensus');
   }
   await validator.host.restart('consensus');
-  await validator.hear(proposal(0, STEP_COMMIT, mine));
+  await validator.receive(proposal(0, STEP_COMMIT, mine));
   assert.equal(votes(validator, 0, STEP_COMMIT).length, 1);
-  assert.deepEqual(contradictions(validator.said), []);
+  assert.deepEqual(contradictions(validator.sent), []);
   await validator.host.stop();
 });
 
@@ -231,18 +236,18 @@ function staleness({ record }: HostedValidator) {
 test('a safety record overwritten with an older copy stops signing as soon as the journal shows what it lacks', async () => {
   const validator = await started();
   const mine = block(0, 1);
-  await validator.hear(proposal(0, STEP_PREPARE, mine));
+  await validator.receive(proposal(0, STEP_PREPARE, mine));
   const older = readFileSync(validator.record);
-  await validator.hear(proposal(0, STEP_PRECOMMIT, mine));
+  await validator.receive(proposal(0, STEP_PRECOMMIT, mine));
   await validator.replace(['consensus', 'signer'], () => writeFileSync(validator.record, older));
-  await validator.hear(proposal(0, STEP_COMMIT, mine));
+  await validator.receive(proposal(0, STEP_COMMIT, mine));
   assert.equal(votes(validator, 0, STEP_COMMIT).length, 0);
   assert.deepEqual(staleness(validator), { height: HEIGHT, round: 0 });
   await validator.host.stop();
 });
 
 function entered(from: Uint8Array, round: number): ConsensusMessage {
-  return said(from, { type: MESSAGE_PROPOSE, round, step: STEP_NEWROUND });
+  return signedBy(from, { type: MESSAGE_PROPOSE, round, step: STEP_NEWROUND });
 }
 
 const action = fc.oneof(
@@ -267,9 +272,9 @@ const action = fc.oneof(
 async function perform(validator: HostedValidator, one: typeof action extends fc.Arbitrary<infer T> ? T : never) {
   switch (one.kind) {
     case 'propose':
-      return validator.hear(proposal(one.round, one.step, block(one.round, one.number)));
+      return validator.receive(proposal(one.round, one.step, block(one.round, one.number)));
     case 'elect':
-      return validator.hear(...others.map(({ address }) => entered(address, 3)));
+      return validator.receive(...others.map(({ address }) => entered(address, 3)));
     case 'wait':
       return validator.host.advance(one.durationMs);
     case 'die':
@@ -291,10 +296,10 @@ function contradictions(messages: readonly ConsensusMessage[]): string[] {
   const found: string[] = [];
   for (const message of messages) {
     const { type, height, round, step } = message;
-    const place = `height ${height}, round ${round}, step ${step}, ${type === MESSAGE_VOTE ? 'vote' : 'proposal'}`;
-    const earlier = contents.get(place);
-    if (earlier && !equalBytes(earlier.signature, message.signature)) found.push(place);
-    contents.set(place, message);
+    const position = `height ${height}, round ${round}, step ${step}, ${type === MESSAGE_VOTE ? 'vote' : 'proposal'}`;
+    const earlier = contents.get(position);
+    if (earlier && !equalBytes(earlier.signature, message.signature)) found.push(position);
+    contents.set(position, message);
   }
   return found;
 }
@@ -304,7 +309,7 @@ test('nothing is double-signed, however often the signer and consensus crash and
     fc.asyncProperty(fc.array(action, { minLength: 10, maxLength: 30 }), async (actions) => {
       const validator = await started();
       for (const one of actions) await perform(validator, one);
-      assert.deepEqual(contradictions(validator.said), []);
+      assert.deepEqual(contradictions(validator.sent), []);
       assert.equal(staleness(validator), null, 'no death leaves a journal that knows more than the record');
       await validator.host.stop();
     }),

@@ -17,8 +17,8 @@ const PROGRESS_MS = 3_000;
 const EXIT_INTERRUPTED = 130;
 
 try {
-  const order = parseSimulationArgs(process.argv.slice(2));
-  if (order) process.exitCode = await run(order);
+  const args = parseSimulationArgs(process.argv.slice(2));
+  if (args) process.exitCode = await run(args);
   else process.stdout.write(help());
 } catch (error) {
   if (!(error instanceof UsageError)) throw error;
@@ -27,29 +27,29 @@ try {
 }
 
 /** @returns the exit code */
-async function run(order: SimulationArgs): Promise<number> {
-  const tally = await runWatched(order);
-  if (order.rules !== null) {
+async function run(args: SimulationArgs): Promise<number> {
+  const tally = await runWatched(args);
+  if (args.rules !== null) {
     const caught = tally.failures.find(isSafetyViolation);
-    console.error(formatVerdict(order.rules, caught, tally.seeds));
+    console.error(formatVerdict(args.rules, caught, tally.seeds));
     return caught ? 0 : 1;
   }
   const [first] = tally.failures;
   if (!first) return 0;
   const seeds = tally.failures.map(({ seed }) => seed);
   console.error(`violated at ${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.slice(0, 20).join(', ')}`);
-  console.error(formatFailure(shrink(failureOf(scenarioOf(order, first.seed)))));
+  console.error(formatFailure(shrink(failureOf(scenarioOf(args, first.seed)))));
   return 1;
 }
 
 /** Prints progress periodically, and the totals at the end or on an interrupt. */
-async function runWatched(order: SimulationArgs): Promise<Tally> {
+async function runWatched(args: SimulationArgs): Promise<Tally> {
   const tally = emptyTally();
   const beganMs = performance.now();
   const seconds = () => (performance.now() - beganMs) / 1_000;
-  const tell = () => console.error(formatProgress(tally, order.seeds, seconds()));
+  const tell = () => console.error(formatProgress(tally, args.seeds, seconds()));
   const conclude = () =>
-    console.log(order.json ? formatJson(tally, seconds(), order.rules) : formatSummary(tally, seconds()));
+    console.log(args.json ? formatJson(tally, seconds(), args.rules) : formatSummary(tally, seconds()));
   const interrupted = () => {
     tell();
     conclude();
@@ -58,7 +58,7 @@ async function runWatched(order: SimulationArgs): Promise<Tally> {
   const timer = setInterval(tell, PROGRESS_MS);
   // Use `on`, not `once`, because npm sends Ctrl-C twice.
   process.on('SIGINT', interrupted);
-  await runAll(order, tally, (failure) => order.rules !== null && isSafetyViolation(failure));
+  await runAll(args, tally, (failure) => args.rules !== null && isSafetyViolation(failure));
   clearInterval(timer);
   // The rest is synchronous, so a handler could not run.
   process.off('SIGINT', interrupted);

@@ -103,7 +103,7 @@ export class FailedRun extends Error {
     this.violation = violation;
     this.atMs = world.nowMs - beganMs;
     this.steps = world.steps;
-    this.height = world.judge.height;
+    this.height = world.checker.height;
     this.history = world.trace.last(HISTORY);
   }
 }
@@ -136,24 +136,24 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
     if (wideArea) world.network.spread(seed, wideArea);
     const starts = RandomSource.of(seed, 'starts');
     for (const node of world.nodes) world.after(starts.between(0, 300), () => node.start());
-    const misfortune = new FaultInjector(world, seed, faults, faultsMs, coalition);
+    const injector = new FaultInjector(world, seed, faults, faultsMs, coalition);
     world.run(faultsMs);
-    misfortune.end();
-    const calmMs = world.nowMs;
+    injector.end();
+    const faultsEndMs = world.nowMs;
     recover(world);
     // With a broken rule, honest nodes forward invalid data and are rightly accused.
     if (!broken) checkAccusations(world);
-    addCounts(counts, misfortune.counts);
+    addCounts(counts, injector.counts);
     if (wideArea) addCounts(counts, { wan: 1 });
     return {
       seed,
       validators: nodes,
-      height: world.judge.height,
+      height: world.checker.height,
       steps: world.steps,
       faults: counts,
-      recoveryMs: world.nowMs - calmMs,
+      recoveryMs: world.nowMs - faultsEndMs,
       elapsedMs: world.nowMs - beganMs,
-      traffic: { ...world.sent, nodeBlocks: world.nodes.length * world.judge.height },
+      traffic: { ...world.sent, nodeBlocks: world.nodes.length * world.checker.height },
       digest: world.trace.digest(),
     };
   } catch (error) {
@@ -163,10 +163,10 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
 }
 
 /** About a third of the runs have weighted votes. Spare keys exist only if the validator set can change. */
-function drawMembership(chance: RandomSource, faults: ReadonlySet<Fault>): Membership {
-  const weighted = chance.happens(0.3);
-  const powers = Array.from({ length: 64 }, () => BigInt(chance.between(1, 6)));
-  const waiting = chance.between(0, 3);
+function drawMembership(random: RandomSource, faults: ReadonlySet<Fault>): Membership {
+  const weighted = random.happens(0.3);
+  const powers = Array.from({ length: 64 }, () => BigInt(random.between(1, 6)));
+  const waiting = random.between(0, 3);
   return {
     waiting: faults.has('validators') ? waiting : 0,
     powerOf: (index) => (weighted ? (powers[index % powers.length] ?? 1n) : 1n),
@@ -174,10 +174,10 @@ function drawMembership(chance: RandomSource, faults: ReadonlySet<Fault>): Membe
 }
 
 function drawWideArea(seed: number, faults: ReadonlySet<Fault>, isFlooded: boolean): WideAreaProfile | null {
-  const chance = RandomSource.of(seed, 'wan');
-  if (!faults.has('wan') || !chance.happens(WAN_SHARE)) return null;
-  const rttMs = chance.pick(WAN_RTTS_MS);
-  return { rttMs, kbitPerSecond: isFlooded ? FLOODED_KBIT_PER_SECOND : chance.pick(WAN_KBIT_PER_SECOND) };
+  const random = RandomSource.of(seed, 'wan');
+  if (!faults.has('wan') || !random.happens(WAN_SHARE)) return null;
+  const rttMs = random.pick(WAN_RTTS_MS);
+  return { rttMs, kbitPerSecond: isFlooded ? FLOODED_KBIT_PER_SECOND : random.pick(WAN_KBIT_PER_SECOND) };
 }
 
 function mistakeOf({ rules = null }: Scenario): BrokenRules | null {
@@ -194,36 +194,36 @@ function draw(scenario: Scenario): Drawn {
 }
 
 /** Quick rounds, so that much happens in a short time. */
-function drawSettings(chance: RandomSource): Partial<WorldSettings> {
-  const timeoutMs = chance.between(300, 1_200);
-  const blockIntervalMs = chance.between(100, 400);
+function drawSettings(random: RandomSource): Partial<WorldSettings> {
+  const timeoutMs = random.between(300, 1_200);
+  const blockIntervalMs = random.between(100, 400);
   return {
     blockIntervalMs,
-    emptyBlockIntervalMs: blockIntervalMs + chance.between(0, 400),
+    emptyBlockIntervalMs: blockIntervalMs + random.between(0, 400),
     timeoutMs,
-    election: chance.happens(0.4) ? 'sortition' : 'round_robin',
+    election: random.happens(0.4) ? 'sortition' : 'round_robin',
     timeoutCapMs: 5_000,
-    resendMs: chance.between(250, 600),
+    resendMs: random.between(250, 600),
   };
 }
 
 /** All honest nodes must commit new blocks, and the validators must also vote. @throws Violation */
 function recover(world: World) {
-  const { honest, judge } = world;
+  const { honest, checker } = world;
   const reached = Math.max(...honest.map(({ disk }) => disk.committed.length));
   const goal = reached + BLOCKS_AFTER;
-  const there = () => honest.every((node) => node.disk.committed.length >= goal && judge.takesPart(node, reached));
-  const calmMs = world.nowMs;
-  world.run(RECOVERY_MS, () => there() || world.judge.height >= goal + BLOCKS_BEHIND);
+  const there = () => honest.every((node) => node.disk.committed.length >= goal && checker.takesPart(node, reached));
+  const faultsEndMs = world.nowMs;
+  world.run(RECOVERY_MS, () => there() || world.checker.height >= goal + BLOCKS_BEHIND);
   if (there()) return;
-  const places = honest.map((node) => {
-    const idle = judge.takesPart(node, reached) ? '' : ' does not vote';
+  const positions = honest.map((node) => {
+    const idle = checker.takesPart(node, reached) ? '' : ' does not vote';
     return `${node.name} ${node.disk.committed.length}/${node.state?.view.round}${idle}`;
   });
-  const afterMs = world.nowMs - calmMs;
+  const afterMs = world.nowMs - faultsEndMs;
   throw new Violation(
     'liveness',
-    `not all vote and reach height ${goal} in ${afterMs} ms of calm: ${places.join(', ')}`,
+    `not all vote and reach height ${goal} in ${afterMs} ms of calm: ${positions.join(', ')}`,
   );
 }
 

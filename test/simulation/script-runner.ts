@@ -25,7 +25,7 @@ const STEPS: Readonly<Record<string, number>> = {
 const TYPES: Readonly<Record<string, number>> = { proposal: MESSAGE_PROPOSE, vote: MESSAGE_VOTE };
 /** The timeout of an expectation without `within`. */
 const AT_ONCE_MS = 0;
-const MOST_NODES = 22;
+const MAX_NODES = 22;
 
 /** Messages that do not arrive. */
 interface Drop {
@@ -40,7 +40,7 @@ export class ScriptRunner {
   #world: World | null = null;
   readonly #drops: Drop[] = [];
   /** The block hashes that were sent, by key and position. */
-  readonly #said = new Map<string, string>();
+  readonly #signed = new Map<string, string>();
   /** Keys that signed two blocks at one position. */
   readonly #doubleSigners = new Set<string>();
 
@@ -91,12 +91,12 @@ export class ScriptRunner {
   #nodes([count, word, seed = '1']: readonly string[]) {
     if (this.#world) throw new Error('there are nodes already');
     const validators = Number(count);
-    if (!(validators >= 1 && validators <= MOST_NODES) || (word !== undefined && word !== 'seed')) {
-      throw new Error(`nodes N [seed S], with N from 1 to ${MOST_NODES}`);
+    if (!(validators >= 1 && validators <= MAX_NODES) || (word !== undefined && word !== 'seed')) {
+      throw new Error(`nodes N [seed S], with N from 1 to ${MAX_NODES}`);
     }
     const world = new World(modelKeys(validators), seededRandom(BigInt(seed)));
     this.#world = world;
-    world.twinDeafness = 0;
+    world.twinLoss = 0;
     world.network.filter = (from, to, message) =>
       this.#passes(world.nodes[from.index]!, world.nodes[to.index]!, message);
     for (const { address } of world.keys.all) this.#add(world, address, false).start();
@@ -117,10 +117,10 @@ export class ScriptRunner {
     const { height, round, step, type, blockHash } = message;
     if (blockHash) {
       const key = this.#nameOf(message.address);
-      const place = `${key} ${height}/${round}/${step}/${type}`;
+      const position = `${key} ${height}/${round}/${step}/${type}`;
       const content = toHex(blockHash);
-      if ((this.#said.get(place) ?? content) !== content) this.#doubleSigners.add(key);
-      this.#said.set(place, content);
+      if ((this.#signed.get(position) ?? content) !== content) this.#doubleSigners.add(key);
+      this.#signed.set(position, content);
     }
     return !this.#drops.some(
       (drop) =>
@@ -240,7 +240,7 @@ function viewOf(node: SimulatedNode) {
 }
 
 function reports(node: SimulatedNode, address: Uint8Array): boolean {
-  return node.facts.some((fact) => fact.fact === 'equivocation' && fact.address === toHex(address));
+  return node.events.some((event) => event.fact === 'equivocation' && event.address === toHex(address));
 }
 
 /** One line with a node's blocks, view and certificates. */
@@ -249,8 +249,8 @@ function statusOf(node: SimulatedNode): string {
   if (!node.state) return `${node.name}: ${committed} blocks, down`;
   const { height, view, prepareQc, lockedQc } = node.state;
   const held = [prepareQc && `prepared in ${prepareQc.qc.round}`, lockedQc && `locked in ${lockedQc.qc.round}`];
-  const place = `${committed} blocks, height ${height} round ${view.round} step ${view.step}`;
-  return [`${node.name}: ${place}`, ...held.filter((one) => one)].join(', ');
+  const position = `${committed} blocks, height ${height} round ${view.round} step ${view.step}`;
+  return [`${node.name}: ${position}`, ...held.filter((one) => one)].join(', ');
 }
 
 /** `2s` or `500ms`. */

@@ -7,25 +7,25 @@ import { type Command, parseScript, rewritten, ScriptError } from './script.ts';
 import { ScriptRunner } from './script-runner.ts';
 
 /** The scripts are read from the sources, because the build does not copy them. */
-const folder = fileURLToPath(new URL('../../../test/simulation/scripts', import.meta.url));
-const files = readdirSync(folder).filter((name) => name.endsWith('.txt'));
+const directory = fileURLToPath(new URL('../../../test/simulation/scripts', import.meta.url));
+const files = readdirSync(directory).filter((name) => name.endsWith('.txt'));
 /** SCRIPTS=rewrite replaces the expected outputs with the actual ones. */
 const rewrites = process.env.SCRIPTS === 'rewrite';
 
 function play(file: string, text: string): Map<number, string[]> {
-  const stage = new ScriptRunner();
+  const runner = new ScriptRunner();
   const outputs = new Map<number, string[]>();
   for (const command of parseScript(text)) {
-    const output = perform(stage, file, command);
+    const output = perform(runner, file, command);
     outputs.set(command.line, output);
     if (!rewrites) check(file, command, output);
   }
   return outputs;
 }
 
-function perform(stage: ScriptRunner, file: string, command: Command): string[] {
+function perform(runner: ScriptRunner, file: string, command: Command): string[] {
   try {
-    return stage.run(command);
+    return runner.run(command);
   } catch (error) {
     throw new ScriptError(file, command.line, error instanceof Error ? error.message : String(error), { cause: error });
   }
@@ -38,7 +38,7 @@ function check(file: string, { line, expected }: Command, output: readonly strin
 
 for (const file of files) {
   test(file.replace('.txt', ''), () => {
-    const path = join(folder, file);
+    const path = join(directory, file);
     const text = readFileSync(path, 'utf8');
     const outputs = play(`test/simulation/scripts/${file}`, text);
     if (rewrites) writeFileSync(path, rewritten(text, outputs));

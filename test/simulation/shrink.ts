@@ -1,11 +1,11 @@
 import { type Drawn, FailedRun, type Scenario, simulate } from './scenario.ts';
 
 /** The most runs in a search. A stuck network simulates minutes. */
-const MOST_RUNS = 48;
+const MAX_RUNS = 48;
 /** The smallest network that tolerates a fault. */
-const LEAST_NODES = 4;
+const MIN_NODES = 4;
 /** A finer cut does not help. */
-const LEAST_CUT_MS = 100;
+const MIN_CUT_MS = 100;
 
 /**
  * Searches for a smaller run that violates the same invariant: fewer kinds of faults, less time, fewer nodes. Each kind
@@ -15,7 +15,7 @@ export function shrink(failed: FailedRun): FailedRun {
   let best = failed;
   let runs = 0;
   const attempt = (changes: Partial<Drawn>): boolean => {
-    if (runs++ >= MOST_RUNS) return false;
+    if (runs++ >= MAX_RUNS) return false;
     const found = fails({ ...best.scenario, ...changes }, failed);
     if (found) best = found;
     return found !== null;
@@ -24,10 +24,10 @@ export function shrink(failed: FailedRun): FailedRun {
     attempt({ faults: best.scenario.faults.filter((one) => one !== fault) });
   }
   let timeMs = Math.min(best.scenario.faultsMs, Math.ceil(best.atMs));
-  for (let cutMs = timeMs >> 1; cutMs >= LEAST_CUT_MS; cutMs >>= 1) {
+  for (let cutMs = timeMs >> 1; cutMs >= MIN_CUT_MS; cutMs >>= 1) {
     if (attempt({ faultsMs: timeMs - cutMs })) timeMs -= cutMs;
   }
-  for (let nodes = LEAST_NODES; nodes < failed.scenario.nodes; nodes++) if (attempt({ nodes })) break;
+  for (let nodes = MIN_NODES; nodes < failed.scenario.nodes; nodes++) if (attempt({ nodes })) break;
   return best;
 }
 

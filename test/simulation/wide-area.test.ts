@@ -77,9 +77,9 @@ test('a validator that starts late catches up over distant links, and votes', ()
   const world = distantNetwork();
   const late = world.nodes[3]!;
   for (const node of world.nodes.slice(0, 3)) node.start();
-  assert.ok(world.run(120_000, () => world.judge.height >= 20));
+  assert.ok(world.run(120_000, () => world.checker.height >= 20));
   late.start();
-  assert.ok(world.run(60_000, () => world.judge.takesPart(late, 20)));
+  assert.ok(world.run(60_000, () => world.checker.takesPart(late, 20)));
 });
 
 test('distance and block size both lengthen the block interval', () => {

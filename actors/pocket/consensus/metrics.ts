@@ -53,7 +53,7 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
   const gauge = (name: string, help: string) => new Gauge({ name: `potoroo_consensus_${name}`, help, registers });
   const counter = <L extends string = never>(name: string, help: string, ...labelNames: L[]) =>
     new Counter<L>({ name: `potoroo_consensus_${name}_total`, help, labelNames, registers });
-  const told = (name: string, help: string, of: (status: SyncStatus) => number) =>
+  const syncGauge = (name: string, help: string, of: (status: SyncStatus) => number) =>
     new Gauge({
       name: `potoroo_consensus_${name}`,
       help,
@@ -63,8 +63,12 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
         if (status) this.set(of(status));
       },
     });
-  told('sync_target_height', 'Highest height known to be decided', ({ target }) => Number(target));
-  told('sync_blocks_per_second', 'Recent rate of committed blocks per second', (status) => status.rate_blocks_per_s);
+  syncGauge('sync_target_height', 'Highest height known to be decided', ({ target }) => Number(target));
+  syncGauge(
+    'sync_blocks_per_second',
+    'Recent rate of committed blocks per second',
+    (status) => status.rate_blocks_per_s,
+  );
   return {
     height: gauge('height', 'Height being decided (last committed height + 1). It should keep increasing'),
     round: gauge('round', 'Current round. A value above 0 means that a leader failed or messages were late'),

@@ -17,11 +17,11 @@ import definition from './index.ts';
 import type { P2pProtocol } from './protocol.ts';
 import { addressOfValidator, freePort, seedOf, testGenesis, testSigner, until } from './testing/network.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-p2p-'));
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-p2p-'));
 const stops: (() => unknown)[] = [];
 after(async () => {
   for (const stop of stops) await stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + 60_000 };
@@ -36,7 +36,7 @@ async function actor(index: number, port: number, peers: string[]) {
     name: 'p2p',
     incarnation: 1,
     config: {
-      p2p: p2pConfigSchema.parse({ listen, peers, key_file: join(folder, `${index}.key`) }),
+      p2p: p2pConfigSchema.parse({ listen, peers, key_file: join(directory, `${index}.key`) }),
       genesis: parseGenesis(testGenesis(2)),
     },
     clock: systemClock,

@@ -53,7 +53,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         remind: ({ to, message }) => network.remind(to, message),
         relay: ({ author, from, message }) => network.relay(author, from, message),
         gossip: ({ transactions }) => network.gossip(transactions),
-        worthless: ({ peerId }) => network.worthless(peerId),
+        worthless: ({ peerId }) => network.penalizeInvalidGossip(peerId),
         followCheckpoints: ({ isOn }) => network.checkpoints.follow(isOn),
         gossipCheckpointVote: ({ vote }) => network.checkpoints.publish(vote),
         checkpointVerdict: ({ id, verdict }) => network.checkpoints.settle(id, verdict),

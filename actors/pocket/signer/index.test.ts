@@ -40,9 +40,9 @@ async function hosted(
   record: string,
   keys: Partial<SignerStart['signer']> = {},
 ): Promise<{ host: SingleThreadHost; peer: Peer<SignerProtocol> }> {
-  const places = { key_file: path, record_file: join(home, record), password_file: '', ...keys };
+  const paths = { key_file: path, record_file: join(home, record), password_file: '', ...keys };
   const config: SignerStart = {
-    signer: { ...places, remote: '', remote_key_file: '' },
+    signer: { ...paths, remote: '', remote_key_file: '' },
     networkId: TEST_NETWORK,
     validators,
   };
@@ -203,8 +203,8 @@ test('a new record on an existing chain skips the height that may be in progress
 /** What consensus does at startup: it shows the tip's certificate, then enters the next height with it. */
 function entered(peer: Peer<SignerProtocol>, height: bigint, justify: Uint8Array) {
   const shown = peer.ask('witness', { qc: justify });
-  const place = { type: MESSAGE_PROPOSE, height, round: 0, step: STEP_NEWROUND, blockHash: null };
-  return { shown, signed: peer.ask('sign', { ...place, justify }) };
+  const position = { type: MESSAGE_PROPOSE, height, round: 0, step: STEP_NEWROUND, blockHash: null };
+  return { shown, signed: peer.ask('sign', { ...position, justify }) };
 }
 
 test('a restored old record is detected before signing above a vote that it lacks, even if requests overtake observations', async () => {

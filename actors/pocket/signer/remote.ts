@@ -25,8 +25,8 @@ export async function startRemote(context: Context<SignerProtocol, SignerStart>)
     ask: {
       identity: () => client.identity(),
       sign: (request) => client.ask('sign', request),
-      prove: (place) => client.ask('prove', place),
-      beacon: (place) => client.ask('beacon', place),
+      prove: (draw) => client.ask('prove', draw),
+      beacon: (draw) => client.ask('beacon', draw),
       record: () => client.ask('record', {}),
       witness: (body) => client.ask('witness', body),
       recognize: (body) => client.ask('recognize', body),

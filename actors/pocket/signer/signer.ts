@@ -46,10 +46,10 @@ const REMEMBERED_QCS = 64;
 /** Errors after which memory and disk may disagree. The signer must not continue without a restart. */
 const FATAL = new Set(['SIGNER_RECORD_IO', 'SIGNER_RECORD_CHANGED']);
 
-type Questions = SignerProtocol['ask'];
+type Requests = SignerProtocol['ask'];
 /** The request handlers of a signer, shared by the local actor and the remote server. */
 export type SignerHandlers = {
-  [K in keyof Questions]: (body: RequestOf<Questions[K]>) => ReplyOf<Questions[K]>;
+  [K in keyof Requests]: (body: RequestOf<Requests[K]>) => ReplyOf<Requests[K]>;
 };
 
 export interface SignerEnvironment {
@@ -100,11 +100,11 @@ export class Signer {
     const { file, created, adopted } = RecordFile.open(config.record_file, { address, networkId });
     const { height, round, step } = file.state;
     const { floor, stale } = file.guard;
-    const place = { address: toHex(address), file: config.record_file, height, round, step, floor };
-    if (created) log.warn(place, 'new safety record: this is safe only if the key has never signed on this network');
-    else log.info(place, 'safety record restored');
+    const identity = { address: toHex(address), file: config.record_file, height, round, step, floor };
+    if (created) log.warn(identity, 'new safety record: this is safe only if the key has never signed on this network');
+    else log.info(identity, 'safety record restored');
     if (adopted) log.info({ file: config.record_file }, 'bound the safety record to this machine and file');
-    if (stale !== null) log.error({ ...place, seen: stale }, 'the safety record is stale: nothing is signed');
+    if (stale !== null) log.error({ ...identity, seen: stale }, 'the safety record is stale: nothing is signed');
     return new Signer(start, seed, file, environment);
   }
 
@@ -127,8 +127,8 @@ export class Signer {
     return {
       identity: () => ({ publicKey: this.publicKey, address: this.address }),
       sign: (request) => ({ signature: counted(() => this.#sign(request)) }),
-      prove: (place) => ({ proof: counted(() => this.#prove(place)) }),
-      beacon: (place) => ({ proof: counted(() => this.#proveBeacon(place)) }),
+      prove: (identity) => ({ proof: counted(() => this.#prove(identity)) }),
+      beacon: (identity) => ({ proof: counted(() => this.#proveBeacon(identity)) }),
       record: () => this.#safetyRecord(),
       witness: ({ qc }) => ({ ok: counted(() => this.#witness(decodeQc(qc))) }),
       recognize: (message) => ({ ok: counted(() => this.#recognize(message)) }),
@@ -152,7 +152,7 @@ export class Signer {
   /** Safety depends on this order: check the rules, sign, sync the record, and only then release the signature. */
   #sign(request: SignRequest): Uint8Array {
     const checked = checkRequest(request);
-    this.#look(checked);
+    this.#witnessJustify(checked);
     const { state, guard } = this.#record;
     checkGuard(guard, state, checked.height);
     this.#verify(checked);
@@ -189,7 +189,7 @@ export class Signer {
    * overtake it.
    * @throws QC_*
    */
-  #look(request: CheckedRequest): void {
+  #witnessJustify(request: CheckedRequest): void {
     const { justifyQc } = request;
     if (justifyQc !== null && compareViews(request, this.#record.state) > 0) this.#witness(justifyQc);
   }
@@ -212,11 +212,11 @@ export class Signer {
       this.#record.write({ guard: next });
       const { floor, stale } = next;
       const { height, round } = this.#record.state;
-      const facts = { shown: shown.height, floor, height, round };
-      if (stale === null) this.#log.info(facts, 'new safety record has learned the chain height');
+      const fields = { shown: shown.height, floor, height, round };
+      if (stale === null) this.#log.info(fields, 'new safety record has learned the chain height');
       else
         this.#log.error(
-          { ...facts, seen: stale },
+          { ...fields, seen: stale },
           'SIGNER_RECORD_STALE: this key has signed a message that is not in its record',
         );
     }
@@ -232,9 +232,11 @@ export class Signer {
   }
 
   /** Only this key can have made the signature, so the rest of the message or certificate need not be verified. */
-  #isUnknown(place: Omit<ObservedMessage, 'digest'>, signed: Uint8Array, signature: Uint8Array): boolean {
+  #isUnknown(identity: Omit<ObservedMessage, 'digest'>, signed: Uint8Array, signature: Uint8Array): boolean {
     const { guard, state } = this.#record;
-    return isUnknown(guard, state, { ...place, digest: sha256(signed) }) && verify(this.publicKey, signed, signature);
+    return (
+      isUnknown(guard, state, { ...identity, digest: sha256(signed) }) && verify(this.publicKey, signed, signature)
+    );
   }
 
   /** Raising the floor delays signing, so only a verified certificate may raise it. */
@@ -262,8 +264,8 @@ export class Signer {
   }
 
   /** The signer builds the VRF input itself, so the key never proves an input that the caller chose freely. */
-  #prove(place: { height: bigint; round: number; parentHash: Uint8Array }): Uint8Array {
-    return vrfProve(this.#seed, electionInput({ ...place, networkId: this.#networkId }));
+  #prove(identity: { height: bigint; round: number; parentHash: Uint8Array }): Uint8Array {
+    return vrfProve(this.#seed, electionInput({ ...identity, networkId: this.#networkId }));
   }
 
   #proveBeacon({ height, previous }: { height: bigint; previous: Uint8Array }): Uint8Array {

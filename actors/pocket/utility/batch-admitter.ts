@@ -21,13 +21,13 @@ const FORGED = new CodedError(
 /** Validates batches of transactions and adds the valid ones to the mempool. Several batches may be in progress. */
 export class BatchAdmitter {
   readonly #context: UtilityContext;
-  readonly #keeper: MempoolSync;
+  readonly #mempoolSync: MempoolSync;
   readonly #verifier: Verifier;
   readonly #metrics: UtilityMetrics;
 
-  constructor(context: UtilityContext, keeper: MempoolSync, verifier: Verifier, metrics: UtilityMetrics) {
+  constructor(context: UtilityContext, mempoolSync: MempoolSync, verifier: Verifier, metrics: UtilityMetrics) {
     this.#context = context;
-    this.#keeper = keeper;
+    this.#mempoolSync = mempoolSync;
     this.#verifier = verifier;
     this.#metrics = metrics;
   }
@@ -43,7 +43,7 @@ export class BatchAdmitter {
 
   /** Gossips the transactions with these indexes that were accepted. */
   gossipAccepted({ batch, codes }: Admission, from = 0, to = batch.count): void {
-    const { store } = this.#keeper.mempool;
+    const { store } = this.#mempoolSync.mempool;
     const entries: Entry[] = [];
     for (let index = from; index < to; index++) {
       const entry = codes[index] === RESULT_OK ? store.findExactly(batch, index) : ABSENT;
@@ -54,23 +54,23 @@ export class BatchAdmitter {
 
   async admit(transactions: ByteList, source: Source): Promise<Admission> {
     const sinceNs = this.#context.clock.monotonicNs();
-    const keeper = this.#keeper;
+    const mempoolSync = this.#mempoolSync;
     const batch = await this.#verifier.hash(splitByteList(transactions));
-    const admission = new Admission(batch, source, keeper.mempool);
+    const admission = new Admission(batch, source, mempoolSync.mempool);
     const refuse = (index: number, error: unknown): void => admission.refuse(index, error);
     await this.#verifier.decode(batch, refuse);
-    admission.precheck(keeper.rules, keeper.nextHeight);
+    admission.precheck(mempoolSync.rules, mempoolSync.nextHeight);
     for (const index of await this.#verifier.findForged(batch, admission.remaining())) refuse(index, FORGED);
     if (admission.codes.includes(RESULT_OK)) {
-      await keeper.withTip(batch, admission.remainingOthers(), {
+      await mempoolSync.withTip(batch, admission.remainingOthers(), {
         prepare: async ({ validators, relays }) => {
           await this.#verifier.verifyEvidence(batch, admission.remainingOthers(), validators, refuse);
           if (relays !== null) await this.#verifier.verifyRecords(batch, admission.remainingOthers(), relays);
         },
-        use: (tip) => admission.admit(tip, keeper.rules),
+        use: (tip) => admission.admit(tip, mempoolSync.rules),
       });
     }
-    keeper.announce();
+    mempoolSync.announce();
     this.#report(admission, source, sinceNs);
     return admission;
   }
@@ -80,7 +80,7 @@ export class BatchAdmitter {
    * first arrived by gossip. @throws JOURNAL_FULL, JOURNAL_IO
    */
   async journal({ batch, codes }: Admission): Promise<void> {
-    const { mempool, journal } = this.#keeper;
+    const { mempool, journal } = this.#mempoolSync;
     const { store } = mempool;
     const missing = new Set<Entry>();
     for (let index = 0; index < batch.count; index++) {

@@ -65,7 +65,7 @@ export class BlockChecker {
 }
 
 /** Turns a coded error from a decoder or the ledger into BLOCK_INVALID. Faults of this node pass through. */
-export function judged<T>(action: () => T): T {
+export function asBlockValidation<T>(action: () => T): T {
   try {
     return action();
   } catch (error) {

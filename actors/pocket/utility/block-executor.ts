@@ -11,7 +11,7 @@ import { sessionRules } from '../chain/relays/session-rules.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
 import type { PersistenceProtocol, RelayRequest } from '../persistence/protocol.ts';
-import { asBlockInvalid, BlockChecker, judged } from './block-checker.ts';
+import { asBlockInvalid, asBlockValidation, BlockChecker } from './block-checker.ts';
 import { AdaptiveBlockSize } from './core/adaptive-block-size.ts';
 import { BatchLedger, type BatchView, type BlockOutcome } from './core/batch/batch-ledger.ts';
 import { BlockBalances } from './core/batch/block-balances.ts';
@@ -62,7 +62,7 @@ export class BlockExecutor {
   readonly #context: UtilityContext;
   readonly #persistence: Peer<PersistenceProtocol>;
   readonly #rules: RulesCache;
-  readonly #keeper: MempoolSync;
+  readonly #mempoolSync: MempoolSync;
   readonly #verifier: Verifier;
   readonly #checker: BlockChecker;
   readonly #gossip: GossipIntake;
@@ -77,7 +77,7 @@ export class BlockExecutor {
     context: UtilityContext,
     persistence: Peer<PersistenceProtocol>,
     rules: LedgerRules,
-    keeper: MempoolSync,
+    mempoolSync: MempoolSync,
     verifier: Verifier,
     gossip: GossipIntake,
     metrics: UtilityMetrics,
@@ -85,9 +85,9 @@ export class BlockExecutor {
     this.#context = context;
     this.#persistence = persistence;
     this.#rules = new RulesCache(rules);
-    this.#keeper = keeper;
+    this.#mempoolSync = mempoolSync;
     this.#verifier = verifier;
-    this.#checker = new BlockChecker(keeper.mempool, verifier, metrics);
+    this.#checker = new BlockChecker(mempoolSync.mempool, verifier, metrics);
     this.#gossip = gossip;
     this.#metrics = metrics;
   }
@@ -154,10 +154,10 @@ export class BlockExecutor {
   ): Promise<{ blockHash: Uint8Array }> {
     const stop = this.#metrics.apply_seconds.startTimer();
     const sinceNs = this.#context.clock.monotonicNs();
-    const block = judged(() => locateBlock(bytes));
+    const block = asBlockValidation(() => locateBlock(bytes));
     const { header } = block;
     checkBlock(block, bytes.length, this.#rules.genesis);
-    if (!isBodyVerified) judged(() => requireBodyRoot(block));
+    if (!isBodyVerified) asBlockValidation(() => requireBodyRoot(block));
     const { parentHash, proposerAddress: proposer, height, timestamp_ms } = header;
     // First, because a block of an unknown version may hold messages that look invalid.
     const basis = await this.#basisOf(parentHash, height, trace);
@@ -170,9 +170,9 @@ export class BlockExecutor {
     if (view.relays !== null && batch.decodeOthers().some(({ claim }) => claim !== null)) {
       await this.#verifier.verifyRecords(batch, batch.others, new RelayOverlay(view.relays, rules.relays!, height));
     }
-    const parentSigners = judged(() => signersOf(header));
+    const parentSigners = asBlockValidation(() => signersOf(header));
     const terms = { height, timestamp_ms, proposer, parentSigners };
-    const outcome = judged(() => new BatchLedger(batch, view, rules, terms).applyAll());
+    const outcome = asBlockValidation(() => new BatchLedger(batch, view, rules, terms).applyAll());
     const { blockHash } = await this.#stage(block.headerBytes, batch, outcome, { basis, isDecided, trace }).catch(
       (error: unknown) => {
         const invalid = hasCode(error, 'STATE_HASH_MISMATCH') || hasCode(error, 'HEADER_INVALID');
@@ -217,7 +217,7 @@ export class BlockExecutor {
     limits: BlockLimits,
     trace: string,
   ): Promise<{ batch: TransactionBatch; parent: Parent; outcome: BlockOutcome }> {
-    const { mempool } = this.#keeper;
+    const { mempool } = this.#mempoolSync;
     const excluded = new Set<Entry>();
     let candidates = mempool.candidates(limits);
     for (let blocks = 2; ; blocks *= 2) {
@@ -226,11 +226,11 @@ export class BlockExecutor {
       checkProposal(terms, parent, rules);
       const ledger = new BatchLedger(batch, view, rules, terms);
       const { chosen, rejected } = ledger.select(limits);
-      if (chosen.length === batch.count) return { batch, parent, outcome: judged(() => ledger.end()) };
+      if (chosen.length === batch.count) return { batch, parent, outcome: asBlockValidation(() => ledger.end()) };
       const entriesOf = (indexes: number[]): Entry[] =>
         indexes.map((index) => mempool.store.findExactly(batch, index)).filter((entry) => entry !== ABSENT);
       for (const entry of entriesOf(rejected)) excluded.add(entry);
-      this.#keeper.recheck(entriesOf(rejected));
+      this.#mempoolSync.recheck(entriesOf(rejected));
       const looksAhead = rejected.length > 0 && blocks <= MAX_LOOKAHEAD_BLOCKS;
       const more = looksAhead ? mempool.candidates(scaleLimits(limits, blocks), excluded) : [];
       candidates = more.length > chosen.length ? more : entriesOf(chosen);
@@ -322,7 +322,7 @@ export class BlockExecutor {
     const block = { header, body: batch.transactions.bytes, ...outcome, isDecided };
     const staged = await this.#persistence.ask('stage', block, { trace });
     this.#rules.remember(staged.blockHash, paramsAfter(basis.params, outcome.changes.values));
-    this.#keeper.staged(staged.blockHash, batch, this.#maxTransactions);
+    this.#mempoolSync.staged(staged.blockHash, batch, this.#maxTransactions);
     return staged;
   }
 }

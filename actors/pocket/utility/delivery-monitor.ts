@@ -15,7 +15,7 @@ const DROPS_REPORTED_MS = 600_000;
 /** Hashes in one log line. */
 const LOGGED_HASHES = 16;
 
-interface MonitorParts {
+interface MonitorOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: UtilityMetrics;
@@ -25,7 +25,7 @@ interface MonitorParts {
 
 /** Reports the transactions that this node has accepted from clients, and that stay pending or are dropped. */
 export class DeliveryMonitor {
-  readonly #parts: MonitorParts;
+  readonly #options: MonitorOptions;
   /** The mempool's arrival count at each recent check, oldest first. This spares a timestamp per transaction. */
   readonly #arrivals: number[] = [];
   readonly #overdueChecks: number;
@@ -36,11 +36,11 @@ export class DeliveryMonitor {
   #lastDropMs = 0;
   #cancelCheck = (): void => undefined;
 
-  constructor(parts: MonitorParts) {
-    this.#parts = parts;
-    this.#overdueChecks = Math.ceil(Math.max(MIN_OVERDUE_MS, OVERDUE_BLOCKS * parts.emptyBlockIntervalMs) / CHECK_MS);
+  constructor(options: MonitorOptions) {
+    this.#options = options;
+    this.#overdueChecks = Math.ceil(Math.max(MIN_OVERDUE_MS, OVERDUE_BLOCKS * options.emptyBlockIntervalMs) / CHECK_MS);
     // An alert on the increase would miss a series that appears with its first drop.
-    for (const reason of DROP_REASONS) parts.metrics.acceptedDropped.inc({ reason }, 0);
+    for (const reason of DROP_REASONS) options.metrics.acceptedDropped.inc({ reason }, 0);
   }
 
   get status(): DeliveryStatus {
@@ -48,7 +48,7 @@ export class DeliveryMonitor {
   }
 
   start(): void {
-    this.#cancelCheck = this.#parts.clock.after(CHECK_MS, () => {
+    this.#cancelCheck = this.#options.clock.after(CHECK_MS, () => {
       this.#check();
       this.start();
     });
@@ -66,7 +66,7 @@ export class DeliveryMonitor {
   onDropped(reason: DropReason, hashes: HashList): void {
     const transactions = hashes.length / HASH_BYTES;
     if (transactions === 0) return;
-    const { clock, log, metrics } = this.#parts;
+    const { clock, log, metrics } = this.#options;
     metrics.acceptedDropped.inc({ reason }, transactions);
     // Another transaction has achieved the same, as when several validators report one double sign.
     if (reason === 'superseded') return;
@@ -77,7 +77,7 @@ export class DeliveryMonitor {
   }
 
   #check(): void {
-    const { clock, log, metrics, mempool } = this.#parts;
+    const { clock, log, metrics, mempool } = this.#options;
     if (clock.monotonicMs() - this.#lastDropMs >= DROPS_REPORTED_MS) this.#dropped.clear();
     this.#checksWithoutBlock = this.#hasNewBlock ? 0 : this.#checksWithoutBlock + 1;
     this.#hasNewBlock = false;
@@ -92,7 +92,7 @@ export class DeliveryMonitor {
   }
 
   #findOverdue(arrivals: number): DeliveryStatus['overdue'] {
-    const { mempool } = this.#parts;
+    const { mempool } = this.#options;
     const { funded, unfunded } = mempool.journaledAmongFirst(arrivals);
     const transactions = funded.length + unfunded.length;
     if (transactions === 0) return null;

@@ -16,7 +16,7 @@ const TOLERATED_REFUSALS = 256;
 /** Queues the transactions of other nodes, admits them, and forwards or reports them. */
 export class GossipIntake {
   readonly #context: UtilityContext;
-  readonly #keeper: MempoolSync;
+  readonly #mempoolSync: MempoolSync;
   readonly #admitter: BatchAdmitter;
   readonly #metrics: UtilityMetrics;
   readonly #onDue: () => void;
@@ -25,37 +25,37 @@ export class GossipIntake {
   /** @param onDue is called when `hasDue` may have become true */
   constructor(
     context: UtilityContext,
-    keeper: MempoolSync,
+    mempoolSync: MempoolSync,
     admitter: BatchAdmitter,
     metrics: UtilityMetrics,
     onDue: () => void,
   ) {
     this.#context = context;
-    this.#keeper = keeper;
+    this.#mempoolSync = mempoolSync;
     this.#admitter = admitter;
     this.#metrics = metrics;
     this.#onDue = onDue;
   }
 
   get hasDue(): boolean {
-    return this.#keeper.gossip.hasDue(this.#context.clock.monotonicMs());
+    return this.#mempoolSync.gossip.hasDue(this.#context.clock.monotonicMs());
   }
 
   receive(gossip: Gossip): void {
     this.#metrics.gossipIn.inc(countItems(gossip.transactions));
-    const dropped = this.#keeper.gossip.add(gossip, this.#context.clock.monotonicMs());
+    const dropped = this.#mempoolSync.gossip.add(gossip, this.#context.clock.monotonicMs());
     if (dropped > 0) this.#metrics.gossipDropped.inc({ reason: 'in_full' }, dropped);
-    this.#keeper.announce();
+    this.#mempoolSync.announce();
     this.#check();
   }
 
   async admitDue(limit: number): Promise<void> {
-    await this.#admit(this.#keeper.gossip.takeDue(limit, this.#context.clock.monotonicMs()));
+    await this.#admit(this.#mempoolSync.gossip.takeDue(limit, this.#context.clock.monotonicMs()));
   }
 
   /** Admits deferred gossip until the mempool can fill a proposal of this many transactions. */
   async admitForProposal(transactions: number): Promise<void> {
-    const { mempool, gossip, journal } = this.#keeper;
+    const { mempool, gossip, journal } = this.#mempoolSync;
     // Twice as many may be read, because some are refused.
     for (let left = 2 * transactions; left > 0 && !journal.hasDue; ) {
       const wanted = transactions - mempool.countProposable(transactions);
@@ -74,7 +74,7 @@ export class GossipIntake {
   /** One timer serves all deferred batches, so that they are admitted together. */
   #check(): void {
     this.#onDue();
-    if (this.#keeper.gossip.isEmpty) return;
+    if (this.#mempoolSync.gossip.isEmpty) return;
     this.#cancelCheck ??= this.#context.clock.after(DEFER_MS / 4, () => {
       this.#cancelCheck = null;
       this.#check();
@@ -100,13 +100,13 @@ export class GossipIntake {
         { error: toErrorRecord(error), transactions: count },
         'failed to validate gossiped transactions',
       );
-      this.#keeper.announce();
+      this.#mempoolSync.announce();
       return null;
     }
   }
 
   #blame(peerId: string, isValidator: boolean): void {
-    if (isValidator) this.#keeper.gossip.suspect(peerId, this.#context.clock.monotonicMs());
+    if (isValidator) this.#mempoolSync.gossip.suspect(peerId, this.#context.clock.monotonicMs());
     else this.#context.peer(p2pProtocol).tell('worthless', { peerId });
   }
 }

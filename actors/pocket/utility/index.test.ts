@@ -44,7 +44,7 @@ test('from submission to commit', async () => {
   const tx = send(alice, carol.address, 7n, 'a');
   assert.deepEqual(await w.submit(tx), [0]);
   assert.deepEqual(w.gossiped, [hashOf(tx)]);
-  assert.deepEqual(w.heard, [1]);
+  assert.deepEqual(w.reportedSizes, [1]);
   assert.deepEqual(await w.submit(tx), [35]);
 
   const { block, blockHash } = await w.propose(leader.address);
@@ -58,7 +58,7 @@ test('from submission to commit', async () => {
   assert.equal(w.balance(alice.hex), 1_000_000n - 7n - FEE);
   assert.equal(w.balance(leader.hex), 1_000n);
   assert.deepEqual(await w.pendingHashes(), []);
-  assert.deepEqual(w.heard, [1, 0]);
+  assert.deepEqual(w.reportedSizes, [1, 0]);
   assert.deepEqual(await w.submit(tx), [95]);
   await w.host.stop();
 });
@@ -197,7 +197,7 @@ test('accepted transactions survive an actor crash and are rebroadcast', async (
   await w.host.advance(1_000);
   assert.deepEqual(await w.pendingHashes(), accepted.map(hashOf));
   assert.deepEqual(w.gossiped, accepted.map(hashOf));
-  assert.deepEqual(w.heard.at(-1), 3);
+  assert.deepEqual(w.reportedSizes.at(-1), 3);
   await w.host.stop();
 });
 
@@ -230,10 +230,10 @@ test('transfers that an account can no longer fund do not keep other senders out
   await w.commit((await w.settle(w.utility.ask('execute', { block }))).blockHash);
   assert.deepEqual(await w.pendingHashes(), stuck.slice(0, 3).map(hashOf));
   assert.deepEqual(await w.restored(), stuck.slice(0, 3).map(hashOf), 'the dropped ones stay dropped');
-  assert.equal(w.heard.at(-1), 0, 'there is nothing to make blocks of');
+  assert.equal(w.reportedSizes.at(-1), 0, 'there is nothing to make blocks of');
   const tx = send(bob, carol.address, 1n, 'a');
   await w.submit(tx);
-  assert.ok(w.heard.at(-1)! > 0);
+  assert.ok(w.reportedSizes.at(-1)! > 0);
   const next = await w.propose(leader.address);
   assert.deepEqual(decodeBlock(next.block).transactions.map(hashOf), [hashOf(tx)]);
   await elsewhere.host.stop();
@@ -314,11 +314,11 @@ test('consensus is notified that gossip-only transactions were lost in an actor 
   const w = await world();
   w.emitGossip([send(alice, carol.address, 1n, 'a')]);
   await w.host.advance(100);
-  assert.equal(w.heard.at(-1), 1);
+  assert.equal(w.reportedSizes.at(-1), 1);
   await w.host.kill('utility');
   await w.host.restart('utility');
   await w.host.advance(1_000);
-  assert.equal(w.heard.at(-1), 0);
+  assert.equal(w.reportedSizes.at(-1), 0);
   await w.host.stop();
 });
 
@@ -342,13 +342,13 @@ test('only admitted transactions from an observer are forwarded, and the observe
   w.emitGossip([good, unpaid], 'other');
   await w.host.advance(100);
   assert.deepEqual(w.gossiped, [hashOf(good)]);
-  assert.deepEqual(w.worthless, [], 'who has no money here may have some elsewhere');
+  assert.deepEqual(w.penalized, [], 'who has no money here may have some elsewhere');
   const forged = Uint8Array.from(send(alice, carol.address, 1n, 'c'));
   forged[forged.length - 1]! ^= 1;
   w.emitGossip([forged, new Uint8Array([1]), good], 'other');
   await w.host.advance(100);
   assert.deepEqual(w.gossiped, [hashOf(good)], 'once');
-  assert.deepEqual(w.worthless, ['other']);
+  assert.deepEqual(w.penalized, ['other']);
   await w.host.stop();
 });
 
@@ -381,7 +381,7 @@ test("a validator's transfers are verified once, when they are proposed or execu
   w.emitGossip([first, second]);
   await w.host.advance(100);
   assert.equal(w.store.reads, reads, 'nothing is admitted yet');
-  assert.equal(w.heard.at(-1), 2, 'but they are worth a block');
+  assert.equal(w.reportedSizes.at(-1), 2, 'but they are worth a block');
   const proposal = await w.settle(w.utility.ask('propose', terms));
   assert.deepEqual(decodeBlock(proposal.block).transactions.map(hashOf), [first, second].map(hashOf));
   await w.commit((await w.settle(w.utility.ask('execute', { block }))).blockHash);
@@ -409,7 +409,7 @@ test("a validator's forged copy changes neither a client's answer nor a proposal
   w.emitGossip([send(bob, carol.address, 1n, 'b').with(-20, 0).with(-21, 0)]);
   await w.host.advance(100);
   assert.deepEqual(decodeBlock((await w.propose(leader.address)).block).transactions.map(hashOf), [hashOf(good)]);
-  assert.deepEqual(w.worthless, [], 'a validator may only have forwarded it');
+  assert.deepEqual(w.penalized, [], 'a validator may only have forwarded it');
   await w.host.stop();
 });
 
@@ -509,7 +509,7 @@ test('a missed commit is detected when persistence recovers', async () => {
   await w.host.restart('persistence');
   await w.host.advance(2_000);
   assert.deepEqual(await w.pendingHashes(), []);
-  assert.deepEqual(w.heard.at(-1), 0);
+  assert.deepEqual(w.reportedSizes.at(-1), 0);
   await w.host.stop();
 });
 

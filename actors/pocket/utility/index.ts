@@ -34,15 +34,15 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
     const rules = ledgerRules(genesis, { relaysFrom, upgradeV2, skipUpgrades });
     const metrics = utilityMetrics(context.metrics);
     const verifier = new Verifier(context.clock, metrics, genesis.networkId, context.config.utility.verify_threads);
-    const keeper = new MempoolSync(context, rules, metrics);
-    await keeper.journal.open();
-    const admitter = new BatchAdmitter(context, keeper, verifier, metrics);
-    const gossip = new GossipIntake(context, keeper, admitter, metrics, () => intake.wake());
+    const mempoolSync = new MempoolSync(context, rules, metrics);
+    await mempoolSync.journal.open();
+    const admitter = new BatchAdmitter(context, mempoolSync, verifier, metrics);
+    const gossip = new GossipIntake(context, mempoolSync, admitter, metrics, () => intake.wake());
     const executorFor = (persistence: Peer<PersistenceProtocol>) =>
-      new BlockExecutor(context, persistence, rules, keeper, verifier, gossip, metrics);
+      new BlockExecutor(context, persistence, rules, mempoolSync, verifier, gossip, metrics);
     const blocks = executorFor(context.peer(persistenceProtocol));
-    const intake: Intake = new Intake(context, keeper, admitter, gossip, blocks);
-    const regossip = new Regossip(context.clock, keeper, admitter, metrics);
+    const intake: Intake = new Intake(context, mempoolSync, admitter, gossip, blocks);
+    const regossip = new Regossip(context.clock, mempoolSync, admitter, metrics);
     return {
       tell: {},
       ask: {
@@ -54,7 +54,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
         execute: ({ block, isDecided = false, isBodyVerified = false }, { trace }) =>
           blocks.execute(block, isDecided, trace, isBodyVerified),
         pending: ({ page, perPage }) => {
-          const { mempool } = keeper;
+          const { mempool } = mempoolSync;
           if (!isPage(page, perPage)) {
             throw new CodedError(
               'PAGE_INVALID',
@@ -69,13 +69,13 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
           );
           return { transactions, total: mempool.size };
         },
-        load: () => ({ transactions: keeper.mempool.size, bytes: keeper.mempool.bytes }),
-        delivery: () => keeper.delivery.status,
+        load: () => ({ transactions: mempoolSync.mempool.size, bytes: mempoolSync.mempool.bytes }),
+        delivery: () => mempoolSync.delivery.status,
       },
       on: {
         ...listen(persistenceProtocol, {
           committed: (event) => {
-            if (keeper.committed(event)) intake.reconcile();
+            if (mempoolSync.committed(event)) intake.reconcile();
             else intake.wake();
             regossip.sendDue();
           },
@@ -88,20 +88,20 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
       parallel: { bulk: PARALLEL_BULK },
       ready: () => {
         // Consensus may still have the mempool size from before the restart.
-        if (context.incarnation > 1) keeper.announce(true);
-        keeper.delivery.start();
+        if (context.incarnation > 1) mempoolSync.announce(true);
+        mempoolSync.delivery.start();
         intake.reconcile();
       },
       rebound: (peer) => {
-        if (peer === 'consensus') keeper.announce(true);
+        if (peer === 'consensus') mempoolSync.announce(true);
         if (peer === persistenceProtocol.name) intake.reconcile();
       },
       stop: async () => {
         intake.stop();
         gossip.stop();
         regossip.stop();
-        keeper.delivery.stop();
-        await keeper.journal.close();
+        mempoolSync.delivery.stop();
+        await mempoolSync.journal.close();
         await verifier.stop();
       },
     };

@@ -27,7 +27,7 @@ interface Submission {
  */
 export class Intake {
   readonly #context: UtilityContext;
-  readonly #keeper: MempoolSync;
+  readonly #mempoolSync: MempoolSync;
   readonly #admitter: BatchAdmitter;
   readonly #gossip: GossipIntake;
   readonly #blocks: { idle(): Promise<void> };
@@ -39,7 +39,7 @@ export class Intake {
 
   constructor(
     context: UtilityContext,
-    keeper: MempoolSync,
+    mempoolSync: MempoolSync,
     admitter: BatchAdmitter,
     gossip: GossipIntake,
     /** Blocks have priority. */
@@ -47,7 +47,7 @@ export class Intake {
   ) {
     this.#blocks = blocks;
     this.#context = context;
-    this.#keeper = keeper;
+    this.#mempoolSync = mempoolSync;
     this.#admitter = admitter;
     this.#gossip = gossip;
   }
@@ -102,7 +102,7 @@ export class Intake {
   }
 
   #isBehind(): boolean {
-    return this.#mustReconcile || this.#keeper.journal.hasDue;
+    return this.#mustReconcile || this.#mempoolSync.journal.hasDue;
   }
 
   /** Processes one batch from the source with the highest priority. */
@@ -116,7 +116,7 @@ export class Intake {
     try {
       if (this.#mustReconcile) {
         this.#mustReconcile = false;
-        await this.#keeper.reconcile();
+        await this.#mempoolSync.reconcile();
       } else {
         await this.#takeJournal();
       }
@@ -128,7 +128,7 @@ export class Intake {
   }
 
   #takeJournal(): Promise<void> {
-    return this.#keeper.journal.replay(async (transactions) => {
+    return this.#mempoolSync.journal.replay(async (transactions) => {
       const admission = await this.#admitter.admit(transactions, 'journal');
       this.#admitter.gossipAccepted(admission);
       return admission.codes;

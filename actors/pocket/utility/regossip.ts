@@ -20,7 +20,7 @@ const STEP_BYTES = 512 * 1024;
  */
 export class Regossip {
   readonly #clock: Clock;
-  readonly #keeper: MempoolSync;
+  readonly #mempoolSync: MempoolSync;
   readonly #admitter: BatchAdmitter;
   readonly #metrics: UtilityMetrics;
   /** Hex addresses. */
@@ -29,9 +29,9 @@ export class Regossip {
   #cancelConnect: (() => void) | null = null;
   #cancelPause: (() => void) | null = null;
 
-  constructor(clock: Clock, keeper: MempoolSync, admitter: BatchAdmitter, metrics: UtilityMetrics) {
+  constructor(clock: Clock, mempoolSync: MempoolSync, admitter: BatchAdmitter, metrics: UtilityMetrics) {
     this.#clock = clock;
-    this.#keeper = keeper;
+    this.#mempoolSync = mempoolSync;
     this.#admitter = admitter;
     this.#metrics = metrics;
   }
@@ -44,15 +44,15 @@ export class Regossip {
     this.#cancelConnect = this.#clock.after(delayMs, () => {
       this.#cancelConnect = null;
       this.#nextConnectMs = this.#clock.monotonicMs() + CONNECT_INTERVAL_MS;
-      this.#keeper.mempool.offers.onPeerConnected();
+      this.#mempoolSync.mempool.offers.onPeerConnected();
       this.sendDue();
     });
   }
 
   /** Call after each block. */
   sendDue(): void {
-    if (this.#cancelPause !== null || this.#keeper.isCatchingUp) return;
-    const { mempool } = this.#keeper;
+    if (this.#cancelPause !== null || this.#mempoolSync.isCatchingUp) return;
+    const { mempool } = this.#mempoolSync;
     const due = mempool.dueForOffer();
     if (due.length === 0) return;
     let bytes = 0;

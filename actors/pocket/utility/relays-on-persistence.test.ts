@@ -34,20 +34,20 @@ const GENESIS = genesisText(
 );
 
 let server: TestServer;
-let folder: string;
+let directory: string;
 const ledgers: RealLedger[] = [];
 before(async () => {
   server = await testServer();
-  folder = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
+  directory = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
 });
 after(async () => {
   for (const ledger of ledgers) await ledger.stop();
   await server.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function start(schema: string): Promise<RealLedger> {
-  const options = { schema, genesis: GENESIS, snapshots: join(folder, schema), interval: 1 };
+  const options = { schema, genesis: GENESIS, snapshots: join(directory, schema), interval: 1 };
   const ledger = await RealLedger.start(server.url, options);
   ledgers.push(ledger);
   return ledger;
@@ -57,11 +57,11 @@ it('relays are claimed, proved and paid on the real database, also after a resta
   let ledger = await start('first');
   const tip = () => ledger.persistence.ask.tip({});
   const sql = connect(server.url, 'first');
-  const money = async () => {
+  const supply = async () => {
     const [row] = await sql`select (select sum(amount) from v_accounts) + (select sum(amount) from v_pools) as all`;
     return String(row!.all);
   };
-  const all = await money();
+  const all = await supply();
   const sign = (message: Message, by: TestKey, height: bigint): Uint8Array =>
     signTransaction({ message, nonce: message.type, networkId: NETWORK, validUntilHeight: height }, by.seed).bytes;
 
@@ -76,8 +76,8 @@ it('relays are claimed, proved and paid on the real database, also after a resta
     servicers.map(({ address }) => toHex(address)),
     [servicer.hex],
   );
-  const place = { application: app.address, service: '0001', sessionHeight: 0n, sessionId: id };
-  const served = serve(place, { servicer, gateway: app }, [700_000n, 300_000n]);
+  const claimId = { application: app.address, service: '0001', sessionHeight: 0n, sessionId: id };
+  const served = serve(claimId, { servicer, gateway: app }, [700_000n, 300_000n]);
   let proofSeed = new Uint8Array();
   for (let height = 1n; height <= 23n; height++) {
     const due: Uint8Array[] = [];
@@ -95,7 +95,7 @@ it('relays are claimed, proved and paid on the real database, also after a resta
     if (height === 18n) due.push(sign(served.prove(proofSeed, servicer), servicer, height));
     blocks.push(await ledger.advance(due));
     if (height === 16n) proofSeed = Uint8Array.from((await tip()).blockHash);
-    assert.equal(await money(), all, `height ${height}`);
+    assert.equal(await supply(), all, `height ${height}`);
     // In the middle of a session, with a pending claim, and with a proven one.
     if ([8n, 15n, 19n].includes(height))
       restored.push({ other: await restore(ledger, height - 1n), from: height - 1n });

@@ -47,9 +47,9 @@ async function network(t: TestContext, config = {}) {
   };
   t.after(() => Promise.all([nodes.a.stop(), nodes.b.stop()]));
   const { id } = await nodes.a.persistence.ask('session', { application: app.address, service: '0001', height: 0n });
-  const place = { application: app.address, service: '0001', sessionHeight: 0n, sessionId: id };
+  const claimId = { application: app.address, service: '0001', sessionHeight: 0n, sessionId: id };
   const served = new Map<TestKey, Served>(
-    servicers.map((key) => [key, serve(place, { servicer: key, gateway: app }, [5n])]),
+    servicers.map((key) => [key, serve(claimId, { servicer: key, gateway: app }, [5n])]),
   );
   for (let height = 1; height <= 10; height++) await nodes.a.decide(nodes.b);
   const claim = (key: TestKey, nonce: string) => sign(claimOf(served.get(key)!, key), key, nonce, 15n);

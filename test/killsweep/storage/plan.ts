@@ -1,46 +1,35 @@
-import {
-  AFTER,
-  BEFORE,
-  cycle,
-  LOST_AFTER,
-  LOST_BEFORE,
-  LOST_TORN,
-  type Place,
-  place,
-  SCATTERED,
-  TORN,
-} from '../plan.ts';
+import { AFTER, BEFORE, cycle, LOST_AFTER, LOST_BEFORE, LOST_TORN, SCATTERED, type Site, site, TORN } from '../plan.ts';
 import type { Point } from '../point.ts';
 import { numbersFrom } from '../random.ts';
 
 /** The points go through these groups in turn, so that a short sweep has some of each. */
-const GROUPS: readonly (readonly Place[])[] = [
+const GROUPS: readonly (readonly Site[])[] = [
   [
-    place('voting', 'mempool', 'writeSync', [BEFORE, TORN, AFTER, LOST_TORN, SCATTERED], 8),
-    place('voting', 'mempool', 'fdatasync', [LOST_BEFORE, LOST_AFTER], 8),
+    site('voting', 'mempool', 'writeSync', [BEFORE, TORN, AFTER, LOST_TORN, SCATTERED], 8),
+    site('voting', 'mempool', 'fdatasync', [LOST_BEFORE, LOST_AFTER], 8),
   ],
-  [place('voting', 'commit', 'socketWrite', [LOST_BEFORE, TORN, AFTER, LOST_AFTER], 4)],
+  [site('voting', 'commit', 'socketWrite', [LOST_BEFORE, TORN, AFTER, LOST_AFTER], 4)],
   // The first write after a start replaces the file.
   [
-    place('start', 'mempool.new', 'writeSync', [TORN, LOST_AFTER], 4),
-    place('start', 'mempool.new', 'fdatasync', [LOST_BEFORE, AFTER]),
-    place('start', 'mempool.new', 'renameSync', [BEFORE, AFTER, LOST_AFTER]),
-    place('start', 'mempool.directory', 'fdatasync', [LOST_BEFORE, LOST_AFTER], 2),
+    site('start', 'mempool.new', 'writeSync', [TORN, LOST_AFTER], 4),
+    site('start', 'mempool.new', 'fdatasync', [LOST_BEFORE, AFTER]),
+    site('start', 'mempool.new', 'renameSync', [BEFORE, AFTER, LOST_AFTER]),
+    site('start', 'mempool.directory', 'fdatasync', [LOST_BEFORE, LOST_AFTER], 2),
   ],
-  [place('voting', 'index', 'socketWrite', [BEFORE, TORN, AFTER], 3)],
+  [site('voting', 'index', 'socketWrite', [BEFORE, TORN, AFTER], 3)],
   [
-    place('voting', 'stage', 'socketWrite', [BEFORE, TORN, LOST_AFTER], 4),
-    place('start', 'import', 'socketWrite', [BEFORE, LOST_BEFORE, LOST_AFTER]),
+    site('voting', 'stage', 'socketWrite', [BEFORE, TORN, LOST_AFTER], 4),
+    site('start', 'import', 'socketWrite', [BEFORE, LOST_BEFORE, LOST_AFTER]),
   ],
   [
-    place('voting', 'prune', 'socketWrite', [BEFORE, TORN, AFTER], 10),
-    place('voting', 'checkpoint', 'socketWrite', [BEFORE, AFTER], 3),
+    site('voting', 'prune', 'socketWrite', [BEFORE, TORN, AFTER], 10),
+    site('voting', 'checkpoint', 'socketWrite', [BEFORE, AFTER], 3),
   ],
 ];
 
 /** The same seed and count give the same points. */
 export function planStoragePoints(points: number, seed: number): Point[] {
   const random = numbersFrom(seed);
-  const groups = GROUPS.map((places) => cycle(places, random));
+  const groups = GROUPS.map((sites) => cycle(sites, random));
   return Array.from({ length: points }, (_, index) => ({ id: index + 1, ...groups[index % groups.length]!() }));
 }

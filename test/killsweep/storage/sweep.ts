@@ -78,7 +78,7 @@ function prepareHome(home: HomeLayout): void {
   }));
 }
 
-interface RunParts {
+interface RunOptions {
   readonly home: HomeLayout;
   /** The path of the victim's log. */
   readonly log: string;
@@ -87,14 +87,14 @@ interface RunParts {
 }
 
 class StorageRun {
-  readonly #parts: RunParts;
+  readonly #options: RunOptions;
 
-  constructor(parts: RunParts) {
-    this.#parts = parts;
+  constructor(options: RunOptions) {
+    this.#options = options;
   }
 
   async run({ points, seed, progress, stop }: SweepOptions): Promise<StorageResult> {
-    const { clients } = this.#parts;
+    const { clients } = this.#options;
     const beganMs = performance.now();
     const killedAt: string[] = [];
     const faults: string[] = [];
@@ -113,7 +113,7 @@ class StorageRun {
 
   /** Starts the victim and leaves it dead. Returns false if it did not reach the point. */
   async #kill(point: Point): Promise<boolean> {
-    const { home, victim } = this.#parts;
+    const { home, victim } = this.#options;
     if (point.target === 'import') await this.#fillTable();
     if (point.phase === 'voting') await this.#restart();
     victim.arm(point);
@@ -127,11 +127,11 @@ class StorageRun {
 
   /** Resolves when the victim accepts transfers and commits blocks again. */
   async #restart(): Promise<void> {
-    const { victim, clients } = this.#parts;
+    const { victim, clients } = this.#options;
     const advances = async (what: 'acknowledged' | 'height'): Promise<void> => {
       const before = clients[what];
       await until(`the victim's ${what} to advance`, () => !victim.runs || clients[what] > before, LIMIT_MS);
-      if (!victim.runs) throw new Error(`the victim has exited\n${victim.lastWords()}`);
+      if (!victim.runs) throw new Error(`the victim has exited\n${victim.lastLogLines()}`);
     };
     victim.start();
     await advances('acknowledged');
@@ -140,9 +140,9 @@ class StorageRun {
 
   /** Leaves transfers in table `journal`, as a rollback or an earlier release does. */
   async #fillTable(): Promise<void> {
-    const { url, schema } = loadConfig(this.#parts.home.home).database;
+    const { url, schema } = loadConfig(this.#options.home.home).database;
     const sql = connect(url, schema);
-    await this.#parts.clients.add(async (transactions) => {
+    await this.#options.clients.add(async (transactions) => {
       for (const bytes of transactions)
         await sql`insert into journal (hash, bytes) values (${transactionHash(bytes)}, ${bytes})`;
     });
@@ -150,7 +150,7 @@ class StorageRun {
   }
 
   async #check(): Promise<{ lost: number; found: string[] }> {
-    const { home, log, victim, clients } = this.#parts;
+    const { home, log, victim, clients } = this.#options;
     await this.#restart();
     await clients.stop();
     await until('an empty mempool', () => clients.isMempoolEmpty(), LIMIT_MS);

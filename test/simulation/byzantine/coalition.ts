@@ -17,7 +17,7 @@ export class Coalition {
   /** True if a member forges certificates. */
   forges = false;
   /** The prepareQCs of the current height, by block and round. */
-  readonly #hoard = new Map<string, VerifiedQc>();
+  readonly #prepareQcs = new Map<string, VerifiedQc>();
   readonly #votes = new Map<string, PartialSignature[]>();
   #height = 0n;
 
@@ -40,16 +40,16 @@ export class Coalition {
     if (one.qc.height < this.#height) return;
     if (one.qc.height > this.#height) {
       this.#height = one.qc.height;
-      this.#hoard.clear();
+      this.#prepareQcs.clear();
       this.#votes.clear();
     }
-    this.#hoard.set(`${one.qc.round} ${toHex(one.qc.blockHash)}`, one);
+    this.#prepareQcs.set(`${one.qc.round} ${toHex(one.qc.blockHash)}`, one);
   }
 
   /** The prepareQC of a height's earliest round, which is the most dangerous one to build on. */
   stalest(height: bigint): VerifiedQc | null {
     if (height !== this.#height) return null;
-    return [...this.#hoard.values()].reduce<VerifiedQc | null>(
+    return [...this.#prepareQcs.values()].reduce<VerifiedQc | null>(
       (worst, one) => (worst && worst.qc.round <= one.qc.round ? worst : one),
       null,
     );
@@ -65,9 +65,9 @@ export class Coalition {
   collect(vote: ConsensusMessage, validators: ValidatorSet): VerifiedQc | null {
     const { height, round, step, blockHash } = vote;
     if (vote.type !== MESSAGE_VOTE || !blockHash) return null;
-    const place = `${height}/${round}/${step} ${toHex(blockHash)}`;
-    const votes = this.#votes.get(place) ?? this.#own(vote);
-    this.#votes.set(place, votes);
+    const key = `${height}/${round}/${step} ${toHex(blockHash)}`;
+    const votes = this.#votes.get(key) ?? this.#own(vote);
+    this.#votes.set(key, votes);
     const wasQuorum = isQuorumOf(validators, votes);
     if (wasQuorum || votes.some(({ address }) => equalBytes(address, vote.address))) return null;
     votes.push({ address: vote.address, signature: vote.signature });

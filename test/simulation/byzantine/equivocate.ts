@@ -18,16 +18,16 @@ export function equivocate(liar: Liar): Behaviour {
   let view = '';
   let other: ConsensusMessage | null = null;
   return {
-    says(letter) {
-      const { type, step, height, round } = letter.message;
-      if (type !== MESSAGE_PROPOSE || step !== STEP_PREPARE) return [letter];
+    onSend(outgoing) {
+      const { type, step, height, round } = outgoing.message;
+      if (type !== MESSAGE_PROPOSE || step !== STEP_PREPARE) return [outgoing];
       if (view !== `${height}/${round}`) {
         view = `${height}/${round}`;
-        other = alternative(liar, letter.message);
+        other = alternative(liar, outgoing.message);
       }
-      return [other && liar.chance.happens(0.5) ? { to: letter.to, message: other } : letter];
+      return [other && liar.random.happens(0.5) ? { to: outgoing.to, message: other } : outgoing];
     },
-    hears(message) {
+    onReceive(message) {
       const { type, step, height, round } = message;
       if (step < STEP_PREPARE || step > STEP_COMMIT || !message.blockHash) return;
       if (type === MESSAGE_PROPOSE) {
@@ -51,7 +51,7 @@ export function equivocate(liar: Liar): Behaviour {
       return null;
     }
     const plan = { ...header, parent: header.parentHash, proposer: address };
-    const block = disk.propose(plan, [Uint8Array.of(1, from.chance.between(0, 256))]);
+    const block = disk.propose(plan, [Uint8Array.of(1, from.random.between(0, 256))]);
     return from.node.forge({ ...message, block, blockHash: blockHash(decodeBlock(block).header) });
   }
 }

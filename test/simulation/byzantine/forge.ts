@@ -29,35 +29,35 @@ interface Claim {
  */
 export function forge(liar: Liar): Behaviour {
   return {
-    says(letter) {
-      const { message } = letter;
+    onSend(outgoing) {
+      const { message } = outgoing;
       const { type, step, round } = message;
-      if (type !== MESSAGE_PROPOSE || round === 0 || !liar.chance.happens(0.5)) return [letter];
-      if (step === STEP_NEWROUND) return [{ ...letter, message: reportsOwnBlock(liar, message) ?? message }];
-      if (step === STEP_PREPARE) return [{ ...letter, message: proposesOwnBlock(liar, message) ?? message }];
-      return [letter];
+      if (type !== MESSAGE_PROPOSE || round === 0 || !liar.random.happens(0.5)) return [outgoing];
+      if (step === STEP_NEWROUND) return [{ ...outgoing, message: reportsOwnBlock(liar, message) ?? message }];
+      if (step === STEP_PREPARE) return [{ ...outgoing, message: proposesOwnBlock(liar, message) ?? message }];
+      return [outgoing];
     },
-    passes: (message) => (liar.chance.happens(0.5) ? altered(liar, message) : message),
-    acts() {
+    onForward: (message) => (liar.random.happens(0.5) ? altered(liar, message) : message),
+    onTick() {
       const { state } = liar.node;
-      const block = state && liar.chance.happens(0.2) ? ownBlock(liar) : null;
+      const block = state && liar.random.happens(0.2) ? ownBlock(liar) : null;
       if (!state || !block) return;
       const { height, view } = state;
       const claim = { height, round: view.round, step: STEP_COMMIT, blockHash: block.blockHash };
       const content = { height, round: view.round, blockHash: block.blockHash };
       const message = { ...content, type: MESSAGE_PROPOSE, step: STEP_DECIDE, justify: certificate(liar, claim) };
-      liar.send(liar.node.forge(message), liar.chance.sample(liar.others, 2));
+      liar.send(liar.node.forge(message), liar.random.sample(liar.others, 2));
     },
   };
 }
 
 /** Alters the unsigned parts of a forwarded message: the body, the timeout certificate or the proof. */
-function altered({ chance }: Liar, message: ConsensusMessage): ConsensusMessage {
-  const garbage = (bytes: Uint8Array) => Uint8Array.from(bytes, () => chance.between(0, 256));
+function altered({ random }: Liar, message: ConsensusMessage): ConsensusMessage {
+  const garbage = (bytes: Uint8Array) => Uint8Array.from(bytes, () => random.between(0, 256));
   const { block, timeout, proof } = message;
-  if (block && chance.happens(0.5)) return { ...message, block: garbage(block) };
-  if (timeout && chance.happens(0.5)) return { ...message, timeout: garbage(timeout) };
-  return proof ? { ...message, proof: chance.happens(0.5) ? garbage(proof) : null } : message;
+  if (block && random.happens(0.5)) return { ...message, block: garbage(block) };
+  if (timeout && random.happens(0.5)) return { ...message, timeout: garbage(timeout) };
+  return proof ? { ...message, proof: random.happens(0.5) ? garbage(proof) : null } : message;
 }
 
 function reportsOwnBlock(liar: Liar, message: ConsensusMessage): ConsensusMessage | null {
@@ -78,7 +78,7 @@ function proposesOwnBlock(liar: Liar, message: ConsensusMessage): ConsensusMessa
 
 /** A new block on the tip, which this node serves on request. */
 function ownBlock(liar: Liar): { block: Uint8Array; blockHash: Uint8Array } | null {
-  const { node, chance } = liar;
+  const { node, random } = liar;
   const { state } = node;
   const tip = node.disk.tip();
   if (!state || state.height !== tip.height + 1n) return null;
@@ -89,12 +89,12 @@ function ownBlock(liar: Liar): { block: Uint8Array; blockHash: Uint8Array } | nu
     proposer: node.options.address,
     quorumCertificate: tip.commitQc ?? new Uint8Array(),
   };
-  const block = node.disk.propose(plan, [Uint8Array.of(2, chance.between(0, 256))]);
+  const block = node.disk.propose(plan, [Uint8Array.of(2, random.between(0, 256))]);
   return { block, blockHash: blockHash(decodeBlock(block).header) };
 }
 
 function certificate(liar: Liar, claim: Claim): Uint8Array {
-  return liar.chance.happens(0.5) ? ofOneSigner(liar, claim) : ofNobody(liar, claim);
+  return liar.random.happens(0.5) ? ofOneSigner(liar, claim) : ofNobody(liar, claim);
 }
 
 /** Its own signature, once for each validator. The codec rejects that, so the fields are encoded directly. */

@@ -2,7 +2,7 @@ import type { SyncedBlock } from '../../../actors/pocket/chain/blocks/sync.ts';
 import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import type { BlockRange, Mask, SimulatedMessage, SimulatedNode } from '../node/node.ts';
+import type { BlockRange, ByzantineHooks, SimulatedMessage, SimulatedNode } from '../node/node.ts';
 import type { RandomSource } from '../world/random-source.ts';
 import type { World } from '../world/world.ts';
 import type { Coalition } from './coalition.ts';
@@ -10,45 +10,45 @@ import type { Coalition } from './coalition.ts';
 /** One Byzantine behaviour. Without a hook, the node behaves as its core does. */
 export interface Behaviour {
   /** Replaces a message from the core or from an earlier behaviour. */
-  says?(letter: SimulatedMessage): readonly SimulatedMessage[];
-  hears?(message: ConsensusMessage): void;
+  onSend?(outgoing: SimulatedMessage): readonly SimulatedMessage[];
+  onReceive?(message: ConsensusMessage): void;
   /** Replaces a message that the node forwards. Null drops it. */
-  passes?(message: ConsensusMessage): ConsensusMessage | null;
+  onForward?(message: ConsensusMessage): ConsensusMessage | null;
   claims?(height: bigint): bigint;
   serves?(blocks: readonly SyncedBlock[], asked: BlockRange): SyncedBlock[];
   /** Called periodically. */
-  acts?(): void;
+  onTick?(): void;
 }
 
 /** Makes the behaviour of one node. */
 export type BehaviourOf = (liar: Liar) => Behaviour;
 
 /** The interval of `onTick`, in virtual time. */
-const ACTS_EVERY_MS = 150;
+const TICK_MS = 150;
 
 /** A Byzantine node: a real core whose messages are altered by behaviours. */
-export class Liar implements Mask {
+export class Liar implements ByzantineHooks {
   readonly node: SimulatedNode;
   readonly world: World;
-  readonly chance: RandomSource;
+  readonly random: RandomSource;
   readonly coalition: Coalition;
   /** How often its behaviours acted, for the report. */
-  deeds = 0;
+  actions = 0;
   readonly #behaviours: Behaviour[];
 
   constructor(
     node: SimulatedNode,
     world: World,
-    chance: RandomSource,
+    random: RandomSource,
     coalition: Coalition,
     behaviours: BehaviourOf[],
   ) {
     this.node = node;
     this.world = world;
-    this.chance = chance;
+    this.random = random;
     this.coalition = coalition;
     this.#behaviours = behaviours.map((behaviour) => behaviour(this));
-    if (this.#behaviours.some(({ acts }) => acts)) this.#act();
+    if (this.#behaviours.some(({ onTick: acts }) => acts)) this.#act();
   }
 
   get rules(): Rules {
@@ -61,27 +61,31 @@ export class Liar implements Mask {
       .filter((address) => !equalBytes(address, this.node.options.address));
   }
 
-  says(letters: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
-    let said = letters;
-    for (const { message } of letters.slice(0, 1)) this.coalition.learn(this.rules, message);
-    for (const { says } of this.#behaviours) if (says) said = said.flatMap((letter) => says(letter));
-    if (said !== letters && (said.length !== letters.length || said.some((one, at) => one !== letters[at]))) {
-      this.deeds++;
+  onSend(outbound: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
+    let outgoing = outbound;
+    for (const { message } of outbound.slice(0, 1)) this.coalition.learn(this.rules, message);
+    for (const { onSend: says } of this.#behaviours)
+      if (says) outgoing = outgoing.flatMap((envelope) => says(envelope));
+    if (
+      outgoing !== outbound &&
+      (outgoing.length !== outbound.length || outgoing.some((one, at) => one !== outbound[at]))
+    ) {
+      this.actions++;
     }
-    return said;
+    return outgoing;
   }
 
-  hears(message: ConsensusMessage) {
+  onReceive(message: ConsensusMessage) {
     this.coalition.learn(this.rules, message);
-    for (const { hears } of this.#behaviours) hears?.(message);
+    for (const { onReceive: hears } of this.#behaviours) hears?.(message);
   }
 
-  passes(message: ConsensusMessage): ConsensusMessage | null {
+  onForward(message: ConsensusMessage): ConsensusMessage | null {
     const passed = this.#behaviours.reduce<ConsensusMessage | null>(
-      (said, { passes }) => (said && passes ? passes(said) : said),
+      (outgoing, { onForward: passes }) => (outgoing && passes ? passes(outgoing) : outgoing),
       message,
     );
-    if (passed !== message) this.deeds++;
+    if (passed !== message) this.actions++;
     return passed;
   }
 
@@ -97,7 +101,7 @@ export class Liar implements Mask {
   /** Sends a message directly, bypassing the core and the other behaviours. */
   send(message: ConsensusMessage, to: readonly Uint8Array[]) {
     if (!this.node.up) return;
-    this.deeds++;
+    this.actions++;
     this.world.post(
       this.node,
       to.map((address) => ({ to: address, message })),
@@ -105,8 +109,8 @@ export class Liar implements Mask {
   }
 
   #act() {
-    this.world.after(this.chance.between(1, 2 * ACTS_EVERY_MS), () => {
-      if (this.node.up) for (const { acts } of this.#behaviours) acts?.();
+    this.world.after(this.random.between(1, 2 * TICK_MS), () => {
+      if (this.node.up) for (const { onTick: acts } of this.#behaviours) acts?.();
       this.#act();
     });
   }

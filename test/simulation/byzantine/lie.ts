@@ -19,21 +19,21 @@ export function lie(liar: Liar): Behaviour {
   // Each liar uses one method, because it gets no more requests after it is caught.
   const plants = liar.node.index % 2 === 0;
   return {
-    says(letter) {
-      const { message } = letter;
-      if (message.type !== MESSAGE_PROPOSE) return [letter];
+    onSend(outgoing) {
+      const { message } = outgoing;
+      if (message.type !== MESSAGE_PROPOSE) return [outgoing];
       if (view !== `${message.height}/${message.round}`) {
         view = `${message.height}/${message.round}`;
-        hoards = liar.chance.happens(0.7);
+        hoards = liar.random.happens(0.7);
       }
       if (hoards && message.step >= STEP_PRECOMMIT) return [];
-      if (message.step !== STEP_NEWROUND) return [letter];
+      if (message.step !== STEP_NEWROUND) return [outgoing];
       const { state } = liar.node;
-      if (!state || message.height !== state.height) return [letter];
-      const stale = liar.chance.happens(0.3) ? liar.coalition.stalest(message.height) : null;
+      if (!state || message.height !== state.height) return [outgoing];
+      const stale = liar.random.happens(0.3) ? liar.coalition.stalest(message.height) : null;
       const justify = stale && stale.qc.round < message.round ? stale.bytes : state.tip.commitQc;
-      if (justify === message.justify) return [letter];
-      return [{ to: letter.to, message: liar.node.forge({ ...message, justify }) }];
+      if (justify === message.justify) return [outgoing];
+      return [{ to: outgoing.to, message: liar.node.forge({ ...message, justify }) }];
     },
     claims: (height) => (plants ? height + CLAIMED : height),
     serves: (blocks, asked) => (plants ? planted(liar, asked) : miscertified(liar, blocks)),
@@ -41,11 +41,11 @@ export function lie(liar: Liar): Behaviour {
 }
 
 /** Gives half of the blocks another block's certificate. */
-function miscertified({ node, chance }: Liar, blocks: readonly SyncedBlock[]): SyncedBlock[] {
+function miscertified({ node, random }: Liar, blocks: readonly SyncedBlock[]): SyncedBlock[] {
   const first = node.disk.committed[0];
   return blocks.map(({ block, commitQc }) => ({
     block,
-    commitQc: first && chance.happens(0.5) ? first.commitQc : commitQc,
+    commitQc: first && random.happens(0.5) ? first.commitQc : commitQc,
   }));
 }
 

@@ -18,38 +18,38 @@ export class LockAttack {
   /** The number of attacks so far. */
   count = 0;
   readonly #world: World;
-  readonly #chance: RandomSource;
+  readonly #random: RandomSource;
   readonly #coalition: Coalition;
   /** The height kept open, and since when. */
   #open: { readonly height: bigint; readonly sinceMs: number } | null = null;
   /** The last height considered. Each is attacked at most once. */
   #seen = 0n;
 
-  constructor(world: World, chance: RandomSource, coalition: Coalition) {
+  constructor(world: World, random: RandomSource, coalition: Coalition) {
     this.#world = world;
-    this.#chance = chance;
+    this.#random = random;
     this.#coalition = coalition;
   }
 
   /** Returns the messages that get through. */
-  overhear(from: SimulatedNode, letters: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
-    const message = letters[0]?.message;
-    if (!message || message.type !== MESSAGE_PROPOSE || message.step < STEP_PREPARE) return letters;
+  filterSent(from: SimulatedNode, outbound: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
+    const message = outbound[0]?.message;
+    if (!message || message.type !== MESSAGE_PROPOSE || message.step < STEP_PREPARE) return outbound;
     const isMember = this.#coalition.has(from.options.address);
     if (this.#open) {
       const over = message.height > this.#open.height || this.#world.nowMs > this.#open.sinceMs + LONGEST_MS;
       if (!over && !isMember) return [];
       this.#open = null;
       this.#world.network.heal();
-      return letters;
+      return outbound;
     }
-    if (isMember || message.step !== STEP_COMMIT || message.height <= this.#seen) return letters;
-    if (!this.#coalition.isReady(message.height, message.round)) return letters;
+    if (isMember || message.step !== STEP_COMMIT || message.height <= this.#seen) return outbound;
+    if (!this.#coalition.isReady(message.height, message.round)) return outbound;
     this.#seen = message.height;
     this.count++;
     this.#open = { height: message.height, sinceMs: this.#world.nowMs };
     this.#world.after(FLIGHT_MS, () => this.#open && this.#world.isolate(from));
-    return this.#chance.sample(letters, this.#chance.between(1, letters.length + 1));
+    return this.#random.sample(outbound, this.#random.between(1, outbound.length + 1));
   }
 
   end() {

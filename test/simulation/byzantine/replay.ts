@@ -9,17 +9,17 @@ export function replay(liar: Liar): Behaviour {
   const kept: ConsensusMessage[] = [];
   const keep = (message: ConsensusMessage) => {
     if (kept.length < KEPT) kept.push(message);
-    else if (liar.chance.happens(0.2)) kept[liar.chance.between(0, KEPT)] = message;
+    else if (liar.random.happens(0.2)) kept[liar.random.between(0, KEPT)] = message;
   };
   return {
-    says(letter) {
-      keep(letter.message);
-      return [letter];
+    onSend(outgoing) {
+      keep(outgoing.message);
+      return [outgoing];
     },
-    hears: keep,
-    acts() {
+    onReceive: keep,
+    onTick() {
       for (let i = 0; i < 3 && kept.length > 0; i++) {
-        liar.send(liar.chance.pick(kept), liar.chance.sample(liar.others, 2));
+        liar.send(liar.random.pick(kept), liar.random.sample(liar.others, 2));
       }
     },
   };

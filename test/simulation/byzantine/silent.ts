@@ -5,14 +5,14 @@ export function silent(liar: Liar): Behaviour {
   let view = '';
   let mute = false;
   return {
-    says(letter) {
-      const { height, round } = letter.message;
-      const spoken = `${height}/${round}`;
-      if (spoken !== view) {
-        view = spoken;
-        mute = liar.chance.happens(0.5);
+    onSend(outgoing) {
+      const { height, round } = outgoing.message;
+      const viewKey = `${height}/${round}`;
+      if (viewKey !== view) {
+        view = viewKey;
+        mute = liar.random.happens(0.5);
       }
-      return mute ? [] : [letter];
+      return mute ? [] : [outgoing];
     },
   };
 }

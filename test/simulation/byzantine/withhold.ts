@@ -16,20 +16,20 @@ export function withhold(liar: Liar): Behaviour {
   let hoards = false;
   let stalls = false;
   return {
-    says(letter) {
-      const { type, step, height, round } = letter.message;
-      if (step === STEP_NEWROUND) return [letter];
+    onSend(outgoing) {
+      const { type, step, height, round } = outgoing.message;
+      if (step === STEP_NEWROUND) return [outgoing];
       if (view !== `${height}/${round}`) {
         view = `${height}/${round}`;
-        hoards = liar.chance.happens(0.3);
-        stalls = liar.chance.happens(0.5);
+        hoards = liar.random.happens(0.3);
+        stalls = liar.random.happens(0.5);
       }
       if (hoards && step >= STEP_PRECOMMIT) return [];
       if (stalls && type === MESSAGE_VOTE && step === STEP_COMMIT) return [];
-      const told = type === MESSAGE_VOTE ? 0.8 : step === STEP_DECIDE ? 0.3 : 0.7;
-      return liar.chance.happens(told) ? [letter] : [];
+      const share = type === MESSAGE_VOTE ? 0.8 : step === STEP_DECIDE ? 0.3 : 0.7;
+      return liar.random.happens(share) ? [outgoing] : [];
     },
-    passes: (message) => (liar.chance.happens(0.5) ? message : null),
-    serves: (blocks) => (liar.chance.happens(0.5) ? [...blocks] : []),
+    onForward: (message) => (liar.random.happens(0.5) ? message : null),
+    serves: (blocks) => (liar.random.happens(0.5) ? [...blocks] : []),
   };
 }

@@ -13,7 +13,7 @@ import { joins, leaves } from '../node/ledger.ts';
 import type { Crash, SimulatedMessage, SimulatedNode } from '../node/node.ts';
 import { drawLinks } from '../world/links.ts';
 import { RandomSource } from '../world/random-source.ts';
-import { CALM } from '../world/settings.ts';
+import { NO_FAULTS } from '../world/settings.ts';
 import type { World } from '../world/world.ts';
 import type { Fault, FaultCounts } from './faults.ts';
 
@@ -32,7 +32,7 @@ export class FaultInjector {
   readonly #siege: LockAttack | null;
   #over = false;
   /** The pending ambush: the next leader that proposes this step reaches only a few validators. */
-  #ambush: { readonly step: number; readonly chance: RandomSource; strike(leader: SimulatedNode): void } | null = null;
+  #ambush: { readonly step: number; readonly random: RandomSource; strike(leader: SimulatedNode): void } | null = null;
 
   constructor(world: World, seed: number, faults: ReadonlySet<Fault>, durationMs: number, coalition: Coalition) {
     this.world = world;
@@ -40,16 +40,16 @@ export class FaultInjector {
     this.#faults = faults;
     this.#endMs = durationMs;
     this.#density = RandomSource.of(seed, 'density').pick([0.2, 0.35, 0.5, 0.9]);
-    const chance = RandomSource.of(seed, 'siege');
-    const besieged = faults.has('siege') && coalition.members.length > 0 && chance.happens(0.6);
-    this.#siege = besieged ? new LockAttack(world, chance, coalition) : null;
+    const random = RandomSource.of(seed, 'siege');
+    const hasLockAttack = faults.has('siege') && coalition.members.length > 0 && random.happens(0.6);
+    this.#siege = hasLockAttack ? new LockAttack(world, random, coalition) : null;
     this.#weather();
     this.#partitions();
     this.#links();
     this.#validators();
     this.#machines();
     this.#mempool();
-    world.overhear = (node, letters) => this.#overhear(node, this.#siege?.overhear(node, letters) ?? letters);
+    world.filterSent = (node, outbound) => this.#overhear(node, this.#siege?.filterSent(node, outbound) ?? outbound);
   }
 
   get counts(): FaultCounts {
@@ -70,7 +70,7 @@ export class FaultInjector {
     this.#over = true;
     this.#ambush = null;
     this.#siege?.end();
-    this.world.network.weather = { ...CALM };
+    this.world.network.conditions = { ...NO_FAULTS };
     this.world.network.heal();
     for (const node of this.world.nodes) {
       node.slownessMs = 0;
@@ -79,42 +79,42 @@ export class FaultInjector {
   }
 
   #weather() {
-    const { weather } = this.world.network;
+    const { conditions } = this.world.network;
     const severity = (fault: Fault, most: number) => {
-      const chance = RandomSource.of(this.#seed, fault);
-      return this.#faults.has(fault) && chance.happens(this.#density) ? (chance.between(1, 101) / 100) * most : 0;
+      const random = RandomSource.of(this.#seed, fault);
+      return this.#faults.has(fault) && random.happens(this.#density) ? (random.between(1, 101) / 100) * most : 0;
     };
-    weather.loss = severity('loss', 0.25);
-    weather.duplication = severity('duplication', 0.2);
-    weather.lateness = severity('delay', 0.15);
-    weather.reordering = severity('reordering', 0.5);
-    weather.trouble = severity('trouble', 0.03);
-    if (weather.trouble > 0) this.#count('trouble');
+    conditions.loss = severity('loss', 0.25);
+    conditions.duplication = severity('duplication', 0.2);
+    conditions.lateness = severity('delay', 0.15);
+    conditions.reordering = severity('reordering', 0.5);
+    conditions.errorRate = severity('trouble', 0.03);
+    if (conditions.errorRate > 0) this.#count('trouble');
   }
 
   #partitions() {
     const { world } = this;
     const { nodes } = world;
-    this.#often('partition', [300, 2_500], (chance) => {
-      const what = chance.between(0, 6);
+    this.#often('partition', [300, 2_500], (random) => {
+      const what = random.between(0, 6);
       world.network.heal();
       if (what === 0 || what > 3) return;
       this.#count('partition');
       if (what === 1) {
-        const groups = new Map(nodes.map((node) => [node.index, chance.between(0, 2)]));
+        const groups = new Map(nodes.map((node) => [node.index, random.between(0, 2)]));
         world.network.split(nodes, ({ index }) => groups.get(index)!);
-      } else if (what === 2) world.isolate(chance.pick(nodes));
+      } else if (what === 2) world.isolate(random.pick(nodes));
       else {
         // Messages already sent still arrive.
         const { longestDelayMs } = world.network;
-        this.#lieInWait(chance, (leader) => world.after(longestDelayMs, () => !this.#over && world.isolate(leader)));
+        this.#lieInWait(random, (leader) => world.after(longestDelayMs, () => !this.#over && world.isolate(leader)));
       }
     });
-    this.#often('one-way', [300, 2_500], (chance) => {
-      if (chance.happens(0.5)) return world.network.heal();
-      const some = chance.sample(nodes, chance.between(1, 3));
-      const others = chance.sample(nodes, chance.between(1, nodes.length + 1));
-      const deaf = chance.happens(0.5);
+    this.#often('one-way', [300, 2_500], (random) => {
+      if (random.happens(0.5)) return world.network.heal();
+      const some = random.sample(nodes, random.between(1, 3));
+      const others = random.sample(nodes, random.between(1, nodes.length + 1));
+      const deaf = random.happens(0.5);
       this.#count('one-way');
       for (const one of some) {
         for (const other of others) if (one !== other) world.network.cut(deaf ? other : one, deaf ? one : other);
@@ -127,63 +127,63 @@ export class FaultInjector {
     const { world } = this;
     const core = stayingHonest(world);
     const others = world.nodes.filter((node) => !core.includes(node));
-    this.#often('links', [500, 5_000], (chance) => {
+    this.#often('links', [500, 5_000], (random) => {
       this.#count('links');
-      world.mesh.connect(world.nodes, drawLinks(chance, core, others));
+      world.mesh.connect(world.nodes, drawLinks(random, core, others));
     });
   }
 
   /** The worst moment for a leader to fail is after it has sent a certificate to only some validators. */
-  #lieInWait(chance: RandomSource, strike: (leader: SimulatedNode) => void) {
-    this.#ambush = { step: chance.between(STEP_PREPARE, STEP_DECIDE + 1), chance, strike };
+  #lieInWait(random: RandomSource, strike: (leader: SimulatedNode) => void) {
+    this.#ambush = { step: random.between(STEP_PREPARE, STEP_DECIDE + 1), random, strike };
   }
 
-  #overhear(leader: SimulatedNode, letters: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
+  #overhear(leader: SimulatedNode, outbound: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
     const ambush = this.#ambush;
-    const [first, second] = letters;
+    const [first, second] = outbound;
     // Only a broadcast counts. Resends go to one validator at a time.
-    if (!ambush || !first || !second || first.message.step !== ambush.step) return letters;
-    if (first.message.type !== MESSAGE_PROPOSE) return letters;
+    if (!ambush || !first || !second || first.message.step !== ambush.step) return outbound;
+    if (first.message.type !== MESSAGE_PROPOSE) return outbound;
     this.#ambush = null;
     ambush.strike(leader);
-    return ambush.chance.sample(letters, ambush.chance.between(0, letters.length));
+    return ambush.random.sample(outbound, ambush.random.between(0, outbound.length));
   }
 
   /** Honest keys join and leave the validator set. The Byzantine ones always stay below a third. */
   #validators() {
     const { world } = this;
     const changes = harmlessChanges(world);
-    this.#often('validators', [400, 2_500], (chance) => {
+    this.#often('validators', [400, 2_500], (random) => {
       if (changes.length === 0) return;
       this.#count('validators');
-      world.pool.push(chance.pick(changes));
+      world.pool.push(random.pick(changes));
     });
   }
 
   #machines() {
-    const ends = (chance: RandomSource, how: Crash) => {
+    const ends = (random: RandomSource, how: Crash) => {
       const end = (node: SimulatedNode) => {
         node.crash(how);
-        this.world.after(chance.between(10, chance.happens(0.5) ? 200 : 2_000), () => node.start());
+        this.world.after(random.between(10, random.happens(0.5) ? 200 : 2_000), () => node.start());
       };
-      if (chance.happens(0.5)) return this.#lieInWait(chance, end);
+      if (random.happens(0.5)) return this.#lieInWait(random, end);
       const { nodes } = this.world;
-      const some = chance.happens(0.25) ? nodes : chance.sample(nodes, chance.between(1, 3));
+      const some = random.happens(0.25) ? nodes : random.sample(nodes, random.between(1, 3));
       for (const node of some) end(node);
     };
-    this.#often('crash', [500, 4_000], (chance) => {
+    this.#often('crash', [500, 4_000], (random) => {
       this.#count('crash');
-      ends(chance, chance.happens(0.5) ? 'actor' : 'process');
+      ends(random, random.happens(0.5) ? 'actor' : 'process');
     });
-    this.#often('power', [800, 5_000], (chance) => {
+    this.#often('power', [800, 5_000], (random) => {
       this.#count('power');
-      ends(chance, 'power');
+      ends(random, 'power');
     });
-    this.#often('slow-disk', [500, 3_000], (chance) => {
+    this.#often('slow-disk', [500, 3_000], (random) => {
       this.#count('slow-disk');
-      const node = chance.pick(this.world.nodes);
-      node.slownessMs = chance.between(50, 800);
-      this.world.after(chance.between(500, 3_000), () => {
+      const node = random.pick(this.world.nodes);
+      node.slownessMs = random.between(50, 800);
+      this.world.after(random.between(500, 3_000), () => {
         node.slownessMs = 0;
       });
     });
@@ -191,9 +191,9 @@ export class FaultInjector {
 
   /** Not a fault: transactions shorten the wait for a block. */
   #mempool() {
-    const chance = RandomSource.of(this.#seed, 'mempool');
-    for (let atMs = FIRST_MS; atMs < this.#endMs; atMs += chance.between(300, 2_000)) {
-      const transactions = chance.between(0, 2);
+    const random = RandomSource.of(this.#seed, 'mempool');
+    for (let atMs = FIRST_MS; atMs < this.#endMs; atMs += random.between(300, 2_000)) {
+      const transactions = random.between(0, 2);
       this.world.after(atMs, () => {
         for (const node of this.world.nodes) node.input({ kind: 'mempool', transactions });
       });
@@ -201,10 +201,10 @@ export class FaultInjector {
   }
 
   /** Injects a fault repeatedly, at times from its own random stream. */
-  #often(fault: Fault, [leastMs, mostMs]: readonly [number, number], happen: (chance: RandomSource) => void) {
-    const chance = RandomSource.of(this.#seed, fault);
-    if (!this.#faults.has(fault) || !chance.happens(this.#density)) return;
-    for (let atMs = FIRST_MS + chance.between(0, mostMs); atMs < this.#endMs; atMs += chance.between(leastMs, mostMs)) {
+  #often(fault: Fault, [leastMs, mostMs]: readonly [number, number], happen: (random: RandomSource) => void) {
+    const random = RandomSource.of(this.#seed, fault);
+    if (!this.#faults.has(fault) || !random.happens(this.#density)) return;
+    for (let atMs = FIRST_MS + random.between(0, mostMs); atMs < this.#endMs; atMs += random.between(leastMs, mostMs)) {
       const at = RandomSource.of(this.#seed, `${fault} ${atMs}`);
       this.world.after(atMs, () => {
         this.world.trace.note(this.world.nowMs, '--', fault);

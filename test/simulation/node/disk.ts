@@ -59,7 +59,7 @@ export class Disk {
   readonly committed: Committed[] = [];
   readonly #staged = new Map<string, Stored>();
   /** The staged blocks that are only in memory. */
-  readonly #fleeting = new Set<string>();
+  readonly #volatile = new Set<string>();
   readonly #genesis: LedgerState;
   /** All possible validators, by ascending address. */
   readonly #keys: readonly Validator[];
@@ -151,7 +151,7 @@ export class Disk {
   stage(bytes: Uint8Array, isDecided = false) {
     const stored = read(bytes);
     const name = toHex(stored.hash);
-    if (isDecided && !this.#staged.has(name)) this.#fleeting.add(name);
+    if (isDecided && !this.#staged.has(name)) this.#volatile.add(name);
     this.#staged.set(name, stored);
   }
 
@@ -167,7 +167,7 @@ export class Disk {
     for (const [name, { block }] of this.#staged) {
       if (block.header.height > BigInt(this.committed.length)) continue;
       this.#staged.delete(name);
-      this.#fleeting.delete(name);
+      this.#volatile.delete(name);
     }
   }
 
@@ -225,8 +225,8 @@ export class Disk {
   interrupt(happened: () => boolean) {
     for (const change of this.#open) if (happened()) change();
     this.#open = [];
-    for (const name of this.#fleeting) this.#staged.delete(name);
-    this.#fleeting.clear();
+    for (const name of this.#volatile) this.#staged.delete(name);
+    this.#volatile.clear();
   }
 
   #stateAfter(hash: Uint8Array): LedgerState {

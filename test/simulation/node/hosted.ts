@@ -42,7 +42,7 @@ export class HostedValidator {
   /** Path of its signer's record. */
   readonly record: string;
   /** The messages that it has sent, in order. */
-  readonly said: ConsensusMessage[] = [];
+  readonly sent: ConsensusMessage[] = [];
   #network: Context<typeof p2pProtocol, unknown> | undefined;
   #probe: Context<typeof PROBE, unknown> | undefined;
 
@@ -90,7 +90,7 @@ export class HostedValidator {
   }
 
   /** Delivers messages of other validators, and processes their immediate effects. */
-  async hear(...messages: ConsensusMessage[]): Promise<void> {
+  async receive(...messages: ConsensusMessage[]): Promise<void> {
     for (const message of messages) {
       this.#network?.emit('consensusMessage', { from: message.address, message: encodeConsensusMessage(message) });
       await this.host.advance(1);
@@ -98,9 +98,9 @@ export class HostedValidator {
   }
 
   /** Advances virtual time until it has sent a matching message. @throws after `limitMs` */
-  async says(wanted: (message: ConsensusMessage) => boolean, limitMs: number): Promise<ConsensusMessage> {
+  async waitForSent(wanted: (message: ConsensusMessage) => boolean, limitMs: number): Promise<ConsensusMessage> {
     for (const endMs = this.host.clock.now() + limitMs; this.host.clock.now() < endMs; await this.host.advance(10)) {
-      const found = this.said.find(wanted);
+      const found = this.sent.find(wanted);
       if (found) return found;
     }
     throw new Error(`it did not say so within ${limitMs} ms of its time`);
@@ -180,8 +180,8 @@ export class HostedValidator {
   }
 
   #p2p() {
-    const heard = ({ message }: { message: Uint8Array }): void => {
-      this.said.push(decodeConsensusMessage(message.slice()));
+    const onSent = ({ message }: { message: Uint8Array }): void => {
+      this.sent.push(decodeConsensusMessage(message.slice()));
     };
     return defineActor({
       protocol: p2pProtocol,
@@ -191,12 +191,12 @@ export class HostedValidator {
         this.#network = context;
         return {
           tell: {
-            broadcast: heard,
-            broadcastByReference: heard,
+            broadcast: onSent,
+            broadcastByReference: onSent,
             verified: () => undefined,
             view: () => undefined,
-            send: heard,
-            remind: heard,
+            send: onSent,
+            remind: onSent,
             gossip: () => undefined,
             relay: () => undefined,
             followBlocks: () => undefined,

@@ -228,7 +228,7 @@ function hexOf(address: Uint8Array): string {
 }
 
 /** The checks that a node's shell makes before the core sees a message. */
-export class Door {
+export class MessageVerifier {
   readonly #keys: Keys;
   /** Results by message. All receivers get the same object. */
   readonly #known = new WeakMap<ConsensusMessage, boolean>();

@@ -66,14 +66,14 @@ export interface SimulatedMessage {
 }
 
 /** The fields that every message has. */
-type MessagePlace = Pick<ConsensusMessage, 'type' | 'height' | 'round' | 'step' | 'blockHash'>;
+type MessageHead = Pick<ConsensusMessage, 'type' | 'height' | 'round' | 'step' | 'blockHash'>;
 
 /** Hooks with which a Byzantine node alters what its core sends, receives and serves. */
-export interface Mask {
-  says(letters: readonly SimulatedMessage[]): readonly SimulatedMessage[];
-  hears(message: ConsensusMessage): void;
+export interface ByzantineHooks {
+  onSend(outbound: readonly SimulatedMessage[]): readonly SimulatedMessage[];
+  onReceive(message: ConsensusMessage): void;
   /** Replaces a message that the node forwards. Null drops it. */
-  passes(message: ConsensusMessage): ConsensusMessage | null;
+  onForward(message: ConsensusMessage): ConsensusMessage | null;
   /** @param height its real height */
   claims(height: bigint): bigint;
   serves(blocks: readonly SyncedBlock[], asked: BlockRange): SyncedBlock[];
@@ -92,13 +92,13 @@ export interface NodeEnvironment {
   readonly settings: WorldSettings;
   readonly headers: HeaderRules;
   /** The randomness of its own actors and crashes. */
-  readonly chance: RandomSource;
-  readonly trouble: number;
+  readonly random: RandomSource;
+  readonly errorRate: number;
   readonly intercept: (node: SimulatedNode, effect: Effect) => boolean;
   after(delayMs: number, run: () => void): void;
-  post(from: SimulatedNode, letters: readonly SimulatedMessage[]): void;
+  post(from: SimulatedNode, outbound: readonly SimulatedMessage[]): void;
   /** Forwards another validator's message to the peers that want it. */
-  relay(by: SimulatedNode, message: ConsensusMessage, from: Uint8Array): void;
+  forward(by: SimulatedNode, message: ConsensusMessage, from: Uint8Array): void;
   started(node: SimulatedNode): void;
   /** True if one of these validators signed it. */
   isAuthentic(validators: ValidatorSet, message: ConsensusMessage): boolean;
@@ -151,12 +151,12 @@ export class SimulatedNode {
   readonly options: NodeOptions;
   readonly index: number;
   readonly name: string;
-  readonly facts: CoreEvent[] = [];
+  readonly events: CoreEvent[] = [];
   readonly evidence: Evidence[] = [];
   /** The peers that it reported to p2p for provably false data. */
   readonly accused: Uint8Array[] = [];
   state: State | null = null;
-  mask: Mask | null = null;
+  hooks: ByzantineHooks | null = null;
   /** How much longer its disk takes to sync. */
   slownessMs = 0;
   crashes = 0;
@@ -213,9 +213,9 @@ export class SimulatedNode {
     if (how === 'actor') return;
     this.#process++;
     this.#busyUntilMs.clear();
-    const { chance } = this.#world;
-    this.disk.interrupt(() => chance.happens(0.5));
-    if (how === 'power') this.disk.record.lose(chance.happens(0.5));
+    const { random } = this.#world;
+    this.disk.interrupt(() => random.happens(0.5));
+    if (how === 'power') this.disk.record.lose(random.happens(0.5));
   }
 
   input(input: Input) {
@@ -228,13 +228,14 @@ export class SimulatedNode {
   receive(message: ConsensusMessage, from: Uint8Array) {
     if (!this.state || isStale(this.state, message)) return;
     const isForLeader = message.type === MESSAGE_VOTE && message.step !== STEP_COMMIT;
-    if (this.options.isOlderRelease && isForLeader && !this.state.view.leads && !this.state.relay.wanted.size) return;
-    const heard = equalBytes(message.address, from) ? message : { ...message, via: from };
-    if (isRedundant(this.state, heard, this.#nowMs())) return;
+    if (this.options.isOlderRelease && isForLeader && !this.state.view.leads && !this.state.forwarding.wanted.size)
+      return;
+    const received = equalBytes(message.address, from) ? message : { ...message, via: from };
+    if (isRedundant(this.state, received, this.#nowMs())) return;
     if (!this.#world.isAuthentic(votersAt(this.state, message.height), message)) return;
     this.#world.stepped(this, 'hears', message);
-    this.mask?.hears(message);
-    this.#take({ kind: 'message', message: heard });
+    this.hooks?.onReceive(message);
+    this.#take({ kind: 'message', message: received });
   }
 
   #take(input: Input) {
@@ -246,7 +247,7 @@ export class SimulatedNode {
   }
 
   /** Signs a message with this node's key, bypassing its signer. */
-  forge(content: MessagePlace & Partial<ConsensusMessage>): ConsensusMessage {
+  forge(content: MessageHead & Partial<ConsensusMessage>): ConsensusMessage {
     const message = { block: null, justify: null, proof: null, timeout: null, ...content, networkId: NETWORK_ID };
     return { ...message, address: this.options.address, signature: this.#world.sign(this, message) };
   }
@@ -265,7 +266,7 @@ export class SimulatedNode {
 
   #do(effect: Effect) {
     const world = this.#world;
-    const life = this.crashes;
+    const incarnation = this.crashes;
     switch (effect.kind) {
       case 'ask':
         this.#serve(effect.id, effect.ask);
@@ -274,16 +275,16 @@ export class SimulatedNode {
       case 'remind':
         if (this.options.broadcastsNewRound && effect.message.step === STEP_NEWROUND) {
           this.#do({ kind: 'broadcast', message: effect.message });
-        } else this.#say(effect.to.map((to) => ({ to, message: effect.message })));
+        } else this.#send(effect.to.map((to) => ({ to, message: effect.message })));
         return;
       case 'broadcast': {
         const others = world.keys.all.filter(({ address }) => !equalBytes(address, this.options.address));
-        this.#say(others.map(({ address }) => ({ to: address, message: effect.message })));
+        this.#send(others.map(({ address }) => ({ to: address, message: effect.message })));
         return;
       }
-      case 'relay': {
-        const message = this.mask ? this.mask.passes(effect.message) : effect.message;
-        if (message) world.relay(this, message, effect.from);
+      case 'forward': {
+        const message = this.hooks ? this.hooks.onForward(effect.message) : effect.message;
+        if (message) world.forward(this, message, effect.from);
         return;
       }
       case 'setTimer': {
@@ -291,7 +292,8 @@ export class SimulatedNode {
         this.#timers.set(timer, token);
         const delayMs = Math.ceil(effect.delayMs / (1 + (this.options.drift ?? 0)));
         world.after(delayMs, () => {
-          if (life === this.crashes && this.#timers.get(timer) === token) this.input({ kind: 'timer', timer, token });
+          if (incarnation === this.crashes && this.#timers.get(timer) === token)
+            this.input({ kind: 'timer', timer, token });
         });
         return;
       }
@@ -304,36 +306,36 @@ export class SimulatedNode {
       case 'accuse':
         this.accused.push(effect.address);
         return;
-      case 'fact':
-        this.facts.push(effect.fact);
+      case 'event':
+        this.events.push(effect.event);
         return;
       case 'fatal':
         throw new Error(`${this.name}: ${effect.code} ${effect.message}`);
     }
   }
 
-  #say(letters: readonly SimulatedMessage[]) {
-    this.#world.post(this, this.mask ? this.mask.says(letters) : letters);
+  #send(outbound: readonly SimulatedMessage[]) {
+    this.#world.post(this, this.hooks ? this.hooks.onSend(outbound) : outbound);
   }
 
   /** A service handles requests in order, and syncs before it responds. */
   #serve(id: number, ask: CoreRequest) {
     const world = this.#world;
-    const { chance } = world;
+    const { random } = world;
     const service = SERVICE[ask.kind];
-    const beginMs = Math.max(world.nowMs, this.#busyUntilMs.get(service) ?? 0) + chance.between(0, 8);
+    const beginMs = Math.max(world.nowMs, this.#busyUntilMs.get(service) ?? 0) + random.between(0, 8);
     // A commit takes longer than a signature, so the leader sends DECIDE while it commits.
     const [leastMs, mostMs] = ask.kind === 'commit' ? COMMIT_MS : SYNC_MS;
-    const syncMs = chance.between(leastMs, mostMs) + this.slownessMs;
+    const syncMs = random.between(leastMs, mostMs) + this.slownessMs;
     if (service !== 'network') this.#busyUntilMs.set(service, beginMs + syncMs);
-    const life = this.crashes;
+    const incarnation = this.crashes;
     const process = this.#process;
     const answer = (input: Input) => {
-      if (life === this.crashes && this.state && isRequestPending(this.state, id)) this.input(input);
+      if (incarnation === this.crashes && this.state && isRequestPending(this.state, id)) this.input(input);
     };
     world.after(beginMs - world.nowMs, () => {
       if (process !== this.#process) return;
-      if (chance.happens(world.trouble)) return answer(toFailureInput(id, new Error('the actor is in trouble')));
+      if (random.happens(world.errorRate)) return answer(toFailureInput(id, new Error('the actor is in trouble')));
       if (isPeerRequest(ask)) return world.fetch(this, { id, request: ask, respond: answer });
       const work = attempt(id, () => this.#begin(id, ask));
       if (!work.durable) return answer(work.finish());
@@ -429,7 +431,7 @@ export class SimulatedNode {
   /** The kernel eventually writes back unsynced data. */
   #syncLater() {
     const process = this.#process;
-    this.#world.after(this.#world.chance.between(100, 3_000), () => {
+    this.#world.after(this.#world.random.between(100, 3_000), () => {
       if (process === this.#process) this.disk.record.sync();
     });
   }

@@ -7,14 +7,14 @@ const TIP_BYTES = 49;
 /** The delay between nearby nodes. It is fixed, because a stream delivers in order. */
 const NEARBY_MS = 15;
 
-interface Surroundings {
+interface SyncEnvironment {
   readonly network: Network;
   readonly nodes: readonly SimulatedNode[];
   after(delayMs: number, run: () => void): void;
 }
 
 /** Announces a block to connected full nodes, and pushes it to those that chose this source. */
-export function announceBlock(world: Surroundings, server: SimulatedNode, height: bigint) {
+export function announceBlock(world: SyncEnvironment, server: SimulatedNode, height: bigint) {
   const { network } = world;
   const { address: from } = server.options;
   const { hash: blockHash, bytes, commitQc } = server.disk.committed[Number(height) - 1]!;
@@ -24,7 +24,7 @@ export function announceBlock(world: Surroundings, server: SimulatedNode, height
     if (!network.areConnected(server, follower) || !network.reaches(server, follower)) continue;
     const pushed =
       state.sync.source && equalBytes(state.sync.source.peer.address, from) ? [{ block: bytes, commitQc }] : [];
-    const [block] = server.mask && pushed.length > 0 ? server.mask.serves(pushed, { height, count: 1 }) : pushed;
+    const [block] = server.hooks && pushed.length > 0 ? server.hooks.serves(pushed, { height, count: 1 }) : pushed;
     const pushBytes = block ? block.block.length + block.commitQc.length : 0;
     const link = network.wideArea?.link(server.index, follower.index);
     for (const part of block ? [null, block] : [null]) {

@@ -49,7 +49,7 @@ export class Mesh {
   }
 
   /** The peers through which a node sends to an address that it is not connected to. */
-  waysTo(from: SimulatedNode, address: Uint8Array): SimulatedNode[] {
+  forwardersTo(from: SimulatedNode, address: Uint8Array): SimulatedNode[] {
     return selectForwarders(this.#neighbours.get(from) ?? [], toHex(address), false).map(({ node }) => node);
   }
 

@@ -1,6 +1,6 @@
 import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { RandomSource } from './random-source.ts';
-import { CALM, type NetworkConditions } from './settings.ts';
+import { type NetworkConditions, NO_FAULTS } from './settings.ts';
 import type { Timeline } from './timeline.ts';
 import { WideArea, type WideAreaProfile } from './wide-area.ts';
 
@@ -16,13 +16,13 @@ const NEARBY_MS = 30;
 
 /** The links between nodes. Each direction can be cut, and delivers in order unless a fault reorders it. */
 export class Network {
-  weather: NetworkConditions = { ...CALM };
+  conditions: NetworkConditions = { ...NO_FAULTS };
   /** What happened to messages so far. */
   readonly counts = { lost: 0, delayed: 0, duplicated: 0, reordered: 0, cut: 0 };
   /** Returns false to drop a message before it is sent. */
   filter: (from: End, to: End, message: ConsensusMessage) => boolean = () => true;
   readonly #timeline: Timeline;
-  readonly #chance: RandomSource;
+  readonly #random: RandomSource;
   /** When the last message on each link arrives. */
   readonly #busyMs = new Map<number, number>();
   readonly #cut = new Set<number>();
@@ -30,9 +30,9 @@ export class Network {
   #links: ReadonlySet<number> | null = null;
   #wideArea: WideArea | null = null;
 
-  constructor(timeline: Timeline, chance: RandomSource) {
+  constructor(timeline: Timeline, random: RandomSource) {
     this.#timeline = timeline;
-    this.#chance = chance;
+    this.#random = random;
   }
 
   /** Null if all nodes are near each other. */
@@ -52,16 +52,16 @@ export class Network {
 
   /** From now on only these are connected. */
   connect(links: readonly (readonly [End, End])[]) {
-    this.#links = new Set(links.flatMap(([one, other]) => [wayBetween(one, other), wayBetween(other, one)]));
+    this.#links = new Set(links.flatMap(([one, other]) => [linkKey(one, other), linkKey(other, one)]));
   }
 
   areConnected(one: End, other: End): boolean {
-    return this.#links === null || this.#links.has(wayBetween(one, other));
+    return this.#links === null || this.#links.has(linkKey(one, other));
   }
 
   /** One way only. */
   cut(from: End, to: End) {
-    this.#cut.add(wayBetween(from, to));
+    this.#cut.add(linkKey(from, to));
   }
 
   heal() {
@@ -77,17 +77,17 @@ export class Network {
   }
 
   reaches(from: End, to: End): boolean {
-    return this.#cut.size === 0 || !this.#cut.has(wayBetween(from, to));
+    return this.#cut.size === 0 || !this.#cut.has(linkKey(from, to));
   }
 
   /** True if a request and its answer get through. */
   serves(from: End, to: End): boolean {
-    return this.reaches(from, to) && this.reaches(to, from) && !this.#chance.happens(this.weather.loss);
+    return this.reaches(from, to) && this.reaches(to, from) && !this.#random.happens(this.conditions.loss);
   }
 
   carry(from: End, to: End, message: ConsensusMessage, deliver: () => void, bytes: number) {
     if (!this.filter(from, to, message)) return;
-    if (this.#chance.happens(this.weather.duplication)) {
+    if (this.#random.happens(this.conditions.duplication)) {
       this.counts.duplicated++;
       this.#carryOnce(from, to, deliver, bytes);
     }
@@ -95,39 +95,39 @@ export class Network {
   }
 
   #carryOnce(from: End, to: End, deliver: () => void, bytes: number) {
-    const { weather, counts } = this;
+    const { conditions: weather, counts } = this;
     if (!this.reaches(from, to)) {
       counts.cut++;
       return;
     }
-    if (this.#chance.happens(weather.loss)) {
+    if (this.#random.happens(weather.loss)) {
       counts.lost++;
       return;
     }
-    const flightMs = this.#wideArea?.link(from.index, to.index).transmit(bytes) ?? this.#chance.between(1, NEARBY_MS);
-    const arrivalMs = this.#arrivalMs(wayBetween(from, to), flightMs);
+    const flightMs = this.#wideArea?.link(from.index, to.index).transmit(bytes) ?? this.#random.between(1, NEARBY_MS);
+    const arrivalMs = this.#arrivalMs(linkKey(from, to), flightMs);
     this.#timeline.after(arrivalMs - this.#timeline.nowMs, () => {
       if (this.reaches(from, to)) deliver();
       else counts.cut++;
     });
   }
 
-  #arrivalMs(way: number, flightMs: number): number {
-    const { weather, counts } = this;
+  #arrivalMs(link: number, flightMs: number): number {
+    const { conditions: weather, counts } = this;
     const { nowMs } = this.#timeline;
-    if (this.#chance.happens(weather.reordering)) {
+    if (this.#random.happens(weather.reordering)) {
       counts.reordered++;
-      return nowMs + flightMs + this.#chance.between(0, 200);
+      return nowMs + flightMs + this.#random.between(0, 200);
     }
-    const late = this.#chance.happens(weather.lateness);
+    const late = this.#random.happens(weather.lateness);
     if (late) counts.delayed++;
-    const ownMs = nowMs + flightMs + (late ? this.#chance.between(50, 1_000) : 0);
-    const arrivalMs = Math.max(ownMs, this.#busyMs.get(way) ?? 0);
-    this.#busyMs.set(way, arrivalMs);
+    const ownMs = nowMs + flightMs + (late ? this.#random.between(50, 1_000) : 0);
+    const arrivalMs = Math.max(ownMs, this.#busyMs.get(link) ?? 0);
+    this.#busyMs.set(link, arrivalMs);
     return arrivalMs;
   }
 }
 
-function wayBetween(from: End, to: End): number {
+function linkKey(from: End, to: End): number {
   return from.index * NODES_MAX + to.index;
 }

@@ -77,7 +77,7 @@ export function populate(
     coalition.members.push(node);
     coalition.forges ||= role.includes('forge');
     const behaviours = role.map((name) => BEHAVIOURS[name]);
-    node.mask = new Liar(node, world, RandomSource.of(seed, `liar ${index}`), coalition, behaviours);
+    node.hooks = new Liar(node, world, RandomSource.of(seed, `liar ${index}`), coalition, behaviours);
     for (const name of role) addOne(counts, name);
   });
   return { coalition, counts };
@@ -89,10 +89,10 @@ function byzantineRoles(
   { all, validators }: Keys,
   faults: ReadonlySet<Fault>,
 ): Map<number, BehaviourName[] | 'twins'> {
-  const chance = RandomSource.of(seed, 'byzantine');
-  const most = chance.happens(0.5) ? validators.list.length : chance.between(0, validators.list.length);
+  const random = RandomSource.of(seed, 'byzantine');
+  const most = random.happens(0.5) ? validators.list.length : random.between(0, validators.list.length);
   const chosen: Validator[] = [];
-  for (const one of chance.sample(validators.list, validators.list.length)) {
+  for (const one of random.sample(validators.list, validators.list.length)) {
     if (chosen.length < most && !isAboveFaultThreshold(validators, powerOf(validators, [...chosen, one])))
       chosen.push(one);
   }
@@ -107,10 +107,10 @@ function byzantineRoles(
 
 /** One Byzantine key in five runs as twins. The others get one to four behaviours. */
 function rolesOf(seed: number, index: number): Fault[] {
-  const chance = RandomSource.of(seed, `role ${index}`);
-  if (chance.happens(0.2)) return ['twins'];
+  const random = RandomSource.of(seed, `role ${index}`);
+  if (random.happens(0.2)) return ['twins'];
   const names = Object.keys(BEHAVIOURS) as BehaviourName[];
-  const chosen = chance.sample(names, chance.between(1, 5));
+  const chosen = random.sample(names, random.between(1, 5));
   return names.filter((name) => chosen.includes(name) && isByzantine(name));
 }
 

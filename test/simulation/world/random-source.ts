@@ -11,7 +11,7 @@ export class RandomSource {
   /** A separate stream for each purpose of a seed, so that removing one fault leaves the others at the same times. */
   static of(seed: number, purpose: string): RandomSource {
     let mixed = BigInt(seed) << 32n;
-    for (const letter of purpose) mixed = (mixed * 31n + BigInt(letter.charCodeAt(0))) & ((1n << 64n) - 1n);
+    for (const character of purpose) mixed = (mixed * 31n + BigInt(character.charCodeAt(0))) & ((1n << 64n) - 1n);
     return new RandomSource(seededRandom(mixed));
   }
 

@@ -9,9 +9,9 @@ export interface NetworkConditions {
   /** A message overtakes those sent before it. */
   reordering: number;
   /** An actor responds with an unexpected error. */
-  trouble: number;
+  errorRate: number;
 }
 
-export const CALM: NetworkConditions = { loss: 0, duplication: 0, lateness: 0, reordering: 0, trouble: 0 };
+export const NO_FAULTS: NetworkConditions = { loss: 0, duplication: 0, lateness: 0, reordering: 0, errorRate: 0 };
 
 export type WorldSettings = typeof TEST_SETTINGS;

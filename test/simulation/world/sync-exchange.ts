@@ -4,7 +4,7 @@ import type { SimulatedNode, SyncExchange } from '../node/node.ts';
 import type { Network } from './network.ts';
 
 /** What an exchange needs of the world. */
-interface Surroundings {
+interface SyncEnvironment {
   readonly network: Network;
   readonly nowMs: number;
   after(delayMs: number, run: () => void): void;
@@ -19,7 +19,7 @@ const OVERHEAD_BYTES = 100;
  * @param server undefined if no such peer is running and connected
  */
 export function exchangeSync(
-  world: Surroundings,
+  world: SyncEnvironment,
   client: SimulatedNode,
   server: SimulatedNode | undefined,
   { id, request, respond }: SyncExchange,
@@ -46,7 +46,7 @@ export function exchangeSync(
   });
 }
 
-function responseOf({ disk, mask }: SimulatedNode, id: number, request: PeerRequest): Input {
+function responseOf({ disk, hooks: mask }: SimulatedNode, id: number, request: PeerRequest): Input {
   switch (request.kind) {
     case 'fetchBlock':
       return { kind: 'block', id, block: disk.find(request.blockHash) };

@@ -38,7 +38,7 @@ export class Trace {
     const ordered = [...this.#entries.slice(this.#next), ...this.#entries.slice(0, this.#next)];
     return ordered.slice(-count).map(({ atMs, who, what, message }) => {
       const time = ((atMs - GENESIS_MS) / 1_000).toFixed(3).padStart(8);
-      return `${time} ${who.padEnd(2)} ${what}${message ? ` ${inWords(message)}` : ''}`;
+      return `${time} ${who.padEnd(2)} ${what}${message ? ` ${formatMessage(message)}` : ''}`;
     });
   }
 
@@ -61,7 +61,7 @@ function word(bytes: Uint8Array): number {
 }
 
 /** Formats a message: `PREPARE vote 3/1 for 9fc2a0`. */
-function inWords({ type, height, round, step, blockHash }: ConsensusMessage): string {
+function formatMessage({ type, height, round, step, blockHash }: ConsensusMessage): string {
   const what = `${STEPS[step]} ${type === MESSAGE_VOTE ? 'vote' : 'proposal'} ${height}/${round}`;
   return blockHash ? `${what} for ${Buffer.from(blockHash.subarray(0, 3)).toString('hex')}` : what;
 }

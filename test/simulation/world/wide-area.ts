@@ -60,8 +60,8 @@ export class WideArea {
   }
 
   #draw(one: number, other: number): WideAreaLink {
-    const chance = RandomSource.of(this.#seed, `link ${one} ${other}`);
-    const within = ([least, most]: Range): number => chance.between(least, most + 1);
+    const random = RandomSource.of(this.#seed, `link ${one} ${other}`);
+    const within = ([least, most]: Range): number => random.between(least, most + 1);
     const { rttMs, kbitPerSecond } = this.profile;
     const delayMs = Math.ceil(within(rttMs) / 2);
     return new WideAreaLink(this.#timeline, delayMs, kbitPerSecond ? within(kbitPerSecond) : Number.POSITIVE_INFINITY);

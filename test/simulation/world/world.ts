@@ -15,7 +15,7 @@ import { InvariantError } from '../../../runtime/errors.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
 import { HeaderRules } from '../node/header-rules.ts';
-import { Door, type Keys, rulesWith } from '../node/keys.ts';
+import { type Keys, MessageVerifier, rulesWith } from '../node/keys.ts';
 import {
   type NodeEnvironment,
   type NodeOptions,
@@ -39,10 +39,10 @@ export class World implements NodeEnvironment {
   readonly keys: Keys;
   readonly settings: WorldSettings;
   readonly headers: HeaderRules;
-  readonly chance: RandomSource;
+  readonly random: RandomSource;
   readonly network: Network;
   readonly mesh: Mesh;
-  readonly judge: InvariantChecker;
+  readonly checker: InvariantChecker;
   readonly trace = new Trace();
   readonly nodes: SimulatedNode[] = [];
   /** Inputs that the cores processed. */
@@ -50,14 +50,16 @@ export class World implements NodeEnvironment {
   /** Consensus messages that were sent, counted once for each receiver. */
   readonly sent = { messages: 0, bytes: 0 };
   /** The probability that a twin misses a message sent to its key. */
-  twinDeafness = 0.4;
+  twinLoss = 0.4;
   /** Decides whether an effect happens; a test may crash nodes in it. */
   intercept: (node: SimulatedNode, effect: Effect) => boolean = () => true;
   /** Filters the messages that a node sends, before they reach the network. */
-  overhear: (node: SimulatedNode, letters: readonly SimulatedMessage[]) => readonly SimulatedMessage[] = (_, letters) =>
-    letters;
+  filterSent: (node: SimulatedNode, outbound: readonly SimulatedMessage[]) => readonly SimulatedMessage[] = (
+    _,
+    outbound,
+  ) => outbound;
   readonly #timeline = new Timeline();
-  readonly #door: Door;
+  readonly #verifier: MessageVerifier;
   /** The streams that have carried each proposal's block. */
   readonly #blockStreams = new WeakMap<ConsensusMessage, Set<string>>();
   readonly #receivers = new WeakMap<Uint8Array, readonly SimulatedNode[]>();
@@ -69,11 +71,11 @@ export class World implements NodeEnvironment {
 
   constructor(keys: Keys, random: Random, settings: Partial<WorldSettings> = {}, protocolVersion = LATEST_VERSION) {
     this.keys = keys;
-    this.chance = new RandomSource(random);
-    this.network = new Network(this.#timeline, this.chance);
+    this.random = new RandomSource(random);
+    this.network = new Network(this.#timeline, this.random);
     this.mesh = new Mesh(this.network);
-    this.judge = new InvariantChecker(keys.validators);
-    this.#door = new Door(keys);
+    this.checker = new InvariantChecker(keys.validators);
+    this.#verifier = new MessageVerifier(keys);
     this.headers = new HeaderRules(protocolVersion, keys);
     this.settings = { ...TEST_SETTINGS, beaconFrom: hasRule(protocolVersion, 'beacon') ? 1n : null, ...settings };
   }
@@ -82,8 +84,8 @@ export class World implements NodeEnvironment {
     return this.#timeline.nowMs;
   }
 
-  get trouble(): number {
-    return this.network.weather.trouble;
+  get errorRate(): number {
+    return this.network.conditions.errorRate;
   }
 
   get honest(): SimulatedNode[] {
@@ -92,10 +94,10 @@ export class World implements NodeEnvironment {
 
   /** Call before the first message. Nodes are named by address: a to z, then n27 and up. A twin of b is b'. */
   add(options: NodeOptions): SimulatedNode {
-    const place = this.keys.all.findIndex(({ address }) => equalBytes(address, options.address));
-    const letter = 'abcdefghijklmnopqrstuvwxyz'[place] ?? `n${place + 1}`;
+    const index = this.keys.all.findIndex(({ address }) => equalBytes(address, options.address));
+    const name = 'abcdefghijklmnopqrstuvwxyz'[index] ?? `n${index + 1}`;
     const twins = this.nodes.filter((node) => equalBytes(node.options.address, options.address));
-    const node = new SimulatedNode(this, options, this.nodes.length, letter + "'".repeat(twins.length));
+    const node = new SimulatedNode(this, options, this.nodes.length, name + "'".repeat(twins.length));
     this.nodes.push(node);
     return node;
   }
@@ -136,28 +138,29 @@ export class World implements NodeEnvironment {
     this.network.split(this.nodes, (node) => (nodes.includes(this.nodes[node.index]!) ? 1 : 0));
   }
 
-  post(from: SimulatedNode, letters: readonly SimulatedMessage[]) {
-    const heard = this.overhear(from, letters);
-    for (const { to: address, message } of heard) {
+  post(from: SimulatedNode, outbound: readonly SimulatedMessage[]) {
+    const sent = this.filterSent(from, outbound);
+    for (const { to: address, message } of sent) {
       const receivers = this.#receiversOf(address);
       const near = receivers.filter((to) => this.network.areConnected(from, to));
       for (const to of near) {
-        if (to === from || (receivers.length > 1 && this.chance.happens(this.twinDeafness))) continue;
+        if (to === from || (receivers.length > 1 && this.random.happens(this.twinLoss))) continue;
         this.#carry(from, to, message);
       }
       if (near.length > 0) continue;
-      const isTold = (one: SimulatedNode) =>
-        heard.some((letter) => letter.message === message && equalBytes(letter.to, one.options.address));
-      for (const way of this.mesh.waysTo(from, address)) if (!isTold(way)) this.#carry(from, way, message);
+      const isRecipient = (one: SimulatedNode) =>
+        sent.some((outgoing) => outgoing.message === message && equalBytes(outgoing.to, one.options.address));
+      for (const forwarder of this.mesh.forwardersTo(from, address))
+        if (!isRecipient(forwarder)) this.#carry(from, forwarder, message);
     }
   }
 
-  relay(by: SimulatedNode, message: ConsensusMessage, from: Uint8Array) {
+  forward(by: SimulatedNode, message: ConsensusMessage, from: Uint8Array) {
     for (const to of this.mesh.wanting(by, message.address, from)) this.#carry(by, to, message);
   }
 
   #carry(from: SimulatedNode, to: SimulatedNode, message: ConsensusMessage) {
-    const bytes = this.#hasCarriedBlock(from, to, message) ? OFFER_BYTES : this.#door.sizeOf(message);
+    const bytes = this.#hasCarriedBlock(from, to, message) ? OFFER_BYTES : this.#verifier.sizeOf(message);
     this.sent.messages++;
     this.sent.bytes += bytes;
     this.network.carry(from, to, message, () => to.receive(message, from.options.address), bytes);
@@ -183,18 +186,18 @@ export class World implements NodeEnvironment {
   }
 
   isAuthentic(validators: ValidatorSet, message: ConsensusMessage): boolean {
-    return this.#door.isAuthentic(validators, message);
+    return this.#verifier.isAuthentic(validators, message);
   }
 
   sign(node: SimulatedNode, view: SignedView): Uint8Array {
     const { address } = node.options;
     const signature = this.keys.sign(address, consensusSignBytes(view));
-    this.judge.made(address, view, signature);
+    this.checker.made(address, view, signature);
     return signature;
   }
 
   transactions(): Uint8Array[] {
-    const own = Array.from({ length: this.chance.between(0, 3) }, () => {
+    const own = Array.from({ length: this.random.between(0, 3) }, () => {
       const number = this.#transactions++;
       return Uint8Array.of(0, number >> 16, (number >> 8) & 255, number & 255);
     });
@@ -223,12 +226,12 @@ export class World implements NodeEnvironment {
   }
 
   released(node: SimulatedNode, request: SignRequest) {
-    this.judge.released(node, request);
+    this.checker.released(node, request);
   }
 
   committed(node: SimulatedNode, height: number) {
     this.trace.note(this.nowMs, node.name, `commits height ${height}`);
-    this.judge.committed(node, height);
+    this.checker.committed(node, height);
     announceBlock(this, node, BigInt(height));
   }
 

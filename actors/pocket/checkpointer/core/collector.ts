@@ -17,7 +17,7 @@ export const MAX_LATE_HEIGHTS = 128;
 const FIRST_REPAIR_MS = 1_000;
 const LAST_REPAIR_MS = 16_000;
 /** How long an incomplete height stays open outside the window. Clients need every set change's checkpoint. */
-const PATIENCE_MS = { change: 600_000, requested: 30_000 };
+const KEEP_OPEN_MS = { change: 600_000, requested: 30_000 };
 
 /** Why a height is opened. For a `peer` it is only signed, or two nodes could request it from each other forever. */
 export type Reason = 'recent' | 'wanted' | 'peer';
@@ -90,7 +90,7 @@ export class Collector {
   /** Sets the tip, and closes the heights below the window that are stored, expired or too many. */
   advance(tip: bigint, nowMs: number): Effect[] {
     this.#tip = tip;
-    const effects = this.#held.takeBelow(this.windowStart).map((held) => judged(held, 'dropped'));
+    const effects = this.#held.takeBelow(this.windowStart).map((held) => verdictOn(held, 'dropped'));
     const late = [...this.#open].filter(([height]) => height < this.windowStart);
     const waiting = late.filter(([, open]) => !open.isStored && nowMs < open.keepUntilMs);
     const kept = new Set(waiting.slice(-MAX_LATE_HEIGHTS).map(([height]) => height));
@@ -113,24 +113,24 @@ export class Collector {
         isStored,
         repairAtMs: Number.POSITIVE_INFINITY,
         repairDelayMs: FIRST_REPAIR_MS,
-        keepUntilMs: isChange && reason !== 'peer' ? nowMs + PATIENCE_MS.change : nowMs,
+        keepUntilMs: isChange && reason !== 'peer' ? nowMs + KEEP_OPEN_MS.change : nowMs,
       });
     }
     this.keep(height, reason, nowMs);
-    return this.#held.take(height).flatMap((held) => this.#judge(held));
+    return this.#held.take(height).flatMap((held) => this.#validate(held));
   }
 
   /** Applies a further reason to an open height. */
   keep(height: bigint, reason: Reason, nowMs: number): void {
     const open = this.#open.get(height)!;
-    if (reason !== 'recent') open.keepUntilMs = Math.max(open.keepUntilMs, nowMs + PATIENCE_MS.requested);
+    if (reason !== 'recent') open.keepUntilMs = Math.max(open.keepUntilMs, nowMs + KEEP_OPEN_MS.requested);
     if (reason !== 'peer') open.repairAtMs = Math.min(open.repairAtMs, nowMs + FIRST_REPAIR_MS);
   }
 
   /** Takes a vote from gossip, or this node's own. */
   receive(bytes: Uint8Array, source: Omit<Received, 'vote'>): Effect[] {
     const vote = nullIfInvalid(() => decodeCheckpointVote(bytes));
-    return vote === null ? [judged(source, 'invalid')] : this.#judge({ ...source, vote });
+    return vote === null ? [verdictOn(source, 'invalid')] : this.#validate({ ...source, vote });
   }
 
   /** Takes a peer's votes for a height. It stops at the first invalid one, which bounds the cost of a lie. */
@@ -139,7 +139,7 @@ export class Collector {
     const effects: Effect[] = [];
     for (const bytes of votes) {
       const vote = nullIfInvalid(() => decodeCheckpointVote(bytes));
-      const results = vote?.height === height ? this.#judge({ ...source, vote }) : [judged(source, 'invalid')];
+      const results = vote?.height === height ? this.#validate({ ...source, vote }) : [verdictOn(source, 'invalid')];
       effects.push(...results);
       if (results.some((effect) => effect.kind === 'judged' && effect.outcome === 'invalid')) break;
     }
@@ -156,22 +156,22 @@ export class Collector {
     return overdue.sort((a, b) => Number(a.tally.checkpoint.header.height - b.tally.checkpoint.header.height));
   }
 
-  #judge(received: Received): Effect[] {
+  #validate(received: Received): Effect[] {
     const { vote } = received;
     const open = this.#open.get(vote.height);
     if (open === undefined) {
       // This node may be lagging, so a vote far above its tip proves nothing.
       const isNear = vote.height >= this.windowStart && vote.height <= this.#tip + LOOKAHEAD;
-      return isNear && this.#held.add(received) ? [] : [judged(received, 'dropped')];
+      return isNear && this.#held.add(received) ? [] : [verdictOn(received, 'dropped')];
     }
     const result = open.tally.add(vote);
-    const effects = [judged(received, result)];
+    const effects = [verdictOn(received, result)];
     if (result === 'false') effects.push({ kind: 'report', vote });
     if (result === 'counted' && open.tally.isComplete) effects.push({ kind: 'store', open });
     return effects;
   }
 }
 
-function judged({ peerId, id }: Omit<Received, 'vote'>, outcome: Outcome): Effect {
+function verdictOn({ peerId, id }: Omit<Received, 'vote'>, outcome: Outcome): Effect {
   return { kind: 'judged', peerId, id, outcome, verdict: VERDICTS[outcome] };
 }

@@ -24,8 +24,8 @@ export async function submitFalseVote(
     const transaction = falseCheckpointTransaction(vote, config.networkId, tip() + BigInt(config.txWindowBlocks));
     const reply = await context.peer(utilityProtocol).ask('submit', { transactions: joinByteList([transaction]) });
     const { code, hash, message } = submitResults(reply)[0]!;
-    const facts = { validator: toHex(vote.address), height: vote.height, hash, code, answer: message };
-    log.warn(facts, 'submitted evidence of a false checkpoint');
+    const fields = { validator: toHex(vote.address), height: vote.height, hash, code, answer: message };
+    log.warn(fields, 'submitted evidence of a false checkpoint');
   };
   for (let attempt = 0; attempt < ATTEMPTS && !(await failures.attempt('report', submit)); attempt++) {
     await new Promise<void>((resolve) => clock.after(RETRY_MS, resolve));

@@ -128,7 +128,7 @@ export type Effect =
   | { kind: 'remind'; to: readonly Uint8Array[]; message: ConsensusMessage }
   | { kind: 'broadcast'; message: ConsensusMessage }
   /** Forwards another validator's message to the peers that cannot reach it, except to `from`. */
-  | { kind: 'relay'; message: ConsensusMessage; from: Uint8Array }
+  | { kind: 'forward'; message: ConsensusMessage; from: Uint8Array }
   /** A verified certificate that a NEWROUND can carry. Peers may refer to it instead of sending it again. */
   | { kind: 'verified'; certificate: Uint8Array }
   /** A peer served provably false data, and p2p may ban it. */
@@ -140,6 +140,6 @@ export type Effect =
   | { kind: 'recognize'; message: ConsensusMessage }
   /** Double-sign evidence to submit to the ledger. */
   | { kind: 'evidence'; evidence: Evidence }
-  | { kind: 'fact'; fact: CoreEvent }
+  | { kind: 'event'; event: CoreEvent }
   /** This node contradicts the chain. Continuing would only hide the problem. */
   | { kind: 'fatal'; code: string; message: string; data: Record<string, unknown> };

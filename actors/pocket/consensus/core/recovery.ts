@@ -22,15 +22,24 @@ type DerivedField =
   | 'due'
   | 'out';
 
+/** Fields that the journal stores under another key. */
+type RenamedField = 'verificationsBySender' | 'forwarding' | 'ownMessages' | 'lastSignedPosition';
+
 /** A block without its decoded form, which would nearly double the size of a checkpoint. */
 type BareBlock = Omit<KnownBlock, 'block'>;
 
 /** A checkpoint of the state, as plain data. The journal stores its field names, so they must not change. */
-export interface Checkpoint extends Omit<State, DerivedField | 'blocks' | 'view'> {
+export interface Checkpoint extends Omit<State, DerivedField | RenamedField | 'blocks' | 'view'> {
   /** The hash of the parent of the current height. */
   readonly tipHash: Uint8Array;
   readonly blocks: ReadonlyMap<string, BareBlock>;
-  readonly view: Omit<View, 'lead'> & { readonly lead: Omit<View['lead'], 'block'> & { block: BareBlock | null } };
+  readonly proofs: State['verificationsBySender'];
+  readonly relay: State['forwarding'];
+  readonly view: Omit<View, RenamedField | 'lead'> & {
+    readonly said: View['ownMessages'];
+    readonly place: View['lastSignedPosition'];
+    readonly lead: Omit<View['lead'], 'block'> & { block: BareBlock | null };
+  };
 }
 
 /** A journaled input. */
@@ -57,15 +66,16 @@ export type RecoveryFailure = 'other_tip' | 'diverged' | 'record_ahead';
 
 /** Takes a checkpoint. It shares objects with the state, so encode it before the next input. */
 export function takeCheckpoint(s: State): Checkpoint {
-  const { settings, rules, selfHex, voters, validators, isValidator, tip, verified, due, out, ...own } = s;
-  const { lead, ...view } = s.view;
+  const { settings, rules, selfHex, voters, validators, isValidator, tip, verified, due, out, ...journaled } = s;
+  const { verificationsBySender: proofs, forwarding, ...own } = journaled;
+  const { lead, ownMessages: said, lastSignedPosition: place, ...rest } = s.view;
   const blocks = new Map([...s.blocks].map(([key, block]) => [key, bare(block)]));
-  const led = lead.block && bare(lead.block);
+  const view = { ...rest, said, place, lead: { ...lead, block: lead.block && bare(lead.block) } };
   // Validator sets come from the tip, and everything derived from them is rebuilt.
   const sync = { ...s.sync, set: null, setHash: null, snapshot: null };
   // Only the set of authors to forward is kept. The record of already forwarded messages is not needed.
-  const relay = { ...newForwardingState(), wanted: s.relay.wanted };
-  return { ...own, relay, sync, tipHash: tip.blockHash, blocks, view: { ...view, lead: { ...lead, block: led } } };
+  const relay = { ...newForwardingState(), wanted: forwarding.wanted };
+  return { ...own, proofs, relay, sync, tipHash: tip.blockHash, blocks, view };
 }
 
 /**
@@ -106,12 +116,14 @@ function bare({ hash, bytes, executed }: KnownBlock): BareBlock {
 }
 
 function restored(start: Start, memory: Checkpoint): State {
-  const { tipHash: _, ...own } = memory;
+  const { tipHash: _, proofs: verificationsBySender, relay: forwarding, ...own } = memory;
+  const { said: ownMessages, place: lastSignedPosition, ...rest } = memory.view;
   const revived = (block: BareBlock): KnownBlock => ({ ...block, block: { header: verifiedHeader(block.bytes) } });
   const blocks = new Map([...memory.blocks].map(([key, block]) => [key, revived(block)]));
   const led = memory.view.lead.block;
   const lead = { ...memory.view.lead, block: led && (blocks.get(toHex(led.hash)) ?? revived(led)) };
-  return { ...initialState(start, memory.nowMs), ...own, blocks, view: { ...memory.view, lead } };
+  const view = { ...rest, ownMessages, lastSignedPosition, lead };
+  return { ...initialState(start, memory.nowMs), ...own, verificationsBySender, forwarding, blocks, view };
 }
 
 /** Returns false if the replay diverges from the recorded run or hits a fatal error. */
@@ -129,20 +141,20 @@ function replay(s: State, inputs: readonly JournaledInput[]): boolean {
  *   The signer is shown the missing message and stops signing.
  */
 function compare(s: State, record: SafetyRecord): 'ahead' | 'behind' | 'equal' {
-  const spoken = lastSaid(s);
+  const lastOwn = lastOwnMessage(s);
   const { round } = s.view;
   if (record.height > s.height || (record.height === s.height && record.round > round)) return 'ahead';
-  if (record.height < s.height) return spoken ? 'behind' : 'equal';
+  if (record.height < s.height) return lastOwn ? 'behind' : 'equal';
   if (!holds(s.prepareQc, record.prepareQc) || !holds(s.lockedQc, record.lockedQc)) return 'ahead';
-  if (record.round < round) return spoken ? 'behind' : 'equal';
+  if (record.round < round) return lastOwn ? 'behind' : 'equal';
   // The message was signed but the response was lost. A repeated request returns the same signature.
   if (record.step === findPendingRequest(s, 'sign')?.request.step) return 'equal';
-  const step = spoken?.step ?? 0;
+  const step = lastOwn?.step ?? 0;
   return record.step > step ? 'ahead' : record.step < step ? 'behind' : 'equal';
 }
 
-function lastSaid(s: State) {
-  return [...s.view.said.values()].findLast((message) => message !== null);
+function lastOwnMessage(s: State) {
+  return [...s.view.ownMessages.values()].findLast((message) => message !== null);
 }
 
 /** True if `own` is the recorded certificate or one of a later round. */
@@ -152,11 +164,11 @@ function holds(own: VerifiedQc | null, recorded: Uint8Array | null): boolean {
 }
 
 function recordBehind(s: State): Effect[] {
-  const message = lastSaid(s);
+  const message = lastOwnMessage(s);
   if (!message) return [];
   const { height, round, step } = message;
   return [
     { kind: 'recognize', message },
-    { kind: 'fact', fact: { fact: 'recordBehind', height, round, step } },
+    { kind: 'event', event: { fact: 'recordBehind', height, round, step } },
   ];
 }

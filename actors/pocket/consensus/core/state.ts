@@ -123,9 +123,9 @@ export interface View {
   /** The QCs that this validator built from `votes`, by step. */
   readonly certificates: Map<number, VerifiedQc>;
   /** This validator's messages by position (see `positionOf`). Null where the signer refused. */
-  readonly said: Map<number, ConsensusMessage | null>;
-  /** The highest position in `said`. Nothing is signed at a lower one. */
-  place: number;
+  readonly ownMessages: Map<number, ConsensusMessage | null>;
+  /** Invariant: the highest key of `ownMessages`. It never decreases within a view. */
+  lastSignedPosition: number;
   readonly lead: Lead;
 }
 
@@ -190,7 +190,7 @@ export interface State {
   /** The highest round that each validator has reached at this height. */
   readonly rounds: Map<string, number>;
   /** The number of recent messages with certificates or proofs, by sender. */
-  readonly proofs: Map<string, number>;
+  readonly verificationsBySender: Map<string, number>;
   /** Senders of forged certificates at this height. */
   readonly forgers: Set<string>;
   /** Validators to which the last DECIDE was resent since the last tick. */
@@ -219,7 +219,7 @@ export interface State {
   blockBudget: number | null;
   mempool: number;
   manual: boolean;
-  readonly relay: ForwardingState;
+  readonly forwarding: ForwardingState;
 }
 
 /** The wall-clock time, for comparison with block timestamps. */
@@ -236,8 +236,8 @@ export function emit(s: State, effect: Effect) {
   s.out.push(effect);
 }
 
-export function report(s: State, fact: CoreEvent) {
-  s.out.push({ kind: 'fact', fact });
+export function report(s: State, event: CoreEvent) {
+  s.out.push({ kind: 'event', event });
 }
 
 export function drop(s: State, reason: string) {
@@ -245,10 +245,10 @@ export function drop(s: State, reason: string) {
 }
 
 /** Sends a request through the shell. @returns the id that the response will carry */
-export function ask(s: State, question: CoreRequest): number {
+export function ask(s: State, request: CoreRequest): number {
   const id = s.nextNumber++;
-  s.asks.set(id, question);
-  emit(s, { kind: 'ask', id, ask: question });
+  s.asks.set(id, request);
+  emit(s, { kind: 'ask', id, ask: request });
   return id;
 }
 
@@ -256,8 +256,7 @@ export function findPendingRequest<K extends RequestKind>(
   s: State,
   kind: K,
 ): Extract<CoreRequest, { kind: K }> | undefined {
-  for (const question of s.asks.values())
-    if (question.kind === kind) return question as Extract<CoreRequest, { kind: K }>;
+  for (const request of s.asks.values()) if (request.kind === kind) return request as Extract<CoreRequest, { kind: K }>;
   return undefined;
 }
 
@@ -267,20 +266,20 @@ export function canRequest(s: State, kind: RequestKind): boolean {
 
 /** Cancels pending requests of these kinds. Their responses will be ignored. */
 export function cancelRequests(s: State, ...kinds: RequestKind[]) {
-  for (const [id, question] of s.asks) if (kinds.includes(question.kind)) s.asks.delete(id);
+  for (const [id, request] of s.asks) if (kinds.includes(request.kind)) s.asks.delete(id);
 }
 
 /** Cancels the requests that belong to the height just left. */
 export function cancelHeightRequests(s: State) {
-  for (const [id, question] of s.asks) if (!outlivesHeight(question)) s.asks.delete(id);
+  for (const [id, request] of s.asks) if (!outlivesHeight(request)) s.asks.delete(id);
   s.paused.clear();
 }
 
 /** Sync requests, snapshot restores and runs of fetched blocks continue across heights. */
-function outlivesHeight(question: CoreRequest): boolean {
-  if (question.kind === 'executeRun') return true;
-  if (question.kind === 'fetchBlock') return false;
-  return question.kind.startsWith('fetch') || question.kind.startsWith('restore');
+function outlivesHeight(request: CoreRequest): boolean {
+  if (request.kind === 'executeRun') return true;
+  if (request.kind === 'fetchBlock') return false;
+  return request.kind.startsWith('fetch') || request.kind.startsWith('restore');
 }
 
 export function setTimer(s: State, timer: TimerName, delayMs: number) {

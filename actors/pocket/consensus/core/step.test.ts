@@ -64,7 +64,7 @@ test('a second, conflicting proposal gets no vote and is reported', () => {
   const node = new Harness(replica!);
   node.take(prepare(block()), prepare(block({ timestamp_ms: BigInt(NOW_MS + 1) })));
   assert.equal(node.votes(STEP_PREPARE).length, 1);
-  assert.ok(node.facts.some(({ fact }) => fact === 'equivocation'));
+  assert.ok(node.events.some(({ fact }) => fact === 'equivocation'));
 });
 
 test('a later step may arrive before an earlier one: missing data is fetched before voting', () => {
@@ -96,7 +96,7 @@ test('messages for other rounds do not evict what a validator signed in the curr
   node.take(vote(other!, STEP_PREPARE, block().hash));
   for (let round = 1; round <= 40; round++) node.take(vote(other!, STEP_PREPARE, block().hash, round));
   node.take(vote(other!, STEP_PREPARE, GENESIS));
-  assert.ok(node.facts.some(({ fact }) => fact === 'equivocation'));
+  assert.ok(node.events.some(({ fact }) => fact === 'equivocation'));
 });
 
 const BAD_BLOCKS: [string, Partial<Block['header']>][] = [
@@ -260,7 +260,7 @@ test('a signer refusal only skips the message for that step', () => {
   node.take(prepare(block()));
   for (let i = 0; i < 3; i++) node.tick();
   assert.equal(node.votes(STEP_PREPARE).length, 0);
-  assert.equal(node.facts.filter(({ fact }) => fact === 'refused').length, 1);
+  assert.equal(node.events.filter(({ fact }) => fact === 'refused').length, 1);
 });
 
 test('any other failure is retried at the next tick', () => {
@@ -380,15 +380,15 @@ test('a validator that missed the last decision is sent it once per tick', () =>
   assert.equal(node.state.height, 2n);
   node.state.lastDecide = certified(STEP_DECIDE, proposed.hash);
   const late = [next, other!].map((from) => vote(from, STEP_PREPARE, proposed.hash));
-  const told = () => node.proposals(STEP_DECIDE).length;
+  const decideCount = () => node.proposals(STEP_DECIDE).length;
   for (let time = 0; time < 100; time++) node.take(...late);
-  assert.equal(told(), 2);
+  assert.equal(decideCount(), 2);
   node.tick();
   node.take(...late);
-  assert.equal(told(), 4);
+  assert.equal(decideCount(), 4);
   node.tick();
   node.take({ ...late[0]!, via: other! } as ReceivedMessage);
-  assert.equal(told(), 4, 'nobody who is not connected');
+  assert.equal(decideCount(), 4, 'nobody who is not connected');
 });
 
 test('a leader reminds silent validators at every tick, and immediately if the proposal may have been lost', () => {

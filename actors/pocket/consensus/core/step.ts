@@ -114,7 +114,7 @@ export function initialState(start: Start, nowMs: number): State {
     sync: newSync(height, nowMs, settings.history),
     source: 0,
     rounds: new Map(),
-    proofs: new Map(),
+    verificationsBySender: new Map(),
     forgers: new Set(),
     reminded: new Set(),
     buffer: new Map(),
@@ -130,7 +130,7 @@ export function initialState(start: Start, nowMs: number): State {
     blockBudget: null,
     mempool,
     manual,
-    relay: newForwardingState(),
+    forwarding: newForwardingState(),
   };
 }
 
@@ -165,7 +165,7 @@ function handle(s: State, input: Input) {
     case 'announcement':
       return onAnnouncement(s, input.from, input.announcement);
     case 'wanted':
-      s.relay.wanted = new Set(input.addresses.map(toHex));
+      s.forwarding.wanted = new Set(input.addresses.map(toHex));
       return;
     case 'distant':
       s.distant = new Set(input.addresses.map(toHex));
@@ -181,14 +181,14 @@ function handle(s: State, input: Input) {
   }
 }
 
-type Answer = Extract<Input, { id: number }>;
+type Response = Extract<Input, { id: number }>;
 
-function onResponse(s: State, input: Answer) {
-  const question = s.asks.get(input.id);
-  if (!question) return drop(s, 'late_answer');
+function onResponse(s: State, input: Response) {
+  const request = s.asks.get(input.id);
+  if (!request) return drop(s, 'late_answer');
   s.asks.delete(input.id);
-  if (isSyncRequest(question)) return onSyncResponse(s, question, input);
-  if (input.kind === 'failed') return onRequestFailed(s, question, input.code, input.message);
+  if (isSyncRequest(request)) return onSyncResponse(s, request, input);
+  if (input.kind === 'failed') return onRequestFailed(s, request, input.code, input.message);
   switch (input.kind) {
     case 'signed':
       return onSigned(s, input.signature);
@@ -198,15 +198,15 @@ function onResponse(s: State, input: Answer) {
     case 'proposed':
       return onBlockBuilt(s, input.block);
     case 'executed':
-      return onExecuted(s, question);
+      return onExecuted(s, request);
     case 'executedRun':
-      if (question.kind === 'executeRun') onRunExecuted(s, question.blocks, input.count);
+      if (request.kind === 'executeRun') onRunExecuted(s, request.blocks, input.count);
       return;
     case 'committed':
-      if (question.kind === 'commit') onCommitted(s, question.after, input);
+      if (request.kind === 'commit') onCommitted(s, request.after, input);
       return;
     case 'block':
-      if (question.kind === 'load' || question.kind === 'fetchBlock') onSearchResponse(s, question, input.block);
+      if (request.kind === 'load' || request.kind === 'fetchBlock') onSearchResponse(s, request, input.block);
       return;
     case 'tip':
       return onTipRead(s, input.tip);
@@ -214,17 +214,17 @@ function onResponse(s: State, input: Answer) {
   }
 }
 
-function onExecuted(s: State, question: CoreRequest) {
-  if (question.kind !== 'execute') return;
-  const found = getKnownBlock(s, question.blockHash);
+function onExecuted(s: State, request: CoreRequest) {
+  if (request.kind !== 'execute') return;
+  const found = getKnownBlock(s, request.blockHash);
   if (found) found.executed = true;
 }
 
-function onRequestFailed(s: State, question: CoreRequest, code: string, message: string) {
-  if (question.kind !== 'fetchBlock' || code !== 'PEER_UNREACHABLE') {
-    report(s, { fact: 'failed', ask: question.kind, code, message });
+function onRequestFailed(s: State, request: CoreRequest, code: string, message: string) {
+  if (request.kind !== 'fetchBlock' || code !== 'PEER_UNREACHABLE') {
+    report(s, { fact: 'failed', ask: request.kind, code, message });
   }
-  switch (question.kind) {
+  switch (request.kind) {
     case 'sign':
       return onSignFailed(s, code);
     case 'commit':
@@ -233,11 +233,11 @@ function onRequestFailed(s: State, question: CoreRequest, code: string, message:
       if (s.search) s.search.asked += 1;
       return nextSource(s);
     case 'execute':
-      if (code === 'BLOCK_INVALID') return onExecutionFailed(s, question.blockHash, message);
+      if (code === 'BLOCK_INVALID') return onExecutionFailed(s, request.blockHash, message);
       break;
     default:
   }
-  s.paused.add(question.kind);
+  s.paused.add(request.kind);
   if (code === 'PARENT_UNKNOWN' && canRequest(s, 'tip')) ask(s, { kind: 'tip' });
 }
 
@@ -254,7 +254,7 @@ function onRecovered(s: State) {
   const { view, height, nowMs } = s;
   report(s, { fact: 'view', height, round: view.round, leader: toHex(view.leader.address), cause: 'recovery' });
   report(s, { fact: 'step', step: view.step });
-  for (const [id, question] of s.asks) emit(s, { kind: 'ask', id, ask: question });
+  for (const [id, request] of s.asks) emit(s, { kind: 'ask', id, ask: request });
   for (const [timer, { setMs, delayMs }] of [...s.timers]) {
     setTimer(s, timer, Math.max(0, setMs + delayMs - nowMs));
   }
@@ -265,9 +265,9 @@ function onRecovered(s: State) {
 /** Nothing was sent for `resend_ms`: resends the last messages and retries failed requests. */
 function tick(s: State) {
   s.paused.clear();
-  s.proofs.clear();
+  s.verificationsBySender.clear();
   s.reminded.clear();
-  s.relay.passed.clear();
+  s.forwarding.passed.clear();
   if (s.search && s.search.asked >= blockSources(s).length) s.search = null;
   measureProgress(s);
   reportPruned(s);

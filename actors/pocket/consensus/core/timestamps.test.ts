@@ -10,8 +10,8 @@ import { reportTimestamp } from './timestamps.ts';
 const leader = leaderOf(set, 1n, 0).address;
 const replica = set.list.find(({ address }) => !equalBytes(address, leader))!.address;
 
-function timestampsOf({ facts }: Harness): number[] {
-  return facts.flatMap((event) => (event.fact === 'timestamp' ? [event.timestampMs] : []));
+function timestampsOf({ events }: Harness): number[] {
+  return events.flatMap((event) => (event.fact === 'timestamp' ? [event.timestampMs] : []));
 }
 
 /** Decides the first block. */
@@ -42,7 +42,7 @@ test("a validator's own blocks do not count", () => {
   const node = new Harness(leader);
   reportTimestamp(node.state, decodeBlock(block().bytes).header);
   assert.deepEqual(
-    node.state.out.filter((effect) => effect.kind === 'fact' && effect.fact.fact === 'timestamp'),
+    node.state.out.filter((effect) => effect.kind === 'event' && effect.event.fact === 'timestamp'),
     [],
   );
 });

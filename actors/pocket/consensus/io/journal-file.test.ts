@@ -6,27 +6,27 @@ import { after, test } from 'node:test';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { JournalFile } from './journal-file.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'potoroo-journal-file-'));
-after(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'potoroo-journal-file-'));
+after(() => rmSync(directory, { recursive: true }));
 
-const text = (name: string) => readFileSync(join(folder, name), 'latin1');
+const text = (name: string) => readFileSync(join(directory, name), 'latin1');
 const bytes = (content: string) => Buffer.from(content, 'latin1');
 
 test('appended data is written immediately, and a reopened journal reads it and appends after it', () => {
-  const first = JournalFile.open(join(folder, 'deep/er/journal'));
+  const first = JournalFile.open(join(directory, 'deep/er/journal'));
   first.append(bytes('one'));
   assert.equal(text('deep/er/journal'), 'one', 'before the file is closed');
-  const second = JournalFile.open(join(folder, 'deep/er/journal'));
+  const second = JournalFile.open(join(directory, 'deep/er/journal'));
   assert.equal(second.length, 3);
   assert.deepEqual(Buffer.from(second.read()), bytes('one'));
   second.append(bytes('two'));
   assert.equal(text('deep/er/journal'), 'onetwo');
-  assert.equal(statSync(join(folder, 'deep/er/journal')).mode & 0o777, 0o600);
+  assert.equal(statSync(join(directory, 'deep/er/journal')).mode & 0o777, 0o600);
   for (const file of [first, second]) file.close();
 });
 
 test('truncation removes the tail, and later appends follow the remaining data', () => {
-  const file = JournalFile.open(join(folder, 'cut'));
+  const file = JournalFile.open(join(directory, 'cut'));
   file.append(bytes('whole torn'));
   file.cut(5);
   file.append(bytes('again'));
@@ -36,17 +36,17 @@ test('truncation removes the tail, and later appends follow the remaining data',
 });
 
 test('a replaced file holds only the new content, and appends follow it', () => {
-  const file = JournalFile.open(join(folder, 'replaced'));
+  const file = JournalFile.open(join(directory, 'replaced'));
   file.append(bytes('a long former content'));
   file.replace(bytes('new'));
   file.append(bytes('er'));
   assert.equal(text('replaced'), 'newer');
-  assert.ok(!existsSync(join(folder, 'replaced.new')));
+  assert.ok(!existsSync(join(directory, 'replaced.new')));
   file.close();
 });
 
 test('a reset file holds only the new content', () => {
-  const file = JournalFile.open(join(folder, 'restarted'));
+  const file = JournalFile.open(join(directory, 'restarted'));
   file.append(bytes('a long former content'));
   file.restart(bytes('new'));
   assert.equal(text('restarted'), 'new');
@@ -55,9 +55,9 @@ test('a reset file holds only the new content', () => {
 });
 
 test('a crash during replacement preserves the old content, and the leftover file is overwritten', () => {
-  writeFileSync(join(folder, 'died'), 'former');
-  writeFileSync(join(folder, 'died.new'), 'half of the ne');
-  const file = JournalFile.open(join(folder, 'died'));
+  writeFileSync(join(directory, 'died'), 'former');
+  writeFileSync(join(directory, 'died.new'), 'half of the ne');
+  const file = JournalFile.open(join(directory, 'died'));
   assert.deepEqual(Buffer.from(file.read()), bytes('former'));
   file.replace(bytes('next'));
   assert.equal(text('died'), 'next');
@@ -65,8 +65,8 @@ test('a crash during replacement preserves the old content, and the leftover fil
 });
 
 test('an unusable path is reported with a suggested fix', () => {
-  writeFileSync(join(folder, 'a-file'), '');
-  const path = join(folder, 'a-file', 'journal');
+  writeFileSync(join(directory, 'a-file'), '');
+  const path = join(directory, 'a-file', 'journal');
   assert.throws(
     () => JournalFile.open(path),
     (error: unknown) => {
@@ -78,13 +78,13 @@ test('an unusable path is reported with a suggested fix', () => {
 });
 
 test('a failed replacement leaves the file unchanged', () => {
-  const file = JournalFile.open(join(folder, 'kept'));
+  const file = JournalFile.open(join(directory, 'kept'));
   file.append(bytes('kept'));
-  mkdirSync(join(folder, 'kept.new'));
+  mkdirSync(join(directory, 'kept.new'));
   assert.throws(() => file.replace(bytes('never')), { code: 'CONSENSUS_JOURNAL_IO' });
   file.append(bytes(' on'));
   assert.equal(text('kept'), 'kept on');
-  rmdirSync(join(folder, 'kept.new'));
+  rmdirSync(join(directory, 'kept.new'));
   file.replace(bytes('and replaced'));
   assert.equal(text('kept'), 'and replaced');
   file.close();

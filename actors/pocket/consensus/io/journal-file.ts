@@ -15,7 +15,7 @@ import { writeAll } from '../../../../runtime/files/write-all.ts';
 
 /** Only the owner of the home directory may read the journal. */
 const FILE_MODE = 0o600;
-const FOLDER_MODE = 0o700;
+const DIRECTORY_MODE = 0o700;
 
 /**
  * An append-only file that can also be replaced as a whole. Written data survives a process crash, including SIGKILL,
@@ -35,7 +35,7 @@ export class JournalFile {
   /** Opens the file, creating it and its directory if necessary. @throws CONSENSUS_JOURNAL_IO */
   static open(path: string): JournalFile {
     return guarded(path, () => {
-      mkdirSync(dirname(path), { recursive: true, mode: FOLDER_MODE });
+      mkdirSync(dirname(path), { recursive: true, mode: DIRECTORY_MODE });
       const fd = openSync(path, constants.O_RDWR | constants.O_CREAT, FILE_MODE);
       return new JournalFile(path, fd, fstatSync(fd).size);
     });

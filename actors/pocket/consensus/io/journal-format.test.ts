@@ -121,11 +121,11 @@ test('a bit flip at any offset ends the journal before the affected record', () 
   fc.assert(
     fc.property(journal, fc.nat(), fc.nat(7), (one, at, bit) => {
       const written = encode(one);
-      const place = at % written.length;
-      written[place]! ^= 1 << bit;
+      const offset = at % written.length;
+      written[offset]! ^= 1 << bit;
       const count = assertPrefix(written, one);
       assert.ok(count <= one.inputs.length, 'the record that was hit is gone');
-      assert.ok(scanRecords(written).whole <= place);
+      assert.ok(scanRecords(written).whole <= offset);
     }),
   );
 });

@@ -111,7 +111,7 @@ export class Journal {
    */
   follow(s: State): void {
     this.#attempt(() => {
-      if (!s.isValidator || s.catchup) return this.#rest();
+      if (!s.isValidator || s.catchup) return this.#suspend();
       if (this.#tipHash && equalBytes(this.#tipHash, s.tip.blockHash)) return;
       this.#tipHash = s.tip.blockHash;
       // Truncating in place is safe: nothing has been sent at this height that a crash could lose.
@@ -194,7 +194,7 @@ export class Journal {
   }
 
   /** Stops journaling until the next height. */
-  #rest() {
+  #suspend() {
     this.#sequence = 0;
     if (this.#file.length > 0) this.#file.cut(0);
     this.#options.metrics.active.set(0);
@@ -204,12 +204,16 @@ export class Journal {
   #discard(reason: Discarded, error?: unknown): null {
     const { metrics, log } = this.#options;
     metrics.discarded.inc({ reason });
-    const facts = { reason, bytes: this.#file.length, ...(error === undefined ? {} : { error: toErrorRecord(error) }) };
+    const fields = {
+      reason,
+      bytes: this.#file.length,
+      ...(error === undefined ? {} : { error: toErrorRecord(error) }),
+    };
     const text = 'discarded the consensus journal: a restart costs the current round';
     // This is normal if the actor stopped right after a commit.
-    if (reason === 'other_tip') log.info(facts, text);
-    else log.warn(facts, text);
-    this.#rest();
+    if (reason === 'other_tip') log.info(fields, text);
+    else log.warn(fields, text);
+    this.#suspend();
     return null;
   }
 

@@ -69,7 +69,7 @@ export class EffectRunner {
         return outbox.broadcast(driver.requireState(), effect.message);
       case 'verified':
         return outbox.shareCertificate(effect.certificate);
-      case 'relay':
+      case 'forward':
         p2p.tell('relay', {
           author: effect.message.address,
           from: effect.from,
@@ -97,10 +97,10 @@ export class EffectRunner {
       case 'recognize':
         void signerUpdates.recognize(effect.message);
         return;
-      case 'fact':
-        events.publish(effect.fact);
-        if (effect.fact.fact === 'pruned') p2p.tell('seekPeers', {});
-        return reporter.report(effect.fact);
+      case 'event':
+        events.publish(effect.event);
+        if (effect.event.fact === 'pruned') p2p.tell('seekPeers', {});
+        return reporter.report(effect.event);
       case 'fatal':
         context.log.fatal({ code: effect.code, ...effect.data }, effect.message);
         context.fail(new CodedError(effect.code, effect.message, effect.data));

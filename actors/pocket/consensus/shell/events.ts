@@ -24,13 +24,13 @@ export class EventPublisher {
     this.#subscribedUntilMs = this.#context.clock.monotonicMs() + STEP_SUBSCRIPTION_MS;
   }
 
-  publish(fact: CoreEvent): void {
-    if (fact.fact === 'step') this.#publishStep(fact.step);
-    if (fact.fact === 'view' || fact.fact === 'elected') {
-      const { height, round, leader } = fact;
+  publish(event: CoreEvent): void {
+    if (event.fact === 'step') this.#publishStep(event.step);
+    if (event.fact === 'view' || event.fact === 'elected') {
+      const { height, round, leader } = event;
       this.#context.emit('view', { height, round, leader });
     }
-    this.#spans?.record(fact);
+    this.#spans?.record(event);
   }
 
   #publishStep(step: number): void {

@@ -48,8 +48,8 @@ export class HealthMonitor {
   /** Only a validator needs to reach a quorum of validators. */
   checkQuorum(state: State | null): void {
     if (!state?.isValidator) return;
-    const facts = { peers: this.#reachability.connected.length, validators: state.validators.list.length };
-    this.#reporter.quorum(this.#reachability.hasQuorum(state.validators, state.settings.self), facts);
+    const fields = { peers: this.#reachability.connected.length, validators: state.validators.list.length };
+    this.#reporter.quorum(this.#reachability.hasQuorum(state.validators, state.settings.self), fields);
   }
 
   describe(state: State): ConsensusState {

@@ -19,20 +19,20 @@ export class HeightSpans {
     this.#networkId = networkId;
   }
 
-  record(fact: CoreEvent): void {
+  record(event: CoreEvent): void {
     const nowNs = this.#clock.monotonicNs();
-    if (fact.fact === 'view' && fact.height !== this.#height) {
-      this.#height = fact.height;
+    if (event.fact === 'view' && event.height !== this.#height) {
+      this.#height = event.height;
       this.#sinceNs = nowNs;
       this.#step = { name: '', sinceNs: nowNs };
     }
-    if (fact.fact === 'step') {
+    if (event.fact === 'step') {
       this.#noteStep();
-      this.#step = { name: PHASES[fact.step]!, sinceNs: nowNs };
+      this.#step = { name: PHASES[event.step]!, sinceNs: nowNs };
     }
-    if (fact.fact === 'committed' && fact.height === this.#height) {
+    if (event.fact === 'committed' && event.height === this.#height) {
       this.#noteStep();
-      const about = { height: Number(fact.height), round: fact.round, block: fact.blockHash };
+      const about = { height: Number(event.height), round: event.round, block: event.blockHash };
       this.#tracer.note({ trace: this.#trace, name: 'height', sinceNs: this.#sinceNs, isRoot: true, about });
       this.#step = { name: '', sinceNs: nowNs };
     }

@@ -8,35 +8,35 @@ import { Reachability } from './reachability.ts';
 /** One of five validators, connected with two others: one too few. */
 function withTwoPeers() {
   const clock = new VirtualClock();
-  const earshot = new Reachability(clock, 1_000);
-  earshot.connected = [member(2).address, member(3).address];
+  const reachability = new Reachability(clock, 1_000);
+  reachability.connected = [member(2).address, member(3).address];
   const validators = validatorSet([1, 2, 3, 4, 5].map(member));
   const hasQuorumAt = (nowMs: number) => {
     clock.moveTo(nowMs);
-    return earshot.hasQuorum(validators, member(1).address);
+    return reachability.hasQuorum(validators, member(1).address);
   };
-  return { earshot, hasQuorumAt };
+  return { earshot: reachability, hasQuorumAt };
 }
 
 test('a validator seen through forwarders is reachable until it has been silent for too long', () => {
-  const { earshot, hasQuorumAt } = withTwoPeers();
+  const { earshot: reachability, hasQuorumAt } = withTwoPeers();
   assert.equal(hasQuorumAt(0), false);
-  earshot.onForwardedMessage(member(4).address);
+  reachability.onForwardedMessage(member(4).address);
   assert.equal(hasQuorumAt(10_000), true);
   assert.equal(hasQuorumAt(10_001), false);
 });
 
 test('a new validator reports others as unreachable only after a grace period', () => {
-  const { earshot, hasQuorumAt } = withTwoPeers();
-  earshot.markFullNode();
+  const { earshot: reachability, hasQuorumAt } = withTwoPeers();
+  reachability.markFullNode();
   assert.equal(hasQuorumAt(10_000), true);
   assert.equal(hasQuorumAt(10_001), false);
 });
 
 test('a validator without a connection is reachable while it signs the blocks, and a connected one until it disconnects', () => {
-  const { earshot, hasQuorumAt } = withTwoPeers();
-  earshot.onDecided([1, 2, 3, 4].map(member));
+  const { earshot: reachability, hasQuorumAt } = withTwoPeers();
+  reachability.onDecided([1, 2, 3, 4].map(member));
   assert.equal(hasQuorumAt(5_000), true);
-  earshot.connected = [member(2).address];
+  reachability.connected = [member(2).address];
   assert.equal(hasQuorumAt(5_000), false);
 });

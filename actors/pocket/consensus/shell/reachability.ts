@@ -13,7 +13,7 @@ export class Reachability {
   readonly #clock: Clock;
   readonly #silentNs: bigint;
   /** When the last forwarded message arrived, by author. */
-  readonly #heardNs = new Map<string, bigint>();
+  readonly #receivedNs = new Map<string, bigint>();
   /** When this node was last seen outside the validator set. */
   #followedNs: bigint | null = null;
 
@@ -25,7 +25,7 @@ export class Reachability {
 
   /** Records a verified message that another peer forwarded. */
   onForwardedMessage(author: Uint8Array): void {
-    this.#heardNs.set(toHex(author), this.#clock.monotonicNs());
+    this.#receivedNs.set(toHex(author), this.#clock.monotonicNs());
   }
 
   /**
@@ -48,8 +48,8 @@ export class Reachability {
   hasQuorum(validators: ValidatorSet, self: Uint8Array): boolean {
     const sinceNs = this.#clock.monotonicNs() - this.#silentNs;
     if (this.#followedNs !== null && this.#followedNs >= sinceNs) return true;
-    for (const [author, atNs] of this.#heardNs) if (atNs < sinceNs) this.#heardNs.delete(author);
-    const here = [self, ...this.connected, ...[...this.#heardNs.keys()].map(fromHex)];
+    for (const [author, atNs] of this.#receivedNs) if (atNs < sinceNs) this.#receivedNs.delete(author);
+    const here = [self, ...this.connected, ...[...this.#receivedNs.keys()].map(fromHex)];
     return isQuorumOf(
       validators,
       here.map((address) => ({ address })),

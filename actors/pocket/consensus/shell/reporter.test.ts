@@ -49,24 +49,24 @@ test('no block for a minute, or for ten block intervals if that is longer, is re
 });
 
 test('a repeatedly failing request is logged once a minute', () => {
-  const { reporter, clock, said } = reporting();
+  const { reporter, clock, logged } = reporting();
   for (let tick = 0; tick < 240; tick++) {
     reporter.report({ fact: 'failed', ask: 'commit', code: '53100', message: 'no space left' });
     clock.moveTo(clock.now() + 500);
   }
   reporter.report({ fact: 'failed', ask: 'execute', code: '53100', message: 'no space left' });
-  assert.deepEqual(said, Array(3).fill('request failed'));
+  assert.deepEqual(logged, Array(3).fill('request failed'));
 });
 
 test('the log shows what a validator is waiting for, and that nothing arrives', () => {
-  const { reporter, clock, said } = reporting();
+  const { reporter, clock, logged } = reporting();
   for (const has of [false, false, true, true, false]) reporter.quorum(has, { peers: 1, validators: 4 });
   reporter.reportStall(1_000);
   clock.moveTo(61_500);
   reporter.reportStall(1_000);
   const waiting = 'waiting for validators: more than two thirds must be online to produce blocks';
-  const standstill = 'no new block for 61 s: run `potoroo status` to find the cause';
-  assert.deepEqual(said, [waiting, 'enough validators are online: block production resumes', waiting, standstill]);
+  const stallWarning = 'no new block for 61 s: run `potoroo status` to find the cause';
+  assert.deepEqual(logged, [waiting, 'enough validators are online: block production resumes', waiting, stallWarning]);
 });
 
 test('a node is reported as isolated one minute after it loses its last peer', () => {
@@ -110,18 +110,18 @@ test('per-peer metrics have bounded cardinality', async () => {
 
 function reporting() {
   const registry = new Registry();
-  const said: string[] = [];
-  const log = pino({}, { write: (line) => void said.push(JSON.parse(line).msg) });
+  const logged: string[] = [];
+  const log = pino({}, { write: (line) => void logged.push(JSON.parse(line).msg) });
   const clock = new VirtualClock();
   const reporter = new Reporter(consensusMetrics(registry), log, clock);
   const gauge = async (name: string) =>
     (await registry.getSingleMetric(`potoroo_consensus_${name}`)!.get()).values[0]!.value;
-  return { reporter, said, gauge, clock };
+  return { reporter, logged, gauge, clock };
 }
 
 test('an unavailable or permanently refusing signer is reported once, and stays flagged until it signs', async () => {
   for (const code of ['SIGNER_UNREACHABLE', 'SIGNER_RECORD_STALE', 'SIGN_BELOW_FLOOR']) {
-    const { reporter, said, gauge } = reporting();
+    const { reporter, logged, gauge } = reporting();
     assert.equal(await gauge('signs'), 1);
     reporter.recordSignerError(new CodedError(code, 'at height 1'));
     reporter.recordSignerError(new CodedError(code, 'at height 2'));
@@ -131,7 +131,7 @@ test('an unavailable or permanently refusing signer is reported once, and stays 
     reporter.clearSignerError();
     assert.equal(reporter.refusal, '');
     assert.equal(await gauge('signs'), 1);
-    assert.deepEqual(said, [
+    assert.deepEqual(logged, [
       'this validator cannot sign: at height 1',
       'synced with the network, but the signer cannot sign',
       'signer is responding again',
@@ -140,10 +140,10 @@ test('an unavailable or permanently refusing signer is reported once, and stays 
 });
 
 test('a safety rule that forbids one message, or an actor restart, does not count as a refusal to sign', async () => {
-  const { reporter, said, gauge } = reporting();
+  const { reporter, logged, gauge } = reporting();
   for (const code of ['SIGN_BEHIND', 'SIGN_CONFLICT', 'SIGN_LOCKED', 'ACTOR_RESTARTED'])
     reporter.recordSignerError(new CodedError(code, 'of a moment'));
   assert.equal(reporter.refusal, '');
   assert.equal(await gauge('signs'), 1);
-  assert.deepEqual(said, []);
+  assert.deepEqual(logged, []);
 });

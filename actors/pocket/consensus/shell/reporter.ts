@@ -81,8 +81,8 @@ export class Reporter {
   /** Seconds since the last block if the chain is stalled, otherwise 0. `interval_ms` is the longest block interval. */
   stalledSeconds(intervalMs: number): number {
     const passedSeconds = this.#secondsSince(this.#blockNs);
-    const patienceSeconds = Math.max(MIN_STALL_S, (STALL_BLOCKS * intervalMs) / 1_000);
-    return passedSeconds > patienceSeconds ? Math.floor(passedSeconds) : 0;
+    const stallSeconds = Math.max(MIN_STALL_S, (STALL_BLOCKS * intervalMs) / 1_000);
+    return passedSeconds > stallSeconds ? Math.floor(passedSeconds) : 0;
   }
 
   /** Seconds without a peer if the node is isolated, otherwise 0. */
@@ -98,17 +98,17 @@ export class Reporter {
   }
 
   /** Logs when the quorum is lost and when it is restored. */
-  quorum(has: boolean, facts: { peers: number; validators: number }) {
+  quorum(has: boolean, fields: { peers: number; validators: number }) {
     if (has === this.#reportQuorum) return;
     const text = 'waiting for validators: more than two thirds must be online to produce blocks';
-    if (has) this.#goesOn();
-    else if (this.#reportQuorum === null) this.#log.info(facts, text);
-    else this.#log.warn(facts, text);
+    if (has) this.#reportResumed();
+    else if (this.#reportQuorum === null) this.#log.info(fields, text);
+    else this.#log.warn(fields, text);
     this.#reportQuorum = has;
   }
 
   /** A quorum is reachable, directly or through forwarding. A block decided by vote also proves that. */
-  #goesOn() {
+  #reportResumed() {
     if (this.#reportQuorum === false) this.#log.info('enough validators are online: block production resumes');
     this.#reportQuorum = true;
   }
@@ -117,8 +117,8 @@ export class Reporter {
   reportStall(intervalMs: number) {
     const stalledSeconds = this.stalledSeconds(intervalMs);
     if (stalledSeconds === 0) return;
-    const facts = { seconds: stalledSeconds, peers: this.#aloneNs === null, quorum: this.#reportQuorum === true };
-    this.#log.warn(facts, `no new block for ${stalledSeconds} s: run \`potoroo status\` to find the cause`);
+    const fields = { seconds: stalledSeconds, peers: this.#aloneNs === null, quorum: this.#reportQuorum === true };
+    this.#log.warn(fields, `no new block for ${stalledSeconds} s: run \`potoroo status\` to find the cause`);
   }
 
   /** Clears the signer error after a signature or a reconnect. The next request shows whether it really signs. */
@@ -149,40 +149,40 @@ export class Reporter {
     });
   }
 
-  report(fact: CoreEvent) {
+  report(event: CoreEvent) {
     const { metrics } = this;
-    switch (fact.fact) {
+    switch (event.fact) {
       case 'view':
-        return this.#view(fact);
+        return this.#view(event);
       case 'elected':
-        return this.#log.debug(fact, 'leader changed to a better candidate');
+        return this.#log.debug(event, 'leader changed to a better candidate');
       case 'step':
-        return this.#step(fact.step);
+        return this.#step(event.step);
       case 'committed':
         this.#blockNs = this.#clock.monotonicNs();
-        if (!fact.synced) this.#goesOn();
-        metrics.blocks.inc({ how: fact.synced ? 'sync' : 'vote' });
-        return this.#log.debug(fact, 'block decided and committed');
+        if (!event.synced) this.#reportResumed();
+        metrics.blocks.inc({ how: event.synced ? 'sync' : 'vote' });
+        return this.#log.debug(event, 'block decided and committed');
       case 'timestamp':
-        return this.clockMonitor.observe(fact);
+        return this.clockMonitor.observe(event);
       case 'drop':
-        return metrics.dropped.inc({ reason: fact.reason });
+        return metrics.dropped.inc({ reason: event.reason });
       case 'timeout':
         metrics.timeouts.inc();
-        return this.#log.info(fact, 'view timed out');
+        return this.#log.info(event, 'view timed out');
       case 'behind':
-        return this.#log.debug(fact, 'node is missing decided blocks');
+        return this.#log.debug(event, 'node is missing decided blocks');
       case 'caughtUp':
-        return this.#log.debug(fact, 'node has all decided blocks');
+        return this.#log.debug(event, 'node has all decided blocks');
       case 'pruned':
-        return this.#pruned(fact);
+        return this.#pruned(event);
       case 'phase':
       case 'progress':
       case 'fetched':
       case 'snapshot':
-        return this.#sync(fact);
+        return this.#sync(event);
       default:
-        return this.#trouble(fact);
+        return this.#reportProblem(event);
     }
   }
 
@@ -191,13 +191,13 @@ export class Reporter {
     this.metrics.phase_seconds.observe({ phase }, this.#secondsSince(sinceNs));
   }
 
-  #view(fact: Extract<CoreEvent, { fact: 'view' }>) {
-    this.metrics.height.set(Number(fact.height));
-    this.metrics.round.set(fact.round);
-    this.metrics.views.inc({ cause: fact.cause });
+  #view(event: Extract<CoreEvent, { fact: 'view' }>) {
+    this.metrics.height.set(Number(event.height));
+    this.metrics.round.set(event.round);
+    this.metrics.views.inc({ cause: event.cause });
     // The duration of a phase in a failed round would only measure the timeout.
-    if (fact.cause !== 'height') this.#phase = null;
-    this.#log.debug(fact, 'view entered');
+    if (event.cause !== 'height') this.#phase = null;
+    this.#log.debug(event, 'view entered');
   }
 
   #step(step: number) {
@@ -207,24 +207,27 @@ export class Reporter {
     this.metrics.step.set(step);
   }
 
-  #sync(fact: Extract<CoreEvent, { fact: 'phase' | 'progress' | 'fetched' | 'snapshot' }>) {
+  #sync(event: Extract<CoreEvent, { fact: 'phase' | 'progress' | 'fetched' | 'snapshot' }>) {
     const { metrics } = this;
-    if (fact.fact === 'phase') {
-      for (const phase of SYNC_PHASES) metrics.syncPhase.set({ state: phase }, phase === fact.to ? 1 : 0);
-      metrics.syncing.set(fact.to === 'sync_mode' ? 1 : 0);
-      if (fact.to === 'pacemaker' && this.#refusal)
-        this.#log.warn({ ...fact, signer: this.refusal }, 'synced with the network, but the signer cannot sign');
-      else this.#log.info(fact, PHASE_TEXTS[fact.to]);
-    } else if (fact.fact === 'progress') {
-      const left = fact.eta_s === null ? 'remaining time unknown' : `${fact.eta_s} s remaining`;
-      this.#log.info(fact, `syncing: ${fact.height} of ${fact.target}, ${fact.rate_blocks_per_s} blocks/s, ${left}`);
-    } else if (fact.fact === 'fetched') {
-      const peer = toLabel(this.#countedPeers, fact.address);
-      metrics.syncRequests.inc({ peer, outcome: fact.outcome });
-      metrics.syncBlocks.inc({ peer }, fact.blocks);
+    if (event.fact === 'phase') {
+      for (const phase of SYNC_PHASES) metrics.syncPhase.set({ state: phase }, phase === event.to ? 1 : 0);
+      metrics.syncing.set(event.to === 'sync_mode' ? 1 : 0);
+      if (event.to === 'pacemaker' && this.#refusal)
+        this.#log.warn({ ...event, signer: this.refusal }, 'synced with the network, but the signer cannot sign');
+      else this.#log.info(event, PHASE_TEXTS[event.to]);
+    } else if (event.fact === 'progress') {
+      const left = event.eta_s === null ? 'remaining time unknown' : `${event.eta_s} s remaining`;
+      this.#log.info(
+        event,
+        `syncing: ${event.height} of ${event.target}, ${event.rate_blocks_per_s} blocks/s, ${left}`,
+      );
+    } else if (event.fact === 'fetched') {
+      const peer = toLabel(this.#countedPeers, event.address);
+      metrics.syncRequests.inc({ peer, outcome: event.outcome });
+      metrics.syncBlocks.inc({ peer }, event.blocks);
     } else {
-      metrics.snapshots.inc({ stage: fact.stage });
-      this.#log.info(fact, `snapshot of height ${fact.height}: ${fact.stage}`);
+      metrics.snapshots.inc({ stage: event.stage });
+      this.#log.info(event, `snapshot of height ${event.height}: ${event.stage}`);
     }
   }
 
@@ -234,8 +237,8 @@ export class Reporter {
     this.#log.error({ code, height, earliest }, `cannot sync block ${height}: ${CONSENSUS_ERRORS[code]}`);
   }
 
-  #trouble(
-    fact: Extract<
+  #reportProblem(
+    event: Extract<
       CoreEvent,
       {
         fact:
@@ -251,38 +254,38 @@ export class Reporter {
     >,
   ) {
     const { metrics } = this;
-    if (fact.fact === 'rejected') {
-      metrics.rejected.inc({ reason: fact.reason, proposer: toLabel(this.#countedProposers, fact.leader) });
-      this.#log.warn(fact, 'proposal rejected');
-    } else if (fact.fact === 'equivocation') {
+    if (event.fact === 'rejected') {
+      metrics.rejected.inc({ reason: event.reason, proposer: toLabel(this.#countedProposers, event.leader) });
+      this.#log.warn(event, 'proposal rejected');
+    } else if (event.fact === 'equivocation') {
       metrics.equivocations.inc();
-      this.#log.warn(fact, 'a validator double-signed: submitting the evidence');
-    } else if (fact.fact === 'ownKey') {
+      this.#log.warn(event, 'a validator double-signed: submitting the evidence');
+    } else if (event.fact === 'ownKey') {
       metrics.ownKey.inc();
       this.#log.error(
-        fact,
+        event,
         "another process is signing with this validator's key: stop one of the two before the stake is slashed",
       );
-    } else if (fact.fact === 'refused') {
-      metrics.refusals.inc({ code: fact.code });
+    } else if (event.fact === 'refused') {
+      metrics.refusals.inc({ code: event.code });
       // A persistent error was already logged by `recordSignerError`.
-      if (!isPersistent(fact.code)) this.#log.warn(fact, 'signer refused a message: this validator skips the step');
-    } else if (fact.fact === 'badPeer') {
-      metrics.badPeers.inc({ reason: fact.reason });
-      this.#log.warn(fact, 'peer did not serve the data it advertised: backing off');
-    } else if (fact.fact === 'recordBehind') {
+      if (!isPersistent(event.code)) this.#log.warn(event, 'signer refused a message: this validator skips the step');
+    } else if (event.fact === 'badPeer') {
+      metrics.badPeers.inc({ reason: event.reason });
+      this.#log.warn(event, 'peer did not serve the data it advertised: backing off');
+    } else if (event.fact === 'recordBehind') {
       metrics.staleRecords.inc();
       this.#log.error(
-        fact,
+        event,
         "the signer's record lacks a message that this validator sent, and the signer has been notified: check whether the record was restored from a backup or another node signs with this key",
       );
-    } else if (fact.fact === 'undecidable') {
-      this.#log.error(fact, 'cannot execute a block that the network has certified: the state of this node is wrong');
+    } else if (event.fact === 'undecidable') {
+      this.#log.error(event, 'cannot execute a block that the network has certified: the state of this node is wrong');
     } else {
-      metrics.failures.inc({ ask: fact.ask, code: fact.code });
+      metrics.failures.inc({ ask: event.ask, code: event.code });
       // The request is retried twice a second. Logging each failure could fill the disk.
-      if (!isPersistent(fact.code) && this.#mayRemind(`${fact.ask} ${fact.code}`))
-        this.#log.warn(fact, 'request failed');
+      if (!isPersistent(event.code) && this.#mayRemind(`${event.ask} ${event.code}`))
+        this.#log.warn(event, 'request failed');
     }
   }
 

@@ -44,19 +44,19 @@ const LAST_DELAY_MS = 1_000;
 /**
  * Retries a request with exponential backoff. Returns null once the response is no longer wanted, and throws on a
  * permanent failure.
- * @param passing the error codes to retry
+ * @param retriedCodes the error codes to retry
  */
 export async function retryWhileWanted<T>(
   clock: Clock,
   isWanted: () => boolean,
   once: () => Promise<T>,
-  passing = TRANSIENT_CODES,
+  retriedCodes = TRANSIENT_CODES,
 ): Promise<T | null> {
   for (let delayMs = FIRST_DELAY_MS; isWanted(); delayMs = Math.min(2 * delayMs, LAST_DELAY_MS)) {
     try {
       return await once();
     } catch (error) {
-      if (!passing.has(toErrorRecord(error).code)) throw error;
+      if (!retriedCodes.has(toErrorRecord(error).code)) throw error;
     }
     await new Promise<void>((resolve) => clock.after(delayMs, resolve));
   }
@@ -79,8 +79,8 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
       return { kind: 'signed', id, signature };
     }
     case 'prove': {
-      const { kind, ...place } = ask;
-      const { proof } = await peers.signer.ask(kind, place, { trace });
+      const { kind, ...draw } = ask;
+      const { proof } = await peers.signer.ask(kind, draw, { trace });
       return { kind: 'proved', id, proof };
     }
     case 'propose':
@@ -162,8 +162,12 @@ const CHANGES_PER_REQUEST = 32;
 async function fetchFrom({ p2p }: Peers, id: number, ask: PeerRequest): Promise<Input> {
   try {
     const request = requestOf(ask);
-    const patienceMs = 'timeoutMs' in ask ? ask.timeoutMs : BLOCK_TIMEOUT_MS;
-    const { response } = await p2p.ask('request', { to: ask.from, request: encodeSyncRequest(request), patienceMs });
+    const timeoutMs = 'timeoutMs' in ask ? ask.timeoutMs : BLOCK_TIMEOUT_MS;
+    const { response } = await p2p.ask('request', {
+      to: ask.from,
+      request: encodeSyncRequest(request),
+      patienceMs: timeoutMs,
+    });
     const answer = decodeSyncResponse(response);
     if (answer.kind === request.kind && answer.kind !== 'checkpoint') return { ...answer, id };
     return { kind: 'failed', id, code: 'PEER_PROTOCOL', message: 'the peer sent a response of the wrong type' };

@@ -226,9 +226,9 @@ export class Shell {
     this.#effects.cancelTimers();
     const { state, effects } = this.#driver.start({ self, tip, history, record, mempool: this.#mempoolSize ?? 0 });
     const { manual } = config.consensus;
-    const facts = { height: state.height, round: state.view.round, validator: state.selfHex, manual };
-    if (state.isValidator) log.info(facts, 'consensus started');
-    else log.warn(facts, 'this node is not in the validator set: it follows the chain without voting');
+    const fields = { height: state.height, round: state.view.round, validator: state.selfHex, manual };
+    if (state.isValidator) log.info(fields, 'consensus started');
+    else log.warn(fields, 'this node is not in the validator set: it follows the chain without voting');
     if (tip.height === 0n) log.info({ start_from: history.startFrom }, START_TEXTS[history.startFrom]);
     void this.#signerUpdates.lookBack(tip);
     this.#effects.run(effects);

@@ -29,16 +29,16 @@ function standIn(answers: Answers) {
   const peer = {
     fails: '',
     asked: 0,
-    ask: async (question: string, body: Body) => {
+    ask: async (request: string, body: Body) => {
       peer.asked++;
       if (peer.fails !== '') throw new CodedError(peer.fails, 'away');
-      return answers[question]!(body);
+      return answers[request]!(body);
     },
   };
   return peer;
 }
 
-function told() {
+function setUp() {
   const clock = new VirtualClock();
   const shown: number[] = [];
   const signer = standIn({
@@ -77,7 +77,7 @@ function told() {
 }
 
 test('a bounded number of the newest certificates is queued for an unavailable signer, and delivered in order', async () => {
-  const { news, signer, shown, pass } = told();
+  const { news, signer, shown, pass } = setUp();
   signer.fails = 'SIGNER_UNREACHABLE';
   for (let height = 1; height <= 1_000; height++) {
     news.witness(certificate(height));
@@ -94,7 +94,7 @@ test('a bounded number of the newest certificates is queued for an unavailable s
 });
 
 test('the last certificates of the chain are sent to the signer at startup, newest first', async () => {
-  const { news, persistence, shown, pass } = told();
+  const { news, persistence, shown, pass } = setUp();
   persistence.fails = 'DATABASE_UNREACHABLE';
   void news.lookBack({ height: 40n, commitQc: certificate(40) });
   await pass(5_000);
@@ -112,7 +112,7 @@ test('the last certificates of the chain are sent to the signer at startup, newe
 });
 
 test('a fresh safety record that cannot verify the tip certificate is not initialized from an older one', async () => {
-  const { news, signer, shown } = told();
+  const { news, signer, shown } = setUp();
   signer.fails = 'QC_UNKNOWN_SIGNER';
   await news.lookBack({ height: 40n, commitQc: certificate(40) });
   signer.fails = '';
@@ -120,7 +120,7 @@ test('a fresh safety record that cannot verify the tip certificate is not initia
 });
 
 test('validator set changes wait for an unavailable database, and are read once for all waiters', async () => {
-  const { news, signer, persistence, pass } = told();
+  const { news, signer, persistence, pass } = setUp();
   persistence.fails = 'DATABASE_UNREACHABLE';
   const first = news.follow();
   await pass(5_000);

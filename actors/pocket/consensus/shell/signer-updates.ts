@@ -39,7 +39,7 @@ export interface SignerUpdatesOptions {
  * the new set. Commit QCs let it detect that another process is signing with its key.
  */
 export class SignerUpdates {
-  readonly #parts: SignerUpdatesOptions;
+  readonly #options: SignerUpdatesOptions;
   /** The end of the queue of validator set changes. Each change is verified against the one before it. */
   #last: Promise<void> = Promise.resolve();
   /** A queued `follow` that has not started yet. It will send every change that exists by then. */
@@ -48,15 +48,15 @@ export class SignerUpdates {
   #isWitnessing = false;
   #refuses = false;
 
-  constructor(parts: SignerUpdatesOptions) {
-    this.#parts = parts;
+  constructor(options: SignerUpdatesOptions) {
+    this.#options = options;
   }
 
   /** Sends every validator set change that the signer has not seen yet. */
   follow(): Promise<void> {
-    this.#toFollow ??= this.#inTurn(async () => {
+    this.#toFollow ??= this.#enqueue(async () => {
       this.#toFollow = null;
-      const { signer, persistence } = this.#parts;
+      const { signer, persistence } = this.#options;
       let from = (await this.#ask(() => signer.ask('voters', {})))?.from;
       while (from !== undefined) {
         const at = from;
@@ -72,7 +72,7 @@ export class SignerUpdates {
 
   /** Like `follow`, without waiting for an unreachable signer. It refuses unknown sets, and the core retries. */
   async followBriefly(): Promise<void> {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     await Promise.race([this.follow(), new Promise<void>((resolve) => clock.after(FOLLOW_TIMEOUT_MS, resolve))]);
   }
 
@@ -99,7 +99,7 @@ export class SignerUpdates {
 
   /** The commit QCs of the blocks before a height, taken from the headers that follow them, in ascending order. */
   async #before(height: bigint): Promise<Uint8Array[]> {
-    const { persistence, log } = this.#parts;
+    const { persistence, log } = this.#options;
     const first = height > LOOKBACK_BLOCKS ? height - LOOKBACK_BLOCKS : 1n;
     const range = { from: first + 1n, count: Number(height - first) };
     try {
@@ -120,22 +120,22 @@ export class SignerUpdates {
   /** Sends a message of this validator that is missing from the signer's record. */
   async recognize(message: ConsensusMessage): Promise<void> {
     const { type, height, round, step, blockHash, justify, signature } = message;
-    const said = { type, height, round, step, blockHash, justify, signature };
-    await this.#judged(() => this.#parts.signer.ask('recognize', said));
+    const signed = { type, height, round, step, blockHash, justify, signature };
+    await this.#check(() => this.#options.signer.ask('recognize', signed));
   }
 
   #witness(qc: Uint8Array): Promise<boolean> {
-    return this.#judged(() => this.#parts.signer.ask('witness', { qc }));
+    return this.#check(() => this.#options.signer.ask('witness', { qc }));
   }
 
   /** @returns false if the signer did not process the request */
-  async #judged(show: () => Promise<{ ok: boolean }>): Promise<boolean> {
+  async #check(show: () => Promise<{ ok: boolean }>): Promise<boolean> {
     try {
       const answer = await this.#ask(show);
       if (answer?.ok === false) this.#noteRefusal();
       return answer !== null;
     } catch (error) {
-      const { log } = this.#parts;
+      const { log } = this.#options;
       log.warn({ error: toErrorRecord(error) }, 'signer failed to check a signature made with its key');
       return false;
     }
@@ -143,26 +143,26 @@ export class SignerUpdates {
 
   #noteRefusal(): void {
     if (!this.#refuses) {
-      this.#parts.log.error('signer has stopped signing: see its log and run `potoroo signer status`');
+      this.#options.log.error('signer has stopped signing: see its log and run `potoroo signer status`');
     }
     this.#refuses = true;
   }
 
   async #show({ header, commitQc, validators }: ShownHeader): Promise<void> {
-    const { signer } = this.#parts;
+    const { signer } = this.#options;
     const voters = validators.map(({ address, publicKey, power }) => ({ address, publicKey, power }));
     await this.#ask(() => signer.ask('trust', { header, commitQc, validators: voters }));
   }
 
   /** Runs tasks in order. A permanent failure is logged, and the signer then refuses certificates of the new set. */
-  #inTurn(work: () => Promise<void>): Promise<void> {
+  #enqueue(work: () => Promise<void>): Promise<void> {
     this.#last = this.#last.then(work).catch((error: unknown) => {
-      this.#parts.log.error({ error: toErrorRecord(error) }, UNFOLLOWED);
+      this.#options.log.error({ error: toErrorRecord(error) }, UNFOLLOWED);
     });
     return this.#last;
   }
 
   #ask<T>(once: () => Promise<T>): Promise<T | null> {
-    return retryWhileWanted(this.#parts.clock, () => this.#parts.isWanted(), once, UNAVAILABLE_CODES);
+    return retryWhileWanted(this.#options.clock, () => this.#options.isWanted(), once, UNAVAILABLE_CODES);
   }
 }

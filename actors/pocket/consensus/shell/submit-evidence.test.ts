@@ -43,7 +43,7 @@ async function asked(codes: string[], heights = 1_000): Promise<number> {
   const utility = { ask } as unknown as Peer<UtilityProtocol>;
   const persistence = { ask: async () => ({ params: [...genesis.params] }) } as unknown as Peer<PersistenceProtocol>;
   let ended = false;
-  const court = {
+  const context = {
     genesis,
     utility,
     persistence,
@@ -51,7 +51,7 @@ async function asked(codes: string[], heights = 1_000): Promise<number> {
     log: pino({ level: 'silent' }),
     isWanted: () => asks < heights,
   };
-  const done = submitEvidence(evidence, court).then(() => {
+  const done = submitEvidence(evidence, context).then(() => {
     ended = true;
   });
   while (!ended) {

@@ -27,27 +27,27 @@ export interface EvidenceContext {
 const RETRYABLE_CODES = new Set([...UNAVAILABLE_CODES, 'INTAKE_FULL', 'JOURNAL_FULL']);
 
 /** Submits evidence to the ledger, which pools and gossips it. Retries until the evidence expires. */
-export async function submitEvidence(evidence: Evidence, court: EvidenceContext): Promise<void> {
-  const { genesis, utility, clock, log } = court;
+export async function submitEvidence(evidence: Evidence, context: EvidenceContext): Promise<void> {
+  const { genesis, utility, clock, log } = context;
   const { height, round, step } = evidence.first;
-  const facts = { validator: toHex(evidence.address), height, round, step };
+  const fields = { validator: toHex(evidence.address), height, round, step };
   try {
-    const readParams = () => court.persistence.ask('params', { at: null });
+    const readParams = () => context.persistence.ask('params', { at: null });
     const tip = await retryWhileWanted(
       clock,
-      () => court.isWanted(height + BigInt(genesis.txWindowBlocks)),
+      () => context.isWanted(height + BigInt(genesis.txWindowBlocks)),
       readParams,
       RETRYABLE_CODES,
     );
     if (tip === null) return;
     const maxAgeBlocks = integerParam(new Map(tip.params), 'validator_max_evidence_age_in_blocks');
     const transaction = evidenceTransaction(evidence, genesis.networkId, maxAgeBlocks);
-    const isWanted = () => court.isWanted(height + maxAgeBlocks);
+    const isWanted = () => context.isWanted(height + maxAgeBlocks);
     const submit = () => utility.ask('submit', { transactions: joinByteList([transaction]) });
     const answer = await retryWhileWanted(clock, isWanted, submit, RETRYABLE_CODES);
     const result = answer && submitResults(answer)[0];
-    if (result) log.info({ ...facts, code: result.code, answer: result.message }, 'submitted double-sign evidence');
+    if (result) log.info({ ...fields, code: result.code, answer: result.message }, 'submitted double-sign evidence');
   } catch (error) {
-    log.error({ ...facts, error: toErrorRecord(error) }, 'failed to submit double-sign evidence');
+    log.error({ ...fields, error: toErrorRecord(error) }, 'failed to submit double-sign evidence');
   }
 }

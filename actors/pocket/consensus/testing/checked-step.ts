@@ -10,14 +10,17 @@ import { step } from '../core/step.ts';
 /** `step`, followed by the invariants of the whole state. A node checks only those of each single write. */
 export function checkedStep(s: State, input: Input, nowMs: number): Effect[] {
   const { tip, view, prepareQc, lockedQc, decided } = s;
-  const position = view.place;
+  const position = view.lastSignedPosition;
   const effects = step(s, input, nowMs);
   if (s.tip === tip) {
     invariant(roundOf(s.lockedQc) >= roundOf(lockedQc), 'only a newer lock replaces a lock');
     invariant(roundOf(s.prepareQc) >= roundOf(prepareQc), 'only a newer prepareQC replaces a prepareQC');
     invariant(decided === null || s.decided === decided, 'a decision is final');
   }
-  invariant(s.view !== view || view.place >= position, 'the signing position never decreases within a view');
+  invariant(
+    s.view !== view || view.lastSignedPosition >= position,
+    'the signing position never decreases within a view',
+  );
   checkCertificates(s);
   checkVotes(s, input);
   checkProgress(s);
@@ -40,7 +43,10 @@ function checkCertificates({ height, tip, view, prepareQc, lockedQc, decided }: 
 }
 
 function checkVotes({ view }: State, input: Input) {
-  invariant(view.place === Math.max(0, ...view.said.keys()), 'the signing position is that of the last own message');
+  invariant(
+    view.lastSignedPosition === Math.max(0, ...view.ownMessages.keys()),
+    'the signing position is that of the last own message',
+  );
   if (input.kind !== 'message') return;
   for (const tally of [view.newRounds, ...view.votes.values()]) {
     const counted = tally.filter(({ address }) => equalBytes(address, input.message.address));

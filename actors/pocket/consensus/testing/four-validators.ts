@@ -121,7 +121,7 @@ export function block(
 export class Harness {
   readonly state: State;
   readonly sent: ConsensusMessage[] = [];
-  readonly facts: CoreEvent[] = [];
+  readonly events: CoreEvent[] = [];
   readonly asks: CoreRequest[] = [];
   readonly accused: Uint8Array[] = [];
   readonly relayed: { message: ConsensusMessage; from: Uint8Array }[] = [];
@@ -177,15 +177,15 @@ export class Harness {
   }
 
   reasons(): string[] {
-    return this.facts.flatMap((one) => (one.fact === 'rejected' || one.fact === 'drop' ? [one.reason] : []));
+    return this.events.flatMap((one) => (one.fact === 'rejected' || one.fact === 'drop' ? [one.reason] : []));
   }
 
   #perform(effects: readonly Effect[]) {
     for (const effect of effects) {
-      if (effect.kind === 'fact') this.facts.push(effect.fact);
+      if (effect.kind === 'event') this.events.push(effect.event);
       else if (effect.kind === 'send' || effect.kind === 'remind' || effect.kind === 'broadcast')
         this.sent.push(effect.message);
-      else if (effect.kind === 'relay') this.relayed.push({ message: effect.message, from: effect.from });
+      else if (effect.kind === 'forward') this.relayed.push({ message: effect.message, from: effect.from });
       else if (effect.kind === 'accuse') this.accused.push(effect.address);
       else if (effect.kind === 'ask') this.#answer(effect.id, effect.ask);
     }

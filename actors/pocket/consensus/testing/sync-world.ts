@@ -133,7 +133,7 @@ export class SyncWorld {
   /** How far the core's clock was advanced. */
   aheadMs = 0;
   readonly state: State;
-  readonly facts: CoreEvent[] = [];
+  readonly events: CoreEvent[] = [];
   readonly accused = new Set<string>();
   readonly requests = new Map<string, number>();
   /** Commits that differ from the chain, and any other violations. */
@@ -241,11 +241,11 @@ export class SyncWorld {
   }
 
   badPeers(): Set<string> {
-    return new Set(this.facts.flatMap((one) => (one.fact === 'badPeer' ? [one.address] : [])));
+    return new Set(this.events.flatMap((one) => (one.fact === 'badPeer' ? [one.address] : [])));
   }
 
   phases(): string[] {
-    return this.facts.flatMap((one) => (one.fact === 'phase' ? [one.to] : []));
+    return this.events.flatMap((one) => (one.fact === 'phase' ? [one.to] : []));
   }
 
   #next(): number {
@@ -262,7 +262,7 @@ export class SyncWorld {
   }
 
   #do(effect: Effect) {
-    if (effect.kind === 'fact') this.facts.push(effect.fact);
+    if (effect.kind === 'event') this.events.push(effect.event);
     else if (effect.kind === 'accuse') this.accused.add(toHex(effect.address));
     else if (effect.kind === 'fatal') this.wrong.push(`${effect.code}: ${effect.message}`);
     else if (effect.kind === 'ask') this.#ask(effect.id, effect.ask);

@@ -5,7 +5,7 @@ export interface Forwarder {
 }
 
 /** Number of peers asked to forward a large message. */
-const MAX_WAYS = 3;
+const MAX_FORWARDERS = 3;
 
 /**
  * Chooses the peers that forward a message to a validator this node is not connected to. A small message goes to all,
@@ -17,5 +17,5 @@ export function selectForwarders<W extends Forwarder>(
   address: string,
   isLarge: boolean,
 ): readonly W[] {
-  return isLarge ? peers.filter(({ wants }) => !wants.has(address)).slice(0, MAX_WAYS) : peers;
+  return isLarge ? peers.filter(({ wants }) => !wants.has(address)).slice(0, MAX_FORWARDERS) : peers;
 }

@@ -10,28 +10,28 @@ const entry = (peerId: string, change: Partial<PeerEntry> = {}): PeerEntry => {
   const signed = { record: bytes, seq: 1n, certificate: bytes, expiresMs: 1 };
   return { peerId, ...signed, address: `of ${peerId}`, multiaddrs: [HOME], ...change };
 };
-const heard = (peer: PeerEntry, source: string, metMs = 0) => ({ entry: peer, dialable: [HOME], source, metMs });
+const learned = (peer: PeerEntry, source: string, metMs = 0) => ({ entry: peer, dialable: [HOME], source, metMs });
 
 describe('the peer book', () => {
   const book = (): PeerBook => new PeerBook((address) => address.startsWith('validator'));
 
   it('limits the entries learned from one peer, and never evicts a previously connected peer', () => {
     const peers = book();
-    for (let n = 0; n < 100; n++) peers.learn(heard(entry(`met ${n}`), `met ${n}`, 5), 0);
+    for (let n = 0; n < 100; n++) peers.learn(learned(entry(`met ${n}`), `met ${n}`, 5), 0);
     for (let liar = 0; liar < 20; liar++) {
-      for (let n = 0; n < 100; n++) peers.learn(heard(entry(`lie ${liar} ${n}`), `liar ${liar}`), 0);
+      for (let n = 0; n < 100; n++) peers.learn(learned(entry(`lie ${liar} ${n}`), `liar ${liar}`), 0);
     }
     assert.equal(peers.all.filter(({ metMs }) => metMs > 0).length, 100);
     assert.equal(peers.all.length, 256);
     assert.ok(peers.all.filter(({ source }) => source === 'liar 19').length <= 32);
-    peers.learn(heard(entry('a validator', { address: 'validator 1' }), 'liar 1'), 0);
+    peers.learn(learned(entry('a validator', { address: 'validator 1' }), 'liar 1'), 0);
     assert.ok(peers.isValidator('a validator'), 'who has proven to be one always has a place');
   });
 
   it('keeps the two peers with the newest certificates for each key', () => {
     const peers = book();
     for (const expiresMs of [3, 1, 2, 4]) {
-      peers.learn(heard(entry(`node ${expiresMs}`, { address: 'validator 1', expiresMs }), 'x'), 0);
+      peers.learn(learned(entry(`node ${expiresMs}`, { address: 'validator 1', expiresMs }), 'x'), 0);
     }
     assert.deepEqual(peers.all.map(({ entry }) => entry.peerId).sort(), ['node 3', 'node 4']);
   });
@@ -45,7 +45,7 @@ describe('the peer book', () => {
       ['validator 1', 'unknown'],
     ]) {
       const peers = book();
-      for (const [n, address] of order.entries()) peers.learn(heard(claim(address, { seq: BigInt(n) }), address), 0);
+      for (const [n, address] of order.entries()) peers.learn(learned(claim(address, { seq: BigInt(n) }), address), 0);
       assert.deepEqual(addresses(peers), ['validator 1']);
       assert.equal(peers.get('node')?.entry.seq, 1n, 'the newest record is kept');
     }
@@ -53,20 +53,20 @@ describe('the peer book', () => {
 
   it("keeps competing validators' claims until the node confirms one", () => {
     const peers = book();
-    peers.learn(heard(claim('validator 2', { seq: 9n, expiresMs: 99 }), 'liar'), 0);
-    peers.learn(heard(claim('validator 1'), 'honest'), 0);
+    peers.learn(learned(claim('validator 2', { seq: 9n, expiresMs: 99 }), 'liar'), 0);
+    peers.learn(learned(claim('validator 1'), 'honest'), 0);
     assert.deepEqual(addresses(peers), ['validator 1', 'validator 2']);
-    assert.ok(peers.learn(heard(claim('validator 1'), 'node', 5), 0));
+    assert.ok(peers.learn(learned(claim('validator 1'), 'node', 5), 0));
     assert.deepEqual(addresses(peers), ['validator 1']);
   });
 
   it('neither replaces, shares nor evicts a confirmed entry because of unconfirmed ones', () => {
     const peers = book();
-    peers.learn(heard(claim('validator 1'), 'node', 5), 0);
-    for (const address of ['unknown', 'validator 2']) peers.learn(heard(claim(address, { seq: 9n }), 'liar'), 0);
+    peers.learn(learned(claim('validator 1'), 'node', 5), 0);
+    for (const address of ['unknown', 'validator 2']) peers.learn(learned(claim(address, { seq: 9n }), 'liar'), 0);
     for (const expiresMs of [7, 8, 9]) {
-      peers.learn(heard(entry(`other ${expiresMs}`, { address: 'validator 1', expiresMs }), 'liar'), 0);
-      peers.learn(heard(entry(`decoy ${expiresMs}`, { address: 'validator 2', expiresMs }), 'liar'), 0);
+      peers.learn(learned(entry(`other ${expiresMs}`, { address: 'validator 1', expiresMs }), 'liar'), 0);
+      peers.learn(learned(entry(`decoy ${expiresMs}`, { address: 'validator 2', expiresMs }), 'liar'), 0);
     }
     assert.deepEqual(
       peers.listShareable(6).map(({ entry }) => [entry.peerId, entry.address]),
@@ -76,15 +76,15 @@ describe('the peer book', () => {
 
   it('keeps the two most recently connected nodes of one key', () => {
     const peers = book();
-    peers.learn(heard(entry('node 3', { address: 'validator 1' }), 'x'), 0);
-    for (const n of [1, 2, 3, 4]) peers.learn(heard(entry(`node ${n}`, { address: 'validator 1' }), 'x', n), 0);
+    peers.learn(learned(entry('node 3', { address: 'validator 1' }), 'x'), 0);
+    for (const n of [1, 2, 3, 4]) peers.learn(learned(entry(`node ${n}`, { address: 'validator 1' }), 'x', n), 0);
     assert.deepEqual(peers.all.map(({ entry }) => entry.peerId).sort(), ['node 3', 'node 4']);
   });
 
   it('shares only recently connected peers, and forgets those that never respond', () => {
     const peers = book();
-    peers.learn(heard(entry('met'), 'met', 1_000), 0);
-    peers.learn(heard(entry('rumour'), 'met'), 0);
+    peers.learn(learned(entry('met'), 'met', 1_000), 0);
+    peers.learn(learned(entry('rumour'), 'met'), 0);
     assert.deepEqual(
       peers.listShareable(2_000).map(({ entry }) => entry.peerId),
       ['met'],

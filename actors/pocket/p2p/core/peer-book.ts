@@ -101,7 +101,7 @@ export class PeerBook {
     // A second unconfirmed claim is worth keeping only if it gives a validator to dial.
     if (metMs === 0 && rivals.length > 0 && !this.#isValidator(entry.address)) return hasMoved;
     if (latest.dialable.length === 0 || !this.#makeRoom(report)) return hasMoved;
-    for (const rival of rivals) if (this.#isHearsay(rival)) this.#entries.delete(rival);
+    for (const rival of rivals) if (this.#isUnconfirmed(rival)) this.#entries.delete(rival);
     const added = { ...report, failures: 0, nextMs };
     updateRecord(added, latest, nextMs);
     this.#entries.add(added);
@@ -140,7 +140,7 @@ export class PeerBook {
   }
 
   /** True for an entry that neither its peer nor a validator vouches for. */
-  #isHearsay({ entry, metMs }: KnownPeer): boolean {
+  #isUnconfirmed({ entry, metMs }: KnownPeer): boolean {
     return metMs === 0 && !this.#isValidator(entry.address);
   }
 
@@ -149,7 +149,7 @@ export class PeerBook {
     const isValidator = this.#isValidator(entry.address);
     if (metMs > 0) this.#trimConfirmed(entry.address, MAX_PER_ADDRESS - 1);
     else {
-      const fromSource = this.all.filter((peer) => peer.source === source && this.#isHearsay(peer));
+      const fromSource = this.all.filter((peer) => peer.source === source && this.#isUnconfirmed(peer));
       if (!isValidator && fromSource.length >= MAX_PER_SOURCE) return false;
       const sameKey = this.all.filter((peer) => peer.entry.address === entry.address && peer.metMs === 0);
       if (sameKey.length >= MAX_PER_ADDRESS) {

@@ -3,22 +3,22 @@ import { it } from 'node:test';
 import { MAX_RULES, NO_RULES, type PeerRules, peerRulesSchema, withAdded, withBan, withRemoved } from './peer-rules.ts';
 
 const validator = (index: number): string => String(index).padStart(40, '0');
-const place = (index: number): string => `/ip4/127.0.0.1/tcp/${index + 1}`;
+const addressAt = (index: number): string => `/ip4/127.0.0.1/tcp/${index + 1}`;
 
 it('the peer rules are bounded, and expired bans make room', () => {
   const indexes = Array.from({ length: MAX_RULES }, (_, index) => index);
   const bans = indexes.map((index) => ({ peer: validator(index), until: new Date(1_000).toISOString() }));
-  const full: PeerRules = peerRulesSchema.parse({ version: 1, added: indexes.map(place), bans });
-  assert.throws(() => withAdded(full, place(MAX_RULES), []), { code: 'PEER_RULES_FULL' });
+  const full: PeerRules = peerRulesSchema.parse({ version: 1, added: indexes.map(addressAt), bans });
+  assert.throws(() => withAdded(full, addressAt(MAX_RULES), []), { code: 'PEER_RULES_FULL' });
   assert.throws(() => withBan(full, validator(MAX_RULES), 2_000, 999), { code: 'PEER_RULES_FULL' });
   assert.equal(withBan(full, validator(0), 2_000, 999).bans.length, MAX_RULES);
   assert.equal(withBan(full, validator(MAX_RULES), 2_000, 1_000).bans.length, 1);
 });
 
 it('a removal is forgotten once its address has left the configuration', () => {
-  const first = withRemoved(NO_RULES, [place(0)], [place(0), place(1)]);
-  assert.deepEqual(first.removed, [place(0)]);
-  assert.deepEqual(withRemoved(first, [place(1)], [place(1)]).removed, [place(1)]);
+  const first = withRemoved(NO_RULES, [addressAt(0)], [addressAt(0), addressAt(1)]);
+  assert.deepEqual(first.removed, [addressAt(0)]);
+  assert.deepEqual(withRemoved(first, [addressAt(1)], [addressAt(1)]).removed, [addressAt(1)]);
 });
 
 it('entries that were written by hand are read in their canonical form', () => {

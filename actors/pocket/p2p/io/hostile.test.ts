@@ -304,8 +304,8 @@ describe('gossip', () => {
     const victim = await node({ index: 0 });
     const current = await node({ index: 1, peers: [victim.address] });
     const earlier = await gossiper(victim);
-    const heard: Uint8Array[] = [];
-    earlier.services.pubsub.addEventListener('message', ({ detail }) => heard.push(Uint8Array.from(detail.data)));
+    const received: Uint8Array[] = [];
+    earlier.services.pubsub.addEventListener('message', ({ detail }) => received.push(Uint8Array.from(detail.data)));
     await until(() => victim.network.gossipPeers === 2, 'the subscriptions');
     const [from, proofAck] = [addressOfValidator(0), new Uint8Array(260_000)];
     const send = { type: 'utility.MessageSend', from, to: from, amount: 2n ** 127n } as const;
@@ -321,19 +321,19 @@ describe('gossip', () => {
       (message) => signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight: 1n }, seedOf(0)).bytes,
     );
     victim.network.gossip(joinByteList(transactions));
-    await until(() => current.batches.length === 2 && heard.length > 0, 'the transactions');
-    assert.deepEqual(heard, [Uint8Array.from(joinByteList(transactions.slice(1)))]);
+    await until(() => current.batches.length === 2 && received.length > 0, 'the transactions');
+    assert.deepEqual(received, [Uint8Array.from(joinByteList(transactions.slice(1)))]);
   });
 
   it('continues with a peer that requests several batches at once', async () => {
     const victim = await node({ index: 0 });
     const peer = await gossiper(victim);
-    const heard: Uint8Array[] = [];
-    peer.services.pubsub.addEventListener('message', ({ detail }) => heard.push(detail.data));
+    const received: Uint8Array[] = [];
+    peer.services.pubsub.addEventListener('message', ({ detail }) => received.push(detail.data));
     const transactions = Array.from({ length: 12 }, () => randomBytes(16_000));
     victim.network.gossip(joinByteList(transactions));
-    await until(() => heard.length >= 3, 'the batches');
-    const messageIDs = heard.map((data) => msgIdFn({ data }));
+    await until(() => received.length >= 3, 'the batches');
+    const messageIDs = received.map((data) => msgIdFn({ data }));
     // Gossipsub itself sends IWANT only for lost messages.
     const internals = peer.services.pubsub as unknown as { sendRpc(id: string, rpc: object): boolean };
     const control = { iwant: [{ messageIDs }], ihave: [], graft: [], prune: [], idontwant: [] };
@@ -341,7 +341,7 @@ describe('gossip', () => {
     await until(() => victim.network.gossipPeers === 1, 'the peer');
     await pause(100);
     victim.network.gossip(joinByteList([Uint8Array.of(1)]));
-    await until(() => heard.at(-1)?.length === 5, 'the next batch');
+    await until(() => received.at(-1)?.length === 5, 'the next batch');
   });
 
   it('that is rate-limited from one peer is accepted from another', async () => {
@@ -355,13 +355,14 @@ describe('gossip', () => {
     const rate = () => victim.metric(VIOLATIONS, { reason: 'gossip_rate' });
     for (let sent = 0; sent < 1_000 && (await rate()) === 0; sent++) await peer.services.pubsub.publish(topic, batch());
     const transaction = randomBytes(16_000);
-    const isHeard = () => victim.batches.some(({ transactions: [first] }) => first && equalBytes(first, transaction));
+    const isReceived = () =>
+      victim.batches.some(({ transactions: [first] }) => first && equalBytes(first, transaction));
     const before = await rate();
     await peer.services.pubsub.publish(topic, joinByteList([transaction]));
     await until(async () => (await rate()) > before, 'the refusal');
-    assert.ok(!isHeard());
+    assert.ok(!isReceived());
     honest.network.gossip(joinByteList([transaction]));
-    await until(isHeard, 'the transaction');
+    await until(isReceived, 'the transaction');
   });
 });
 
@@ -432,12 +433,12 @@ describe('limits', () => {
         await pause(20);
       }
     };
-    for (let stranger = 0; stranger < 2; stranger++) {
+    for (let index = 0; index < 2; index++) {
       const { stream, connection } = await openConsensus(await attacker(), victim);
       const verdict = verdictOn(stream);
       stream.send(hello());
       assert.equal((await verdict).code, '');
-      for (let place = 0; place < 4; place++) void hold(connection);
+      for (let slot = 0; slot < 4; slot++) void hold(connection);
     }
     for (let request = 0; request < 5; request++) {
       await pause(50);

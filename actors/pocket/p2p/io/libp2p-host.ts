@@ -32,7 +32,7 @@ const MAX_PARALLEL_DIALS = 128;
 const MAX_ADDRESSES_PER_DIAL = 25;
 /** Ping interval, and the time a peer has to respond. */
 const PING_MS = 10_000;
-export const PATIENCE_MS = 20_000;
+export const SLOW_PEER_TIMEOUT_MS = 20_000;
 /** All validators of a localnet dial from one address within one second, and again after a restart. */
 const DIALS_PER_HOST_AND_SECOND = 256;
 /** Headroom above the limits that the gater and the connection manager enforce by eviction. This is the hard limit. */
@@ -109,7 +109,10 @@ function createHost({ config, key, gate, topics }: HostOptions): Promise<Host> {
     streamMuxers: [createMuxer(MAX_STREAMS)],
     connectionGater: relaxAfterHandshake(gate),
     // A ping queues behind data already in flight, such as blocks that a peer is fetching.
-    connectionMonitor: { pingInterval: PING_MS, pingTimeout: { minTimeout: PATIENCE_MS, maxTimeout: PATIENCE_MS } },
+    connectionMonitor: {
+      pingInterval: PING_MS,
+      pingTimeout: { minTimeout: SLOW_PEER_TIMEOUT_MS, maxTimeout: SLOW_PEER_TIMEOUT_MS },
+    },
     connectionManager: {
       maxConnections,
       maxParallelDials: MAX_PARALLEL_DIALS,
@@ -120,14 +123,14 @@ function createHost({ config, key, gate, topics }: HostOptions): Promise<Host> {
       maxPeerAddrsToDial: MAX_ADDRESSES_PER_DIAL,
       // Every address gets its full timeout, and so does the DNS lookup.
       dialTimeout: (MAX_ADDRESSES_PER_DIAL + 1) * HANDSHAKE_TIMEOUT_MS,
-      inboundStreamProtocolNegotiationTimeout: PATIENCE_MS,
-      outboundStreamProtocolNegotiationTimeout: PATIENCE_MS,
+      inboundStreamProtocolNegotiationTimeout: SLOW_PEER_TIMEOUT_MS,
+      outboundStreamProtocolNegotiationTimeout: SLOW_PEER_TIMEOUT_MS,
       // Reconnecting is the dialer's job. A second mechanism would compete with it.
       reconnectRetries: 0,
     },
     services: {
       // Identify runs only after a peer is admitted, because it starts gossip.
-      identify: identify({ runOnConnectionOpen: false, timeout: PATIENCE_MS }),
+      identify: identify({ runOnConnectionOpen: false, timeout: SLOW_PEER_TIMEOUT_MS }),
       pubsub: gossipsub({
         globalSignaturePolicy: StrictNoSign,
         msgIdFn: ({ data }) => createHash('sha256').update(data).digest(),

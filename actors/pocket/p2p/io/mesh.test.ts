@@ -66,11 +66,11 @@ describe('four validators that dial each other simultaneously', () => {
   });
 
   it('report the dialable address of each peer, whichever side opened the connection', async () => {
-    const told = (node: TestNode): string[] => node.network.peers().peers.flatMap(({ addresses }) => addresses);
-    await until(() => nodes.every((node) => told(node).length >= 3), 'the addresses');
+    const listedBy = (node: TestNode): string[] => node.network.peers().peers.flatMap(({ addresses }) => addresses);
+    await until(() => nodes.every((node) => listedBy(node).length >= 3), 'the addresses');
     for (const node of nodes) {
       const others = nodes.filter((one) => one !== node).flatMap(({ network }) => network.addresses);
-      assert.deepEqual(told(node).map(listened).sort(), others.map(listened).sort());
+      assert.deepEqual(listedBy(node).map(listened).sort(), others.map(listened).sort());
     }
   });
 
@@ -90,8 +90,8 @@ describe('four validators that dial each other simultaneously', () => {
     await until(() => counts()[0] === 502, 'their own words');
     const first = nodes[0]!.batches[0]!;
     const batch = first.transactions.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0);
-    const heard = await nodes[0]!.metric('potoroo_p2p_bytes_total', { protocol: 'gossip', direction: 'in' });
-    assert.equal(heard, batch + 2 * (LENGTH_BYTES + 1), 'nobody hands on what all have from its author');
+    const received = await nodes[0]!.metric('potoroo_p2p_bytes_total', { protocol: 'gossip', direction: 'in' });
+    assert.equal(received, batch + 2 * (LENGTH_BYTES + 1), 'nobody hands on what all have from its author');
   });
 
   it('are rejoined by a node that was killed', async () => {
@@ -183,7 +183,7 @@ describe('a node whose signer restarts', () => {
 describe('validators in a line topology, each connected to its neighbours', () => {
   let nodes: TestNode[];
   /** Forwards a message as the consensus actor does. Here the first byte is the author. */
-  const passOn = (node: TestNode, index: number): void => {
+  const forward = (node: TestNode, index: number): void => {
     for (const { from, message } of node.received.splice(0)) {
       node.heard.push(`${message[0]}: ${new TextDecoder().decode(message.subarray(1))}`);
       const author = addressOfValidator(message[0]!);
@@ -191,10 +191,10 @@ describe('validators in a line topology, each connected to its neighbours', () =
       assert.notEqual(message[0], index, 'nobody gets its own words');
     }
   };
-  const say = (author: number, text: string): Uint8Array => Uint8Array.from([author, ...bytes(text)]);
-  const heardBy = async (index: number, text: string): Promise<void> => {
+  const messageOf = (author: number, text: string): Uint8Array => Uint8Array.from([author, ...bytes(text)]);
+  const receivedBy = async (index: number, text: string): Promise<void> => {
     await until(() => {
-      nodes.forEach(passOn);
+      nodes.forEach(forward);
       return nodes[index]!.heard.includes(text);
     }, `"${text}" at ${index}`);
   };
@@ -216,8 +216,8 @@ describe('validators in a line topology, each connected to its neighbours', () =
   after(() => Promise.all(nodes.map((node) => node.stop())));
 
   it('receive a broadcast from the farthest validator once', async () => {
-    nodes[0]!.network.broadcast(say(0, 'to all'));
-    await heardBy(3, '0: to all');
+    nodes[0]!.network.broadcast(messageOf(0, 'to all'));
+    await receivedBy(3, '0: to all');
     assert.deepEqual(
       nodes.map(({ heard }) => heard.length),
       [0, 1, 1, 1],
@@ -231,8 +231,8 @@ describe('validators in a line topology, each connected to its neighbours', () =
   });
 
   it('receive direct messages forwarded by the others', async () => {
-    nodes[3]!.network.send([addressOfValidator(0)], say(3, 'for the first'));
-    await heardBy(0, '3: for the first');
+    nodes[3]!.network.send([addressOfValidator(0)], messageOf(3, 'for the first'));
+    await receivedBy(0, '3: for the first');
   });
 
   it('stop forwarding when a direct connection is restored', async () => {

@@ -61,7 +61,7 @@ const MAX_CONSENSUS_STREAMS = 4;
 const MAX_SENTRY_STREAMS = 2;
 const MAX_SYNC_STREAMS = 16;
 /** The votes of one checkpoint are at most 256 KB. */
-const CHECKPOINT_PATIENCE_MS = 2_000;
+const CHECKPOINT_TIMEOUT_MS = 2_000;
 
 const ANONYMOUS_PEER: PeerInfo = {
   peerId: '',
@@ -287,7 +287,7 @@ export class Network implements ConsensusSender {
   }
 
   /** Penalizes a peer for gossiping transactions that fail the stateless checks. */
-  worthless(peerId: string): void {
+  penalizeInvalidGossip(peerId: string): void {
     this.#offences.count(peerId, 'gossip_worthless');
   }
 
@@ -296,13 +296,13 @@ export class Network implements ConsensusSender {
   }
 
   /** @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED */
-  async request(to: Uint8Array, request: Uint8Array, patienceMs: number): Promise<Uint8Array> {
+  async request(to: Uint8Array, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const connection = this.#sessions.ofAddress(to).find(({ current }) => current !== undefined)?.current;
     if (connection === undefined) {
       const address = toHex(to);
       throw new CodedError('PEER_UNREACHABLE', `peer ${address} is not connected; try another peer`, { address });
     }
-    return this.#syncClient.request(connection, request, patienceMs);
+    return this.#syncClient.request(connection, request, timeoutMs);
   }
 
   get checkpoints(): CheckpointGossip {
@@ -319,7 +319,7 @@ export class Network implements ConsensusSender {
     const connection = connections[Math.floor(this.#options.random.fraction() * connections.length)];
     if (connection === undefined) throw new CodedError('PEER_UNREACHABLE', 'no connected peer collects checkpoints');
     const request = encodeSyncRequest({ kind: 'checkpoint', height });
-    const response = decodeSyncResponse(await this.#syncClient.request(connection, request, CHECKPOINT_PATIENCE_MS));
+    const response = decodeSyncResponse(await this.#syncClient.request(connection, request, CHECKPOINT_TIMEOUT_MS));
     return { peerId: connection.remotePeer.toString(), votes: response.kind === 'checkpoint' ? response.votes : [] };
   }
 
@@ -444,7 +444,7 @@ export class Network implements ConsensusSender {
         certified: (session, connection) => {
           if (!this.#admin.enforceBan(session)) this.#discovery.onCertified(session, connection);
         },
-        welcomed: (session, connection) => {
+        onAuthenticated: (session, connection) => {
           this.#dialer.onAccepted(session.peerId);
           this.#discovery.onAccepted(session, connection);
           this.#gossipStarter.start(session, connection);

@@ -138,8 +138,8 @@ describe('the operator', { concurrency: true }, () => {
     writeFileSync(rulesFile, Buffer.from('\ufeff{"version": 1}\r\n', 'utf16le'));
     assert.equal((await ban(node, other)).changed, true);
 
-    const homeless = await startNode(t, { index: 0, rulesFile: join(directory, 'absent', 'rules.json') });
-    await assert.rejects(ban(homeless, other), { code: 'PEER_RULES_UNWRITABLE' });
-    assert.deepEqual(list(homeless).bans, []);
+    const unwritable = await startNode(t, { index: 0, rulesFile: join(directory, 'absent', 'rules.json') });
+    await assert.rejects(ban(unwritable, other), { code: 'PEER_RULES_UNWRITABLE' });
+    assert.deepEqual(list(unwritable).bans, []);
   });
 });

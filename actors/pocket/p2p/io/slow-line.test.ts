@@ -9,7 +9,7 @@ import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import { addressOfValidator, testGenesis, testNode, testPersistence, until } from '../testing/network.ts';
 
 /** 2 Mbit/s. */
-const LINE = 250_000;
+const LINK_BYTES_PER_S = 250_000;
 const BLOCK_BYTES = 1_500_000;
 const CHUNK_BYTES = 750_000;
 
@@ -19,7 +19,7 @@ it('on a slow link, votes and transactions arrive while a block is in transit, a
     type === 'chunk' ? { chunk: new Uint8Array(CHUNK_BYTES) } : genesis.ask(type as 'tip', {});
   const persistence = { ...genesis, ask } as Peer<PersistenceProtocol>;
   const first = await testNode({ index: 0, persistence });
-  const line: SlowLine = await slowLine(first.port, LINE);
+  const line: SlowLine = await slowLine(first.port, LINK_BYTES_PER_S);
   const peer = `/ip4/127.0.0.1/tcp/${line.port}/p2p/${first.network.peerId}`;
   const second = await testNode({ index: 1, peers: [peer] });
   t.after(() => Promise.all([first.stop(), second.stop(), line.stop()]));

@@ -260,12 +260,12 @@ export function freePort(): Promise<number> {
 export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Far longer than the node's ten-second timeouts, which fire even later on a busy machine. */
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 export async function until(holds: () => boolean | Promise<boolean>, what: string): Promise<void> {
-  const end = Date.now() + PATIENCE_MS;
+  const end = Date.now() + TIMEOUT_MS;
   while (!(await holds())) {
-    if (Date.now() > end) throw new Error(`${what} did not come within ${PATIENCE_MS} ms`);
+    if (Date.now() > end) throw new Error(`${what} did not come within ${TIMEOUT_MS} ms`);
     await pause(10);
   }
 }

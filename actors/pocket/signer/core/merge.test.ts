@@ -45,7 +45,7 @@ function request({ height, round, step, type, block }: Step): SignRequest {
   return { type, height, round, step, blockHash, justify };
 }
 
-function judged(state: SafetyState, step: Step): { kind: 'repeat' | 'sign' | 'refused'; next: SafetyState } {
+function decideOn(state: SafetyState, step: Step): { kind: 'repeat' | 'sign' | 'refused'; next: SafetyState } {
   const checked = checkRequest(request(step));
   const justify = checked.type === MESSAGE_VOTE ? null : checked.justify;
   const digest = sha256(consensusSignBytes({ ...checked, justify, networkId: owner.networkId }));
@@ -58,8 +58,8 @@ function judged(state: SafetyState, step: Step): { kind: 'repeat' | 'sign' | 're
   }
 }
 
-function life(steps: readonly Step[]): SafetyState {
-  return steps.reduce((state, step) => judged(state, step).next, UNSIGNED_STATE);
+function stateAfter(steps: readonly Step[]): SafetyState {
+  return steps.reduce((state, step) => decideOn(state, step).next, UNSIGNED_STATE);
 }
 
 const anyStep = fc
@@ -71,12 +71,12 @@ const anyStep = fc
     block: fc.nat(1),
   })
   .filter(({ step, type }) => type === MESSAGE_PROPOSE || step !== STEP_NEWROUND);
-const anyLife = fc.array(anyStep, { maxLength: 12 }).map(life);
+const anyHistory = fc.array(anyStep, { maxLength: 12 }).map(stateAfter);
 
 test('a merge of two records signs nothing new that either refuses, and lowers nothing', () => {
   let compared = 0;
   fc.assert(
-    fc.property(anyLife, anyLife, anyStep, (a, b, step) => {
+    fc.property(anyHistory, anyHistory, anyStep, (a, b, step) => {
       let merged: SafetyState;
       try {
         merged = mergeRecords({ state: a, guard: COMPLETE }, { state: b, guard: COMPLETE }).state;
@@ -90,7 +90,7 @@ test('a merge of two records signs nothing new that either refuses, and lowers n
         assert.ok(merged.lockedQc !== null && decodeQc(merged.lockedQc).round >= decodeQc(one.lockedQc).round);
       }
       // A newer record may have released the older one's lock, but its position never moves back.
-      const kindOf = (state: SafetyState) => judged({ ...state, lockedQc: null }, step).kind;
+      const kindOf = (state: SafetyState) => decideOn({ ...state, lockedQc: null }, step).kind;
       const kinds = [kindOf(a), kindOf(b)];
       const together = kindOf(merged);
       if (together === 'sign') assert.deepEqual(kinds, ['sign', 'sign']);
@@ -104,14 +104,14 @@ test('a merge of two records signs nothing new that either refuses, and lowers n
 
 test('an export round-trips; anything else is rejected with an error code', () => {
   fc.assert(
-    fc.property(anyLife, fc.bigInt({ min: 0n, max: 2n ** 60n }), fc.boolean(), (state, floor, is) => {
+    fc.property(anyHistory, fc.bigInt({ min: 0n, max: 2n ** 60n }), fc.boolean(), (state, floor, is) => {
       const guard = { floor, fresh: is, stale: is ? { height: floor + 1n, round: 3 } : null };
       assert.deepEqual(parseExport(formatExport({ owner, state, guard }), 'file'), { owner, state, guard });
     }),
   );
   const text = formatExport({
     owner,
-    state: life([{ height: 1n, round: 0, step: 2, type: MESSAGE_VOTE, block: 0 }]),
+    state: stateAfter([{ height: 1n, round: 0, step: 2, type: MESSAGE_VOTE, block: 0 }]),
     guard: COMPLETE,
   });
   const good = JSON.parse(text);

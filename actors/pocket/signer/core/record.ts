@@ -26,7 +26,7 @@ const MACHINE_BYTES = 32;
 const NO_MACHINE = new Uint8Array(MACHINE_BYTES);
 /** Machine, inode, floor, fresh, stale. */
 const TAIL_BYTES = MACHINE_BYTES + 8 + 8 + 1 + 1;
-const SIGHTING_BYTES = 12;
+const STALE_VIEW_BYTES = 12;
 const NONE = 0xffffffff;
 
 /** The size of one slot: enough for two QCs of the largest validator set (1,000 signatures of about 115 bytes). */
@@ -56,7 +56,7 @@ export function encodeRecord(record: StoredRecord & { readonly binding: Binding 
   const { owner, state, binding, guard } = record;
   const network = new TextEncoder().encode(owner.networkId);
   const variable = network.length + (state.prepareQc?.length ?? 0) + (state.lockedQc?.length ?? 0);
-  const tail = TAIL_BYTES + (guard.stale === null ? 0 : SIGHTING_BYTES);
+  const tail = TAIL_BYTES + (guard.stale === null ? 0 : STALE_VIEW_BYTES);
   const payload = ADDRESS_BYTES + 2 + 8 + 4 + 1 + 1 + state.signed.length * SIGNED_BYTES + 8 + variable + tail;
   const size = PREFIX_BYTES + payload + CHECKSUM_BYTES;
   if (size > SLOT_BYTES) {

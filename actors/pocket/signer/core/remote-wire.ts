@@ -26,7 +26,7 @@ export const MAX_REMOTE_BYTES = 3 * MAX_QC_BYTES;
 const MAX_HEADER_BYTES = MAX_QC_BYTES + 16_384;
 
 /** A sentry's certificate is requested with `certify`, which every release of the signer has. */
-type Questions = Omit<SignerProtocol['ask'], 'certifySentry'>;
+type Requests = Omit<SignerProtocol['ask'], 'certifySentry'>;
 interface Identity {
   publicKey: Uint8Array;
   address: Uint8Array;
@@ -34,7 +34,7 @@ interface Identity {
 
 /** The methods of the connection: the signer's requests, and the initial handshake. */
 export type RemoteMethods = {
-  [K in keyof Questions]: { body: RequestOf<Questions[K]>; reply: ReplyOf<Questions[K]> };
+  [K in keyof Requests]: { body: RequestOf<Requests[K]>; reply: ReplyOf<Requests[K]> };
 } & {
   /** The first request on a stream. It checks that both ends are on the same network. */
   hello: { body: { networkId: string }; reply: Identity };

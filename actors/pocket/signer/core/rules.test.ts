@@ -187,7 +187,7 @@ test('no sequence of requests and crashes causes a double sign or violates the l
   fc.assert(
     fc.property(fc.array(anyRequest, { maxLength: 60 }), (commands) => {
       const m = new Machine();
-      const places = new Map<string, string>();
+      const positions = new Map<string, string>();
       const locks: { height: bigint; round: number; block: number }[] = [];
       for (const c of commands) {
         const { height, round, step, type, block } = c;
@@ -205,10 +205,10 @@ test('no sequence of requests and crashes causes a double sign or violates the l
           assert.match((error as { code: string }).code, /^SIGN_(INVALID|CONFLICT|BEHIND|LOCKED)$/);
           continue;
         }
-        const place = `${height}/${round}/${step}/${type}`;
-        assert.equal(places.get(place) ?? signature, signature);
-        const repeated = places.has(place);
-        places.set(place, signature);
+        const position = `${height}/${round}/${step}/${type}`;
+        assert.equal(positions.get(position) ?? signature, signature);
+        const repeated = positions.has(position);
+        positions.set(position, signature);
         if (type !== MESSAGE_VOTE || repeated) continue;
         if (step === STEP_PREPARE) {
           const lock = locks.filter((l) => l.height === height).at(-1);

@@ -9,7 +9,7 @@ import { MAX_REMOTE_BYTES } from '../core/remote-wire.ts';
 /** The most frames in the send queue. A peer that reads none of them is treated as disconnected. */
 const MAX_QUEUED = 64;
 /** The time allowed for flushing the last frames. */
-const FAREWELL_MS = 1_000;
+const FLUSH_TIMEOUT_MS = 1_000;
 
 export interface LinkStreamEvents {
   /** If it throws, the stream is closed. */
@@ -64,7 +64,7 @@ export class LinkStream {
     while (this.#framed.writable) {
       const next = this.#queue.shift();
       if (next === undefined) {
-        if (this.#finishing) this.#framed.finish(FAREWELL_MS);
+        if (this.#finishing) this.#framed.finish(FLUSH_TIMEOUT_MS);
         return;
       }
       this.#framed.write(next);

@@ -32,7 +32,7 @@ import { readMachineDigest } from './machine-id.ts';
 
 const SLOTS = 2n;
 /** Only the owner may read the record. */
-const FOLDER_MODE = 0o700;
+const DIRECTORY_MODE = 0o700;
 
 /** What to do with a record that is not at its bound location. Only an operator's command accepts it. */
 export type CopyPolicy = 'refuse' | 'take';
@@ -86,7 +86,7 @@ export class RecordFile {
    *   SIGNER_RECORD_IO
    */
   static open(path: string, owner: RecordOwner, copies: CopyPolicy = 'refuse'): OpenedRecord {
-    guarded(path, () => makeFolder(dirname(path)));
+    guarded(path, () => makeDirectory(dirname(path)));
     const unlock = guarded(path, () => takeLock(`${path}.lock`));
     let fd: number | undefined;
     try {
@@ -96,7 +96,7 @@ export class RecordFile {
       const stored = guarded(path, () => readNewest(opened));
       if (stored === null) throw corruptError(path);
       checkOwner(path, stored.owner, owner);
-      const here = guarded(path, () => placeOf(opened));
+      const here = guarded(path, () => bindingOf(opened));
       if (stored.binding !== null && copies === 'refuse') checkBinding(path, stored.binding, here);
       guarded(path, () => secure(opened, stored.sequence, path));
       const file = new RecordFile(opened, owner, here, stored, unlock);
@@ -122,7 +122,7 @@ export class RecordFile {
         const stored = readNewest(fd);
         if (stored === null) throw corruptError(path);
         const { binding } = stored;
-        return { stored, copied: binding === null ? null : detectCopy(binding, placeOf(fd)) };
+        return { stored, copied: binding === null ? null : detectCopy(binding, bindingOf(fd)) };
       } finally {
         closeSync(fd);
       }
@@ -176,15 +176,15 @@ export class RecordFile {
    * same sequence number at once, one of them finds at its next write that the slot is not its own.
    */
   #checkAlone(): void {
-    const { sequence: mine, checksum } = readSeal(this.#fd, slotOf(this.#sequence));
+    const { sequence: own, checksum } = readSeal(this.#fd, slotOf(this.#sequence));
     const { sequence: other } = readSeal(this.#fd, slotOf(this.#sequence + 1n));
-    const isMine = mine === this.#sequence && equalBytes(checksum, this.#checksum);
+    const isOwn = own === this.#sequence && equalBytes(checksum, this.#checksum);
     // A torn slot can hold any number, so a higher one counts only with a valid checksum.
-    if (isMine && (other === null || other < mine || readNewest(this.#fd)?.sequence === mine)) return;
+    if (isOwn && (other === null || other < own || readNewest(this.#fd)?.sequence === own)) return;
     throw new CodedError(
       'SIGNER_RECORD_CHANGED',
       'Another process modified the safety record. Find and stop the other node that uses this key before you restart this one.',
-      { expected: this.#sequence, found: [mine, other] },
+      { expected: this.#sequence, found: [own, other] },
     );
   }
 }
@@ -202,14 +202,14 @@ function secure(fd: number, sequence: bigint, path: string): void {
   const slot = slotOf(sequence);
   writeAll(fd, rawSlot(fd, slot), slot * SLOT_BYTES);
   fdatasyncSync(fd);
-  syncFolder(path);
+  syncDirectory(path);
 }
 
 /** The directory must be durable before anything is signed, or a power failure could remove the record with it. */
-function makeFolder(folder: string): void {
-  const made = mkdirSync(folder, { recursive: true, mode: FOLDER_MODE });
+function makeDirectory(directory: string): void {
+  const made = mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
   if (made === undefined) return;
-  for (let one = folder; one.length >= made.length; one = dirname(one)) syncFolder(one);
+  for (let one = directory; one.length >= made.length; one = dirname(one)) syncDirectory(one);
 }
 
 function createIfAbsent(path: string, owner: RecordOwner): boolean {
@@ -219,7 +219,7 @@ function createIfAbsent(path: string, owner: RecordOwner): boolean {
   try {
     const bytes = new Uint8Array(SLOT_BYTES * Number(SLOTS));
     const content = { state: UNSIGNED_STATE, guard: FRESH };
-    bytes.set(encodeRecord({ sequence: 0n, owner, binding: placeOf(fd), ...content }));
+    bytes.set(encodeRecord({ sequence: 0n, owner, binding: bindingOf(fd), ...content }));
     writeAll(fd, bytes, 0);
     fsyncSync(fd);
   } finally {
@@ -230,7 +230,7 @@ function createIfAbsent(path: string, owner: RecordOwner): boolean {
 }
 
 /** Makes a directory entry durable. */
-function syncFolder(path: string): void {
+function syncDirectory(path: string): void {
   const directory = openSync(dirname(path), 'r');
   try {
     fsyncSync(directory);
@@ -240,7 +240,7 @@ function syncFolder(path: string): void {
 }
 
 /** The location of an open record. A renamed file keeps its inode. */
-function placeOf(fd: number): Binding {
+function bindingOf(fd: number): Binding {
   return { machine: readMachineDigest(), inode: fstatSync(fd, { bigint: true }).ino };
 }
 

@@ -72,11 +72,11 @@ export class RemoteClient {
   readonly #open = new Map<number, Open>();
   #stream: LinkStream | undefined;
   /** True once the signer's identity has been given to other actors. */
-  #told = false;
+  #isIdentityShared = false;
   #nextId = 0;
   #failures = 0;
   /** The error that was last logged for the current outage. */
-  #said: string | undefined;
+  #loggedError: string | undefined;
   /** The cause of the current outage, if known. */
   #cause: string | undefined;
   /** True if the signer does not know header version 2. */
@@ -103,7 +103,7 @@ export class RemoteClient {
   /** The last identity that the signer reported. @throws SIGNER_UNREACHABLE if it has never connected */
   identity(): Identity {
     const { identity } = this.#options.remembered;
-    this.#told = identity !== undefined;
+    this.#isIdentityShared = identity !== undefined;
     if (identity !== undefined) return identity;
     throw this.#unreachable(this.#cause ?? 'this node has never reached it');
   }
@@ -186,7 +186,7 @@ export class RemoteClient {
       if (this.#stopped) throw this.#unreachable('the node is stopping');
       this.#stream = stream;
       this.#failures = 0;
-      this.#said = undefined;
+      this.#loggedError = undefined;
       this.#cause = undefined;
       this.#replaced = false;
       metrics.connected.set(1);
@@ -197,7 +197,7 @@ export class RemoteClient {
       stream?.close('the handshake failed');
       if (this.#stopped) return;
       metrics.connects.inc({ outcome: 'failed' });
-      this.#complain(error);
+      this.#logFailure(error);
       this.#retry();
     }
   }
@@ -229,7 +229,7 @@ export class RemoteClient {
   #checkIdentity(identity: Identity): void {
     const { remembered } = this.#options;
     const before = remembered.identity;
-    if (this.#told && before !== undefined && !equalBytes(before.publicKey, identity.publicKey)) {
+    if (this.#isIdentityShared && before !== undefined && !equalBytes(before.publicKey, identity.publicKey)) {
       throw new CodedError(
         'SIGNER_KEY_CHANGED',
         `The validator of the remote signer changed from ${toHex(before.address)} to ${toHex(identity.address)}. If that is intended, restart this node.`,
@@ -260,7 +260,7 @@ export class RemoteClient {
     if (this.#stopped) return;
     const why = this.#replaced ? 'another node took it over' : reason;
     log.warn({ address, reason: why }, 'remote signer is unreachable: nothing is signed until it reconnects');
-    this.#said = UNREACHED;
+    this.#loggedError = UNREACHED;
     this.#cause = why;
     this.#retry();
   }
@@ -272,19 +272,19 @@ export class RemoteClient {
   }
 
   /** Logs once per outage, and again if the cause changes. */
-  #complain(error: unknown): void {
+  #logFailure(error: unknown): void {
     const { address, log } = this.#options;
     const { code, message } = toErrorRecord(error);
     // All system and libp2p errors mean the same thing: no signer at that address accepts this node.
     const kind = code in SIGNER_ERRORS ? code : UNREACHED;
-    const level = kind === this.#said ? 'debug' : 'warn';
-    this.#said = kind;
+    const level = kind === this.#loggedError ? 'debug' : 'warn';
+    this.#loggedError = kind;
     this.#cause = kind === UNREACHED ? undefined : `${code}: ${message}`;
-    const facts = { address, own_peer_id: this.#host.peerId.toString(), reason: message };
-    if (kind !== UNREACHED) log[level]({ ...facts, code }, 'the remote signer cannot be used');
+    const fields = { address, own_peer_id: this.#host.peerId.toString(), reason: message };
+    if (kind !== UNREACHED) log[level]({ ...fields, code }, 'the remote signer cannot be used');
     else
       log[level](
-        facts,
+        fields,
         'cannot connect to the remote signer: check that it is running, with --allow for the peer id of this node',
       );
   }

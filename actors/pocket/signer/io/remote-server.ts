@@ -21,9 +21,9 @@ import { LinkStream } from './link-stream.ts';
 /** A validator sends about ten requests per block. A syncing node sends one certificate per block. */
 const REQUESTS = { perSecond: 2_000, burst: 4_000 };
 /** The rate limit for log lines about unknown peers. */
-const COMPLAINTS = { perSecond: 0.1, burst: 3 };
+const LOG_RATE = { perSecond: 0.1, burst: 3 };
 /** The most peers that this rate limit tracks. The least recently seen is evicted. */
-const MAX_COMPLAINED = 64;
+const MAX_LOGGED_PEERS = 64;
 
 export interface RemoteServerOptions {
   /** Multiaddr to listen on. */
@@ -41,7 +41,7 @@ export interface RemoteServerOptions {
 interface Session {
   readonly peerId: string;
   readonly stream: LinkStream;
-  greeted: boolean;
+  hasHello: boolean;
 }
 
 /**
@@ -92,7 +92,7 @@ export class RemoteServer {
     const peerId = connection.remotePeer.toString();
     const session: Session = {
       peerId,
-      greeted: false,
+      hasHello: false,
       stream: new LinkStream(stream, clock, {
         frame: (frame) => this.#onFrame(session, frame),
         closed: (reason) => {
@@ -130,8 +130,8 @@ export class RemoteServer {
 
   #reply(session: Session, { ask, body }: RemoteRequest): object {
     const { answers } = this.#options;
-    if (ask === 'hello') return this.#greet(session, body.networkId);
-    if (!session.greeted) throw new CodedError('SIGNER_LINK_MALFORMED', 'The first request of a node must be hello.');
+    if (ask === 'hello') return this.#onHello(session, body.networkId);
+    if (!session.hasHello) throw new CodedError('SIGNER_LINK_MALFORMED', 'The first request of a node must be hello.');
     switch (ask) {
       case 'identity':
         return answers.identity(body);
@@ -158,7 +158,7 @@ export class RemoteServer {
     }
   }
 
-  #greet(session: Session, networkId: string): object {
+  #onHello(session: Session, networkId: string): object {
     const { answers, log } = this.#options;
     if (networkId !== this.#options.networkId) {
       throw new CodedError(
@@ -167,7 +167,7 @@ export class RemoteServer {
         { signer: this.#options.networkId, node: networkId },
       );
     }
-    session.greeted = true;
+    session.hasHello = true;
     const former = this.#current;
     this.#current = session;
     if (former !== session) log.info({ node: session.peerId }, 'node connected');
@@ -183,7 +183,7 @@ export class RemoteServer {
         'another node took over the signer: run only one of the allowed nodes',
       );
     }
-    former.greeted = false;
+    former.hasHello = false;
     const code = 'SIGNER_LINK_REPLACED';
     const message = 'Another connection took the signer over.';
     if (another) former.stream.send(FRAME_ANSWER, encodeResponse({ id: 0, error: { code, message, data: {} } }));
@@ -193,12 +193,12 @@ export class RemoteServer {
 
 /** Refuses other peers after the Noise handshake has authenticated them, before any request is read. */
 function allowOnly({ allowed, clock, log }: RemoteServerOptions): ConnectionGater {
-  const complaints = new RateLimiter(COMPLAINTS, MAX_COMPLAINED);
+  const logLimiter = new RateLimiter(LOG_RATE, MAX_LOGGED_PEERS);
   return {
     denyInboundEncryptedConnection(peer: PeerId) {
       const node = peer.toString();
       if (allowed.has(node)) return false;
-      if (complaints.take(node, 1, clock.now())) log.warn({ node }, 'refused a node that is not listed in --allow');
+      if (logLimiter.take(node, 1, clock.now())) log.warn({ node }, 'refused a node that is not listed in --allow');
       return true;
     },
   };

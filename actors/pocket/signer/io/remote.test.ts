@@ -175,9 +175,9 @@ describe('a remote signer', () => {
     assert.deepEqual(await client.ask('recognize', { ...voteAt(1n), signature }), { ok: true });
     const record = await client.ask('record', {});
     assert.deepEqual(record, { height: 1n, round: 0, step: STEP_PREPARE, prepareQc: null, lockedQc: null });
-    const place = { height: 5n, round: 0, parentHash: blockHash };
-    const { proof } = await client.ask('prove', place);
-    assert.ok(vrfVerify(publicKey, electionInput({ ...place, networkId: TEST_NETWORK }), proof));
+    const draw = { height: 5n, round: 0, parentHash: blockHash };
+    const { proof } = await client.ask('prove', draw);
+    assert.ok(vrfVerify(publicKey, electionInput({ ...draw, networkId: TEST_NETWORK }), proof));
     const certify = { peerId: nodeId, expires_ms: Date.now() + 60_000 };
     assert.ok((await client.ask('certify', certify)).certificate.length > 64);
     const next = { height: 5n, previous: blockHash };
@@ -285,8 +285,8 @@ describe('a remote signer', () => {
     const { address } = await served('strict');
     const impostor = await node(address.replace(/p2p\/.*/, `p2p/${otherId}`));
     await assert.rejects(impostor.ask('sign', voteAt(1n)), { code: 'SIGNER_UNREACHABLE' });
-    const stranger = await node(address, { key: await generateKeyPair('Ed25519') });
-    await assert.rejects(stranger.ask('sign', voteAt(1n)), { code: 'SIGNER_UNREACHABLE' });
+    const unknownPeer = await node(address, { key: await generateKeyPair('Ed25519') });
+    await assert.rejects(unknownPeer.ask('sign', voteAt(1n)), { code: 'SIGNER_UNREACHABLE' });
     const known = await node(address);
     assert.equal((await known.ask('record', {})).height, 0n, 'nothing was signed for either');
   });

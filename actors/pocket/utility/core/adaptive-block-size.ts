@@ -4,7 +4,7 @@
  */
 const AIM_MS = 300;
 /** Smaller blocks are too noisy to measure. This is also the lowest limit that is ever returned. */
-const LEAST = 100;
+const MIN_TRANSACTIONS = 100;
 
 /**
  * Limits a proposal to the transactions that this machine has recently processed in the target time. Under load, blocks
@@ -15,7 +15,7 @@ export class AdaptiveBlockSize {
 
   /** Records the time that a block took to build or execute. */
   note(transactions: number, tookMs: number): void {
-    if (transactions < LEAST) return;
+    if (transactions < MIN_TRANSACTIONS) return;
     const eachMs = tookMs / transactions;
     if (this.#eachMs === 0) this.#eachMs = eachMs;
     else if (eachMs > this.#eachMs) this.#eachMs = (this.#eachMs + eachMs) / 2;
@@ -26,6 +26,6 @@ export class AdaptiveBlockSize {
   /** @param most the configured maximum */
   transactions(most: number): number {
     if (this.#eachMs === 0) return most;
-    return Math.min(most, Math.max(LEAST, Math.floor(AIM_MS / this.#eachMs)));
+    return Math.min(most, Math.max(MIN_TRANSACTIONS, Math.floor(AIM_MS / this.#eachMs)));
   }
 }

@@ -84,7 +84,7 @@ export class BlockLedger {
   /** The validators in the parent's state, by hex address. Evidence was verified against their keys. */
   readonly #verified: StateView['validators'];
   /** The claim or report that results from the last admitted transaction. */
-  #judged: Claim | Report | null = null;
+  #submission: Claim | Report | null = null;
   /** The size of the IBC transactions applied so far. */
   #ibcBytes = 0;
 
@@ -168,7 +168,7 @@ export class BlockLedger {
       });
     }
     if (isUnbound(prepared)) this.budget.quote(ENTRY_BYTES);
-    this.#judged = prepared.claim === null ? null : validateSubmission(relays!, prepared, height);
+    this.#submission = prepared.claim === null ? null : validateSubmission(relays!, prepared, height);
   }
 
   /**
@@ -210,8 +210,8 @@ export class BlockLedger {
   /** Returns the text of the receipt. */
   #execute(prepared: PreparedTransaction): string {
     if (prepared.claim === null) return formatCreated(runMessage(this.#state, prepared.transaction.message));
-    invariant(this.#judged, 'a claim, report or proof is admitted before it is applied');
-    applySubmission(this.#state, prepared, this.#judged);
+    invariant(this.#submission, 'a claim, report or proof is admitted before it is applied');
+    applySubmission(this.#state, prepared, this.#submission);
     return '';
   }
 

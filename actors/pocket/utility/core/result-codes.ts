@@ -135,7 +135,7 @@ const RELATIVE = [
   ...['TX_DUPLICATE', 'TX_COMMITTED', 'TX_EXPIRED', 'TX_TOO_FAR', 'TX_UNBOUND', 'TX_UNKNOWN_MESSAGE'],
   ...['TX_RECIPIENT_POOL', 'TX_CHAINS_TOO_MANY', 'TX_ACTOR_TYPE', 'TX_CLAIM_INVALID', 'TX_SERVICE_URL_INVALID'],
 ];
-const WORTHLESS = new Set(
+const INVALID_EVERYWHERE = new Set(
   Object.keys(RESULT_CODES)
     .filter((name) => name.startsWith('TX_') && !RELATIVE.includes(name))
     .map((name) => RESULT_CODES[name]),
@@ -143,7 +143,7 @@ const WORTHLESS = new Set(
 
 /** True if the transaction's bytes alone make it invalid, so that no honest node forwards it. */
 export function isAlwaysInvalid(code: number): boolean {
-  return WORTHLESS.has(code);
+  return INVALID_EVERYWHERE.has(code);
 }
 
 /** True if a transaction with this result can never be committed, or already is. */

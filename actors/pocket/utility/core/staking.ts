@@ -79,7 +79,7 @@ export function stake(state: BlockState, message: MessageStake): void {
 
 /** @throws INSUFFICIENT_FUNDS, STAKE_LOWERED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function editStake(state: BlockState, message: MessageEditStake): void {
-  const actor = mine(state, message);
+  const actor = authorizedActor(state, message);
   requireNotUnstaking(actor);
   if (message.amount < actor.stakedAmount) {
     throw refuse('STAKE_LOWERED', actor, `has staked ${actor.stakedAmount} uPOKT, and a stake cannot be lowered`);
@@ -98,7 +98,7 @@ export function editStake(state: BlockState, message: MessageEditStake): void {
 
 /** @throws LAST_VALIDATOR, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function unstake(state: BlockState, message: MessageUnstake): void {
-  const actor = mine(state, message);
+  const actor = authorizedActor(state, message);
   requireNotUnstaking(actor);
   requireOthers(state, actor);
   beginUnstaking(state, actor);
@@ -106,7 +106,7 @@ export function unstake(state: BlockState, message: MessageUnstake): void {
 
 /** @throws LAST_VALIDATOR, ACTOR_PAUSED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function pause(state: BlockState, message: MessagePause): void {
-  const actor = mine(state, message);
+  const actor = authorizedActor(state, message);
   requireNotUnstaking(actor);
   if (actor.pausedHeight !== NO_HEIGHT) {
     throw refuse('ACTOR_PAUSED', actor, `has been paused since height ${actor.pausedHeight}`);
@@ -117,7 +117,7 @@ export function pause(state: BlockState, message: MessagePause): void {
 
 /** @throws ACTOR_NOT_PAUSED, UNPAUSE_TOO_EARLY, VALIDATOR_NOT_LISTED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function unpause(state: BlockState, message: MessageUnpause): void {
-  const actor = mine(state, message);
+  const actor = authorizedActor(state, message);
   requireNotUnstaking(actor);
   if (actor.pausedHeight === NO_HEIGHT) throw refuse('ACTOR_NOT_PAUSED', actor, 'is not paused');
   requirePermitted(state, actor);
@@ -170,7 +170,10 @@ export function unstakeLongPaused(state: BlockState): void {
   }
 }
 
-function mine(state: BlockState, message: { actorType: number; address: Uint8Array; signer: Uint8Array }): Actor {
+function authorizedActor(
+  state: BlockState,
+  message: { actorType: number; address: Uint8Array; signer: Uint8Array },
+): Actor {
   return requireAuthorizedActor(
     actorsOfType(state, message.actorType),
     { type: message.actorType, address: message.address },

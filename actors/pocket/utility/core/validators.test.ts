@@ -61,8 +61,8 @@ test('the owner of the funds may stake for an operator; a third party may not', 
   c.next({ transactions: [c.sign(stakeOf(dave, STAKE, { output: owner, signer: owner }), owner)] });
   assert.equal(c.balance(owner), 2n * STAKE - FEE);
   assert.equal(c.validator(dave).stakedAmount, STAKE);
-  const stranger = c.sign(stakeOf(owner, STAKE, { output: owner, signer: alice }), alice);
-  assert.throws(() => c.execute({ transactions: [stranger] }), { code: 'TX_SIGNER_INVALID' });
+  const outsider = c.sign(stakeOf(owner, STAKE, { output: owner, signer: alice }), alice);
+  assert.throws(() => c.execute({ transactions: [outsider] }), { code: 'TX_SIGNER_INVALID' });
   const forged = c.sign(stakeOf(owner, STAKE), alice);
   assert.throws(() => c.execute({ transactions: [forged] }), { code: 'TX_SIGNER_INVALID' });
 });

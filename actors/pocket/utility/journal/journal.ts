@@ -149,8 +149,8 @@ export class MempoolJournal {
     }
     if (this.#isRestored || this.#queue.hasDue(this.#height)) return;
     this.#isRestored = true;
-    const facts = { transactions: this.#mempool.journaledCount, deferred: this.#queue.size };
-    this.#context.log.info(facts, 'mempool restored from the journal');
+    const fields = { transactions: this.#mempool.journaledCount, deferred: this.#queue.size };
+    this.#context.log.info(fields, 'mempool restored from the journal');
   }
 
   async close(): Promise<void> {

@@ -30,7 +30,7 @@ export function serve(
   {
     sessionId,
     target = null,
-    ...place
+    ...claimId
   }: Omit<ClaimId, 'servicer'> & { sessionId: Uint8Array; target?: Uint8Array | null },
   { servicer, gateway }: { servicer: TestKey; gateway: TestKey },
   units: readonly bigint[],
@@ -65,7 +65,7 @@ export function serve(
   const trie = SparseMerkleTrie.empty(CLAIM_TRIE).update(
     relays.map(({ digest, record, computeUnits }) => ({ key: digest, value: record, weight: computeUnits })),
   );
-  const claimed = { ...place, servicer: servicer.address };
+  const claimed = { ...claimId, servicer: servicer.address };
   const { root } = trie;
   return {
     place: claimed,
@@ -88,6 +88,6 @@ export function serve(
   };
 }
 
-export function claimOf({ place, root }: Served, signer: TestKey): Message {
-  return { type: 'utility.MessageClaim', ...place, root, signer: signer.address };
+export function claimOf({ place: claimId, root }: Served, signer: TestKey): Message {
+  return { type: 'utility.MessageClaim', ...claimId, root, signer: signer.address };
 }

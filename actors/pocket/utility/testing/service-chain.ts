@@ -54,8 +54,8 @@ export class ServiceChain extends TestChain {
   /** Relays of that session that count. */
   served(servicer: TestKey, units: readonly bigint[], gateway = APP): Served {
     const { id, height, settings } = this.session();
-    const place = { application: APP.address, service: '0001', sessionHeight: height, sessionId: id };
-    return serve({ ...place, target: settings.target }, { servicer, gateway }, units);
+    const claimId = { application: APP.address, service: '0001', sessionHeight: height, sessionId: id };
+    return serve({ ...claimId, target: settings.target }, { servicer, gateway }, units);
   }
 
   /** The seed of a session's draw. */

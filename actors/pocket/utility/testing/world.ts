@@ -83,12 +83,12 @@ export class Store {
       amounts: packAmounts(addresses.map((hex) => state.accounts.get(hex) ?? 0n)),
       stored: Uint8Array.from(addresses, (hex) => Number(state.accounts.has(hex))),
       pools: rows(pools, state.pools),
-      replayed: hexHashes(replayKeys).flatMap((key, place) => (state.replayed.has(key) ? [place] : [])),
+      replayed: hexHashes(replayKeys).flatMap((key, index) => (state.replayed.has(key) ? [index] : [])),
     };
   }
 
-  stage(question: Stage): ReplyOf<Asks['stage']> {
-    const header = decodeHeader(question.header);
+  stage(request: Stage): ReplyOf<Asks['stage']> {
+    const header = decodeHeader(request.header);
     const parent = this.#state(header.parentHash);
     const put = (from: ReadonlyMap<string, bigint>, rows: AccountRow[]) =>
       new Map([...from, ...rows.map(({ address, amount }): [string, bigint] => [toHex(address), amount])]);
@@ -96,10 +96,10 @@ export class Store {
       height: header.height,
       hash: header.parentHash,
       timestamp_ms: header.timestamp_ms,
-      accounts: put(parent.accounts, unpackBalances(question.balances)),
-      pools: put(parent.pools, question.changes.pools),
-      replayed: new Set([...parent.replayed, ...hexHashes(question.receipts.replayKeys)]),
-      staged: question,
+      accounts: put(parent.accounts, unpackBalances(request.balances)),
+      pools: put(parent.pools, request.changes.pools),
+      replayed: new Set([...parent.replayed, ...hexHashes(request.receipts.replayKeys)]),
+      staged: request,
     };
     const computed = stateHash(state);
     if (header.stateHash.length > 0 && !equalBytes(header.stateHash, computed)) {
@@ -170,9 +170,9 @@ function persistenceOf(store: Store) {
           };
         },
         params: () => ({ height: store.tip.height, params: store.params, stateBytes: 0 }),
-        read: (question) => store.read(question),
+        read: (request) => store.read(request),
         validators: () => ({ actors: store.validators, voters: store.validators.map(({ address }) => address) }),
-        stage: (question) => store.stage(question),
+        stage: (request) => store.stage(request),
         commit: ({ blockHash }) => {
           const { height, hash, timestamp_ms, staged } = store.commit(blockHash);
           context.emit('committed', {
@@ -210,9 +210,9 @@ export class World {
   /** Hex hashes handed to the network. */
   readonly gossiped: string[] = [];
   /** Peers that were reported for invalid transactions. */
-  readonly worthless: string[] = [];
+  readonly penalized: string[] = [];
   /** The mempool sizes that were reported to consensus. */
-  readonly heard: number[] = [];
+  readonly reportedSizes: number[] = [];
   emitGossip: (transactions: Uint8Array[], peerId?: string) => void = () => undefined;
   emitConnected: (...addresses: Uint8Array[]) => void = () => undefined;
   #utility: Peer<UtilityProtocol> | undefined;
@@ -334,7 +334,7 @@ export class World {
             checkpointVerdict: () => undefined,
             invalidCheckpointVote: () => undefined,
             relay: () => undefined,
-            worthless: ({ peerId }) => void this.worthless.push(peerId),
+            worthless: ({ peerId }) => void this.penalized.push(peerId),
             gossip: (request) => {
               this.gossiped.push(...submitted(request).map((bytes) => toHex(transactionHash(bytes))));
             },
@@ -368,7 +368,7 @@ export class World {
         return {
           tell: { follow: () => undefined },
           ask: { state: unused, trigger: unused, setManual: unused },
-          on: listen(utilityProtocol, { mempool: ({ transactions }) => void this.heard.push(transactions) }),
+          on: listen(utilityProtocol, { mempool: ({ transactions }) => void this.reportedSizes.push(transactions) }),
           stop: () => undefined,
         };
       },

@@ -63,22 +63,22 @@ export function getOrFetchBlock(s: State, hash: Uint8Array): KnownBlock | null {
 /** Handles the response of persistence or a validator to a block search. */
 export function onSearchResponse(
   s: State,
-  question: Extract<CoreRequest, { kind: 'load' | 'fetchBlock' }>,
+  request: Extract<CoreRequest, { kind: 'load' | 'fetchBlock' }>,
   bytes: Uint8Array | null,
 ) {
   const { search } = s;
   if (!search) return;
-  const local = question.kind === 'load';
+  const local = request.kind === 'load';
   // Persistence stores only executed blocks.
   if (bytes && addBlock(s, bytes, search.blockHash, local)) {
     s.search = null;
     return;
   }
-  if (question.kind === 'load') {
+  if (request.kind === 'load') {
     search.loaded = true;
     return;
   }
-  if (bytes) emit(s, { kind: 'accuse', address: question.from, reason: 'other_block' });
+  if (bytes) emit(s, { kind: 'accuse', address: request.from, reason: 'other_block' });
   search.asked += 1;
   nextSource(s);
 }

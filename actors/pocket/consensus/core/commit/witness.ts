@@ -15,7 +15,8 @@ import type { State } from '../state.ts';
 export function certificatesToWitness(s: State, blocks: readonly DecidedBlock[]): Uint8Array[] {
   const [first, last] = [blocks[0], blocks.at(-1)?.certified];
   if (!first || !last) return [];
-  const hasSigned = s.view.round === last.qc.round && [...s.view.said.values()].some((said) => said !== null);
+  const hasSigned =
+    s.view.round === last.qc.round && [...s.view.ownMessages.values()].some((message) => message !== null);
   if (blocks.length === 1 && hasSigned) return [];
   const hasOwnVote = ({ signatures }: QuorumCertificate) =>
     signatures.some(({ address }) => equalBytes(address, s.settings.self));

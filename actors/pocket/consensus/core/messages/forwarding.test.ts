@@ -28,7 +28,7 @@ import type { ReceivedMessage } from './forwarding-state.ts';
 import { isStale } from './inbox.ts';
 
 /** A message of another author, forwarded by `other`. */
-const brought = (said: ConsensusMessage): ReceivedMessage => ({ ...said, via: other! });
+const forwarded = (original: ConsensusMessage): ReceivedMessage => ({ ...original, via: other! });
 
 function wantedBy(...authors: Uint8Array[]): Harness {
   const node = new Harness(replica!);
@@ -40,73 +40,73 @@ test('a message that no peer wants is not forwarded and uses no memory', () => {
   const node = wantedBy(next);
   node.take(prepare(block()), vote(other!, STEP_PREPARE, block().hash));
   assert.deepEqual(node.relayed, []);
-  assert.equal(node.state.relay.taken.size, 0);
+  assert.equal(node.state.forwarding.taken.size, 0);
 });
 
 test('a wanted message is forwarded once whichever peer delivers it, and again when it is resent', () => {
   const node = wantedBy(leader);
-  const said = prepare(block());
-  node.take(said);
-  assert.deepEqual(node.relayed, [{ message: said, from: leader }]);
-  assert.ok(isRedundant(node.state, brought(said), NOW_MS + 10), 'a copy by another way');
-  assert.ok(!isRedundant(node.state, said, NOW_MS + node.state.settings.resendMs), 'said again');
+  const original = prepare(block());
+  node.take(original);
+  assert.deepEqual(node.relayed, [{ message: original, from: leader }]);
+  assert.ok(isRedundant(node.state, forwarded(original), NOW_MS + 10), 'a copy by another way');
+  assert.ok(!isRedundant(node.state, original, NOW_MS + node.state.settings.resendMs), 'said again');
 });
 
 test('a node one round ahead forwards a NEWROUND for the previous round, but not one that its author has superseded', () => {
   const node = new Harness(replica!, { height: 1n, round: 2, step: STEP_NEWROUND });
-  const said = message({ step: STEP_NEWROUND, round: 1 });
-  assert.ok(isStale(node.state, said), 'nobody wants it');
+  const original = message({ step: STEP_NEWROUND, round: 1 });
+  assert.ok(isStale(node.state, original), 'nobody wants it');
   node.input({ kind: 'wanted', addresses: [leader] });
-  assert.ok(!isStale(node.state, said));
-  node.take(said);
-  assert.deepEqual(node.relayed, [{ message: said, from: leader }]);
+  assert.ok(!isStale(node.state, original));
+  node.take(original);
+  assert.deepEqual(node.relayed, [{ message: original, from: leader }]);
   assert.ok(isStale(node.state, message({ step: STEP_NEWROUND, round: 0 })));
 });
 
 test('forwarded votes are counted, and forwarded proposals are voted on', () => {
   const node = wantedBy();
-  node.take(brought(prepare(block())));
+  node.take(forwarded(prepare(block())));
   assert.equal(node.votes(STEP_PREPARE).length, 1);
   assert.deepEqual(node.accused, []);
 });
 
 test('forwarded copies are ignored if their author is directly connected', () => {
   const node = wantedBy();
-  const said = brought(message({ step: STEP_NEWROUND }));
-  assert.ok(!isRedundant(node.state, said, NOW_MS));
+  const original = forwarded(message({ step: STEP_NEWROUND }));
+  assert.ok(!isRedundant(node.state, original, NOW_MS));
   node.input({ kind: 'peers', addresses: [leader] });
-  assert.ok(isRedundant(node.state, said, NOW_MS));
+  assert.ok(isRedundant(node.state, original, NOW_MS));
 });
 
-const ALTERED: Record<string, (said: ConsensusMessage) => ConsensusMessage> = {
-  'the body of the block': (said) => ({ ...said, block: block({}, [Uint8Array.of(1)]).bytes }),
-  'a block that is none': (said) => ({ ...said, block: Uint8Array.of(1) }),
-  'a proof where leaders take turns': (said) => ({ ...said, proof: new Uint8Array(80) }),
+const ALTERED: Record<string, (original: ConsensusMessage) => ConsensusMessage> = {
+  'the body of the block': (original) => ({ ...original, block: block({}, [Uint8Array.of(1)]).bytes }),
+  'a block that is none': (original) => ({ ...original, block: Uint8Array.of(1) }),
+  'a proof where leaders take turns': (original) => ({ ...original, proof: new Uint8Array(80) }),
 };
 for (const [what, alter] of Object.entries(ALTERED)) {
   test(`a forwarder that alters ${what} is blamed, not the author`, () => {
     const node = wantedBy(leader);
-    const said = prepare(block());
-    node.take(brought(alter(said)));
+    const original = prepare(block());
+    node.take(forwarded(alter(original)));
     assert.deepEqual(node.accused, [other]);
     assert.deepEqual(node.relayed, []);
     assert.equal(node.state.view.round, 0, 'the round goes on');
     // The copy that comes directly from the author is still accepted.
-    node.take(said);
+    node.take(original);
     assert.equal(node.votes(STEP_PREPARE).length, 1);
   });
 }
 
 test('an invalid timeout certificate is blamed on the peer that delivers it', () => {
   const node = wantedBy();
-  const said = prepare(block({ proposerAddress: next }), 1);
-  const timeout = Uint8Array.from(said.timeout!);
+  const original = prepare(block({ proposerAddress: next }), 1);
+  const timeout = Uint8Array.from(original.timeout!);
   timeout[timeout.length - 1]! ^= 1;
-  node.take(brought({ ...said, timeout }));
+  node.take(forwarded({ ...original, timeout }));
   assert.deepEqual(node.accused, [other]);
   assert.equal(node.state.view.round, 0);
   assert.ok(!node.state.forgers.has(toHex(next)));
-  node.take(said);
+  node.take(original);
   assert.equal(node.state.view.round, 1);
 });
 
@@ -125,7 +125,7 @@ test('a forged body for a known block is detected before it is forwarded', () =>
   const known = block();
   node.take(prepare(known));
   const again = prepare(known, 1, certificate(STEP_PREPARE, known.hash));
-  node.take(brought({ ...again, block: Uint8Array.of(1) }));
+  node.take(forwarded({ ...again, block: Uint8Array.of(1) }));
   assert.deepEqual(node.accused, [other]);
   assert.deepEqual(node.relayed, []);
   node.take(again);
@@ -135,10 +135,10 @@ test('a forged body for a known block is detected before it is forwarded', () =>
 test('a peer that altered a message cannot get other messages marked as already seen', () => {
   const node = wantedBy(leader);
   const known = block();
-  const said = prepare(known);
-  node.take(brought({ ...said, block: Uint8Array.of(1) }), said);
+  const original = prepare(known);
+  node.take(forwarded({ ...original, block: Uint8Array.of(1) }), original);
   const precommit = certified(STEP_PRECOMMIT, known.hash);
-  node.take(brought(precommit));
+  node.take(forwarded(precommit));
   const copy = { ...precommit, via: next };
   assert.ok(!isRedundant(node.state, copy, NOW_MS));
   node.take(copy);
@@ -148,7 +148,7 @@ test('a peer that altered a message cannot get other messages marked as already 
 test('with leader election by lottery, a forwarded message that lacks its proof is rejected', () => {
   const { state } = wantedBy(leader);
   const drawing: State = { ...state, settings: { ...state.settings, election: 'sortition' } };
-  const bare = brought(message({ step: STEP_NEWROUND }));
+  const bare = forwarded(message({ step: STEP_NEWROUND }));
   assert.equal(forwardMessage(drawing, bare), false);
   assert.ok(!isRedundant(drawing, bare, NOW_MS));
 });
@@ -170,9 +170,9 @@ test('journal replay forwards the same messages as the previous run, and so rest
   const memory = structuredClone(takeCheckpoint(node.state));
   const record = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null };
   const { bytes, hash } = block({ proposerAddress: other! });
-  const said = message({ from: other!, step: STEP_PREPARE, block: bytes, blockHash: hash });
-  const inputs = [{ nowMs: NOW_MS, number, input: { kind: 'message', message: said } as const }];
-  node.take(said);
+  const original = message({ from: other!, step: STEP_PREPARE, block: bytes, blockHash: hash });
+  const inputs = [{ nowMs: NOW_MS, number, input: { kind: 'message', message: original } as const }];
+  node.take(original);
   const start = { settings, rules, tip, record, manual: false, mempool: 0 };
   const begun = recover(start, { memory, inputs }, NOW_MS);
   assert.ok('state' in begun);

@@ -22,7 +22,7 @@ import type { ReceivedMessage } from './forwarding-state.ts';
  */
 
 /** Enough for all messages of a large network over several views. */
-const MAX_TAKEN = 8_192;
+const MAX_PROCESSED = 8_192;
 /** The most messages forwarded per author, per tick or view. This keeps the node from amplifying a flood. */
 const MAX_FORWARDED = 64;
 
@@ -34,7 +34,7 @@ export function isRedundant(s: State, message: ReceivedMessage, nowMs: number): 
   const { address, signature, via } = message;
   if (!isConcerned(s, message)) return false;
   if (via && s.sync.connected.some((one) => equalBytes(one, address))) return true;
-  const takenMs = s.relay.taken.get(toHex(signature));
+  const takenMs = s.forwarding.taken.get(toHex(signature));
   return takenMs !== undefined && Math.abs(nowMs + s.setBackMs - takenMs) < s.settings.resendMs / 2;
 }
 
@@ -50,11 +50,11 @@ export function forwardMessage(s: State, message: ReceivedMessage): boolean {
     blameForger(s, via, 'relay_altered');
     return false;
   }
-  const { taken } = s.relay;
+  const { taken } = s.forwarding;
   const key = toHex(message.signature);
   taken.delete(key);
   taken.set(key, s.nowMs);
-  if (taken.size > MAX_TAKEN) taken.delete(taken.keys().next().value!);
+  if (taken.size > MAX_PROCESSED) taken.delete(taken.keys().next().value!);
   if (verdict === 'whole') emitForward(s, message);
   return true;
 }
@@ -65,7 +65,7 @@ export function forwardMessage(s: State, message: ReceivedMessage): boolean {
  */
 export function isWantedNewRound(s: State, { address, round, step }: ConsensusMessage): boolean {
   const author = toHex(address);
-  return step === STEP_NEWROUND && s.relay.wanted.has(author) && round >= (s.rounds.get(author) ?? 0);
+  return step === STEP_NEWROUND && s.forwarding.wanted.has(author) && round >= (s.rounds.get(author) ?? 0);
 }
 
 /** True if the message carries a block body or a VRF proof, which its signature does not cover. */
@@ -73,7 +73,7 @@ export function hasUnsignedParts({ block, proof }: ConsensusMessage): boolean {
   return block !== null || proof !== null;
 }
 
-function isConcerned({ relay: { wanted } }: State, { address, via }: ReceivedMessage): boolean {
+function isConcerned({ forwarding: { wanted } }: State, { address, via }: ReceivedMessage): boolean {
   return via !== undefined || (wanted.size > 0 && wanted.has(toHex(address)));
 }
 
@@ -95,11 +95,11 @@ function mustProve({ settings }: State, { type, step }: ConsensusMessage): boole
 }
 
 function emitForward(s: State, message: ReceivedMessage) {
-  const { passed, wanted } = s.relay;
+  const { passed, wanted } = s.forwarding;
   const author = toHex(message.address);
   if (!wanted.has(author)) return;
   const count = (passed.get(author) ?? 0) + 1;
   passed.set(author, count);
   if (count > MAX_FORWARDED) return drop(s, 'relay_flood');
-  emit(s, { kind: 'relay', message, from: message.via ?? message.address });
+  emit(s, { kind: 'forward', message, from: message.via ?? message.address });
 }

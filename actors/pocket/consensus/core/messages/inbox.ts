@@ -22,7 +22,7 @@ import { forwardMessage, hasUnsignedParts, isWantedNewRound } from './forwarding
 import type { ReceivedMessage } from './forwarding-state.ts';
 
 /** The most messages with certificates or proofs that are verified per validator, per tick or view. */
-const MAX_PROOFS = 8;
+const MAX_VERIFICATIONS = 8;
 
 /** Handles a message from another validator. Future messages are buffered. Old ones are dropped and counted. */
 export function receive(s: State, message: ReceivedMessage) {
@@ -30,7 +30,7 @@ export function receive(s: State, message: ReceivedMessage) {
   if (sender === s.selfHex) return receiveOwn(s, message);
   detectDoubleSign(s, message);
   recordCommitVote(s, message);
-  if (!mayProve(s, sender, message)) return drop(s, s.forgers.has(sender) ? 'forger' : 'too_many_proofs');
+  if (!mayVerify(s, sender, message)) return drop(s, s.forgers.has(sender) ? 'forger' : 'too_many_proofs');
   // This follows the rate limit: a dropped message must not mark another peer's copy of it as already seen.
   if (!forwardMessage(s, message)) return;
   if (message.height < s.height) return receiveLate(s, message);
@@ -47,21 +47,21 @@ export function receive(s: State, message: ReceivedMessage) {
  * Limits the verification work that one sender can cause. Certificates and proofs cost more to verify than to forge,
  * and a valid certificate has any number of variants. An honest validator sends only a few per view.
  */
-function mayProve(s: State, sender: string, { justify, proof, timeout, via }: ReceivedMessage): boolean {
+function mayVerify(s: State, sender: string, { justify, proof, timeout, via }: ReceivedMessage): boolean {
   if (!justify && !proof && !timeout) return true;
   if (s.forgers.has(sender) || (via && s.forgers.has(toHex(via)))) return false;
   // A forwarding peer has its own budget, so that it cannot use up the author's.
-  const shower = via ? `${sender} ${toHex(via)}` : sender;
-  const shown = (s.proofs.get(shower) ?? 0) + 1;
-  s.proofs.set(shower, shown);
-  return shown <= MAX_PROOFS;
+  const budgetKey = via ? `${sender} ${toHex(via)}` : sender;
+  const verifications = (s.verificationsBySender.get(budgetKey) ?? 0) + 1;
+  s.verificationsBySender.set(budgetKey, verifications);
+  return verifications <= MAX_VERIFICATIONS;
 }
 
 /** A message signed with this node's key is either a replay or proof that another process has the key. */
 function receiveOwn(s: State, { type, height, round, step, signature }: ConsensusMessage) {
   drop(s, 'own_key');
-  const said = height === s.height && round === s.view.round ? s.view.said.get(positionOf({ type, step })) : null;
-  if (said && !equalBytes(said.signature, signature)) report(s, { fact: 'ownKey', height, round, step });
+  const own = height === s.height && round === s.view.round ? s.view.ownMessages.get(positionOf({ type, step })) : null;
+  if (own && !equalBytes(own.signature, signature)) report(s, { fact: 'ownKey', height, round, step });
 }
 
 /** True for a message that would be dropped anyway, so that its signature need not be verified. */
@@ -140,11 +140,11 @@ function followCertificate(s: State, message: ReceivedMessage) {
 export function dispatchBuffered(s: State): boolean {
   if (!isViewOpen(s)) return false;
   for (const messages of s.buffer.values()) {
-    for (const [place, message] of messages) {
+    for (const [position, message] of messages) {
       if (message.height > s.height) continue;
       const current = message.height === s.height && (message.round === s.view.round || isDecide(message));
       if (!current && message.height === s.height && message.round > s.view.round) continue;
-      messages.delete(place);
+      messages.delete(position);
       // The unsigned parts of the message could not be checked while the node was at an earlier height.
       if (!current || (hasUnsignedParts(message) && !forwardMessage(s, message))) continue;
       dispatchMessage(s, message);

@@ -19,15 +19,15 @@ import { dispatchMessage } from './inbox.ts';
 /** Requests the signature for the next outbound message. Messages are signed one at a time, in the signer's order. */
 export function signNextMessage(s: State) {
   if (!canRequest(s, 'sign')) return;
-  const speech = nextUnsignedMessage(s);
-  if (!speech) return;
-  s.draft = speech.message;
-  const { type, height, round, step, blockHash } = speech.message;
-  if (isCommitVote(speech.message)) {
+  const unsigned = nextUnsignedMessage(s);
+  if (!unsigned) return;
+  s.draft = unsigned.message;
+  const { type, height, round, step, blockHash } = unsigned.message;
+  if (isCommitVote(unsigned.message)) {
     const lock = s.lockedQc?.qc;
     invariant(lock?.round === round && equalBytes(lock.blockHash, blockHash!), 'a COMMIT vote is for the locked block');
   }
-  ask(s, { kind: 'sign', request: { type, height, round, step, blockHash, justify: speech.justify } });
+  ask(s, { kind: 'sign', request: { type, height, round, step, blockHash, justify: unsigned.justify } });
 }
 
 function nextUnsignedMessage(s: State): UnsignedMessage | null {
@@ -54,9 +54,9 @@ export function onSigned(s: State, signature: Uint8Array) {
 function recordOwnMessage({ height, view }: State, draft: ConsensusMessage, signed: ConsensusMessage | null) {
   const position = positionOf(draft);
   invariant(draft.height === height && draft.round === view.round, 'a signature belongs to the current view');
-  invariant(position > view.place, 'messages are signed in order');
-  view.said.set(position, signed);
-  view.place = position;
+  invariant(position > view.lastSignedPosition, 'messages are signed in order');
+  view.ownMessages.set(position, signed);
+  view.lastSignedPosition = position;
 }
 
 function sendVote(s: State, message: ConsensusMessage) {
@@ -98,14 +98,14 @@ function isQuietExpected(s: State): boolean {
 }
 
 function repeatVote(s: State) {
-  const message = s.view.said.get(s.view.place);
+  const message = s.view.ownMessages.get(s.view.lastSignedPosition);
   if (message?.type === MESSAGE_VOTE) emit(s, { kind: 'send', to: [s.view.leader.address], message });
 }
 
 /** Reminds the validators whose vote is missing. p2p does not send them a block that they have. */
 function repeatProposal(s: State) {
   for (let step = STEP_DECIDE; step >= STEP_PREPARE; step--) {
-    const message = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step }));
+    const message = s.view.ownMessages.get(positionOf({ type: MESSAGE_PROPOSE, step }));
     if (!message) continue;
     const votes = s.view.votes.get(step) ?? [];
     const silent = otherValidators(s).filter(({ address }) => !votes.some((vote) => equalBytes(vote.address, address)));

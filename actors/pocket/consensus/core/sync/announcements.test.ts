@@ -25,10 +25,10 @@ describe('a full node whose peers announce blocks', () => {
   it('gets each block once from eight peers, after one delay, and rarely polls', () => {
     const one = following(150, 150, 160, 170, 180, 200, 300, 400);
     const { requests, pushes, world } = one;
-    world.facts.length = 0;
+    world.events.length = 0;
     assert.equal(Math.max(...one.grow(60)), PUSH_MS);
     assert.equal(one.pushes - pushes, 60);
-    assert.ok(world.facts.every((fact) => fact.fact !== 'fetched' || fact.outcome === 'pushed'));
+    assert.ok(world.events.every((event) => event.fact !== 'fetched' || event.outcome === 'pushed'));
     assert.ok(one.requests - requests <= 8 * 3, `${one.requests - requests} requests in 30 s`);
     assert.equal(getSyncStatus(world.state).state, 'synced');
   });

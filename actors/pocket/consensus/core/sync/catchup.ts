@@ -55,7 +55,7 @@ export function endCatchup(s: State) {
 function isMoreExpected(s: State): boolean {
   if (s.sync.window.size > 0) return true;
   return [...s.sync.flights.values()].some(
-    ({ ask: question }) => question.kind === 'fetchBlocks' && question.height + BigInt(question.count) > s.height,
+    ({ ask: request }) => request.kind === 'fetchBlocks' && request.height + BigInt(request.count) > s.height,
   );
 }
 

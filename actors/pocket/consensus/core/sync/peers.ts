@@ -90,11 +90,11 @@ export function onPeersConnected(s: State, addresses: readonly Uint8Array[]) {
     const peer = sync.peers.get(toHex(address));
     if (!peer || before.has(peer.hex) || peer.lies > 0) continue;
     peer.restUntilMs = 0;
-    askSoon(s, peer);
+    pollSoon(s, peer);
   }
 }
 
-export function askSoon(s: State, peer: SyncPeer) {
+export function pollSoon(s: State, peer: SyncPeer) {
   peer.askedMs = Number.NEGATIVE_INFINITY;
   s.sync.pollAtMs = 0;
 }
@@ -133,7 +133,7 @@ function pollIntervalOf(s: State, peer: SyncPeer): number {
 /**
  * A validator with many peers polls one per second, or a few while it is behind. Each poll opens a stream. If every
  * validator of a stalled network polled every other, that load alone could keep the network stalled.
- * @param due in polling order. Those that `askSoon` has marked are not limited
+ * @param due in polling order. Those that `pollSoon` has marked are not limited
  */
 function limitPolls(s: State, due: readonly SyncPeer[]): readonly SyncPeer[] {
   const { sync } = s;
@@ -155,7 +155,7 @@ export function isSilent(s: State): boolean {
 /** Polls this peer soon, because it referred to a height that cannot be verified yet. */
 export function suspectAhead(s: State, address: Uint8Array) {
   const peer = s.sync.peers.get(toHex(address));
-  if (peer && s.nowMs - peer.askedMs >= POLL_MS) askSoon(s, peer);
+  if (peer && s.nowMs - peer.askedMs >= POLL_MS) pollSoon(s, peer);
 }
 
 export function onMetadata(s: State, peer: SyncPeer, metadata: SyncMetadata) {
@@ -223,10 +223,10 @@ function inFlight(s: State): number {
   return count;
 }
 
-export function send(s: State, peer: SyncPeer, question: SyncPeerRequest) {
-  const id = ask(s, question);
-  s.sync.flights.set(id, { peer, ask: question, sentMs: s.nowMs });
-  if (question.kind !== 'fetchMetadata') peer.inFlight++;
+export function send(s: State, peer: SyncPeer, request: SyncPeerRequest) {
+  const id = ask(s, request);
+  s.sync.flights.set(id, { peer, ask: request, sentMs: s.nowMs });
+  if (request.kind !== 'fetchMetadata') peer.inFlight++;
 }
 
 /** The timeout in milliseconds for a response of this size, based on the peer's measured rate. */
@@ -254,22 +254,22 @@ export function measureRate(s: State, { peer, sentMs }: PendingRequest, bytes: n
 /** Backs off from a peer that sent no response or a useless one. */
 export function backOffPeer(s: State, peer: SyncPeer, outcome: keyof typeof BACKOFF_MS) {
   const { first, last } = BACKOFF_MS[outcome];
-  const restMs = Math.min(last, first * 2 ** Math.min(peer.failures, MAX_EXPONENT));
+  const backoffMs = Math.min(last, first * 2 ** Math.min(peer.failures, MAX_EXPONENT));
   peer.failures++;
-  peer.restUntilMs = Math.max(peer.restUntilMs, s.nowMs + restMs);
-  if (outcome === 'stalled') report(s, { fact: 'badPeer', address: peer.hex, reason: outcome, rest_ms: restMs });
+  peer.restUntilMs = Math.max(peer.restUntilMs, s.nowMs + backoffMs);
+  if (outcome === 'stalled') report(s, { fact: 'badPeer', address: peer.hex, reason: outcome, rest_ms: backoffMs });
 }
 
 /** Penalizes a peer that served provably false data, and discards its claims. */
 export function penalizePeer(s: State, peer: SyncPeer, reason: string) {
-  const restMs = Math.min(MAX_PENALTY_BACKOFF_MS, PENALTY_BACKOFF_MS * 2 ** Math.min(peer.lies, MAX_EXPONENT));
+  const backoffMs = Math.min(MAX_PENALTY_BACKOFF_MS, PENALTY_BACKOFF_MS * 2 ** Math.min(peer.lies, MAX_EXPONENT));
   peer.lies++;
   peer.known = false;
   peer.max = 0n;
   peer.snapshots = [];
   peer.announced = [];
-  peer.restUntilMs = s.nowMs + restMs;
+  peer.restUntilMs = s.nowMs + backoffMs;
   report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'lie' });
-  report(s, { fact: 'badPeer', address: peer.hex, reason, rest_ms: restMs });
+  report(s, { fact: 'badPeer', address: peer.hex, reason, rest_ms: backoffMs });
   emit(s, { kind: 'accuse', address: peer.address, reason });
 }

@@ -113,12 +113,12 @@ function askHeader(s: State, snapshot: SnapshotSync) {
 }
 
 /** Verifies headers and stores the set changes among them. The snapshot's header proves its height decided. */
-export function onHeader(s: State, { peer, ask: question }: PendingRequest, headers: readonly SyncedHeader[]) {
+export function onHeader(s: State, { peer, ask: request }: PendingRequest, headers: readonly SyncedHeader[]) {
   const { snapshot } = s.sync;
-  if (snapshot?.stage !== 'headers' || question.kind !== 'fetchHeader') return;
+  if (snapshot?.stage !== 'headers' || request.kind !== 'fetchHeader') return;
   const { anchor } = snapshot;
   const before = anchor.trusted;
-  verifyHeaders(s, anchor, question, headers, peer);
+  verifyHeaders(s, anchor, request, headers, peer);
   if (anchor.trusted === before) return;
   extendHold(s);
   const { height } = anchor.trusted.header;
@@ -200,17 +200,17 @@ function askChunks(s: State, snapshot: SnapshotSync) {
 
 export function onChunk(s: State, flight: PendingRequest, chunk: Uint8Array | null) {
   const { snapshot } = s.sync;
-  const { peer, ask: question } = flight;
-  if (snapshot?.stage !== 'chunks' || question.kind !== 'fetchChunk' || question.height !== snapshot.height) return;
-  const info = snapshot.chosen?.manifest.chunks[question.index];
+  const { peer, ask: request } = flight;
+  if (snapshot?.stage !== 'chunks' || request.kind !== 'fetchChunk' || request.height !== snapshot.height) return;
+  const info = snapshot.chosen?.manifest.chunks[request.index];
   if (chunk && info && isSnapshotChunk(info, chunk)) {
     measureRate(s, flight, chunk.length);
     peer.failures = 0;
     snapshot.storing++;
-    ask(s, { kind: 'restoreChunk', index: question.index, chunk });
+    ask(s, { kind: 'restoreChunk', index: request.index, chunk });
     return;
   }
-  snapshot.missing.push(question.index);
+  snapshot.missing.push(request.index);
   if (chunk) penalizePeer(s, peer, 'chunk_forged');
   else withdraw(s, snapshot, peer);
 }
@@ -243,13 +243,13 @@ export function onRestored(s: State, tip: Tip) {
 }
 
 /** Handles a restore request that persistence rejected or could not complete. */
-export function onRestoreFailed(s: State, question: RestoreRequest, code: string) {
+export function onRestoreFailed(s: State, request: RestoreRequest, code: string) {
   const { snapshot } = s.sync;
   if (!snapshot) return;
-  s.paused.add(question.kind);
-  if (question.kind === 'restoreChunk') {
+  s.paused.add(request.kind);
+  if (request.kind === 'restoreChunk') {
     snapshot.storing--;
-    snapshot.missing.push(question.index);
+    snapshot.missing.push(request.index);
     if (code === 'SNAPSHOT_NOT_BEGUN') openAgain(s, snapshot);
     return;
   }
@@ -270,9 +270,9 @@ function openAgain(s: State, snapshot: SnapshotSync) {
 }
 
 /** Requeues the chunk of a failed request. */
-export function onSnapshotRequestFailed(s: State, { ask: question }: PendingRequest) {
+export function onSnapshotRequestFailed(s: State, { ask: request }: PendingRequest) {
   const { snapshot } = s.sync;
-  if (question.kind === 'fetchChunk' && question.height === snapshot?.height) snapshot.missing.push(question.index);
+  if (request.kind === 'fetchChunk' && request.height === snapshot?.height) snapshot.missing.push(request.index);
 }
 
 /** The peer does not have the snapshot that it offered. */
@@ -308,6 +308,6 @@ function offers(peer: SyncPeer, { height }: SnapshotSync): boolean {
 }
 
 function isPending(s: State, kind: PendingRequest['ask']['kind']): boolean {
-  for (const { ask: question } of s.sync.flights.values()) if (question.kind === kind) return true;
+  for (const { ask: request } of s.sync.flights.values()) if (request.kind === kind) return true;
   return false;
 }

@@ -67,9 +67,9 @@ describe('block sync', () => {
     catchesUp(one, chain, 20_000);
     assert.ok(one.peakWindow > 32 && one.peakWindow <= WINDOW_BLOCKS, `${one.peakWindow}`);
     assert.equal(one.peakOfPeer, FLIGHTS_PER_PEER);
-    const asked = one.facts.filter((fact) => fact.fact === 'fetched' && fact.outcome === 'ok');
+    const asked = one.events.filter((event) => event.fact === 'fetched' && event.outcome === 'ok');
     assert.equal(
-      new Set(asked.map((fact) => fact.fact === 'fetched' && fact.address)).size,
+      new Set(asked.map((event) => event.fact === 'fetched' && event.address)).size,
       4,
       'all peers had a share',
     );
@@ -92,12 +92,12 @@ describe('block sync', () => {
     const peers = peersOf('honest', 'empty');
     const one = world({ chain, peers });
     catchesUp(one, chain);
-    const questions = () => peers.map(({ address }) => one.requests.get(toHex(address)) ?? 0);
+    const requestCounts = () => peers.map(({ address }) => one.requests.get(toHex(address)) ?? 0);
     for (const aheadMs of [-3_600_000, 3_600_000, 0]) {
       one.aheadMs = aheadMs;
-      const before = questions();
+      const before = requestCounts();
       one.run(70_000);
-      const asked = questions().map((count, index) => count - before[index]!);
+      const asked = requestCounts().map((count, index) => count - before[index]!);
       assert.ok(Math.min(...asked) > 5, `${asked} questions after ${aheadMs} ms`);
     }
   });
@@ -112,7 +112,7 @@ describe('block sync', () => {
     assert.ok(one.nowMs - beganMs < 400 * 4 + 100, `${one.nowMs - beganMs} ms`);
     assert.equal(Math.max(...one.runs), 64);
     assert.ok(one.commits <= 10 && one.runs.length <= 10, `${one.commits} commits of ${one.runs}`);
-    const responses = one.facts.filter((fact) => fact.fact === 'fetched').length;
+    const responses = one.events.filter((event) => event.fact === 'fetched').length;
     assert.ok(one.verifications <= responses, `${one.verifications} for ${responses} responses`);
   });
 
@@ -127,7 +127,7 @@ describe('block sync', () => {
     const one = world({ chain: new Chain(150), haltHeight: 40 });
     one.run(10_000);
     assert.deepEqual([one.height, one.wrong, [...one.badPeers()]], [40n, [], []]);
-    assert.ok(one.facts.some((fact) => fact.fact === 'failed' && fact.code === 'HALT_HEIGHT_REACHED'));
+    assert.ok(one.events.some((event) => event.fact === 'failed' && event.code === 'HALT_HEIGHT_REACHED'));
   });
 
   it('asks no peer for blocks that it has reported as pruned, and notices when it prunes more', () => {
@@ -139,7 +139,7 @@ describe('block sync', () => {
     one.earliest = 700n;
     catchesUp(one, chain);
     assert.ok(one.prunedRequests <= FLIGHTS_PER_PEER, `${one.prunedRequests} requests`);
-    assert.deepEqual([one.accused.size, one.facts.some(({ fact }) => fact === 'pruned')], [0, false]);
+    assert.deepEqual([one.accused.size, one.events.some(({ fact }) => fact === 'pruned')], [0, false]);
   });
 
   it('reports that all peers have pruned the next block, and continues once an archive node connects', () => {
@@ -148,7 +148,7 @@ describe('block sync', () => {
     one.earliest = 50n;
     one.run(30_000);
     assert.deepEqual(
-      one.facts.findLast(({ fact }) => fact === 'pruned'),
+      one.events.findLast(({ fact }) => fact === 'pruned'),
       { fact: 'pruned', height: 1n, earliest: 50n },
     );
     assert.equal(getSyncStatus(one.state).state, 'unsynced');
@@ -223,8 +223,8 @@ describe('block sync', () => {
     const one = world({ chain, peers });
     catchesUp(one, chain);
     const blocksOf = ({ address }: ScriptedPeer) =>
-      one.facts.reduce(
-        (sum, fact) => (fact.fact === 'fetched' && fact.address === toHex(address) ? sum + fact.blocks : sum),
+      one.events.reduce(
+        (sum, event) => (event.fact === 'fetched' && event.address === toHex(address) ? sum + event.blocks : sum),
         0,
       );
     assert.ok(3 * blocksOf(peers[0]!) < blocksOf(peers[1]!), `${blocksOf(peers[0]!)} of ${blocksOf(peers[1]!)}`);
@@ -256,7 +256,7 @@ describe('peer advertisements', () => {
     one.run(5_000);
     one.join(peersOf('plants'));
     one.run(60_000);
-    assert.ok(one.facts.some((fact) => fact.fact === 'snapshot'));
+    assert.ok(one.events.some((event) => event.fact === 'snapshot'));
     assert.deepEqual(one.phases(), ['pacemaker']);
   });
 
@@ -327,7 +327,7 @@ describe('snapshot sync', () => {
     const one = world({ chain, ...options });
     catchesUp(one, chain, 20_000);
     assert.equal(one.restores, 1);
-    const blocks = one.facts.filter((fact) => fact.fact === 'committed').length;
+    const blocks = one.events.filter((event) => event.fact === 'committed').length;
     assert.equal(blocks, 20);
     const near = world({ chain, ...options, from: 250n });
     catchesUp(near, chain);
@@ -343,7 +343,7 @@ describe('snapshot sync', () => {
       const honest = peersOf(...new Array<Behaviour>(peers).fill('honest'));
       const one = world({ chain, peers: honest, ...options, snapshotAt: 2_000n, link: { rttMs: 300, megabits: 0.2 } });
       assert.ok(one.run(TEN_MINUTES_MS, () => one.restores === 1));
-      const blocks = one.facts.filter((fact) => fact.fact === 'committed').length;
+      const blocks = one.events.filter((event) => event.fact === 'committed').length;
       assert.ok(blocks > 0 && blocks < 700, `${blocks} blocks before the snapshot`);
     });
   }
@@ -429,7 +429,7 @@ describe('snapshot sync', () => {
     const one = world({ chain, peers, ...options });
     catchesUp(one, chain, 60_000);
     assert.equal(one.restores, 1);
-    const reasons = one.facts.flatMap((fact) => (fact.fact === 'badPeer' ? [fact.reason] : []));
+    const reasons = one.events.flatMap((event) => (event.fact === 'badPeer' ? [event.reason] : []));
     assert.deepEqual(reasons, ['manifest_forged', 'manifest_forged']);
   });
 
@@ -496,7 +496,7 @@ describe('snapshot sync', () => {
       chain.grow();
     }
     assert.ok(
-      one.facts.some((fact) => fact.fact === 'snapshot'),
+      one.events.some((event) => event.fact === 'snapshot'),
       'it was tried',
     );
   });

@@ -65,13 +65,13 @@ function heightEntered(s: State) {
 /** Handles the response to a sync request to a peer, or to a snapshot request to persistence. */
 export function onSyncResponse(
   s: State,
-  question: SyncPeerRequest | RestoreRequest,
+  request: SyncPeerRequest | RestoreRequest,
   input: Extract<Input, { id: number }>,
 ) {
   const flight = completeRequest(s, input.id);
   if (input.kind === 'failed') {
     if (flight) requestFailed(s, flight, input.code);
-    else onRestoreFailed(s, question as RestoreRequest, input.code);
+    else onRestoreFailed(s, request as RestoreRequest, input.code);
     return;
   }
   if (!flight) return restoreAnswered(s, input);
@@ -106,9 +106,9 @@ function requestFailed(s: State, flight: PendingRequest, code: string) {
   onSnapshotRequestFailed(s, flight);
 }
 
-export function isSyncRequest(question: { kind: string }): question is SyncPeerRequest | RestoreRequest {
-  if (question.kind === 'fetchBlock') return false;
-  return question.kind.startsWith('fetch') || question.kind.startsWith('restore');
+export function isSyncRequest(request: { kind: string }): request is SyncPeerRequest | RestoreRequest {
+  if (request.kind === 'fetchBlock') return false;
+  return request.kind.startsWith('fetch') || request.kind.startsWith('restore');
 }
 
 /** Runs at every tick: updates the sync rate and periodically reports progress. */

@@ -5,13 +5,13 @@ import { isInvalidData, nullIfInvalid } from '../../../chain/encoding/invalid-da
 import { getKnownBlock, report, type State, setTimer } from '../state.ts';
 import { certifyBlock, isOfCurrentSet } from './certify.ts';
 import {
-  askSoon,
   backOffPeer,
   choosePeerForBlocks,
   isAvailable,
   isSilent,
   measureRate,
   penalizePeer,
+  pollSoon,
   send,
   timeoutFor,
 } from './peers.ts';
@@ -22,11 +22,11 @@ const WINDOW_BLOCKS = 256;
 /** The size limit of the window, including requested blocks: eight full blocks of 4 MB. */
 const WINDOW_BYTES = 32_000_000;
 /** The most blocks per request. Peers do not serve more. */
-const MAX_ASKED = 64;
+const MAX_REQUEST_BLOCKS = 64;
 /** The number of blocks in the first request, while the block size is unknown. */
-const FIRST_ASKED = 16;
+const FIRST_REQUEST_BLOCKS = 16;
 /** The target response size: small enough to spread over peers and to retry, large enough to be efficient. */
-const ANSWER_BYTES = 1_000_000;
+const RESPONSE_BYTES = 1_000_000;
 
 /** How long a full node waits for its source to announce a block that another peer has: one long round trip. */
 const SOURCE_GRACE_MS = 300;
@@ -92,12 +92,12 @@ function firstGap(s: State): bigint | null {
   const first = s.decided && getKnownBlock(s, s.decided.qc.blockHash) ? s.height + 1n : s.height;
   const end = s.height + BigInt(WINDOW_BLOCKS);
   for (let height = first; height < end; height++) {
-    if (!window.has(height) && !isAskedFor(s, height)) return height;
+    if (!window.has(height) && !isRequested(s, height)) return height;
   }
   return null;
 }
 
-function isAskedFor(s: State, height: bigint): boolean {
+function isRequested(s: State, height: bigint): boolean {
   for (const { ask } of s.sync.flights.values()) {
     if (ask.kind === 'fetchBlocks' && height >= ask.height && height < ask.height + BigInt(ask.count)) return true;
   }
@@ -107,19 +107,19 @@ function isAskedFor(s: State, height: bigint): boolean {
 /** How many blocks to request from `from`, limited by the gap, the window and the target response size. */
 function rangeLength(s: State, from: bigint, last: bigint): number {
   const { window, windowBytes, blockBytes, flights } = s.sync;
-  const size = blockBytes ?? ANSWER_BYTES / FIRST_ASKED;
+  const size = blockBytes ?? RESPONSE_BYTES / FIRST_REQUEST_BLOCKS;
   let asked = 0;
   for (const { ask } of flights.values()) if (ask.kind === 'fetchBlocks') asked += ask.count;
   const room = Math.floor((WINDOW_BYTES - windowBytes) / size) - asked;
   // The block of the current height is always requested, whatever its size.
   const least = from === s.height ? 1 : 0;
-  const most = Math.min(MAX_ASKED, Math.max(1, Math.floor(ANSWER_BYTES / size)));
+  const most = Math.min(MAX_REQUEST_BLOCKS, Math.max(1, Math.floor(RESPONSE_BYTES / size)));
   const limit = Math.min(most, Math.max(least, room));
   const end = s.height + BigInt(WINDOW_BLOCKS);
   let count = 0;
   while (count < limit) {
     const height = from + BigInt(count);
-    if (height > last || height >= end || window.has(height) || isAskedFor(s, height)) break;
+    if (height > last || height >= end || window.has(height) || isRequested(s, height)) break;
     count++;
   }
   // Near its far end, wait until a request of a useful size fits.
@@ -131,7 +131,7 @@ function rangeLength(s: State, from: bigint, last: bigint): number {
 export function onBlocks(s: State, flight: PendingRequest, blocks: readonly SyncedBlock[]) {
   const { peer, ask } = flight;
   if (ask.kind !== 'fetchBlocks') return;
-  if (blocks.length === 0) return served(s, peer, ask.height);
+  if (blocks.length === 0) return onNotServed(s, peer, ask.height);
   measureRate(s, flight, sizeOf(blocks));
   addBlocks(s, peer, { from: ask.height, blocks: blocks.slice(0, ask.count) }, 'ok');
 }
@@ -161,7 +161,7 @@ function addBlocks(
     // The network has upgraded. The earlier blocks are still needed, because the last one names the version.
     if (arrival === NEWER_VERSION) {
       certifyWindow(s);
-      return served(s, peer, height);
+      return onNotServed(s, peer, height);
     }
     if (typeof arrival === 'string') return discardPeerBlocks(s, peer, arrival);
     keep(s, height, arrival);
@@ -172,12 +172,12 @@ function addBlocks(
 }
 
 /** The peer did not serve a block that it claimed to have, so its range is reduced. It may have pruned the block. */
-function served(s: State, peer: SyncPeer, height: bigint) {
+function onNotServed(s: State, peer: SyncPeer, height: bigint) {
   report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'empty' });
   if (peer.max >= height) peer.max = height - 1n;
   peer.announced = [];
   backOffPeer(s, peer, 'empty');
-  askSoon(s, peer);
+  pollSoon(s, peer);
 }
 
 function keep(s: State, height: bigint, arrival: FetchedBlock) {

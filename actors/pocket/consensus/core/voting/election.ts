@@ -69,8 +69,8 @@ export function bindLeader(s: State) {
 export function candidatesWaitMs(s: State): number {
   const { view, settings, validators, nowMs } = s;
   if (settings.election === 'round_robin') return 0;
-  const heard = new Set([...barredValidators(s), ...view.newRounds.map(({ address }) => toHex(address))]);
-  if (heard.size >= validators.list.length) return 0;
+  const accounted = new Set([...barredValidators(s), ...view.newRounds.map(({ address }) => toHex(address))]);
+  if (accounted.size >= validators.list.length) return 0;
   return Math.max(0, (view.lead.quorumMs ?? nowMs) + CANDIDATES_WAIT_MS - nowMs);
 }
 

@@ -17,17 +17,17 @@ export function detectDoubleSign(s: State, message: ConsensusMessage) {
   const statement = statementOf(message);
   if (!statement || statement.height < s.tip.height || statement.height > s.height) return;
   const sender = toHex(message.address);
-  const said = s.statements.get(sender) ?? [];
-  s.statements.set(sender, said);
-  const earlier = said.filter((one) => isSamePlace(one, statement));
+  const signed = s.statements.get(sender) ?? [];
+  s.statements.set(sender, signed);
+  const earlier = signed.filter((one) => isSamePosition(one, statement));
   const evidence = earlier
     .map((one) => evidenceBetween(message.address, one, statement))
     .find((one): one is Evidence => one !== null);
   if (evidence) return accuse(s, evidence);
   if (earlier.length > 0) return;
-  said.push(statement);
-  const ofHeight = said.filter(({ height }) => height === statement.height);
-  if (ofHeight.length > MAX_STATEMENTS) said.splice(said.indexOf(farthest(s, ofHeight)), 1);
+  signed.push(statement);
+  const ofHeight = signed.filter(({ height }) => height === statement.height);
+  if (ofHeight.length > MAX_STATEMENTS) signed.splice(signed.indexOf(farthest(s, ofHeight)), 1);
 }
 
 /** The statement whose round is farthest from the current one. A flood of other rounds cannot evict this round's. */
@@ -38,8 +38,8 @@ function farthest({ view }: State, statements: readonly Statement[]): Statement 
 
 /** Drops the statements of heights below the tip. */
 export function pruneStatements(s: State) {
-  for (const [sender, said] of s.statements) {
-    const recent = said.filter(({ height }) => height >= s.tip.height);
+  for (const [sender, signed] of s.statements) {
+    const recent = signed.filter(({ height }) => height >= s.tip.height);
     if (recent.length > 0) s.statements.set(sender, recent);
     else s.statements.delete(sender);
   }
@@ -56,6 +56,6 @@ function accuse(s: State, evidence: Evidence) {
   emit(s, { kind: 'evidence', evidence });
 }
 
-function isSamePlace(a: Statement, b: Statement): boolean {
+function isSamePosition(a: Statement, b: Statement): boolean {
   return a.type === b.type && a.height === b.height && a.round === b.round && a.step === b.step;
 }

@@ -59,10 +59,10 @@ export function sendCommitVote(s: State, message: ConsensusMessage, informed: re
 
 /**
  * A new validator set has other leaders than those that got the vote for the tip, so it is sent again.
- * @param said this validator's messages in the view that it has left
+ * @param ownMessages this validator's messages in the view that it has left
  */
-export function redirectCommitVote(s: State, said: View['said']) {
-  const message = said.get(positionOf({ type: MESSAGE_VOTE, step: STEP_COMMIT }));
+export function redirectCommitVote(s: State, ownMessages: View['ownMessages']) {
+  const message = ownMessages.get(positionOf({ type: MESSAGE_VOTE, step: STEP_COMMIT }));
   if (message?.height !== s.tip.height || s.validators === s.voters || s.settings.election === 'sortition') return;
   sendToLeaders(s, message, []);
 }

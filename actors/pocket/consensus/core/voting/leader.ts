@@ -107,7 +107,7 @@ export function nextProposal(s: State): UnsignedMessage | null {
   for (const step of [STEP_DECIDE, STEP_COMMIT, STEP_PRECOMMIT]) {
     const certified = view.certificates.get(step - 1);
     if (!certified) continue;
-    if (positionOf({ type: MESSAGE_PROPOSE, step }) <= view.place) return null;
+    if (positionOf({ type: MESSAGE_PROPOSE, step }) <= view.lastSignedPosition) return null;
     const { bytes: justify, qc } = certified;
     return { message: draftMessage(s, MESSAGE_PROPOSE, step, { blockHash: qc.blockHash, justify }), justify };
   }
@@ -115,8 +115,8 @@ export function nextProposal(s: State): UnsignedMessage | null {
 }
 
 function firstProposal(s: State): UnsignedMessage | null {
-  const { lead, place } = s.view;
-  if (!lead.block || positionOf({ type: MESSAGE_PROPOSE, step: STEP_PREPARE }) <= place) return null;
+  const { lead, lastSignedPosition } = s.view;
+  if (!lead.block || positionOf({ type: MESSAGE_PROPOSE, step: STEP_PREPARE }) <= lastSignedPosition) return null;
   const { hash: blockHash, bytes: block } = lead.block;
   const parentQc = lead.block.block.header.quorumCertificate;
   const justify = lead.plan?.kind === 'again' ? lead.plan.prepareQc.bytes : parentQc.length > 0 ? parentQc : null;

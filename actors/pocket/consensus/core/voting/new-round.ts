@@ -49,5 +49,5 @@ export function isForLeaderOnly(s: State, step: number): boolean {
 export function newRoundToRepeat(s: State) {
   // After a proposal the timer is running, and the others will hear of this validator in round 1 at the latest.
   if (s.decided || (isLeaderOnlyView(s) && s.view.proposals.size > 0)) return null;
-  return s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }));
+  return s.view.ownMessages.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND }));
 }

@@ -29,11 +29,11 @@ const MAX_EXPONENT = 40;
 
 /** Creates the initial state of a view. */
 export function newView(
-  place: Pick<State, 'settings' | 'validators' | 'tip' | 'selfHex' | 'height' | 'nowMs'>,
+  context: Pick<State, 'settings' | 'validators' | 'tip' | 'selfHex' | 'height' | 'nowMs'>,
   round: number,
 ): View {
-  const { selfHex, height, nowMs } = place;
-  const leader = firstLeader(place, height, round);
+  const { selfHex, height, nowMs } = context;
+  const leader = firstLeader(context, height, round);
   return {
     round,
     leader,
@@ -51,8 +51,8 @@ export function newView(
     proposals: new Map(),
     votes: new Map(),
     certificates: new Map(),
-    said: new Map(),
-    place: 0,
+    ownMessages: new Map(),
+    lastSignedPosition: 0,
     lead: { plan: null, quorumMs: null, dueMs: null, block: null },
   };
 }
@@ -64,8 +64,8 @@ export function enterView(s: State, round: number, cause: ViewCause) {
   if (delivery) s.blockBudget = nextBudget(currentBudget(s), delivery, s.settings.timeoutMs);
   s.view = newView(s, round);
   s.rounds.set(s.selfHex, round);
-  s.proofs.clear();
-  s.relay.passed.clear();
+  s.verificationsBySender.clear();
+  s.forwarding.passed.clear();
   cancelRequests(s, 'sign', 'prove', 'propose');
   cancelTimer(s, 'view');
   cancelTimer(s, 'propose');
@@ -76,9 +76,9 @@ export function enterView(s: State, round: number, cause: ViewCause) {
 
 /** Moves to the height after `tip`. Round 0 starts at once, except in manual mode or while catching up. */
 export function enterHeight(s: State, tip: Tip) {
-  s.lastDecide = s.view.said.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE })) ?? null;
+  s.lastDecide = s.view.ownMessages.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE })) ?? null;
   s.owesDecide = s.lastDecide === null && s.view.leads && s.view.certificates.has(STEP_COMMIT);
-  const { said, round, proposals } = s.view;
+  const { ownMessages, round, proposals } = s.view;
   const isInStep = proposals.size > 0 && s.decided?.qc.round === round && tip.height === s.height && !s.catchup;
   s.previousCommitQc = s.tip.commitQc;
   s.tip = tip;
@@ -99,7 +99,7 @@ export function enterHeight(s: State, tip: Tip) {
   enterView(s, 0, 'height');
   s.view.started = !s.manual && s.catchup === null;
   s.view.isInStep = isInStep;
-  redirectCommitVote(s, said);
+  redirectCommitVote(s, ownMessages);
 }
 
 /** Rebuilds `rounds` from the buffered messages of the new height, and drops messages from former validators. */
@@ -110,8 +110,8 @@ function countRounds(s: State) {
       s.buffer.delete(sender);
       continue;
     }
-    for (const [place, message] of messages) {
-      if (message.height < s.height) messages.delete(place);
+    for (const [position, message] of messages) {
+      if (message.height < s.height) messages.delete(position);
       else if (message.height === s.height) recordRound(s, sender, message.round);
     }
   }
@@ -158,7 +158,7 @@ function roundOfOthers(s: State): number | null {
 export function maybeStartViewTimer(s: State) {
   const { view } = s;
   if (view.timed) return;
-  if (view.proposals.size === 0 && ![...view.said.values()].includes(null) && !hasQuorumEntered(s)) return;
+  if (view.proposals.size === 0 && ![...view.ownMessages.values()].includes(null) && !hasQuorumEntered(s)) return;
   view.timed = true;
   setTimer(s, 'view', viewTimeoutMs(s) - waitedForSilentLeaderMs(s));
 }

@@ -44,7 +44,7 @@ function receiveAgain(s: State, message: ConsensusMessage, earlier: Proposal) {
     earlier.isAnnounced = true;
     return;
   }
-  const vote = view.said.get(positionOf({ type: MESSAGE_VOTE, step: message.step }));
+  const vote = view.ownMessages.get(positionOf({ type: MESSAGE_VOTE, step: message.step }));
   if (vote && !view.leads) emit(s, { kind: 'send', to: [view.leader.address], message: vote });
   drop(s, 'repeated');
 }
@@ -55,9 +55,9 @@ function receivePrepare(s: State, message: ConsensusMessage) {
     if (message.block && message.blockHash) addBlock(s, message.block, message.blockHash, false);
     return;
   }
-  const judged = validatePrepare(s, message);
-  if (typeof judged === 'string') return reject(s, judged);
-  accept(s, message.step, judged, true);
+  const validated = validatePrepare(s, message);
+  if (typeof validated === 'string') return reject(s, validated);
+  accept(s, message.step, validated, true);
 }
 
 function receiveCertified(s: State, message: ConsensusMessage) {
@@ -115,7 +115,7 @@ export function nextVote(s: State): UnsignedMessage | null {
   for (const step of [STEP_COMMIT, STEP_PRECOMMIT, STEP_PREPARE]) {
     const proposal = view.proposals.get(step);
     if (!proposal) continue;
-    if (positionOf({ type: MESSAGE_VOTE, step }) <= view.place) return null;
+    if (positionOf({ type: MESSAGE_VOTE, step }) <= view.lastSignedPosition) return null;
     const found = getOrFetchBlock(s, proposal.blockHash);
     if (!found || !ensureExecuted(s, found)) return null;
     const { blockHash, justify } = proposal;
@@ -133,7 +133,7 @@ export function nextLateVote(s: State): UnsignedMessage | null {
 
 /** The NEWROUND that announces this validator's entry into the view, with its best QC for the leader to build on. */
 export function nextNewRound(s: State): UnsignedMessage | null {
-  if (s.view.place >= positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND })) return null;
+  if (s.view.lastSignedPosition >= positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND })) return null;
   if (isNewRoundOmitted(s) || !ensureElectionProof(s)) return null;
   const justify = s.prepareQc?.bytes ?? s.tip.commitQc;
   return { message: draftMessage(s, MESSAGE_PROPOSE, STEP_NEWROUND, { justify }), justify };

@@ -40,7 +40,7 @@ export class EarlyFrames {
     return taken;
   }
 
-  hasSaidHave(peer: string, id: string): boolean {
+  hasSentHave(peer: string, id: string): boolean {
     const sinceMs = this.#host.clock.monotonicMs() - WAIT_MS;
     return this.#haves.get(peer)?.some((have) => have.id === id && have.atMs >= sinceMs) ?? false;
   }

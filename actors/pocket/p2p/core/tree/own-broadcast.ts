@@ -20,7 +20,7 @@ export class OwnBroadcast {
   readonly record: BroadcastRecord;
   readonly message: Uint8Array;
   readonly #host: TreeHost;
-  readonly #places: ReadonlyMap<string, PlannedNode>;
+  readonly #nodes: ReadonlyMap<string, PlannedNode>;
   readonly #stepMs: number;
   readonly #deadlineAtMs: number;
   readonly #uploads: Uploads;
@@ -40,21 +40,21 @@ export class OwnBroadcast {
     this.#host = host;
     this.message = message;
     this.record = newRecord({ ...root, id, author, height, size: message.length, announcedAtMs: host.clock.now() });
-    this.#places = new Map(nodes.slice(1).map((node) => [node.address, node]));
+    this.#nodes = new Map(nodes.slice(1).map((node) => [node.address, node]));
     this.#stepMs = stepMsFor(message.length);
     this.#deadlineAtMs = host.clock.monotonicMs() + levels * this.#stepMs;
     this.#cancelTimer = host.clock.after(levels * this.#stepMs, () => this.#onDeadline());
     this.#sendToOthers = sendToOthers;
     const body = { kind: 'body', id, body: message } as const;
     this.#uploads = new Uploads(host, body, this.#stepMs, this.record, () => this.#serveOthers());
-    for (const member of this.#places.keys()) this.announce(member);
+    for (const member of this.#nodes.keys()) this.announce(member);
     this.#uploads.add(root.children);
   }
 
   /** Tells a member its place and the time that is left. @returns false if it is not a member */
   announce(member: string): boolean {
-    const place = this.#places.get(member);
-    if (place === undefined) return false;
+    const node = this.#nodes.get(member);
+    if (node === undefined) return false;
     // A member that was catching up has dropped its copy. Only a repeat, paced by consensus, grants another.
     if (this.#holders.delete(member)) this.#uploads.allowAgain(member);
     this.#host.send(member, {
@@ -63,22 +63,22 @@ export class OwnBroadcast {
       size: this.message.length,
       stepMs: this.#stepMs,
       deadlineMs: Math.max(0, Math.round(this.#deadlineAtMs - this.#host.clock.monotonicMs())),
-      parent: place.parent!,
-      children: place.children,
-      neighbours: place.neighbours,
+      parent: node.parent!,
+      children: node.children,
+      neighbours: node.neighbours,
     });
     return true;
   }
 
   onHave(peer: string): void {
-    if (!this.#places.has(peer)) return;
+    if (!this.#nodes.has(peer)) return;
     this.#holders.add(peer);
     this.#earlyRequests?.delete(peer);
     this.#uploads.skip(peer);
   }
 
   onWant(peer: string): void {
-    if (!this.#places.has(peer)) return;
+    if (!this.#nodes.has(peer)) return;
     if (this.#earlyRequests) this.#earlyRequests.add(peer);
     else this.#uploads.add([peer]);
   }

@@ -85,7 +85,7 @@ export class PeerBroadcast {
     this.#host.arrived(record.source, record.elapsedMs);
     this.#deliver(body);
     if (this.#isForwarded) this.#serve(body, this.#asked);
-    else this.#sayHave(this.#asked);
+    else this.#sendHave(this.#asked);
   }
 
   onHave(peer: string): void {
@@ -114,12 +114,12 @@ export class PeerBroadcast {
 
   #serve(body: Body, asked: Iterable<string>): void {
     const { parent, children, neighbours } = this.record;
-    this.#sayHave(new Set([parent!, ...neighbours, ...asked]));
+    this.#sendHave(new Set([parent!, ...neighbours, ...asked]));
     this.#uploads = new Uploads(this.#host, body, this.#stepMs, this.record);
     this.#uploads.add(children.filter((child) => !this.#holders.has(child)));
   }
 
-  #sayHave(peers: Iterable<string>): void {
+  #sendHave(peers: Iterable<string>): void {
     for (const peer of peers) this.#host.send(peer, { kind: 'have', id: this.record.id });
   }
 

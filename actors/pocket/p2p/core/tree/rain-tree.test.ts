@@ -11,8 +11,8 @@ const CHILDREN = ['c1', 'c2', 'c3'];
 const NEIGHBOURS = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8'];
 
 function announce(id: string, change: Partial<Announce> = {}): Announce {
-  const place = { parent: 'parent', children: CHILDREN, neighbours: NEIGHBOURS };
-  return { kind: 'announce', id, size: 1, stepMs: STEP_MS, deadlineMs: DEADLINE_MS, ...place, ...change };
+  const position = { parent: 'parent', children: CHILDREN, neighbours: NEIGHBOURS };
+  return { kind: 'announce', id, size: 1, stepMs: STEP_MS, deadlineMs: DEADLINE_MS, ...position, ...change };
 }
 
 const bodyOf = (id: string): Body => ({ kind: 'body', id, body: Uint8Array.of(1) });

@@ -111,7 +111,7 @@ export class RainTree {
     this.#received.push(broadcast);
     this.#remember(broadcast.record);
     if (this.#spend(author)) broadcast.forward();
-    for (const peer of [...children, ...neighbours]) if (this.#early.hasSaidHave(peer, id)) broadcast.onHave(peer);
+    for (const peer of [...children, ...neighbours]) if (this.#early.hasSentHave(peer, id)) broadcast.onHave(peer);
     for (const [from, body] of this.#early.takeBodies(id)) broadcast.onBody(from, body);
     if (!broadcast.isForwarded) broadcast.askAuthor();
   }

@@ -9,7 +9,7 @@ describe('reconstructing a tree', () => {
   const all = Array.from({ length: 27 }, (_, index) => String(index).padStart(40, '0'));
   const author = all[0]!;
   const { nodes } = planTree(fromHex(id), author, all.slice(1));
-  const places = nodes.map((node) => ({
+  const positions = nodes.map((node) => ({
     id,
     author,
     address: node.address,
@@ -20,19 +20,19 @@ describe('reconstructing a tree', () => {
 
   it("gives every node the author's plan", () => {
     const plan = nodes.map(({ address, parent }) => ({ address, parent }));
-    for (const place of places) {
-      const peers = all.filter((address) => address !== place.address);
-      assert.deepEqual(reconstructTree(place, place.address, peers), { complete: true, nodes: plan });
+    for (const position of positions) {
+      const peers = all.filter((address) => address !== position.address);
+      assert.deepEqual(reconstructTree(position, position.address, peers), { complete: true, nodes: plan });
     }
   });
 
   it('gives a node with other peers its own branch, which is a tree even if the author lies', () => {
-    const place = places.find(({ parent, children }) => parent !== null && children.length > 0)!;
-    const { address, parent, children } = place;
+    const position = positions.find(({ parent, children }) => parent !== null && children.length > 0)!;
+    const { address, parent, children } = position;
     const below = children.map((child) => ({ address: child, parent: address }));
     const branch = [{ address: parent, parent: null }, { address, parent }, ...below];
-    assert.deepEqual(reconstructTree(place, address, all.slice(0, 9)), { complete: false, nodes: branch });
-    const looped = { ...place, children: [...children, ...children, parent!, address] };
+    assert.deepEqual(reconstructTree(position, address, all.slice(0, 9)), { complete: false, nodes: branch });
+    const looped = { ...position, children: [...children, ...children, parent!, address] };
     assert.deepEqual(reconstructTree(looped, address, all).nodes, branch);
   });
 });

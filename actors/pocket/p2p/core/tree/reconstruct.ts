@@ -2,7 +2,7 @@ import { fromHex } from '../../../chain/encoding/hex.ts';
 import type { BroadcastRecord, PlannedTree } from '../../protocol.ts';
 import { planTree } from './plan.ts';
 
-type Place = Pick<BroadcastRecord, 'id' | 'author' | 'parent' | 'children' | 'neighbours'>;
+type TreePosition = Pick<BroadcastRecord, 'id' | 'author' | 'parent' | 'children' | 'neighbours'>;
 
 /**
  * Reconstructs the tree that the author planned, for display. A node is told only its own place, but the plan follows
@@ -10,8 +10,8 @@ type Place = Pick<BroadcastRecord, 'id' | 'author' | 'parent' | 'children' | 'ne
  * only the node's own branch is returned.
  * @param peers the addresses of the connected validators that support the tree
  */
-export function reconstructTree(place: Place, self: string, peers: readonly string[]): PlannedTree {
-  const { id, author, parent, children, neighbours } = place;
+export function reconstructTree(position: TreePosition, self: string, peers: readonly string[]): PlannedTree {
+  const { id, author, parent, children, neighbours } = position;
   const members = [...new Set([self, ...peers])].filter((address) => address !== author);
   const { nodes } = planTree(fromHex(id), author, members);
   const own = nodes.find(({ address }) => address === self)!;

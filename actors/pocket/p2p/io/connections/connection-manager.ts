@@ -110,12 +110,12 @@ export class ConnectionManager {
    */
   #makeRoom(connection: Connection): boolean {
     const { sessions, offences } = this.#options;
-    const strangers = sessions.all
+    const unauthenticated = sessions.all
       .filter(({ peerId, isValidator, isPrivate }) => !isValidator && !isPrivate && !this.#events.isExpected(peerId))
       .flatMap((session) => session.connections.filter(({ outbound }) => !outbound || session.admitted))
       .sort((a, b) => a.openedMs - b.openedMs);
-    const unproven = strangers.find(({ admitted }) => !admitted);
-    const leaving = (unproven ?? strangers.at(-1))?.connection ?? connection;
+    const unproven = unauthenticated.find(({ admitted }) => !admitted);
+    const leaving = (unproven ?? unauthenticated.at(-1))?.connection ?? connection;
     const isReserved = connection.direction === 'outbound' || sessions.isPrivate(connection.remotePeer.toString());
     if (leaving === connection && isReserved) return true;
     offences.count(leaving.remotePeer.toString(), 'too_many_connections');

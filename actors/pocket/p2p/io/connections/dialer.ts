@@ -16,7 +16,7 @@ const BANNED_MS = 1_000;
 /** The same for a connected peer. A disconnection is an event, but a peer can also stop listening at an address. */
 const CONNECTED_MS = 30_000;
 /** The failure count that selects the maximum backoff, used after a refusal. */
-const HOPELESS_FAILURES = 16;
+const MAX_BACKOFF_FAILURES = 16;
 
 interface Target {
   readonly address: Multiaddr;
@@ -126,7 +126,7 @@ export class Dialer {
 
   /** One side refused the other: switches to the maximum backoff. */
   onRefused(peerId: string): void {
-    for (const one of this.#targets.values()) if (one.peerId === peerId) one.failures = HOPELESS_FAILURES;
+    for (const one of this.#targets.values()) if (one.peerId === peerId) one.failures = MAX_BACKOFF_FAILURES;
   }
 
   /** The peer accepted the handshake: resets the backoff. */

@@ -10,7 +10,7 @@ import type { SignerProtocol } from '../../../signer/protocol.ts';
 /** Fraction of a certificate's lifetime after which it is renewed. The last third allows for a signer restart. */
 const RENEW_AT = 2 / 3;
 /** Expiry is in wall-clock time, which can jump forward, so it is checked at this interval. */
-const LOOK_MS = 60_000;
+const CHECK_MS = 60_000;
 
 export interface CertificateOptions {
   readonly signer: Peer<SignerProtocol>;
@@ -78,8 +78,8 @@ export class CertificateManager {
   #renewAt(dueMs: number): void {
     const { clock } = this.#options;
     const leftMs = dueMs - clock.now();
-    this.#cancel = clock.after(Math.min(leftMs, LOOK_MS), () => {
-      if (leftMs <= LOOK_MS) void this.#renew();
+    this.#cancel = clock.after(Math.min(leftMs, CHECK_MS), () => {
+      if (leftMs <= CHECK_MS) void this.#renew();
       else this.#renewAt(dueMs);
     });
   }

@@ -10,18 +10,18 @@ test('a peer that keeps changing its forwarding requests and names unknown valid
   const clock = new VirtualClock(0);
   const current = [0, 1, 2].map((index) => toHex(addressOfValidator(index))).sort();
   const peer = { proven: true, validators: [toHex(addressOfValidator(1))], wants: new Set() } as unknown as Session;
-  const told: string[][] = [];
+  const reported: string[][] = [];
   const relays = new Forwarding({
     sessions: { all: [peer], carriedHere: new Set() },
     validators: { current, isCurrent: (address: string) => current.includes(address) },
     certificates: { address: toHex(addressOfValidator(0)) },
     clock,
-    wanted: (addresses: Uint8Array[]) => told.push(addresses.map(toHex)),
+    wanted: (addresses: Uint8Array[]) => reported.push(addresses.map(toHex)),
   } as unknown as ForwardingOptions);
-  const strangers = Array.from({ length: 1_000 }, (_, at) => new Uint8Array(20).fill(at));
+  const unknownAuthors = Array.from({ length: 1_000 }, (_, at) => new Uint8Array(20).fill(at));
   for (let time = 0; time < 100; time++)
-    relays.onForwardRequest(peer, time % 2 ? [...strangers, addressOfValidator(2)] : []);
+    relays.onForwardRequest(peer, time % 2 ? [...unknownAuthors, addressOfValidator(2)] : []);
   assert.ok(clock.step());
   assert.ok(!clock.step(), 'one look at all lists');
-  assert.deepEqual(told, [[toHex(addressOfValidator(2))]]);
+  assert.deepEqual(reported, [[toHex(addressOfValidator(2))]]);
 });

@@ -27,7 +27,7 @@ export class Forwarding {
   readonly #options: ForwardingOptions;
   /** Validators that this node is not connected with, by address. */
   #missed: readonly string[] = [];
-  #wantedSaid = '';
+  #lastWanted = '';
   #cancel: (() => void) | undefined;
 
   constructor(options: ForwardingOptions) {
@@ -74,8 +74,8 @@ export class Forwarding {
 
   /** The peers that want this author's messages, except the one that delivered the message. */
   findSubscribers(author: Uint8Array, from: Uint8Array): Session[] {
-    const [name, bringer] = [toHex(author), toHex(from)];
-    return this.#peers().filter(({ address, wants }) => wants.has(name) && address !== bringer);
+    const [name, deliverer] = [toHex(author), toHex(from)];
+    return this.#peers().filter(({ address, wants }) => wants.has(name) && address !== deliverer);
   }
 
   /** The peers that can forward a message to an unconnected validator. */
@@ -92,9 +92,9 @@ export class Forwarding {
     const wanted = validators.current.filter(
       (address) => address !== certificates.address && lists.some((wants) => wants.has(address)),
     );
-    const said = wanted.join();
-    if (said === this.#wantedSaid && !again) return;
-    this.#wantedSaid = said;
+    const key = wanted.join();
+    if (key === this.#lastWanted && !again) return;
+    this.#lastWanted = key;
     this.#options.wanted(wanted.map(fromHex));
   }
 

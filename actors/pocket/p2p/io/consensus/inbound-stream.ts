@@ -102,7 +102,7 @@ export class InboundStream {
       this.#onHello(hello!, delegations);
       return;
     }
-    const offence = this.#objection(kind);
+    const offence = this.#violationOf(kind);
     if (offence !== undefined) {
       this.#stop(offence);
       return;
@@ -129,7 +129,7 @@ export class InboundStream {
     this.#events.messages(decodeList(payload, limits), payload.length);
   }
 
-  #objection(kind: number): Violation | undefined {
+  #violationOf(kind: number): Violation | undefined {
     if (this.#address === undefined) return 'hello_malformed';
     const isDirect = kind === FRAME_MESSAGES || kind === FRAME_PART || kind === FRAME_FORWARD_REQUEST;
     const isOffer = this.#isLatestVersion && (kind === FRAME_OFFER || kind === FRAME_PULL);
@@ -138,23 +138,23 @@ export class InboundStream {
   }
 
   #onHello(payload: Uint8Array, delegations: readonly Uint8Array[]): void {
-    const judgement = this.#events.validate(payload, delegations);
-    const { accepted } = judgement;
-    const { code, reason } = accepted ? { code: '', reason: '' } : judgement;
+    const verdict = this.#events.validate(payload, delegations);
+    const { accepted } = verdict;
+    const { code, reason } = accepted ? { code: '', reason: '' } : verdict;
     this.#framed.write(encodeFrame(FRAME_VERDICT, encodeVerdict({ accepted, code, reason })));
     this.#cancelExpiry();
-    if (!judgement.accepted) {
+    if (!verdict.accepted) {
       this.#refused = true;
       this.#framed.finish(REFUSAL_TIMEOUT_MS);
-      this.#events.refused(judgement.code, judgement.reason, judgement.offence);
+      this.#events.refused(verdict.code, verdict.reason, verdict.offence);
       return;
     }
-    this.#address = judgement.address;
+    this.#address = verdict.address;
     // Room for the list's own length field, and for a largest message alone in its frame.
     this.#framed.maxPayloadBytes = this.#maxMessageBytes + MAX_HANDSHAKE_BYTES;
-    const leftMs = Math.min(judgement.expiresMs - this.#clock.now(), MAX_DELAY_MS);
+    const leftMs = Math.min(verdict.expiresMs - this.#clock.now(), MAX_DELAY_MS);
     this.#cancelExpiry = this.#clock.after(leftMs, () => this.#stop('certificate_expired'));
-    this.#events.accepted({ address: judgement.address, carried: judgement.carried });
+    this.#events.accepted({ address: verdict.address, carried: verdict.carried });
   }
 
   #stop(offence: Violation): void {

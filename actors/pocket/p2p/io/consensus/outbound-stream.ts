@@ -14,7 +14,7 @@ import { SendQueue, type SendQueueLimits } from '../../core/send-queue.ts';
 import { TreeFrameQueue } from '../../core/tree/frame-queue.ts';
 import type { TreeFrame } from '../../core/tree/frames.ts';
 import type { OnProgress } from '../../core/tree/host.ts';
-import { PATIENCE_MS } from '../libp2p-host.ts';
+import { SLOW_PEER_TIMEOUT_MS } from '../libp2p-host.ts';
 
 export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.3.0';
 /** It has neither offers nor the hello of a sentry. */
@@ -172,7 +172,7 @@ export class OutboundStream {
     this.#opening = true;
     try {
       const stream = await this.connection.newStream(CONSENSUS_PROTOCOLS, {
-        signal: AbortSignal.timeout(PATIENCE_MS),
+        signal: AbortSignal.timeout(SLOW_PEER_TIMEOUT_MS),
       });
       const framed: FramedStream = new FramedStream(stream, MAX_HANDSHAKE_BYTES, this.#clock, {
         frame: (frame) => this.#onFrame(frame),

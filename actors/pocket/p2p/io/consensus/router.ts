@@ -70,9 +70,9 @@ export class ConsensusRouter {
           if (isHidden) this.#client.emitWanted();
           else events.wanted(addresses);
         },
-        welcomed: (session, connection) => {
+        onAuthenticated: (session, connection) => {
           if (isOwnSentry(session.peerId)) this.#client.open(session.peerId, connection);
-          events.welcomed(session, connection);
+          events.onAuthenticated(session, connection);
         },
       },
     );

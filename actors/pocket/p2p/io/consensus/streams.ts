@@ -83,7 +83,7 @@ export interface ConsensusStreamsEvents {
   /** This node has accepted a certificate of the peer. */
   certified(session: Session, connection: Connection): void;
   /** The peer has accepted this node. */
-  welcomed(session: Session, connection: Connection): void;
+  onAuthenticated(session: Session, connection: Connection): void;
   /** One side refused the other. */
   refused(session: Session, connection: Connection, reason: string): void;
 }
@@ -100,9 +100,9 @@ export class ConsensusStreams {
   #delegations: ReadonlyMap<string, Uint8Array> = new Map();
   readonly #relays: Forwarding;
   /** The last `connected` event, initially no peers. */
-  #connectedSaid = ' ';
+  #lastConnected = ' ';
   /** The last `distant` event. */
-  #distantSaid = '';
+  #lastDistant = '';
   readonly #roundTrips: RoundTripMeter;
   #stopped = false;
 
@@ -203,9 +203,9 @@ export class ConsensusStreams {
     const addresses = this.#provenAddresses().sort();
     const reachable = this.reachable.sort();
     const validators = reachable.length;
-    const said = `${reachable.join()} ${addresses.join()}`;
-    if (said === this.#connectedSaid && !again) return;
-    this.#connectedSaid = said;
+    const key = `${reachable.join()} ${addresses.join()}`;
+    if (key === this.#lastConnected && !again) return;
+    this.#lastConnected = key;
     const { validators: watch, log } = this.#options;
     const others = addresses.filter((address) => !watch.isCurrent(address)).length;
     log.info({ validators, others }, 'authenticated peers changed');
@@ -220,8 +220,8 @@ export class ConsensusStreams {
     const far = sessions.all.flatMap(({ isDistant, validators }) => (isDistant ? validators : []));
     const isDistant = (address: string) => sessions.leadingTo(address).every((session) => session.isDistant);
     const distant = [...new Set([...far.filter(isDistant), ...distantFromSentries()])].sort();
-    if (this.#stopped || (distant.join() === this.#distantSaid && !again)) return;
-    this.#distantSaid = distant.join();
+    if (this.#stopped || (distant.join() === this.#lastDistant && !again)) return;
+    this.#lastDistant = distant.join();
     this.#events.distant(distant.slice(0, MAX_ADDRESSES).map(fromHex));
   }
 
@@ -231,7 +231,7 @@ export class ConsensusStreams {
       hello: (isLatestVersion) => this.#encodeHello(isLatestVersion),
       accepted: () => {
         metrics.handshakes.inc({ direction: 'out', outcome: 'accepted' });
-        this.#events.welcomed(session, connection);
+        this.#events.onAuthenticated(session, connection);
         this.#relays.sendForwardRequest(session);
         this.sender.tree.onConnected(session);
         this.emitConnected();

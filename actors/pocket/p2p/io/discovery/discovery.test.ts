@@ -20,8 +20,8 @@ import { openEntry } from './peer-entry.ts';
 const kept = (path: string): number => (existsSync(path) ? readFileSync(path, 'utf8').split('"record"').length - 1 : 0);
 
 describe('nodes configured with one peer', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
-  const file = (index: number): string => join(folder, `${index}.json`);
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
+  const file = (index: number): string => join(directory, `${index}.json`);
   let nodes: TestNode[];
   const proven = (): number[] => nodes.map(({ network }) => network.provenValidators);
 
@@ -32,7 +32,7 @@ describe('nodes configured with one peer', () => {
   });
   after(async () => {
     await Promise.all(nodes.map((node) => node.stop()));
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   it('discover all other nodes', async () => {
@@ -90,8 +90,8 @@ it('a validator dials a full node only while it seeks other peers', async (t) =>
 });
 
 it('a peer is recorded however late it proves its identity', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
-  const file = join(folder, 'peers.json');
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
+  const file = join(directory, 'peers.json');
   const signer = testSigner(seedOf(1), 'test');
   const awake = Promise.withResolvers<void>();
   const ask = (async (...question) => {
@@ -106,7 +106,7 @@ it('a peer is recorded however late it proves its identity', async () => {
   awake.resolve();
   await until(() => kept(file) === 1, 'the file');
   await Promise.all([node.stop(), late.stop()]);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 it("finds a validator that the peer file lists under another validator's key, and corrects the file", async (t) => {

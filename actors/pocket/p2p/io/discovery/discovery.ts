@@ -22,9 +22,9 @@ import { MAX_SHARED_PEERS, MAX_WANTED, requestPeers, type SharedPeer, servePeers
 import { PeerFile } from './peer-file.ts';
 
 /** Interval of dials and requests while peers are missing. */
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 /** Interval of the check while none is missing. It finds what no event reports, such as the end of a ban. */
-const IDLE_LOOK_MS = 15_000;
+const IDLE_POLL_MS = 15_000;
 /** Target peer count of a non-validator. A validator or its sentry connects to all other validators instead. */
 const ENOUGH_PEERS = 8;
 /** How long a call of `seek` lasts. Consensus repeats it for as long as it needs other peers. */
@@ -38,7 +38,7 @@ const LONGEST_REDIAL_MS = 15_000;
 const MAX_DIALLING = 16;
 const DIAL_RATE = { perSecond: 10, burst: 100 };
 /** When two nodes discover each other, the one with the larger peer id waits this long before it dials. */
-const DEFERENCE_MS = 2_000;
+const DIAL_DELAY_MS = 2_000;
 /** Random peers in a response, in addition to the requested ones. */
 const MAX_UNASKED = 16;
 /** Peer exchange requests per peer. */
@@ -101,7 +101,7 @@ export class Discovery {
       const dialable = dialableFrom(0, entry.multiaddrs);
       this.#book.learn({ entry, dialable, source: '', metMs: MET_BEFORE_START_MS }, clock.monotonicMs());
     }
-    if (!this.#stopped) this.#look();
+    if (!this.#stopped) this.#poll();
   }
 
   async stop(): Promise<void> {
@@ -150,7 +150,7 @@ export class Discovery {
     this.wake();
     const best = this.#book.get(peerId);
     if (best !== undefined && best.metMs > MET_BEFORE_START_MS) best.metMs = clock.now();
-    const nextDialMs = clock.monotonicMs() + this.#deference(peerId);
+    const nextDialMs = clock.monotonicMs() + this.#dialDelayMs(peerId);
     for (const known of this.#book.entriesOf(peerId)) known.nextMs = Math.max(known.nextMs, nextDialMs);
   }
 
@@ -176,27 +176,27 @@ export class Discovery {
 
   /** Checks soon whether peers are missing. Call it when the reachable validators have changed. */
   wake(): void {
-    if (this.#isIdle) this.#scheduleLook(false);
+    if (this.#isIdle) this.#schedulePoll(false);
   }
 
   /** Serves a peer exchange stream of an admitted peer. */
   serve(stream: Stream, connection: Connection): void {
     const { clock, offences } = this.#options;
     const peerId = connection.remotePeer.toString();
-    const told = (wanted: readonly Uint8Array[]): SharedPeer[] | null =>
-      this.#askRates.take(peerId, 1, clock.now()) ? this.#tellable(connection, wanted.map(toHex)) : null;
-    servePeers(stream, clock, told, (error) => offences.count(peerId, 'peers_malformed', error));
+    const shared = (wanted: readonly Uint8Array[]): SharedPeer[] | null =>
+      this.#askRates.take(peerId, 1, clock.now()) ? this.#shareablePeers(connection, wanted.map(toHex)) : null;
+    servePeers(stream, clock, shared, (error) => offences.count(peerId, 'peers_malformed', error));
   }
 
-  #tellable(connection: Connection, wanted: readonly string[]): SharedPeer[] {
+  #shareablePeers(connection: Connection, wanted: readonly string[]): SharedPeer[] {
     const { clock, random } = this.#options;
     const reach = reachOf(connection.remoteAddr);
-    const asker = connection.remotePeer.toString();
+    const requester = connection.remotePeer.toString();
     const peers = this.#book
       .listShareable(clock.now())
       .filter(
         ({ entry }) =>
-          entry.peerId !== asker && !this.#isBanned(entry) && dialableFrom(reach, entry.multiaddrs).length > 0,
+          entry.peerId !== requester && !this.#isBanned(entry) && dialableFrom(reach, entry.multiaddrs).length > 0,
       )
       .map(({ entry }) => entry);
     const isWanted = new Set(wanted);
@@ -235,8 +235,8 @@ export class Discovery {
     if (entry.peerId === host.peerId.toString() || entry.address === certificates.address) return;
     const nowMs = clock.monotonicMs();
     const dialable = dialableFrom(reachOf(from.remoteAddr), entry.multiaddrs);
-    const heard = { entry, dialable, source, metMs: metMs };
-    const isNews = this.#book.learn(heard, nowMs + this.#deference(entry.peerId));
+    const learned = { entry, dialable, source, metMs };
+    const isNews = this.#book.learn(learned, nowMs + this.#dialDelayMs(entry.peerId));
     if (isNews && metMs > 0) this.#markUnsaved();
   }
 
@@ -245,8 +245,8 @@ export class Discovery {
     return offences.isBanned(peerId) || offences.isBanned(address);
   }
 
-  #deference(peerId: string): number {
-    return this.#options.host.peerId.toString() < peerId ? 0 : DEFERENCE_MS;
+  #dialDelayMs(peerId: string): number {
+    return this.#options.host.peerId.toString() < peerId ? 0 : DIAL_DELAY_MS;
   }
 
   /** True for a validator, and for a sentry that carries one. */
@@ -277,7 +277,7 @@ export class Discovery {
     return this.#lacking() > 0 || this.#missing().size > 0;
   }
 
-  #look(): void {
+  #poll(): void {
     const { clock, random, sessions } = this.#options;
     const nowMs = clock.monotonicMs();
     const missing = this.#missing();
@@ -290,13 +290,13 @@ export class Discovery {
       if (nowMs >= this.#nextAskMs && asked?.current !== undefined) void this.#ask(asked.current);
     }
     if (this.#unsavedMs !== null && nowMs - this.#unsavedMs >= SAVE_MS) void this.#save();
-    this.#scheduleLook(!isWanting && this.#unsavedMs === null);
+    this.#schedulePoll(!isWanting && this.#unsavedMs === null);
   }
 
-  #scheduleLook(isIdle: boolean): void {
+  #schedulePoll(isIdle: boolean): void {
     this.#cancel();
     this.#isIdle = isIdle;
-    if (!this.#stopped) this.#cancel = this.#options.clock.after(isIdle ? IDLE_LOOK_MS : LOOK_MS, () => this.#look());
+    if (!this.#stopped) this.#cancel = this.#options.clock.after(isIdle ? IDLE_POLL_MS : POLL_MS, () => this.#poll());
   }
 
   #markUnsaved(): void {
@@ -370,8 +370,8 @@ export class Discovery {
     this.#asking++;
     try {
       const wanted = shuffled([...this.#missing()], random).slice(0, MAX_WANTED);
-      const told = await requestPeers(connection, wanted.map(fromHex), clock);
-      for (const peer of told) {
+      const shared = await requestPeers(connection, wanted.map(fromHex), clock);
+      for (const peer of shared) {
         await this.#learn(peer, connection, 0).catch((error: unknown) => {
           offences.count(peerId, 'peers_malformed', error);
         });

@@ -20,11 +20,11 @@ const TIMEOUT_MS = 20_000;
 
 /** Each peer takes two items: its record and its certificate. */
 const ANSWER = { maxItems: 2 * MAX_SHARED_PEERS, maxItemBytes: MAX_RECORD_BYTES };
-const QUESTION = { maxItems: MAX_WANTED, maxItemBytes: ADDRESS_BYTES };
-const MAX_QUESTION_BYTES = MAX_WANTED * (ADDRESS_BYTES + 4);
+const REQUEST_LIMITS = { maxItems: MAX_WANTED, maxItemBytes: ADDRESS_BYTES };
+const MAX_REQUEST_BYTES = MAX_WANTED * (ADDRESS_BYTES + 4);
 const MAX_ANSWER_BYTES = ANSWER.maxItems * (MAX_RECORD_BYTES + 4);
 /** The placeholder in a request for no particular validator. */
-const ANYBODY = Uint8Array.of(0);
+const ANY_VALIDATOR = Uint8Array.of(0);
 
 export interface SharedPeer {
   readonly record: Uint8Array;
@@ -39,9 +39,9 @@ export async function requestPeers(
 ): Promise<SharedPeer[]> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const stream = await connection.newStream(PEERS_PROTOCOL, { signal });
-  const question = joinByteList(wanted.length === 0 ? [ANYBODY] : wanted.slice(0, MAX_WANTED));
+  const request = joinByteList(wanted.length === 0 ? [ANY_VALIDATOR] : wanted.slice(0, MAX_WANTED));
   try {
-    const answer = await exchange(stream, question, clock, signal);
+    const answer = await exchange(stream, request, clock, signal);
     const parts = answer.length === 0 ? [] : decodeList(answer, ANSWER);
     if (parts.length % 2 !== 0) throw new Error('the response lists a peer without a certificate');
     return parts.flatMap((record, at) => (at % 2 === 0 ? [{ record, certificate: parts[at + 1]! }] : []));
@@ -50,7 +50,7 @@ export async function requestPeers(
   }
 }
 
-function exchange(stream: Stream, question: Uint8Array, clock: Clock, signal: AbortSignal): Promise<Uint8Array> {
+function exchange(stream: Stream, request: Uint8Array, clock: Clock, signal: AbortSignal): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
     const framed = new FramedStream(stream, MAX_ANSWER_BYTES, clock, {
       frame: ({ payload }) => resolve(payload),
@@ -59,23 +59,23 @@ function exchange(stream: Stream, question: Uint8Array, clock: Clock, signal: Ab
       closed: () => reject(new Error('no response')),
     });
     signal.addEventListener('abort', () => reject(new Error('the request timed out')));
-    framed.write(encodeFrame(FRAME_PEERS, question));
+    framed.write(encodeFrame(FRAME_PEERS, request));
   });
 }
 
-/** Serves one request. @param told selects the peers, or returns null if the request exceeds the rate limit */
+/** Serves one request. @param peersFor selects the peers, or returns null if the request exceeds the rate limit */
 export function servePeers(
   stream: Stream,
   clock: Clock,
-  told: (wanted: readonly Uint8Array[]) => readonly SharedPeer[] | null,
+  peersFor: (wanted: readonly Uint8Array[]) => readonly SharedPeer[] | null,
   broken: (error: unknown) => void,
 ): void {
   const cancel = clock.after(TIMEOUT_MS, () => stream.abort(new Error('deadline')));
   stream.addEventListener('close', cancel);
   let isAnswered = false;
-  const framed: FramedStream = new FramedStream(stream, MAX_QUESTION_BYTES, clock, {
+  const framed: FramedStream = new FramedStream(stream, MAX_REQUEST_BYTES, clock, {
     frame: ({ payload }) => {
-      const peers = isAnswered ? null : told(decodeList(payload, QUESTION));
+      const peers = isAnswered ? null : peersFor(decodeList(payload, REQUEST_LIMITS));
       isAnswered = true;
       if (peers === null) {
         framed.abort('too many requests');

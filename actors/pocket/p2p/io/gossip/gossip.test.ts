@@ -59,7 +59,7 @@ test('a peer that republishes only the transactions, as release 0.5.0 does, can 
   t.after(() => released.stop());
   const { pubsub } = released.services;
   const topic = gossipTopic('test');
-  const { promise: heard, resolve } = Promise.withResolvers<Uint8Array>();
+  const { promise: received, resolve } = Promise.withResolvers<Uint8Array>();
   pubsub.topicValidators.set(topic, (_, { data }) => {
     resolve(data);
     return TopicValidatorResult.Ignore;
@@ -67,7 +67,7 @@ test('a peer that republishes only the transactions, as release 0.5.0 does, can 
   pubsub.subscribe(topic);
   await released.dial(multiaddr(origin.address));
   origin.network.gossip(BATCH);
-  assert.equal(toArrays(splitByteList(await heard)).length, 2);
+  assert.equal(toArrays(splitByteList(await received)).length, 2);
   await until(() => pubsub.getSubscribers(topic).length === 1, 'the subscription');
   assert.equal((await pubsub.publish(topic, BATCH)).recipients.length, 1);
 });

@@ -26,17 +26,19 @@ test('a message published before the stream to a peer opens still reaches it, al
   ]);
   t.after(() => Promise.all([author.stop(), peer.stop()]));
   const { promise: opened, resolve: open } = Promise.withResolvers<void>();
-  const heard: string[] = [];
+  const received: string[] = [];
   const { pubsub } = author.services;
   delayStreams(pubsub, opened);
   const all = { maxWaitingBytes: 1_000_000, admits: () => true, dropped: () => undefined, hears: () => true };
   limitGossipsub(pubsub, all);
-  peer.services.pubsub.addEventListener('message', ({ detail }) => heard.push(new TextDecoder().decode(detail.data)));
+  peer.services.pubsub.addEventListener('message', ({ detail }) =>
+    received.push(new TextDecoder().decode(detail.data)),
+  );
   for (const { services } of [author, peer]) services.pubsub.subscribe(TOPIC);
   await author.dial(peer.getMultiaddrs());
   await until(() => pubsub.getSubscribers(TOPIC).length === 1, 'the subscription');
   await pubsub.publish(TOPIC, new TextEncoder().encode('early'));
   open();
-  await until(() => heard.length > 0, 'the message');
-  assert.deepEqual(heard, ['early']);
+  await until(() => received.length > 0, 'the message');
+  assert.deepEqual(received, ['early']);
 });

@@ -71,8 +71,8 @@ export function limitGossipsub(pubsub: GossipSub, { maxWaitingBytes, admits, dro
     if (internals.streamsOutbound.has(id)) return;
     await open(peer, connection);
     if (!internals.streamsOutbound.has(id)) return;
-    const said = internals.mcache.getGossipIDs(new Set(pubsub.getTopics()));
-    for (const [topicID, messageIDs] of said) internals.pushGossip(id, { topicID, messageIDs });
+    const advertised = internals.mcache.getGossipIDs(new Set(pubsub.getTopics()));
+    for (const [topicID, messageIDs] of advertised) internals.pushGossip(id, { topicID, messageIDs });
   };
   internals.selectPeersToForward = (topic, source, except) =>
     new Set([...select(topic, source, except)].filter((peerId) => !hears(peerId, source)));

@@ -8,7 +8,7 @@ import { printable } from '../../core/handshake.ts';
 import { type Envelope, envelope } from '../../core/sentries/envelope.ts';
 import { deriveName } from '../../core/sentries/roles.ts';
 import { CertificateManager } from '../consensus/certificate-manager.ts';
-import { PATIENCE_MS } from '../libp2p-host.ts';
+import { SLOW_PEER_TIMEOUT_MS } from '../libp2p-host.ts';
 import { CONTROL_LANE, SENTRY_PROTOCOL, SentryLink, type SentryLinkOptions } from './sentry-link.ts';
 
 /** Delay before a closed link is opened again. Each attempt costs the signer one signature. */
@@ -86,7 +86,9 @@ export class Uplink {
 
   async #open(): Promise<void> {
     try {
-      const stream = await this.connection.newStream(SENTRY_PROTOCOL, { signal: AbortSignal.timeout(PATIENCE_MS) });
+      const stream = await this.connection.newStream(SENTRY_PROTOCOL, {
+        signal: AbortSignal.timeout(SLOW_PEER_TIMEOUT_MS),
+      });
       if (this.#isStopped) stream.abort(new Error('sentry link closed'));
       else this.#attach(stream);
     } catch (error) {

@@ -36,7 +36,7 @@ export class SyncClient {
   }
 
   /** @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED */
-  async request(connection: Connection, request: Uint8Array, patienceMs: number): Promise<Uint8Array> {
+  async request(connection: Connection, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const { metrics } = this.#options;
     const peerId = connection.remotePeer.toString();
     const ofPeer = this.#inWork.get(peerId) ?? 0;
@@ -48,7 +48,7 @@ export class SyncClient {
     this.#inWork.set(peerId, ofPeer + 1);
     this.#total++;
     try {
-      const response = await this.#exchange(connection, request, patienceMs);
+      const response = await this.#exchange(connection, request, timeoutMs);
       metrics.sync.inc({ side: 'made', outcome: 'ok' });
       metrics.moved('sync', 'in', response.length, 1);
       return response;
@@ -68,10 +68,10 @@ export class SyncClient {
     else this.#inWork.set(peerId, left);
   }
 
-  async #exchange(connection: Connection, request: Uint8Array, patienceMs: number): Promise<Uint8Array> {
-    const opening = AbortSignal.timeout(patienceMs);
-    const late = new CodedError('DEADLINE_EXCEEDED', `the peer did not respond within ${patienceMs} ms`, {
-      patience_ms: patienceMs,
+  async #exchange(connection: Connection, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+    const opening = AbortSignal.timeout(timeoutMs);
+    const late = new CodedError('DEADLINE_EXCEEDED', `the peer did not respond within ${timeoutMs} ms`, {
+      patience_ms: timeoutMs,
     });
     const stream = await connection.newStream(SYNC_PROTOCOL, { signal: opening }).catch((error: Error) => {
       throw opening.aborted ? late : unreachable(error.message);
@@ -99,7 +99,7 @@ export class SyncClient {
         closed: () => reject(unreachable('the peer closed the stream')),
       });
       const watch = (received: number): void => {
-        cancel = clock.after(patienceMs, () => {
+        cancel = clock.after(timeoutMs, () => {
           if (framed.received - received >= MIN_PROGRESS_BYTES && clock.monotonicMs() < endMs) {
             watch(framed.received);
             return;

@@ -5,7 +5,7 @@ import { type DistantFollowers, SERVER, startFollowers } from '../../testing/fol
 import { until } from '../../testing/network.ts';
 
 /** Long enough for any machine. */
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 /** More than a stream's first window, so it takes several round trips. */
 const LARGE_BYTES = 400_000;
 
@@ -20,7 +20,7 @@ describe('32 followers at a round trip of 300 ms', () => {
   const requestAll = (request: SyncRequest) =>
     Promise.all(
       net.followers.map(async ({ node }) =>
-        decodeSyncResponse(await node.network.request(SERVER, encodeSyncRequest(request), PATIENCE_MS)),
+        decodeSyncResponse(await node.network.request(SERVER, encodeSyncRequest(request), TIMEOUT_MS)),
       ),
     );
 

@@ -11,7 +11,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { MAX_QC_BYTES } from '../../../chain/encoding/sizes.ts';
 import type { Violation } from '../../core/score.ts';
 import { AnnouncementReader } from '../../core/sync/announcement.ts';
-import { PATIENCE_MS } from '../libp2p-host.ts';
+import { SLOW_PEER_TIMEOUT_MS } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 import { ANNOUNCE_PAUSE_MS, BLOCKS_PROTOCOL, TIPS_PROTOCOL } from './announcer.ts';
 
@@ -93,7 +93,7 @@ export class Subscriptions {
     if (connection === undefined) return this.#retry(subscription);
     try {
       const protocol = subscription.wantsBlocks ? BLOCKS_PROTOCOL : TIPS_PROTOCOL;
-      const stream = await connection.newStream(protocol, { signal: AbortSignal.timeout(PATIENCE_MS) });
+      const stream = await connection.newStream(protocol, { signal: AbortSignal.timeout(SLOW_PEER_TIMEOUT_MS) });
       if (subscription.isEnded) stream.abort(new Error('unsubscribed'));
       else this.#read(subscription, stream, connection.remotePeer.toString());
     } catch (error) {

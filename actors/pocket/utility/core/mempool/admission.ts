@@ -238,9 +238,8 @@ function checkPolicy(prepared: PreparedTransaction, rules: LedgerRules, height: 
 function requireUsableFeature({ transaction }: PreparedTransaction, rules: LedgerRules): void {
   const message = effectiveMessage(transaction.message);
   const enablesIbc = message.type === 'utility.MessageFeature' && message.name === 'ibc' && message.enabled;
-  const obstacle = enablesIbc && message.height !== 0n ? findIbcObstacle(rules) : null;
-  if (obstacle !== null)
-    throw new CodedError('FEATURE_INVALID', `${obstacle}. Only a new genesis file can change that.`);
+  const blocker = enablesIbc && message.height !== 0n ? findIbcObstacle(rules) : null;
+  if (blocker !== null) throw new CodedError('FEATURE_INVALID', `${blocker}. Only a new genesis file can change that.`);
 }
 
 /**

@@ -173,12 +173,12 @@ test("the mempool's accounting matches a plain list for any sequence of operatio
 test("claims and proofs have reserved capacity, one per seat, and precede transfers up to the block's limit", () => {
   const claim = (servicer: number, type: 'Claim' | 'Proof', nonce = '1'): PreparedTransaction => {
     const { address } = keys[servicer]!;
-    const place = { servicer: address, application: address, service: '0001', sessionHeight: 0n, signer: address };
+    const claimId = { servicer: address, application: address, service: '0001', sessionHeight: 0n, signer: address };
     const path = { sideNodes: [], bitMask: new Uint8Array(), numSideNodes: 0 };
     const message: Message =
       type === 'Claim'
-        ? { type: 'utility.MessageClaim', ...place, root: new Uint8Array(48) }
-        : { type: 'utility.MessageProof', ...place, record: Uint8Array.of(1), path };
+        ? { type: 'utility.MessageClaim', ...claimId, root: new Uint8Array(48) }
+        : { type: 'utility.MessageProof', ...claimId, record: Uint8Array.of(1), path };
     const unsigned = { message, nonce, networkId: NETWORK, validUntilHeight: 10n };
     return prepareTransaction(signTransaction(unsigned, keys[servicer]!.seed).bytes);
   };

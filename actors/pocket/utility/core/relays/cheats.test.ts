@@ -21,20 +21,20 @@ const TIMES = {
   claim_window_close_offset: '0',
 };
 const ways = Object.values(CHEATS);
-const [validator, app, honest, stranger, ...cheats] = Array.from({ length: 4 + ways.length }, (_, i) =>
+const [validator, app, honest, outsider, ...cheats] = Array.from({ length: 4 + ways.length }, (_, i) =>
   testKey(i + 1),
 ) as [TestKey, TestKey, TestKey, TestKey, ...TestKey[]];
 
 test('over a hundred sessions, honest servicers are paid exactly and cheaters are never paid', () => {
   const genesis = genesisText(
     [validator],
-    [app, honest, stranger, ...cheats].map((key): [TestKey, bigint] => [key, STAKE]),
+    [app, honest, outsider, ...cheats].map((key): [TestKey, bigint] => [key, STAKE]),
     {
       relays_from_height: 0,
       applications: [stakedEntry(app, 1_000n * STAKE)],
-      servicers: [honest, stranger, ...cheats].map((key) => ({
+      servicers: [honest, outsider, ...cheats].map((key) => ({
         ...stakedEntry(key, STAKE),
-        chains: [key === stranger ? '0002' : '0001'],
+        chains: [key === outsider ? '0002' : '0001'],
       })),
       params: { ...TIMES, proof_window_close_offset: '0', proof_request_probability_ppm: '1000000' },
     },
@@ -62,17 +62,17 @@ test('over a hundred sessions, honest servicers are paid exactly and cheaters ar
   for (let session = 0n; session < SESSIONS * 4n; session += 4n) {
     const tip = { height: chain.height, hash: chain.hashOf(chain.height) };
     const { id } = source.session({ application: app.address, service: '0001', height: session }, tip);
-    const place = { application: app.address, service: '0001', sessionHeight: session, sessionId: id };
+    const claimId = { application: app.address, service: '0001', sessionHeight: session, sessionId: id };
     while (chain.height < session + 3n) chain.next();
     const units = 400_000n + session;
-    const served = serve(place, { servicer: honest, gateway: app }, [units, 1n]);
+    const served = serve(claimId, { servicer: honest, gateway: app }, [units, 1n]);
     const present = cheats.filter(({ hex }) => {
       const actor = source.state.actors.get(`${ACTOR_SERVICER}/${hex}`);
       return actor !== undefined && isActive(actor);
     });
-    const lies = present.map((cheat) => ({ cheat, lie: ways[cheats.indexOf(cheat)]!(place, cheat, app) }));
+    const lies = present.map((cheat) => ({ cheat, lie: ways[cheats.indexOf(cheat)]!(claimId, cheat, app) }));
     assert.equal(
-      attempt(claimOf({ ...served, place: { ...served.place, servicer: stranger.address } }, stranger), stranger),
+      attempt(claimOf({ ...served, place: { ...served.place, servicer: outsider.address } }, outsider), outsider),
       null,
     );
     const claims = [[served, honest] as const, ...lies.map(({ cheat, lie }) => [lie, cheat] as const)];

@@ -10,7 +10,7 @@ import { requireAuthorizedActor, requireNotUnstaking } from '../staking.ts';
  * @throws GATEWAYS_TOO_MANY, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID
  */
 export function delegate(state: BlockState, message: MessageDelegate): void {
-  const application = mine(state, message);
+  const application = authorizedActor(state, message);
   const others = without(application, message.gateway);
   const { maxGateways } = state.relays!.rules;
   if (others.length >= maxGateways) {
@@ -23,7 +23,7 @@ export function delegate(state: BlockState, message: MessageDelegate): void {
 
 /** @throws NOT_DELEGATED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function undelegate(state: BlockState, message: MessageUndelegate): void {
-  const application = mine(state, message);
+  const application = authorizedActor(state, message);
   const gateways = without(application, message.gateway);
   if (gateways.length === application.gateways.length) {
     const gateway = toHex(message.gateway);
@@ -32,7 +32,7 @@ export function undelegate(state: BlockState, message: MessageUndelegate): void 
   actorsOfType(state, ACTOR_APP).put({ ...application, gateways });
 }
 
-function mine(state: BlockState, { application, signer }: MessageDelegate | MessageUndelegate): Actor {
+function authorizedActor(state: BlockState, { application, signer }: MessageDelegate | MessageUndelegate): Actor {
   const actor = requireAuthorizedActor(
     actorsOfType(state, ACTOR_APP),
     { type: ACTOR_APP, address: application },

@@ -54,7 +54,7 @@ export function relayView(
     serviceCount: answer.serviceCount,
     served: new Set(answer.served),
     reportSeats: new Set(reports.filter((_, i) => answer.reportSeats[i]).map((id) => toHex(reportKey(id)))),
-    seats: new Map(asked.map((place, i) => [toHex(claimKey(place)), answer.seats[i]!])),
+    seats: new Map(asked.map((claimId, i) => [toHex(claimKey(claimId)), answer.seats[i]!])),
     beacon: answer.beacon,
   };
 }

@@ -74,12 +74,12 @@ class RelayChain extends TestChain {
   /** Relays of the current session. */
   served(servicer: TestKey, units: bigint[], by = app): Served {
     const { id, height } = this.session(this.height);
-    const place = { application: app.address, service: '0001', sessionHeight: height, sessionId: id };
-    return serve(place, { servicer, gateway: by }, units);
+    const claimId = { application: app.address, service: '0001', sessionHeight: height, sessionId: id };
+    return serve(claimId, { servicer, gateway: by }, units);
   }
 
-  claim({ place }: Served) {
-    return this.source.state.records.claim.get(toHex(claimKey(place)));
+  claim({ place: claimId }: Served) {
+    return this.source.state.records.claim.get(toHex(claimKey(claimId)));
   }
 }
 
@@ -170,8 +170,8 @@ test('a session keeps the members that it started with, whatever they do during 
 test('a proven claim is paid from the stake to the servicer, the DAO and the proposers', () => {
   const chain = staked().to(15n);
   const served = chain.served(first, [100_000n, 400_000n, 100_000n]);
-  const money = (): bigint => [...chain.view.accounts.values(), ...chain.view.pools.values()].reduce((a, b) => a + b);
-  const all = money();
+  const supply = (): bigint => [...chain.view.accounts.values(), ...chain.view.pools.values()].reduce((a, b) => a + b);
+  const all = supply();
   chain.to(19n);
   assert.throws(() => chain.do([claimOf(served, first), first]), { code: 'WINDOW_CLOSED' }, 'too early');
   chain.next();
@@ -198,7 +198,7 @@ test('a proven claim is paid from the stake to the servicer, the DAO and the pro
   const reward = chain.balance(validator);
   chain.next();
   assert.equal(chain.balance(validator), reward + proposer / 10n, 'a tenth of the pool a block, of sessions of ten');
-  assert.equal(money(), all);
+  assert.equal(supply(), all);
 });
 
 test('a claim that lacks a required proof is refunded, and the servicer is slashed', () => {

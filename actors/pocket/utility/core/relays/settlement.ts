@@ -27,7 +27,7 @@ import type { RelayOverlay } from './relay-overlay.ts';
 const [APP_STAKES, DAO, REWARDS] = [toHex(POOL_APP_STAKE), toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];
 
 /** Claims and fines can take a stake below the minimum. The actor is unstaked below the minimum divided by this. */
-const LEAST_PART = 10n;
+const UNSTAKE_DIVISOR = 10n;
 
 /** Deducts a claim's amount from the application's stake. It stays in the stake pool until the claim is settled. */
 export function reserve(state: BlockState, { application, amount }: Claim): void {
@@ -68,7 +68,7 @@ function settleClaim(state: BlockState, book: RelayOverlay, claim: Claim): void 
   const isNeeded = needsProof(claim.amount, computeDraw(claim, session.proofSeed), rules);
   if (acceptOrFine(state, servicer, { isNeeded, ...claim }, missingProofFine(claim.amount, rules)))
     payClaim(state, book, claim, servicer);
-  else giveBack(state, claim);
+  else refundClaim(state, claim);
 }
 
 /** Burns the fine if a required proof is missing. Returns true if the claim or report is accepted. */
@@ -116,7 +116,7 @@ function countedAmount({ rules }: BlockState, book: RelayOverlay, { amount, serv
   return reprice(amount, book.priceOf(service, own), book.priceOf(service, current));
 }
 
-function giveBack(state: BlockState, { application, amount }: Claim): void {
+function refundClaim(state: BlockState, { application, amount }: Claim): void {
   const actor = partyOf(state, ACTOR_APP, application);
   actorsOfType(state, ACTOR_APP).put({ ...actor, stakedAmount: actor.stakedAmount + amount });
 }
@@ -124,7 +124,7 @@ function giveBack(state: BlockState, { application, amount }: Claim): void {
 function lowerStake(state: BlockState, actor: Actor, amount: bigint): void {
   const lowered = { ...actor, stakedAmount: actor.stakedAmount - amount };
   actorsOfType(state, actor.type).put(lowered);
-  const isTooLow = lowered.stakedAmount * LEAST_PART < stakingRules(state.rules, actor.type).minimumStake;
+  const isTooLow = lowered.stakedAmount * UNSTAKE_DIVISOR < stakingRules(state.rules, actor.type).minimumStake;
   if (isTooLow && actor.unstakingHeight === NO_HEIGHT) beginUnstaking(state, lowered);
 }
 

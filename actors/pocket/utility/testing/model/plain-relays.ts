@@ -57,14 +57,18 @@ function priceIn({ params, services }: PlainSession, service: string): [bigint, 
   return [worth, numberIn(params, 'compute_unit_cost_granularity')];
 }
 
-type Place = Omit<ClaimId, 'servicer'>;
+type SessionKey = Omit<ClaimId, 'servicer'>;
 
 export function idOfSession(session: PlainSession, application: PlainActor, service: string): Uint8Array {
   return sessionId(session, service, application.key.publicKey, application.zone);
 }
 
 /** The servicers or fishermen of a session, as they were when it began. */
-export function seated(state: PlainState, type: number, { application, service, sessionHeight }: Place): PlainActor[] {
+export function seated(
+  state: PlainState,
+  type: number,
+  { application, service, sessionHeight }: SessionKey,
+): PlainActor[] {
   const session = state.session(sessionHeight);
   const takesPart = (actor: PlainActor): boolean => isActive(actor) && actor.chains.includes(service);
   const app = session?.actors.get(`${ACTOR_APP}/${toHex(application)}`);
@@ -81,8 +85,8 @@ export function seated(state: PlainState, type: number, { application, service, 
   return assignSeats(line, idOfSession(session, app, service), Number(seats), near);
 }
 
-function hasSeat(state: PlainState, type: number, address: Uint8Array, place: Place): boolean {
-  return seated(state, type, place).some(({ key }) => key.hex === toHex(address));
+function hasSeat(state: PlainState, type: number, address: Uint8Array, claimId: SessionKey): boolean {
+  return seated(state, type, claimId).some(({ key }) => key.hex === toHex(address));
 }
 
 /** The height at which a claim or report of this block settles, or null outside the window. */

@@ -236,17 +236,17 @@ export class RandomMessages {
     const session = this.#mostly(sessions.find(isOpen), this.#pick(sessions));
     const app = session && this.#anyOf(ACTOR_APP, session);
     if (session === undefined || app === undefined) return null;
-    const place = { application: app.key.address, service: this.#pick(SERVICES), sessionHeight: session.height };
+    const claimId = { application: app.key.address, service: this.#pick(SERVICES), sessionHeight: session.height };
     const member = (type: number) =>
-      this.#mostly<PlainActor | undefined>(this.#pick(seated(this.#state, type, place)), this.#anyOf(type));
+      this.#mostly<PlainActor | undefined>(this.#pick(seated(this.#state, type, claimId)), this.#anyOf(type));
     const servicer = member(ACTOR_SERVICER);
     if (servicer === undefined) return null;
     const gateway = this.#pick([app.key, app.key, this.#pick(this.#keys)]);
     const isAllowed = gateway === app.key || app.gateways.includes(gateway.hex);
-    const sessionId = idOfSession(session, app, place.service);
+    const sessionId = idOfSession(session, app, claimId.service);
     return {
       session,
-      place,
+      place: claimId,
       sessionId,
       servicer,
       gateway,
@@ -258,12 +258,12 @@ export class RandomMessages {
   #claim(): Action | null {
     const seat = this.#seat();
     if (seat === null) return null;
-    const { session, place, sessionId, servicer, gateway, isAllowed } = seat;
-    const { target = null, lowestUnits = 1n } = session.services.get(place.service) ?? {};
+    const { session, place: claimId, sessionId, servicer, gateway, isAllowed } = seat;
+    const { target = null, lowestUnits = 1n } = session.services.get(claimId.service) ?? {};
     const mined = this.#mostly(target, null);
     const units = this.#pick([1n, 2_000n, 2_000n, 900_000n]);
     const served = serve(
-      { ...place, sessionId, target: mined === null ? null : encodeTarget(mined) },
+      { ...claimId, sessionId, target: mined === null ? null : encodeTarget(mined) },
       { servicer: servicer.key, gateway },
       [units, units],
     );
@@ -276,8 +276,8 @@ export class RandomMessages {
   #report(): Action | null {
     const seat = this.#seat();
     if (seat?.fisherman === undefined) return null;
-    const { session, place, sessionId, servicer, gateway, isAllowed, fisherman } = seat;
-    const { records } = serve({ ...place, sessionId }, { servicer: servicer.key, gateway }, [1n, 1n, 1n]);
+    const { session, place: claimId, sessionId, servicer, gateway, isAllowed, fisherman } = seat;
+    const { records } = serve({ ...claimId, sessionId }, { servicer: servicer.key, gateway }, [1n, 1n, 1n]);
     const [answered, correct] = [this.#pick([0, 3, 12, 12]), this.#pick([0, 9, 12, 12])];
     const samples = Array.from({ length: 12 }, (_, i) => ({
       record: i < answered ? records[i % 3]! : null,
@@ -285,7 +285,7 @@ export class RandomMessages {
       latencyMs: i,
     }));
     const message = buildReport(
-      { ...place, servicer: servicer.key.address, fisherman: fisherman.key.address },
+      { ...claimId, servicer: servicer.key.address, fisherman: fisherman.key.address },
       samples,
       this.#signerFor(fisherman),
     );
