@@ -1,3 +1,4 @@
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../chain/encoding/invalid-data.ts';
 import type { Checkpoint } from '../../chain/ibc/checkpoint.ts';
@@ -36,7 +37,7 @@ export interface OpenHeight {
   isStored: boolean;
   /** Infinite if it is not repaired. */
   repairAtMs: number;
-  repairDelayMs: number;
+  repairs: number;
   keepUntilMs: number;
 }
 
@@ -112,7 +113,7 @@ export class Collector {
         shown,
         isStored,
         repairAtMs: Number.POSITIVE_INFINITY,
-        repairDelayMs: FIRST_REPAIR_MS,
+        repairs: 0,
         keepUntilMs: isChange && reason !== 'peer' ? nowMs + KEEP_OPEN_MS.change : nowMs,
       });
     }
@@ -150,8 +151,7 @@ export class Collector {
   takeOverdue(nowMs: number): OpenHeight[] {
     const overdue = [...this.#open.values()].filter(({ isStored, repairAtMs }) => !isStored && repairAtMs <= nowMs);
     for (const open of overdue) {
-      open.repairAtMs = nowMs + open.repairDelayMs;
-      open.repairDelayMs = Math.min(2 * open.repairDelayMs, LAST_REPAIR_MS);
+      open.repairAtMs = nowMs + exponentialDelayMs(open.repairs++, FIRST_REPAIR_MS, LAST_REPAIR_MS);
     }
     return overdue.sort((a, b) => Number(a.tally.checkpoint.header.height - b.tally.checkpoint.header.height));
   }

@@ -34,7 +34,7 @@ export interface Checkpoint extends Omit<State, DerivedField | RenamedField | 'b
   readonly tipHash: Uint8Array;
   readonly blocks: ReadonlyMap<string, BareBlock>;
   readonly proofs: State['verificationsBySender'];
-  readonly relay: State['forwarding'];
+  readonly relay: Pick<State['forwarding'], 'wanted'>;
   readonly view: Omit<View, RenamedField | 'lead'> & {
     readonly said: View['ownMessages'];
     readonly place: View['lastSignedPosition'];
@@ -74,7 +74,7 @@ export function takeCheckpoint(s: State): Checkpoint {
   // Validator sets come from the tip, and everything derived from them is rebuilt.
   const sync = { ...s.sync, set: null, setHash: null, snapshot: null };
   // Only the set of authors to forward is kept. The record of already forwarded messages is not needed.
-  const relay = { ...newForwardingState(), wanted: forwarding.wanted };
+  const relay = { wanted: forwarding.wanted, taken: new Map(), passed: new Map() };
   return { ...own, proofs, relay, sync, tipHash: tip.blockHash, blocks, view };
 }
 
@@ -116,7 +116,8 @@ function bare({ hash, bytes, executed }: KnownBlock): BareBlock {
 }
 
 function restored(start: Start, memory: Checkpoint): State {
-  const { tipHash: _, proofs: verificationsBySender, relay: forwarding, ...own } = memory;
+  const { tipHash: _, proofs: verificationsBySender, relay, ...own } = memory;
+  const forwarding = { ...newForwardingState(), wanted: relay.wanted };
   const { said: ownMessages, place: lastSignedPosition, ...rest } = memory.view;
   const revived = (block: BareBlock): KnownBlock => ({ ...block, block: { header: verifiedHeader(block.bytes) } });
   const blocks = new Map([...memory.blocks].map(([key, block]) => [key, revived(block)]));

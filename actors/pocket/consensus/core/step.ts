@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
 import { validatorSet } from '../../chain/consensus/validators.ts';
@@ -40,6 +41,9 @@ import {
   trigger,
 } from './voting/pacemaker.ts';
 import { onExecutionFailed } from './voting/replica.ts';
+
+/** A view sees the parent's QC and three of its own, each in a few variants. */
+const MAX_VERIFIED = 64;
 
 /** A new state and its initial effects. */
 export interface StartResult {
@@ -118,7 +122,7 @@ export function initialState(start: Start, nowMs: number): State {
     forgers: new Set(),
     reminded: new Set(),
     buffer: new Map(),
-    verified: new Map(),
+    verified: new BoundedMap(MAX_VERIFIED),
     due: null,
     commitVotes: new Map(),
     previousCommitQc: null,

@@ -1,3 +1,4 @@
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
@@ -39,7 +40,7 @@ export class ChangeBackfill {
   /** Call it at startup and after each restore. It ends when the record has no gap. */
   start(): void {
     this.stop();
-    void this.#pass(this.#run, null, RETRY_MS.first);
+    void this.#pass(this.#run, null, 0);
   }
 
   stop(): void {
@@ -48,7 +49,7 @@ export class ChangeBackfill {
   }
 
   /** Asks each peer in turn. @param known the gap that the previous pass left */
-  async #pass(run: number, known: ChangeGap | null, pauseMs: number): Promise<void> {
+  async #pass(run: number, known: ChangeGap | null, retries: number): Promise<void> {
     const { persistence, clock, log, peers, onFilled } = this.#options;
     let gap = known;
     try {
@@ -64,7 +65,8 @@ export class ChangeBackfill {
       log.warn(toErrorRecord(error), 'cannot check the changes of the validator set: retrying');
     }
     if (run !== this.#run) return;
-    this.#cancelRetry = clock.after(pauseMs, () => void this.#pass(run, gap, Math.min(2 * pauseMs, RETRY_MS.last)));
+    const delayMs = exponentialDelayMs(retries, RETRY_MS.first, RETRY_MS.last);
+    this.#cancelRetry = clock.after(delayMs, () => void this.#pass(run, gap, retries + 1));
   }
 
   /** Fetches pages for as long as they narrow the gap. @returns the gap that is left */

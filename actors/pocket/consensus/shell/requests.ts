@@ -1,3 +1,4 @@
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
@@ -52,13 +53,13 @@ export async function retryWhileWanted<T>(
   once: () => Promise<T>,
   retriedCodes = TRANSIENT_CODES,
 ): Promise<T | null> {
-  for (let delayMs = FIRST_DELAY_MS; isWanted(); delayMs = Math.min(2 * delayMs, LAST_DELAY_MS)) {
+  for (let retries = 0; isWanted(); retries++) {
     try {
       return await once();
     } catch (error) {
       if (!retriedCodes.has(toErrorRecord(error).code)) throw error;
     }
-    await new Promise<void>((resolve) => clock.after(delayMs, resolve));
+    await new Promise<void>((resolve) => clock.after(exponentialDelayMs(retries, FIRST_DELAY_MS, LAST_DELAY_MS), resolve));
   }
   return null;
 }

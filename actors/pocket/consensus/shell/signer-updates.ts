@@ -1,3 +1,4 @@
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
@@ -40,8 +41,8 @@ export interface SignerUpdatesOptions {
  */
 export class SignerUpdates {
   readonly #options: SignerUpdatesOptions;
-  /** The end of the queue of validator set changes. Each change is verified against the one before it. */
-  #last: Promise<void> = Promise.resolve();
+  /** Validator set changes. Each one is verified against the one before it. */
+  readonly #queue = new SerialQueue();
   /** A queued `follow` that has not started yet. It will send every change that exists by then. */
   #toFollow: Promise<void> | null = null;
   readonly #certificates: Uint8Array[] = [];
@@ -156,10 +157,9 @@ export class SignerUpdates {
 
   /** Runs tasks in order. A permanent failure is logged, and the signer then refuses certificates of the new set. */
   #enqueue(work: () => Promise<void>): Promise<void> {
-    this.#last = this.#last.then(work).catch((error: unknown) => {
+    return this.#queue.run(work).catch((error: unknown) => {
       this.#options.log.error({ error: toErrorRecord(error) }, UNFOLLOWED);
     });
-    return this.#last;
   }
 
   #ask<T>(once: () => Promise<T>): Promise<T | null> {

@@ -1,3 +1,5 @@
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+
 /** The weight at which a violation leads to a ban if it is repeated within one half-life. */
 const TWICE = 67;
 
@@ -72,11 +74,10 @@ interface Entry {
 
 /** Scores of at most `maxPeers` peers. The peer with the oldest last violation is evicted first. */
 export class PeerScores {
-  readonly #maxPeers: number;
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries: BoundedMap<string, Entry>;
 
   constructor(maxPeers: number) {
-    this.#maxPeers = maxPeers;
+    this.#entries = new BoundedMap(maxPeers);
   }
 
   /** Records a violation. Returns true if it caused a ban. */
@@ -85,9 +86,7 @@ export class PeerScores {
     if (weight === 0) return false;
     const entry = this.#decayed(peer, nowMs);
     entry.score += weight;
-    this.#entries.delete(peer);
-    this.#entries.set(peer, entry);
-    if (this.#entries.size > this.#maxPeers) this.#entries.delete(this.#entries.keys().next().value!);
+    this.#entries.setNewest(peer, entry);
     if (entry.score < BAN_SCORE) return false;
     entry.score = 0;
     entry.bannedUntilMs = nowMs + BAN_MS;

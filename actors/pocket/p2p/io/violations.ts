@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { PeerScores, type Violation } from '../core/score.ts';
@@ -16,7 +17,7 @@ export class ViolationTracker {
   readonly #banned: (peer: string) => void;
   readonly #scores = new PeerScores(MAX_REMEMBERED);
   /** Refusals that were already logged. */
-  readonly #logged = new Set<string>();
+  readonly #logged = new BoundedMap<string, true>(MAX_REMEMBERED);
 
   /** @param banned called when a peer is banned */
   constructor(clock: Clock, log: Logger, metrics: P2pMetrics, ruleBook: RuleBook, banned: (peer: string) => void) {
@@ -59,8 +60,7 @@ export class ViolationTracker {
   logRefusal(text: string, refusal: { peerId: string; code: string; reason: string }): void {
     const key = `${text} ${refusal.peerId} ${refusal.code}`;
     if (this.#logged.has(key)) return;
-    this.#logged.add(key);
-    if (this.#logged.size > MAX_REMEMBERED) this.#logged.delete(this.#logged.values().next().value!);
+    this.#logged.set(key, true);
     this.#log.warn(refusal, text);
   }
 }

@@ -21,8 +21,6 @@ import type { ReceivedMessage } from './forwarding-state.ts';
  * forwarded, so an invalid one is blamed on the forwarding peer and not on the author.
  */
 
-/** Enough for all messages of a large network over several views. */
-const MAX_PROCESSED = 8_192;
 /** The most messages forwarded per author, per tick or view. This keeps the node from amplifying a flood. */
 const MAX_FORWARDED = 64;
 
@@ -50,11 +48,7 @@ export function forwardMessage(s: State, message: ReceivedMessage): boolean {
     blameForger(s, via, 'relay_altered');
     return false;
   }
-  const { taken } = s.forwarding;
-  const key = toHex(message.signature);
-  taken.delete(key);
-  taken.set(key, s.nowMs);
-  if (taken.size > MAX_PROCESSED) taken.delete(taken.keys().next().value!);
+  s.forwarding.taken.setNewest(toHex(message.signature), s.nowMs);
   if (verdict === 'whole') emitForward(s, message);
   return true;
 }

@@ -1,3 +1,4 @@
+import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
 import type { SyncMetadata } from '../../../chain/blocks/sync.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { otherValidators } from '../commit/blocks.ts';
@@ -254,7 +255,7 @@ export function measureRate(s: State, { peer, sentMs }: PendingRequest, bytes: n
 /** Backs off from a peer that sent no response or a useless one. */
 export function backOffPeer(s: State, peer: SyncPeer, outcome: keyof typeof BACKOFF_MS) {
   const { first, last } = BACKOFF_MS[outcome];
-  const backoffMs = Math.min(last, first * 2 ** Math.min(peer.failures, MAX_EXPONENT));
+  const backoffMs = exponentialDelayMs(peer.failures, first, last);
   peer.failures++;
   peer.restUntilMs = Math.max(peer.restUntilMs, s.nowMs + backoffMs);
   if (outcome === 'stalled') report(s, { fact: 'badPeer', address: peer.hex, reason: outcome, rest_ms: backoffMs });
@@ -262,7 +263,7 @@ export function backOffPeer(s: State, peer: SyncPeer, outcome: keyof typeof BACK
 
 /** Penalizes a peer that served provably false data, and discards its claims. */
 export function penalizePeer(s: State, peer: SyncPeer, reason: string) {
-  const backoffMs = Math.min(MAX_PENALTY_BACKOFF_MS, PENALTY_BACKOFF_MS * 2 ** Math.min(peer.lies, MAX_EXPONENT));
+  const backoffMs = exponentialDelayMs(peer.lies, PENALTY_BACKOFF_MS, MAX_PENALTY_BACKOFF_MS);
   peer.lies++;
   peer.known = false;
   peer.max = 0n;

@@ -1,3 +1,4 @@
+import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { blockHash } from '../../../chain/blocks/block.ts';
 import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
@@ -32,7 +33,7 @@ const STORING = 4;
 const GIVE_UP_FAILURES = 6;
 /** The delay after an abandoned snapshot. It doubles each time that all peers offering one have failed. */
 const RETRY_MS = 5_000;
-const MAX_RETRY_EXPONENT = 5;
+const MAX_RETRY_MS = 160_000;
 /** After this time, blocks are fetched in parallel, because a malicious peer may be trickling the snapshot. */
 const EXCLUSIVE_MS = 60_000;
 /** A snapshot with an unverified header is only a claim, so it delays block sync only briefly. */
@@ -289,8 +290,7 @@ function abandon(s: State, snapshot: SnapshotSync) {
   cancelRequests(s, 'restoreChanges', 'restoreBegin', 'restoreChunk');
   s.sync.snapshot = null;
   for (const peer of s.sync.peers.values()) if (offers(peer, snapshot) || snapshot.asked.has(peer)) peer.letDowns++;
-  const exponent = Math.min(bestOffer(s)?.letDowns ?? 0, MAX_RETRY_EXPONENT);
-  s.sync.noSnapshotUntilMs = s.nowMs + RETRY_MS * 2 ** exponent;
+  s.sync.noSnapshotUntilMs = s.nowMs + exponentialDelayMs(bestOffer(s)?.letDowns ?? 0, RETRY_MS, MAX_RETRY_MS);
 }
 
 function enter(s: State, snapshot: SnapshotSync, stage: SnapshotStage) {

@@ -13,8 +13,6 @@ import type { ReceivedMessage } from '../messages/forwarding-state.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { emit, type State } from '../state.ts';
 
-/** The cache size. A view sees the parent's QC and three of its own, each in a few variants. */
-const MAX_VERIFIED = 64;
 const SIGNATURE_BYTES = 64;
 
 /** The validator set of the tip or of the current height. Later sets are unknown, so the current one stands in. */
@@ -89,8 +87,6 @@ function cacheKey(bytes: Uint8Array): string {
 function remember(s: State, certified: VerifiedQc): VerifiedQc {
   s.verified.set(cacheKey(certified.bytes), certified);
   if (certified.qc.step !== STEP_PRECOMMIT) emit(s, { kind: 'verified', certificate: certified.bytes });
-  const oldest = s.verified.keys().next();
-  if (s.verified.size > MAX_VERIFIED && !oldest.done) s.verified.delete(oldest.value);
   return certified;
 }
 

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { MAX_QC_BYTES } from '../../../chain/consensus/consensus.ts';
@@ -32,9 +33,9 @@ interface Waiting {
 export class CertificateReferences {
   readonly #host: ReferenceHost;
   /** By id, oldest first. Only consensus adds to it, so a peer cannot displace an entry. */
-  readonly #verified = new Map<string, Uint8Array>();
+  readonly #verified = new BoundedMap<string, Uint8Array>(MAX_CERTIFICATES);
   /** The certificates that this node referred to, each with the peers that may request it once. */
-  readonly #offered = new Map<string, { body: Body; peers: Set<string> }>();
+  readonly #offered = new BoundedMap<string, { body: Body; peers: Set<string> }>(MAX_CERTIFICATES);
   readonly #waiting = new Map<string, Waiting[]>();
 
   constructor(host: ReferenceHost) {
@@ -43,7 +44,7 @@ export class CertificateReferences {
 
   onVerified(certificate: Uint8Array): void {
     const id = toHex(sha256(certificate));
-    keepLatest(this.#verified, id, new Uint8Array(certificate));
+    this.#verified.setNewest(id, new Uint8Array(certificate));
     this.#resolve(id, certificate, 'awaited');
   }
 
@@ -55,7 +56,7 @@ export class CertificateReferences {
     if (offset < 0) return false;
     const id = toHex(sha256(certificate));
     const rest = Buffer.concat([message.subarray(0, offset), message.subarray(offset + certificate.length)]);
-    keepLatest(this.#offered, id, {
+    this.#offered.setNewest(id, {
       body: { kind: 'body', id, body: new Uint8Array(certificate) },
       peers: new Set(peers),
     });
@@ -127,10 +128,4 @@ export class CertificateReferences {
     cancelWant();
     this.#host.count('dropped');
   }
-}
-
-function keepLatest<T>(certificates: Map<string, T>, id: string, value: T): void {
-  certificates.delete(id);
-  certificates.set(id, value);
-  if (certificates.size > MAX_CERTIFICATES) certificates.delete(certificates.keys().next().value!);
 }

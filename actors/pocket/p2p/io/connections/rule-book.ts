@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
 import { dirname } from 'node:path';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
@@ -20,7 +21,7 @@ export class RuleBook {
   #rules = NO_RULES;
   #bannedUntilMs = new Map<string, number>();
   /** The validator address of each peer id that was seen with a banned one. */
-  readonly #addresses = new Map<string, string>();
+  readonly #addresses = new BoundedMap<string, string>(MAX_BANNED_NODES);
 
   /**
    * Reads the file. A damaged file must not stop a validator, so it only causes a warning.
@@ -53,9 +54,7 @@ export class RuleBook {
 
   /** Extends a validator address's ban to a peer id that proved it, so its next handshake is refused early. */
   noteAddress(peerId: string, address: string): void {
-    if (!this.isBanned(address)) return;
-    this.#addresses.set(peerId, address);
-    if (this.#addresses.size > MAX_BANNED_NODES) this.#addresses.delete(this.#addresses.keys().next().value!);
+    if (this.isBanned(address)) this.#addresses.set(peerId, address);
   }
 
   /**

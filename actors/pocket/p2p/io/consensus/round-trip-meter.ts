@@ -1,3 +1,4 @@
+import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
@@ -52,7 +53,7 @@ export class RoundTripMeter {
       this.#onChanged();
     }
     if (!isSlow) return;
-    const cancel = this.#clock.after(Math.min(FIRST_DELAY_MS * 2 ** count, LAST_DELAY_MS), () => {
+    const cancel = this.#clock.after(exponentialDelayMs(count, FIRST_DELAY_MS, LAST_DELAY_MS), () => {
       this.#timers.delete(cancel);
       void this.#ping(session, connection, count + 1);
     });

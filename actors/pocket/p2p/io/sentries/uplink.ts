@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
@@ -40,7 +41,7 @@ export class Uplink {
   readonly #events: UplinkEvents;
   readonly #peerId: string;
   /** The name of each route, by the hex address of the sentry's peer at which it starts. */
-  readonly #routes = new Map<string, Uint8Array>();
+  readonly #routes = new BoundedMap<string, Uint8Array>(MAX_ROUTES);
   #link: SentryLink | undefined;
   #cancelReopen: () => void = () => undefined;
   #isStopped = false;
@@ -143,7 +144,6 @@ export class Uplink {
     const origin = toHex(address);
     const route = this.#routes.get(origin) ?? fromHex(deriveName(`${this.#peerId} ${origin}`));
     this.#routes.set(origin, route);
-    if (this.#routes.size > MAX_ROUTES) this.#routes.delete(this.#routes.keys().next().value!);
     return route;
   }
 
