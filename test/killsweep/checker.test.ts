@@ -125,7 +125,7 @@ test('two different votes by one key at the same step conflict; a repeated vote 
   const [found, ...more] = ledgerOf(message({}), message({}), message({ blockHash: block(2) })).contradictions;
   assert.deepEqual(more, []);
   assert.equal(found!.address, toHex(victim.address));
-  assert.equal(found!.position, `network ${TEST_NETWORK}, height 7, round 0, vote COMMIT`);
+  assert.equal(found!.place, `network ${TEST_NETWORK}, height 7, round 0, vote COMMIT`);
   assert.equal(found!.statements.length, 2);
 });
 
@@ -144,7 +144,7 @@ test('two proposals with different certificates for the same block conflict', ()
   assert.deepEqual(ledgerOf(justified(block(1)), justified(block(1))).contradictions, []);
   const ledger = ledgerOf(justified(block(1)));
   ledger.takeMessage(message({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND, blockHash: null }));
-  assert.match(ledger.contradictions[0]!.position, /proposal NEWROUND/);
+  assert.match(ledger.contradictions[0]!.place, /proposal NEWROUND/);
 });
 
 test('a vote that appears only in a certificate counts as sent', () => {
@@ -170,7 +170,7 @@ test('a NEWROUND that appears only in a timeout certificate counts as sent', () 
   assert.deepEqual(same.contradictions, []);
   assert.equal(same.verdict(toHex(victim.address)).unproven, 0);
   const different = ledgerOf(message(newRound), proposal(timeoutCertificate(7n, 1, certificate(block(4)))));
-  assert.match(different.contradictions[0]!.position, /round 1, proposal NEWROUND/);
+  assert.match(different.contradictions[0]!.place, /round 1, proposal NEWROUND/);
 });
 
 test('a signature that is not from the signer proves nothing, and is reported', () => {

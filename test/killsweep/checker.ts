@@ -8,7 +8,7 @@ import { isProven, keysOf, readMessage, STEP_NAMES, type Statement, signedBytes,
 export interface Contradiction {
   /** Address of the signer. */
   readonly address: string;
-  readonly position: string;
+  readonly place: string;
   /** For each: block hash, justifying certificate hash, signature, and how it was received. */
   readonly statements: readonly string[];
 }
@@ -77,11 +77,11 @@ export class Ledger {
 
   get contradictions(): Contradiction[] {
     return [...this.#positions.values()]
-      .filter(({ statements: said }) => said.size > 1)
-      .map(({ address, name, statements: said }) => ({
+      .filter(({ statements }) => statements.size > 1)
+      .map(({ address, name, statements }) => ({
         address,
         place: name,
-        statements: [...said.values()].map(
+        statements: [...statements.values()].map(
           ({ statement, how }) =>
             `block ${statement.blockHash || 'none'}, justified by ${statement.justifyHash || 'none'}, signature ${statement.signature}, heard in a ${how}`,
         ),
@@ -89,7 +89,7 @@ export class Ledger {
   }
 
   verdict(victim: string): Omit<Verdict, 'messages' | 'missed'> {
-    const all = [...this.#positions.values()].flatMap(({ statements: said }) => [...said.values()]);
+    const all = [...this.#positions.values()].flatMap(({ statements }) => [...statements.values()]);
     const own = all.filter(({ statement }) => statement.address === victim);
     const votes = own.filter(({ statement }) => statement.type === VOTE);
     const byKind: Record<string, number> = {};

@@ -108,7 +108,7 @@ export class SweepNetwork {
   }
 }
 
-function prepareHome(layout: LocalnetLayout, number, victim: string, options: SweepNetworkOptions): void {
+function prepareHome(layout: LocalnetLayout, number: number, victim: string, options: SweepNetworkOptions): void {
   const { timeoutMs, indispensable, emptyBlockIntervalMs = BLOCK_INTERVAL_MS } = options;
   const { genesis, config } = homeLayout(layout.home(number));
   edit(genesis, (file: { validators: { address: string; staked_amount: string }[] }) => ({

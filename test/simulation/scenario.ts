@@ -236,9 +236,9 @@ function checkAccusations({ honest }: World) {
 }
 
 /** The failure of a run, or null if it passes. */
-export function failure(scenario: Scenario): FailedRun | null {
+export function failure(scenario: Scenario, broken?: BrokenRules): FailedRun | null {
   try {
-    simulate(scenario);
+    simulate(scenario, broken);
   } catch (error) {
     if (error instanceof FailedRun) return error;
     throw error;

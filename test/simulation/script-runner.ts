@@ -10,7 +10,7 @@ import {
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { seededRandom } from '../../runtime/random.ts';
-import { modelKeys, rulesWith } from './node/keys.ts';
+import { modelKeys } from './node/keys.ts';
 import type { SimulatedNode } from './node/node.ts';
 import type { Command } from './script.ts';
 import { World } from './world/world.ts';
@@ -47,40 +47,24 @@ export class ScriptRunner {
   /** Runs a command. @returns its output @throws if it fails or is unknown */
   run({ words }: Command): string[] {
     const [name = '', ...rest] = words;
-    const silent = (done: unknown): string[] => {
-      void done;
-      return [];
+    if (name === 'status') return this.#on.nodes.map(statusOf);
+    const commands: Record<string, () => unknown> = {
+      nodes: () => this.#nodes(rest),
+      twin: () => this.#twin(this.#node(rest[0])),
+      run: () => this.#on.run(durationMs(rest[0])),
+      crash: () => this.#each(rest, (node) => node.crash('process')),
+      power: () => this.#each(rest, (node) => node.crash('power')),
+      restart: () => this.#each(rest, (node) => node.start()),
+      partition: () => this.#partition(rest),
+      connect: () => this.#connect(rest),
+      cut: () => this.#cut(rest),
+      heal: () => this.#heal(),
+      drop: () => this.#drops.push(this.#dropOf(rest)),
+      expect: () => this.#expect(rest),
     };
-    switch (name) {
-      case 'nodes':
-        return silent(this.#nodes(rest));
-      case 'twin':
-        return silent(this.#twin(this.#node(rest[0])));
-      case 'run':
-        return silent(this.#on.run(durationMs(rest[0])));
-      case 'crash':
-        return silent(this.#each(rest, (node) => node.crash('process')));
-      case 'power':
-        return silent(this.#each(rest, (node) => node.crash('power')));
-      case 'restart':
-        return silent(this.#each(rest, (node) => node.start()));
-      case 'partition':
-        return silent(this.#partition(rest));
-      case 'connect':
-        return silent(this.#connect(rest));
-      case 'cut':
-        return silent(this.#cut(rest));
-      case 'heal':
-        return silent(this.#heal());
-      case 'drop':
-        return silent(this.#drops.push(this.#dropOf(rest)));
-      case 'expect':
-        return silent(this.#expect(rest));
-      case 'status':
-        return this.#on.nodes.map(statusOf);
-      default:
-        throw new Error(`no such command: ${name}`);
-    }
+    if (!Object.hasOwn(commands, name)) throw new Error(`no such command: ${name}`);
+    commands[name]!();
+    return [];
   }
 
   get #on(): World {
@@ -99,17 +83,13 @@ export class ScriptRunner {
     world.twinLoss = 0;
     world.network.filter = (from, to, message) =>
       this.#passes(world.nodes[from.index]!, world.nodes[to.index]!, message);
-    for (const { address } of world.keys.all) this.#add(world, address, false).start();
-  }
-
-  #add(world: World, address: Uint8Array, liar: boolean): SimulatedNode {
-    return world.add({ address, rules: rulesWith(world.keys), signer: 'safe', liar, skewMs: 0, manual: false });
+    world.addValidators().start();
   }
 
   /** Adds a second honest node with the same key and its own disk. */
   #twin(node: SimulatedNode) {
     if (node.disk.committed.length > 0) throw new Error('make twins before the first block');
-    this.#add(this.#on, node.options.address, true).start();
+    this.#on.add({ ...node.options, liar: true }).start();
   }
 
   /** Sees every message that is sent. Returns false to drop it. */

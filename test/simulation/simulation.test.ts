@@ -7,37 +7,23 @@ import { commandOf } from './args.ts';
 import type { BrokenRules } from './broken-rules.ts';
 import { NETWORK_ID, signaturesFit } from './node/keys.ts';
 import { safeSigner } from './node/signer.ts';
-import { FailedRun, type Scenario, simulate } from './scenario.ts';
+import { failure, type Scenario, simulate } from './scenario.ts';
 
 /** Runs the seeds. A failure includes the command that reproduces it. */
 function run(from: number, count: number, scenario: Omit<Scenario, 'seed'>) {
   for (let seed = from; seed < from + count; seed++) {
-    try {
-      simulate({ ...scenario, seed });
-    } catch (error) {
-      if (!(error instanceof FailedRun)) throw error;
-      throw new Error(`${error.message}\n${commandOf(error.scenario)}\n${error.history.join('\n')}`, { cause: error });
-    }
+    const failed = failure({ ...scenario, seed });
+    if (failed) assert.fail(`${failed.message}\n${commandOf(failed.scenario)}\n${failed.history.join('\n')}`);
   }
 }
 
-/** The first seed at which a bug violates a safety invariant, and that invariant. Null if there is none. */
-function caught(
-  from: number,
-  count: number,
-  scenario: Omit<Scenario, 'seed'>,
-  broken: BrokenRules,
-): [number, string] | null {
+/** The first seed at which a bug violates a safety invariant. */
+function caught(from: number, count: number, scenario: Omit<Scenario, 'seed'>, broken: BrokenRules): number {
   for (let seed = from; seed < from + count; seed++) {
-    try {
-      simulate({ ...scenario, seed }, broken);
-    } catch (error) {
-      if (error instanceof FailedRun && error.violation.invariant !== 'liveness') {
-        return [seed, error.violation.invariant];
-      }
-    }
+    const failed = failure({ ...scenario, seed }, broken);
+    if (failed && failed.violation.invariant !== 'liveness') return seed;
   }
-  return null;
+  assert.fail(`not caught within ${count} seeds`);
 }
 
 test('networks of 4 to 10 validators stay safe and live under any fault', () => run(1, 12, { nodes: [4, 10] }));
@@ -80,7 +66,7 @@ test('with a quorum of only half of the validators, the network forks', () => {
     }),
     signer: safeSigner,
   };
-  assert.notEqual(caught(1, 20, { nodes: 4, faults: broken.shownBy }, broken), null);
+  caught(1, 20, { nodes: 4, faults: broken.shownBy }, broken);
 });
 
 test('validators whose core forgets its locks are stopped by their signers alone', () => {
@@ -96,8 +82,6 @@ test('validators whose core forgets its locks are stopped by their signers alone
   };
   const scenario: Omit<Scenario, 'seed'> = { nodes: [4, 10], faults: careless.shownBy };
   // Start near a seed that catches it, as in broken-rules.test.ts.
-  const found = caught(104, 200, scenario, careless);
-  assert.ok(found);
-  const [seed] = found;
+  const seed = caught(104, 200, scenario, careless);
   simulate({ ...scenario, seed }, { ...careless, signer: safeSigner });
 });

@@ -64,11 +64,7 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
       },
     });
   syncGauge('sync_target_height', 'Highest height known to be decided', ({ target }) => Number(target));
-  syncGauge(
-    'sync_blocks_per_second',
-    'Recent rate of committed blocks per second',
-    (status) => status.rate_blocks_per_s,
-  );
+  syncGauge('sync_blocks_per_second', 'Recent rate of committed blocks per second', (sync) => sync.rate_blocks_per_s);
   return {
     height: gauge('height', 'Height being decided (last committed height + 1). It should keep increasing'),
     round: gauge('round', 'Current round. A value above 0 means that a leader failed or messages were late'),

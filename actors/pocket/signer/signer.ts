@@ -86,10 +86,7 @@ export class Signer {
     this.#metrics = environment.metrics;
   }
 
-  /**
-   * Reads the key and opens the record, which no other process may hold.
-   * @throws KEY_*, SIGNER_RECORD_*
-   */
+  /** Reads the key and opens the record, which no other process may hold. @throws KEY_*, SIGNER_RECORD_* */
   static async open(start: SignerStart, environment: SignerEnvironment): Promise<Signer> {
     const { networkId, signer: config } = start;
     const { log } = environment;

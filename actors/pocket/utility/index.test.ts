@@ -8,15 +8,10 @@ import { MsgUpdateClientSchema } from '../chain/gen/ibc/client_pb.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
 import { decodeTransaction, signTransaction, transactionHash } from '../chain/transactions/transaction.ts';
 import { doubleSign } from './testing/chain.ts';
-import { genesisText, NETWORK, send, signedAgain, testKey } from './testing/fixtures.ts';
+import { genesisText, NETWORK, send, signedAgain, testKeys } from './testing/fixtures.ts';
 import { World } from './testing/world.ts';
 
-const [alice, bob, carol, leader] = [1, 2, 3, 4].map(testKey) as [
-  ReturnType<typeof testKey>,
-  ReturnType<typeof testKey>,
-  ReturnType<typeof testKey>,
-  ReturnType<typeof testKey>,
-];
+const [alice, bob, carol, leader] = testKeys(1, 2, 3, 4);
 const FEE = 10_000n;
 const GENESIS = genesisText(
   [leader],

@@ -8,11 +8,11 @@ import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { actorMessageOf, doubleSign, stakeOf } from './testing/chain.ts';
-import { genesisText, NETWORK, type TestKey, testKey } from './testing/fixtures.ts';
+import { genesisText, NETWORK, type TestKey, testKeys } from './testing/fixtures.ts';
 
 const STAKE = 15_000_000_000n;
 const MAX_AGE = 3n;
-const [alice, bob, carol, dave, owner] = [1, 2, 3, 4, 5].map(testKey) as [TestKey, TestKey, TestKey, TestKey, TestKey];
+const [alice, bob, carol, dave, owner] = testKeys(1, 2, 3, 4, 5);
 const GENESIS = genesisText(
   [alice, bob, carol],
   [dave, owner].map((key): [TestKey, bigint] => [key, 3n * STAKE]),

@@ -9,11 +9,11 @@ import { ACTOR_APP } from '../chain/state/actor.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { genesisText, NETWORK, stakedEntry, type TestKey, testKey } from './testing/fixtures.ts';
+import { genesisText, NETWORK, stakedEntry, type TestKey, testKeys } from './testing/fixtures.ts';
 import { claimOf, serve } from './testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
-const [validator, app, servicer, owner] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
+const [validator, app, servicer, owner] = testKeys(1, 2, 3, 4);
 /** Sessions of ten blocks: claims on the first in blocks 11 to 15, proofs in 17 to 21. */
 const GENESIS = genesisText(
   [validator],

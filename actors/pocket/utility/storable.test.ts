@@ -16,11 +16,11 @@ import { healthyPeers, startNode } from '../rpc/testing/node.ts';
 import { prepareTransaction } from './core/prepared-transaction.ts';
 import { ledgerRules } from './core/rules.ts';
 import { doubleSign } from './testing/chain.ts';
-import { genesisText, NETWORK, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from './testing/fixtures.ts';
+import { genesisText, NETWORK, SHORT_SESSIONS, stakedEntry, type TestKey, testKeys } from './testing/fixtures.ts';
 import { applyBlock } from './testing/ledger.ts';
 import { claimOf, serve } from './testing/relays.ts';
 
-const [founder, app, servicer, validator] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
+const [founder, app, servicer, validator] = testKeys(1, 2, 3, 4);
 const ACTORS = [
   [ACTOR_APP, app],
   [ACTOR_SERVICER, servicer],

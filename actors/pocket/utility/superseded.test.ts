@@ -6,18 +6,12 @@ import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { doubleSign, editOf } from './testing/chain.ts';
-import { genesisText, NETWORK, SHORT_SESSIONS, send, stakedEntry, type TestKey, testKey } from './testing/fixtures.ts';
+import { genesisText, NETWORK, SHORT_SESSIONS, send, stakedEntry, type TestKey, testKeys } from './testing/fixtures.ts';
 import { claimOf, type Served, serve } from './testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
 const BALANCE = 1_000_000n;
-const [validator, offender, app, honest, ...twice] = [1, 2, 3, 4, 5, 6].map(testKey) as [
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-  ...TestKey[],
-];
+const [validator, offender, app, honest, ...twice] = testKeys(1, 2, 3, 4, 5, 6);
 const servicers = [honest, ...twice];
 const GENESIS = genesisText(
   [validator, offender],

@@ -9,7 +9,7 @@ import type { HistoryPolicy } from '../../chain/state/snapshots/snapshot-policy.
 import type { Statement } from '../../chain/transactions/evidence.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';
-import type { CoreEvent, CoreRequest, Effect, RequestKind } from './effect.ts';
+import type { CoreEvent, CoreRequest, Effect, RequestKind, RestoreRequest, SyncPeerRequest } from './effect.ts';
 import type { TimerName } from './input.ts';
 import type { ForwardingState, ReceivedMessage } from './messages/forwarding-state.ts';
 import type { Rules, VerifiedQc } from './rules.ts';
@@ -260,6 +260,10 @@ export function findPendingRequest<K extends RequestKind>(
   return undefined;
 }
 
+export function hasPendingRequest(s: State, ...kinds: RequestKind[]): boolean {
+  return kinds.some((kind) => findPendingRequest(s, kind) !== undefined);
+}
+
 export function canRequest(s: State, kind: RequestKind): boolean {
   return !s.paused.has(kind) && findPendingRequest(s, kind) === undefined;
 }
@@ -269,17 +273,14 @@ export function cancelRequests(s: State, ...kinds: RequestKind[]) {
   for (const [id, request] of s.asks) if (kinds.includes(request.kind)) s.asks.delete(id);
 }
 
-/** Cancels the requests that belong to the height just left. */
+/** Cancels the requests of the height just left. Sync and runs of fetched blocks continue across heights. */
 export function cancelHeightRequests(s: State) {
-  for (const [id, request] of s.asks) if (!outlivesHeight(request)) s.asks.delete(id);
+  for (const [id, request] of s.asks) if (request.kind !== 'executeRun' && !isSyncRequest(request)) s.asks.delete(id);
   s.paused.clear();
 }
 
-/** Sync requests, snapshot restores and runs of fetched blocks continue across heights. */
-function outlivesHeight(request: CoreRequest): boolean {
-  if (request.kind === 'executeRun') return true;
-  if (request.kind === 'fetchBlock') return false;
-  return request.kind.startsWith('fetch') || request.kind.startsWith('restore');
+export function isSyncRequest(request: CoreRequest): request is SyncPeerRequest | RestoreRequest {
+  return request.kind !== 'fetchBlock' && (request.kind.startsWith('fetch') || request.kind.startsWith('restore'));
 }
 
 export function setTimer(s: State, timer: TimerName, delayMs: number) {

@@ -18,6 +18,7 @@ import {
   drop,
   emit,
   getKnownBlock,
+  isSyncRequest,
   isViewOpen,
   report,
   type Start,
@@ -29,7 +30,7 @@ import { onAnnouncement } from './sync/announcements.ts';
 import { onPeersConnected } from './sync/peers.ts';
 import { reportPruned } from './sync/pruned.ts';
 import { newSync } from './sync/state.ts';
-import { isSyncRequest, measureProgress, onSyncResponse, synchronize } from './sync/sync.ts';
+import { measureProgress, onSyncResponse, synchronize } from './sync/sync.ts';
 import { verifyCertificate } from './voting/certificates.ts';
 import { advanceLeader, onBlockBuilt } from './voting/leader.ts';
 import {

@@ -204,11 +204,7 @@ export class Journal {
   #discard(reason: Discarded, error?: unknown): null {
     const { metrics, log } = this.#options;
     metrics.discarded.inc({ reason });
-    const fields = {
-      reason,
-      bytes: this.#file.length,
-      ...(error === undefined ? {} : { error: toErrorRecord(error) }),
-    };
+    const fields = { reason, bytes: this.#file.length, ...(error !== undefined && { error: toErrorRecord(error) }) };
     const text = 'discarded the consensus journal: a restart costs the current round';
     // This is normal if the actor stopped right after a commit.
     if (reason === 'other_tip') log.info(fields, text);

@@ -59,7 +59,8 @@ export async function retryWhileWanted<T>(
     } catch (error) {
       if (!retriedCodes.has(toErrorRecord(error).code)) throw error;
     }
-    await new Promise<void>((resolve) => clock.after(exponentialDelayMs(retries, FIRST_DELAY_MS, LAST_DELAY_MS), resolve));
+    const delayMs = exponentialDelayMs(retries, FIRST_DELAY_MS, LAST_DELAY_MS);
+    await new Promise<void>((resolve) => clock.after(delayMs, resolve));
   }
   return null;
 }
@@ -163,12 +164,8 @@ const CHANGES_PER_REQUEST = 32;
 async function fetchFrom({ p2p }: Peers, id: number, ask: PeerRequest): Promise<Input> {
   try {
     const request = requestOf(ask);
-    const timeoutMs = 'timeoutMs' in ask ? ask.timeoutMs : BLOCK_TIMEOUT_MS;
-    const { response } = await p2p.ask('request', {
-      to: ask.from,
-      request: encodeSyncRequest(request),
-      patienceMs: timeoutMs,
-    });
+    const patienceMs = 'timeoutMs' in ask ? ask.timeoutMs : BLOCK_TIMEOUT_MS;
+    const { response } = await p2p.ask('request', { to: ask.from, request: encodeSyncRequest(request), patienceMs });
     const answer = decodeSyncResponse(response);
     if (answer.kind === request.kind && answer.kind !== 'checkpoint') return { ...answer, id };
     return { kind: 'failed', id, code: 'PEER_PROTOCOL', message: 'the peer sent a response of the wrong type' };

@@ -8,10 +8,7 @@ export interface ListLimits {
   readonly maxItemBytes: number;
 }
 
-/**
- * The entries, as views of `bytes`.
- * @throws LIST_MALFORMED
- */
+/** The entries, as views of `bytes`. @throws LIST_MALFORMED */
 export function decodeList(bytes: Uint8Array, limits: ListLimits): Uint8Array[] {
   checkList(bytes, limits);
   return toArrays(splitByteList(bytes));

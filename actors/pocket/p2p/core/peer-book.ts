@@ -108,10 +108,7 @@ export class PeerBook {
     return true;
   }
 
-  /**
-   * Records a failed dial.
-   * @param isAlone this node has no peers at all, so the fault may be its own
-   */
+  /** Records a failed dial. @param isAlone this node has no peers at all, so the fault may be its own */
   onDialFailed(peerId: string, isAlone: boolean): void {
     if (isAlone) return;
     for (const peer of this.entriesOf(peerId)) {

@@ -53,10 +53,7 @@ export interface HostOptions {
   readonly topics: readonly string[];
 }
 
-/**
- * Starts libp2p.
- * @throws PORT_BUSY, LISTEN_FAILED
- */
+/** Starts libp2p. @throws PORT_BUSY, LISTEN_FAILED */
 export async function startHost(options: HostOptions): Promise<Host> {
   const host = await createHost(options);
   try {

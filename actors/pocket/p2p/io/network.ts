@@ -168,10 +168,7 @@ export class Network implements ConsensusSender {
     });
   }
 
-  /**
-   * Listens, and accepts peers.
-   * @throws PORT_BUSY, LISTEN_FAILED
-   */
+  /** Listens, and accepts peers. @throws PORT_BUSY, LISTEN_FAILED */
   static async listen(options: NetworkOptions, events: NetworkEvents): Promise<Network> {
     const network = new Network(options, events);
     await network.#listen();

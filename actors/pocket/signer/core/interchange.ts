@@ -82,10 +82,7 @@ export function formatExport({ owner, state, guard }: ExportedRecord): string {
   return `${JSON.stringify(document, null, 2)}\n`;
 }
 
-/**
- * @param name the file's name in error messages
- * @throws CodedError SIGNER_EXPORT_INVALID
- */
+/** @param name the file's name in error messages @throws CodedError SIGNER_EXPORT_INVALID */
 export function parseExport(text: string, name: string): ExportedRecord {
   const parsed = schema.safeParse(parseJson(text, { name, code: 'SIGNER_EXPORT_INVALID' }));
   if (!parsed.success) {

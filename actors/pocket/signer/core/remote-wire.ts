@@ -141,10 +141,7 @@ export function encodeResponse(answer: RemoteResponse): Uint8Array {
   return packr.pack(answer);
 }
 
-/**
- * Decodes the envelope. `parseReply` validates the body once the method is known.
- * @throws SIGNER_LINK_MALFORMED
- */
+/** Decodes the envelope. `parseReply` validates the body once the method is known. @throws SIGNER_LINK_MALFORMED */
 export function decodeResponse(payload: Uint8Array): RemoteResponse {
   const { id, body, error } = checked(answerSchema, unpacked(payload));
   return error === undefined ? { id, body } : { id, error };

@@ -1,10 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { takeFileLock } from '../../../../runtime/files/file-lock.ts';
 
-/**
- * Locks a safety record and returns a function that releases the lock.
- * @throws CodedError SIGNER_RECORD_LOCKED
- */
+/** Locks a safety record and returns a function that releases the lock. @throws CodedError SIGNER_RECORD_LOCKED */
 export function takeLock(path: string): () => void {
   const attempt = takeFileLock(path);
   if (attempt.taken) return attempt.release;

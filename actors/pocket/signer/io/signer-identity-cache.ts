@@ -32,10 +32,7 @@ export class SignerIdentityCache {
   #identity: Identity | undefined;
   #certificate = new Uint8Array(0);
 
-  /**
-   * @param path the cache file, which may not exist
-   * @param remote the configured `signer.remote`
-   */
+  /** @param path the cache file, which may not exist @param remote the configured `signer.remote` */
   constructor(path: string, remote: string, log: Logger) {
     this.#path = path;
     this.#remote = remote;

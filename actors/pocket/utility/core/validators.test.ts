@@ -5,7 +5,7 @@ import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { NO_HEIGHT } from '../../chain/state/actor.ts';
 import { POOL_VALIDATOR_STAKE } from '../../chain/state/pools.ts';
 import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../testing/chain.ts';
-import { genesisText, type TestKey, testKey } from '../testing/fixtures.ts';
+import { genesisText, type TestKey, testKeys } from '../testing/fixtures.ts';
 import { touchedAccounts } from '../testing/ledger.ts';
 import { prepareTransaction } from './prepared-transaction.ts';
 import { ledgerRules } from './rules.ts';
@@ -14,7 +14,7 @@ const FEE = 10_000n;
 const STAKE = 15_000_000_000n;
 const MAX_AGE = 4n;
 const POOL = toHex(POOL_VALIDATOR_STAKE);
-const [alice, bob, carol, dave, owner] = [1, 2, 3, 4, 5].map(testKey) as [TestKey, TestKey, TestKey, TestKey, TestKey];
+const [alice, bob, carol, dave, owner] = testKeys(1, 2, 3, 4, 5);
 const PARAMS = {
   validator_unstaking_blocks: '4',
   validator_minimum_pause_blocks: '2',

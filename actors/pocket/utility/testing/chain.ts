@@ -121,6 +121,16 @@ export class TestChain {
     return this.view.accounts.get(hex) ?? 0n;
   }
 
+  pool(address: Uint8Array): bigint {
+    return this.view.pools.get(toHex(address)) ?? 0n;
+  }
+
+  /** Adds empty blocks. */
+  to(height: bigint): this {
+    while (this.height < height) this.next();
+    return this;
+  }
+
   /** The total supply in uPOKT. Stakes are counted in their pools. */
   get supply(): bigint {
     return [...this.view.accounts.values(), ...this.view.pools.values()].reduce((sum, n) => sum + n, 0n);

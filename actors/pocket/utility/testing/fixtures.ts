@@ -28,6 +28,8 @@ export function testKey(n: number): TestKey {
 
 export const NETWORK = 'test-1';
 
+export const testKeys = <N extends number[]>(...numbers: N) => numbers.map(testKey) as { [K in keyof N]: TestKey };
+
 /** Signed bytes of a send. */
 export function send(
   from: TestKey,

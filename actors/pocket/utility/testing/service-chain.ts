@@ -24,12 +24,6 @@ export class ServiceChain extends TestChain {
     this.source = source;
   }
 
-  /** Adds empty blocks. */
-  to(height: bigint): this {
-    while (this.height < height) this.next();
-    return this;
-  }
-
   /** Signs a message for the next block, with the key that it names. */
   signed(message: Message): PreparedTransaction {
     return this.sign(message, KEYS.get(toHex(signerOf(message)!))!, this.height + 1n);
@@ -69,10 +63,6 @@ export class ServiceChain extends TestChain {
 
   service(id: string): Service | undefined {
     return this.source.state.records.service.get(toHex(serviceKey(id)));
-  }
-
-  pool(address: Uint8Array): bigint {
-    return this.view.pools.get(toHex(address)) ?? 0n;
   }
 }
 

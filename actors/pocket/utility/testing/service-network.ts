@@ -2,15 +2,15 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { buildReport, type Sample } from '../../chain/relays/report-proof.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
 import type { MessageReport, MessageService } from '../../chain/transactions/service-messages.ts';
-import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from './fixtures.ts';
+import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey, testKeys } from './fixtures.ts';
 import type { Served } from './relays.ts';
 
 /** A network of protocol version 2 with one application, three servicers and a fisherman, all for the service 0001. */
 
 export const STAKE = 15_000_000_000n;
 export const DAO_FUNDS = 1_000_000_000n;
-export const [APP, FISHERMAN, GOVERNOR, OWNER] = [2, 3, 4, 5].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
-export const SERVICERS = [6, 7, 8].map(testKey) as [TestKey, TestKey, TestKey];
+export const [APP, FISHERMAN, GOVERNOR, OWNER] = testKeys(2, 3, 4, 5);
+export const SERVICERS = testKeys(6, 7, 8);
 
 /** Every claim and report needs a proof, unless `params` says otherwise. */
 export function serviceGenesis(params: Record<string, string> = {}, rest: object = {}): string {

@@ -11,7 +11,7 @@ import {
 } from '../../../chain/state/snapshots/snapshot.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
 import type { RestoreRequest, SnapshotStage } from '../effect.ts';
-import { ask, cancelRequests, canRequest, findPendingRequest, report, type State } from '../state.ts';
+import { ask, cancelRequests, canRequest, hasPendingRequest, report, type State } from '../state.ts';
 import { enterHeight } from '../voting/pacemaker.ts';
 import { anchorAtTip, nextQuery, verifyHeaders } from './anchor.ts';
 import { startCatchup } from './catchup.ts';
@@ -222,15 +222,8 @@ export function onChunkStored(s: State) {
 
 /** Finishes the restore. No other ledger request may be pending while the state is replaced. */
 function close(s: State) {
-  if (
-    findPendingRequest(s, 'commit') ||
-    findPendingRequest(s, 'execute') ||
-    findPendingRequest(s, 'executeRun') ||
-    findPendingRequest(s, 'propose') ||
-    !canRequest(s, 'restoreEnd')
-  )
-    return;
-  ask(s, { kind: 'restoreEnd' });
+  if (hasPendingRequest(s, 'commit', 'execute', 'executeRun', 'propose')) return;
+  if (canRequest(s, 'restoreEnd')) ask(s, { kind: 'restoreEnd' });
 }
 
 /** The snapshot has replaced the local state. */

@@ -1,7 +1,7 @@
 import type { SyncStatus } from '../../protocol.ts';
 import type { FetchOutcome, RestoreRequest, SyncPeerRequest, SyncPhase } from '../effect.ts';
 import type { Input } from '../input.ts';
-import { findPendingRequest, report, type State } from '../state.ts';
+import { hasPendingRequest, report, type State } from '../state.ts';
 import { rankAnnouncers, updateSource } from './announcements.ts';
 import { decideFetchedBlock, endCatchup } from './catchup.ts';
 import { backOffPeer, completeRequest, measureRate, onMetadata, pollPeers, refreshPeers } from './peers.ts';
@@ -106,11 +106,6 @@ function requestFailed(s: State, flight: PendingRequest, code: string) {
   onSnapshotRequestFailed(s, flight);
 }
 
-export function isSyncRequest(request: { kind: string }): request is SyncPeerRequest | RestoreRequest {
-  if (request.kind === 'fetchBlock') return false;
-  return request.kind.startsWith('fetch') || request.kind.startsWith('restore');
-}
-
 /** Runs at every tick: updates the sync rate and periodically reports progress. */
 export function measureProgress(s: State) {
   const { progress } = s.sync;
@@ -188,13 +183,7 @@ function isFarBehind(s: State, target: bigint): boolean {
 
 function isMoving(s: State): boolean {
   const { window, flights, arrivedMs } = s.sync;
-  if (
-    window.size > 0 ||
-    findPendingRequest(s, 'execute') ||
-    findPendingRequest(s, 'executeRun') ||
-    findPendingRequest(s, 'commit')
-  )
-    return true;
+  if (window.size > 0 || hasPendingRequest(s, 'execute', 'executeRun', 'commit')) return true;
   if (s.nowMs - arrivedMs < MOVING_MS) return true;
   return [...flights.values()].some(({ ask }) => ask.kind === 'fetchBlocks');
 }

@@ -60,11 +60,6 @@ export function applyProof(s: State, { address, proof }: ConsensusMessage) {
   elect(s);
 }
 
-/** Fixes the leader of the view after its proposal is accepted. */
-export function bindLeader(s: State) {
-  s.view.bound = true;
-}
-
 /** How many more milliseconds the leader waits for better candidates. */
 export function candidatesWaitMs(s: State): number {
   const { view, settings, validators, nowMs } = s;

@@ -15,7 +15,7 @@ import { decide } from '../commit/decide.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { drop, emit, type Proposal, positionOf, report, type State } from '../state.ts';
 import { verifyJustifyQc } from './certificates.ts';
-import { bindLeader, ensureElectionProof } from './election.ts';
+import { ensureElectionProof } from './election.ts';
 import { isNewRoundOmitted } from './new-round.ts';
 import { enterView } from './pacemaker.ts';
 import { type ValidProposal, validatePrepare } from './proposal.ts';
@@ -96,7 +96,7 @@ export function receiveDecide(s: State, message: ConsensusMessage) {
 
 function accept(s: State, step: number, proposal: ValidProposal, isAnnounced: boolean) {
   s.view.proposals.set(step, { ...proposal, acceptedMs: s.nowMs, isAnnounced });
-  bindLeader(s);
+  s.view.bound = true;
   if (step <= s.view.step) return;
   s.view.step = step;
   report(s, { fact: 'step', step });

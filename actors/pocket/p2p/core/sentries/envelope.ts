@@ -65,10 +65,7 @@ export class EnvelopeDecoder {
   #serial = 0;
   #last: Uint8Array = EMPTY;
 
-  /**
-   * @returns null for a repeat that overtook its message, and for a kind of a later release
-   * @throws FRAME_MALFORMED
-   */
+  /** @returns null for a repeat that overtook its message, and for a kind of a later release @throws FRAME_MALFORMED */
   decode(bytes: Uint8Array): Envelope | null {
     if (bytes.length < HEAD_BYTES) throw malformed();
     const view = new DataView(bytes.buffer, bytes.byteOffset);

@@ -92,10 +92,7 @@ export class TreeFrameDecoder {
     this.#parts = new MessageReassembler(maxMessageBytes);
   }
 
-  /**
-   * @returns undefined for a fragment that does not complete its body
-   * @throws FRAME_MALFORMED, FRAME_TOO_LARGE
-   */
+  /** @returns undefined for a fragment that does not complete its body @throws FRAME_MALFORMED, FRAME_TOO_LARGE */
   decode(kind: number, payload: Uint8Array): TreeFrame | undefined {
     const reader = new FieldReader(payload);
     const id = toHex(reader.bytes(ID_BYTES));

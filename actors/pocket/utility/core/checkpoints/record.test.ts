@@ -7,13 +7,13 @@ import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { actorMessageOf, doubleSign, TestChain } from '../../testing/chain.ts';
-import { genesisText, NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { genesisText, NETWORK, testKeys } from '../../testing/fixtures.ts';
 import { getFalseVote, type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 import { checkpointKeys } from './record.ts';
 
 const STAKE = 15_000_000_000n;
 const UNSTAKING = 100n;
-const [alice, bob, carol, outsider] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
+const [alice, bob, carol, outsider] = testKeys(1, 2, 3, 4);
 
 function trueContent(height: bigint): VoteContent {
   const headerHash = sha256(new TextEncoder().encode(String(height)));

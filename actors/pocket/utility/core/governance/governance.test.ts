@@ -17,7 +17,7 @@ import type { GovernanceMessage } from '../../../chain/transactions/governance-m
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { doubleSign, stakeOf, TestChain } from '../../testing/chain.ts';
-import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKeys } from '../../testing/fixtures.ts';
 import { TestMempool } from '../../testing/mempool.ts';
 import { claimOf, serve } from '../../testing/relays.ts';
 import { dropOutdated } from '../mempool/admission.ts';
@@ -26,13 +26,7 @@ import { checkGovernanceMessage } from './messages.ts';
 
 const STAKE = 15_000_000_000n;
 const DAO = toHex(POOL_DAO);
-const [validator, owner, other, app, servicer] = [1, 2, 3, 4, 5].map(testKey) as [
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-];
+const [validator, owner, other, app, servicer] = testKeys(1, 2, 3, 4, 5);
 
 /** A chain with sessions of ten blocks, one application and one servicer. */
 class GovernedChain extends TestChain {
@@ -51,15 +45,6 @@ class GovernedChain extends TestChain {
     const source = new RelaySource(genesis);
     super(genesis, source, { relaysFrom: null, skipUpgrades });
     this.source = source;
-  }
-
-  get dao(): bigint {
-    return this.view.pools.get(DAO)!;
-  }
-
-  to(height: bigint): this {
-    while (this.height < height) this.next();
-    return this;
   }
 
   /** Puts messages into one block, and returns their result codes. */
@@ -235,7 +220,7 @@ test('the DAO pool transfers and burns', () => {
   const chain = new GovernedChain({ message_dao_treasury_fee: '0' });
   const [supply, before] = [chain.supply, chain.balance(app)];
   assert.deepEqual(chain.do(spend(3_000n, app.address), spend(2_001n), spend(2_000n)), [0, 255, 0]);
-  assert.deepEqual([chain.dao, chain.balance(app) - before, supply - chain.supply], [0n, 3_000n, 2_000n]);
+  assert.deepEqual([chain.pool(POOL_DAO), chain.balance(app) - before, supply - chain.supply], [0n, 3_000n, 2_000n]);
   assert.throws(() => chain.do(spend(1n, POOL_DAO)), { code: 'TX_RECIPIENT_POOL' });
 });
 

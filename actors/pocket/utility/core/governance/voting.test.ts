@@ -6,11 +6,11 @@ import { allowListInForce, openNetworkWarning, VOTE_WEIGHT_IN_FORCE } from '../.
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { actorMessageOf, stakeOf, TestChain } from '../../testing/chain.ts';
-import { genesisText, SHORT_SESSIONS, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { genesisText, SHORT_SESSIONS, type TestKey, testKeys } from '../../testing/fixtures.ts';
 
 const STAKE = 15_000_000_000n;
 const [PARAM_VALUE_INVALID, PARAM_CONFLICT, LAST_VALIDATOR, VALIDATOR_NOT_LISTED] = [250, 251, 214, 340];
-const [a, b, newcomer, owner] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
+const [a, b, newcomer, owner] = testKeys(1, 2, 3, 4);
 
 function genesisOf(entries: object, params: Record<string, string> = {}): string {
   const funded = [a, b, newcomer, owner].map((key): [TestKey, bigint] => [key, 100n * STAKE]);
@@ -31,7 +31,7 @@ class VotingChain extends TestChain {
     return this.params.get(VOTE_WEIGHT_IN_FORCE);
   }
 
-  to(height: bigint): this {
+  override to(height: bigint): this {
     while (this.height < height) this.next({ absent: this.absent });
     return this;
   }

@@ -4,11 +4,11 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { groupAddress } from '../../../chain/state/groups/group.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { signTransaction } from '../../../chain/transactions/transaction.ts';
-import { NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { NETWORK, type TestKey, testKeys } from '../../testing/fixtures.ts';
 import { TestMempool } from '../../testing/mempool.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 
-const [OWNER, MEMBER, FLOODER] = [1, 2, 3].map(testKey) as [TestKey, TestKey, TestKey];
+const [OWNER, MEMBER, FLOODER] = testKeys(1, 2, 3);
 const GROUP = groupAddress(
   MEMBER.address,
   { members: [MEMBER.address], threshold: 1, delayBlocks: 0n, votingBlocks: 9n },

@@ -54,10 +54,7 @@ export class RecordOverlay<T extends RecordTree> {
     writeEntry(this.#journal, { values: this.#now, written: this.#written }, [key, undefined], () => 0);
   }
 
-  /**
-   * The written and the removed records, ordered by key.
-   * @param finish maps a written record to the value to store
-   */
+  /** The written and the removed records, ordered by key. @param finish maps a written record to the value to store */
   changes(
     finish: (record: RecordTypes[T], before: RecordTypes[T] | undefined) => RecordTypes[T] = (record) => record,
   ): ValueChange[] {

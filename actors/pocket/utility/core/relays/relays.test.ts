@@ -9,19 +9,12 @@ import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } f
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
 import { TestChain } from '../../testing/chain.ts';
-import { genesisText, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { genesisText, type TestKey, testKeys } from '../../testing/fixtures.ts';
 import { claimOf, type Served, serve } from '../../testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
 const FEE = 10_000n;
-const [validator, app, first, second, gateway, owner] = [1, 2, 3, 4, 5, 6].map(testKey) as [
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-];
+const [validator, app, first, second, gateway, owner] = testKeys(1, 2, 3, 4, 5, 6);
 /** Sessions of ten blocks; claims in the second to the sixth after them, proofs in the eighth to the twelfth. */
 const PARAMS = {
   blocks_per_session: '10',
@@ -53,11 +46,6 @@ class RelayChain extends TestChain {
 
   actor(type: number, { hex }: TestKey): Actor | undefined {
     return this.source.state.actors.get(`${type}/${hex}`);
-  }
-
-  to(height: bigint): this {
-    while (this.height < height) this.next();
-    return this;
   }
 
   /** Puts messages into one block, each signed by its signer, and returns their result codes. */
@@ -109,11 +97,10 @@ const staked = (params = {}): RelayChain => {
   assert.deepEqual(codes, [0, 0, 0]);
   return chain;
 };
-const pool = (chain: RelayChain, address: Uint8Array) => chain.view.pools.get(toHex(address)) ?? 0n;
 
 test('applications and servicers stake into their own pools, pause, unstake and get their stake back', () => {
   const chain = staked();
-  assert.deepEqual([pool(chain, POOL_APP_STAKE), pool(chain, POOL_SERVICER_STAKE)], [STAKE, 2n * STAKE]);
+  assert.deepEqual([chain.pool(POOL_APP_STAKE), chain.pool(POOL_SERVICER_STAKE)], [STAKE, 2n * STAKE]);
   assert.equal(chain.balance(app), 9n * STAKE - FEE);
   const on = { actorType: ACTOR_APP, address: app.address, signer: app.address };
   assert.deepEqual(chain.do([{ type: 'utility.MessagePause', ...on }, app]), [0]);
@@ -127,7 +114,7 @@ test('applications and servicers stake into their own pools, pause, unstake and 
   chain.next();
   assert.equal(chain.balance(app), before + STAKE);
   assert.equal(chain.actor(ACTOR_APP, app), undefined);
-  assert.equal(pool(chain, POOL_APP_STAKE), 0n);
+  assert.equal(chain.pool(POOL_APP_STAKE), 0n);
 });
 
 test('a session keeps the members that it started with, whatever they do during it', () => {
@@ -178,7 +165,7 @@ test('a proven claim is paid from the stake to the servicer, the DAO and the pro
   assert.deepEqual(chain.do([claimOf(served, first), first]), [0]);
   const amount = 600_000n * 42n;
   assert.equal(chain.actor(ACTOR_APP, app)?.stakedAmount, STAKE - amount);
-  assert.equal(pool(chain, POOL_APP_STAKE), STAKE, 'until it is settled');
+  assert.equal(chain.pool(POOL_APP_STAKE), STAKE, 'until it is settled');
   assert.deepEqual([chain.claim(served)?.amount, chain.claim(served)?.settleHeight], [amount, 31n]);
   chain.to(25n);
   const prove = served.prove(chain.hashOf(26n), owner);
@@ -187,13 +174,13 @@ test('a proven claim is paid from the stake to the servicer, the DAO and the pro
   assert.deepEqual(chain.do([prove, owner]), [0]);
   assert.equal(chain.claim(served)?.proved, true);
   chain.to(30n);
-  const before = { owner: chain.balance(owner), dao: pool(chain, POOL_DAO) };
+  const before = { owner: chain.balance(owner), dao: chain.pool(POOL_DAO) };
   chain.next();
   const { servicer, dao, owner: ofService, proposer } = splitPayment(amount);
   assert.equal(chain.balance(owner), before.owner + servicer);
-  assert.equal(pool(chain, POOL_DAO), before.dao + dao + ofService);
-  assert.equal(pool(chain, POOL_PROPOSER_REWARD), proposer);
-  assert.equal(pool(chain, POOL_APP_STAKE), STAKE - amount);
+  assert.equal(chain.pool(POOL_DAO), before.dao + dao + ofService);
+  assert.equal(chain.pool(POOL_PROPOSER_REWARD), proposer);
+  assert.equal(chain.pool(POOL_APP_STAKE), STAKE - amount);
   assert.equal(chain.claim(served), undefined);
   const reward = chain.balance(validator);
   chain.next();
@@ -210,7 +197,7 @@ test('a claim that lacks a required proof is refunded, and the servicer is slash
   chain.to(32n);
   assert.equal(chain.actor(ACTOR_APP, app)?.stakedAmount, STAKE);
   assert.equal(chain.actor(ACTOR_SERVICER, first)?.stakedAmount, STAKE - fine);
-  assert.equal(pool(chain, POOL_SERVICER_STAKE), 2n * STAKE - fine, 'burned');
+  assert.equal(chain.pool(POOL_SERVICER_STAKE), 2n * STAKE - fine, 'burned');
 });
 
 test('a claim not selected for proof is paid if its servicer could have covered the penalty for a false claim', () => {
