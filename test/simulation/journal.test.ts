@@ -123,7 +123,7 @@ test('replaying the journal restores the state from before the crash', async () 
     }
     for (const { node, metrics } of nodes) {
       assert.equal(await count(metrics.discarded, 'diverged'), 0);
-      assert.ok(!node.events.some(({ fact }) => fact === 'recordBehind'), 'the record has all that was said');
+      assert.ok(!node.events.some(({ fact }) => fact === 'recordBehind'), 'the record has every sent message');
     }
   }
   assert.ok(recovered > 200, `${recovered} recoveries`);
@@ -163,7 +163,7 @@ test('nodes recover without a fork after crashes, including simultaneous ones, w
       `seed ${seed} is stuck`,
     );
     for (const { node, metrics } of nodes) {
-      assert.ok(!node.events.some(({ fact }) => fact === 'recordBehind'), 'the record has all that was said');
+      assert.ok(!node.events.some(({ fact }) => fact === 'recordBehind'), 'the record has every sent message');
       for (const { labels, value } of (await metrics.discarded.get()).values) {
         if (value > 0) reasons.add(String(labels.reason));
       }
@@ -247,7 +247,7 @@ test('state is recovered at most three times at one height', async () => {
   assert.equal(await restart(first), 'recovered_too_often');
   reach(world, nodes, 1);
   world.run(UNTIL_INPUT_MS);
-  assert.equal(await restart(first), null, 'the next height counts anew');
+  assert.equal(await restart(first), null, 'the count resets at the next height');
 });
 
 test('consensus starts without a journal that is from other software, has other settings, or is invalid', async () => {

@@ -337,7 +337,7 @@ test('only admitted transactions from an observer are forwarded, and the observe
   w.emitGossip([good, unpaid], 'other');
   await w.host.advance(100);
   assert.deepEqual(w.gossiped, [hashOf(good)]);
-  assert.deepEqual(w.penalized, [], 'who has no money here may have some elsewhere');
+  assert.deepEqual(w.penalized, [], 'the sender may have funds at another height');
   const forged = Uint8Array.from(send(alice, carol.address, 1n, 'c'));
   forged[forged.length - 1]! ^= 1;
   w.emitGossip([forged, new Uint8Array([1]), good], 'other');

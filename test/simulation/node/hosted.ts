@@ -103,7 +103,7 @@ export class HostedValidator {
       const found = this.sent.find(wanted);
       if (found) return found;
     }
-    throw new Error(`it did not say so within ${limitMs} ms of its time`);
+    throw new Error(`no such message within ${limitMs} ms of virtual time`);
   }
 
   /** Kills the actors in this order, and restarts them in a node's order. @param meanwhile runs while they are down */

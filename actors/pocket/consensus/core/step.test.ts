@@ -388,7 +388,7 @@ test('a validator that missed the last decision is sent it once per tick', () =>
   assert.equal(decideCount(), 4);
   node.tick();
   node.take({ ...late[0]!, via: other! } as ReceivedMessage);
-  assert.equal(decideCount(), 4, 'nobody who is not connected');
+  assert.equal(decideCount(), 4, 'only connected senders get a reply');
 });
 
 test('a leader reminds silent validators at every tick, and immediately if the proposal may have been lost', () => {

@@ -25,7 +25,7 @@ describe('the peer book', () => {
     assert.equal(peers.all.length, 256);
     assert.ok(peers.all.filter(({ source }) => source === 'liar 19').length <= 32);
     peers.learn(learned(entry('a validator', { address: 'validator 1' }), 'liar 1'), 0);
-    assert.ok(peers.isValidator('a validator'), 'who has proven to be one always has a place');
+    assert.ok(peers.isValidator('a validator'), 'a proven validator always has a slot');
   });
 
   it('keeps the two peers with the newest certificates for each key', () => {

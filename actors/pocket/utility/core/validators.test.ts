@@ -220,7 +220,7 @@ test('a validator that misses consecutive blocks is paused and slashed; signing 
   );
   assert.equal(c.supply, supply - STAKE / 10n, 'what is burned is gone');
   c.next({ absent: [alice] });
-  assert.equal(c.validator(alice).missedBlocks, 0n, 'who is paused misses nothing');
+  assert.equal(c.validator(alice).missedBlocks, 0n, 'a paused validator misses no blocks');
 });
 
 test('an honest network writes no validator updates, and height 1 has no certificate to check for missed blocks', () => {

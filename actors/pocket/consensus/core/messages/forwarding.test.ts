@@ -49,7 +49,7 @@ test('a wanted message is forwarded once whichever peer delivers it, and again w
   node.take(original);
   assert.deepEqual(node.relayed, [{ message: original, from: leader }]);
   assert.ok(isRedundant(node.state, forwarded(original), NOW_MS + 10), 'a copy by another way');
-  assert.ok(!isRedundant(node.state, original, NOW_MS + node.state.settings.resendMs), 'said again');
+  assert.ok(!isRedundant(node.state, original, NOW_MS + node.state.settings.resendMs), 'a real resend');
 });
 
 test('a node one round ahead forwards a NEWROUND for the previous round, but not one that its author has superseded', () => {

@@ -81,7 +81,7 @@ export class Discovery {
   #seekUntilMs = 0;
   /** Time of the first change that is not in the peer file yet, or null. */
   #unsavedMs: number | null = null;
-  /** True while the next check is IDLE_LOOK_MS after the last. */
+  /** True while the next check is IDLE_POLL_MS after the last. */
   #isIdle = false;
   #started = false;
   #stopped = false;
