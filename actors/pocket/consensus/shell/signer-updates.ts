@@ -1,8 +1,8 @@
-import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { changesValidators } from '../../chain/blocks/validator-changes.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';

@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import type { Logger } from 'pino';
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { PeerScores, type Violation } from '../core/score.ts';
 import type { RuleBook } from './connections/rule-book.ts';

@@ -1,6 +1,6 @@
-import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
 import { dirname } from 'node:path';
 import type { Logger } from 'pino';
+import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { syncDirectory, writeFileAtomically } from '../../../../../runtime/files/atomic-write.ts';

@@ -119,7 +119,11 @@ test('applications and servicers stake into their own pools, pause, unstake and 
 
 test('a session keeps the members that it started with, whatever they do during it', () => {
   const chain = staked();
-  assert.throws(() => chain.session(), { code: 'SESSION_APPLICATION_UNKNOWN' }, 'a new stake waits for the next session');
+  assert.throws(
+    () => chain.session(),
+    { code: 'SESSION_APPLICATION_UNKNOWN' },
+    'a new stake waits for the next session',
+  );
   chain.to(9n);
   const { height, number, application, servicers, id } = chain.session();
   assert.deepEqual([height, number, application.chains, servicers.length], [10n, 1n, ['0001'], 2]);
