@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   type ConsensusMessage,
@@ -21,6 +20,7 @@ import {
 import { encodeTimeoutCertificate } from '../../actors/pocket/chain/consensus/timeout-certificate.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { TEST_NETWORK, testValidators } from '../../actors/pocket/chain/testing/fixtures.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { findContradictions, Ledger } from './checker.ts';
@@ -182,8 +182,7 @@ test('a signature that is not from the signer proves nothing, and is reported', 
 });
 
 test("the observer's file is validated as a whole", async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-checker-'));
-  after(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const file = join(directory, 'statements.jsonl');
   const received = (bytes: Uint8Array): Partial<Line> => ({ message: Buffer.from(bytes).toString('base64') });
   const end: Line = { end: true, heard_by: 2, recorded: 3, dropped: 1 };

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { KILL_HOME, KILL_POINT, POINT_FILES, type Point } from './point.ts';
 import { losePower } from './power-loss.ts';
 
@@ -32,8 +32,7 @@ interface Death {
 
 /** Runs a program in a thread of that name, in a process with the kill point armed. */
 function runArmed(thread: string, program: string, site: Pick<Point, 'target' | 'call' | 'moment' | 'nth'>): Death {
-  const home = mkdtempSync(join(tmpdir(), 'potoroo-kill-point-'));
-  after(() => rmSync(home, { recursive: true }));
+  const home = temporaryDirectory();
   const control = join(home, 'control');
   for (const directory of ['control', 'signer', 'consensus']) mkdirSync(join(home, directory));
   const point: Point = { id: 5, phase: 'voting', power: 'none', part: 0.5, ...site };

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import type { SafetyState } from '../../actors/pocket/signer/core/rules.ts';
 import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { POINT_FILES, type Point } from './point.ts';
 import { forgetHeight, lastSigned, losePower, type VictimFiles } from './power-loss.ts';
 
@@ -30,8 +30,7 @@ const state = (height: bigint, step: number): SafetyState => ({
 
 /** A record with these states written since the last real sync. */
 function written(...states: SafetyState[]): VictimFiles {
-  const control = mkdtempSync(join(tmpdir(), 'potoroo-power-'));
-  after(() => rmSync(control, { recursive: true }));
+  const control = temporaryDirectory();
   const files = { record: join(control, 'record'), journal: join(control, 'journal'), control };
   const { file } = RecordFile.open(files.record, owner);
   const lines = states.map((one) => {

@@ -3,16 +3,14 @@ import {
   appendFileSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   rmSync,
   symlinkSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import type { JournaledInput } from '../../actors/pocket/consensus/core/recovery.ts';
@@ -23,14 +21,14 @@ import { encodeInput, scanRecords } from '../../actors/pocket/consensus/io/journ
 import { consensusMetrics } from '../../actors/pocket/consensus/metrics.ts';
 import { UNSIGNED_STATE } from '../../actors/pocket/signer/core/rules.ts';
 import { seededRandom } from '../../runtime/random.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { modelKeys, rulesWith } from './node/keys.ts';
 import type { SimulatedNode } from './node/node.ts';
 import { World } from './world/world.ts';
 
 /** Networks of the real core whose nodes keep the real journal, in real files. */
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-journals-'));
-after(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory();
 
 /** After a commit, the journal has no input until the next tick. */
 const UNTIL_INPUT_MS = 600;

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
 import fc from 'fast-check';
 import { blockHash, decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
 import {
@@ -23,6 +21,7 @@ import { leaderOf } from '../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { scanRecords } from '../../actors/pocket/consensus/io/journal-format.ts';
 import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 import { Disk, GENESIS_MS } from './node/disk.ts';
 import { HostedValidator } from './node/hosted.ts';
@@ -39,11 +38,8 @@ const { validators, seeds } = keysOf(4);
 const self = leaderOf(validators, HEIGHT, 3);
 const others = validators.list.filter((one) => one !== self);
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-lives-'));
-after(() => rmSync(directory, { recursive: true }));
-
 function started(): Promise<HostedValidator> {
-  return HostedValidator.start(mkdtempSync(join(directory, 'home-')), validators, seeds.get(toHex(self.address))!);
+  return HostedValidator.start(temporaryDirectory(), validators, seeds.get(toHex(self.address))!);
 }
 
 type Position = Pick<ConsensusMessage, 'type' | 'round' | 'step'>;

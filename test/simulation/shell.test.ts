@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import { hasCode } from '../../runtime/errors.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { HostedValidator } from './node/hosted.ts';
 import { keysOf } from './node/keys.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'potoroo-consensus-'));
-after(() => rmSync(home, { recursive: true }));
+const home = temporaryDirectory();
 
 test('the actor runs a chain with the real signer, and continues when either of them is killed', async () => {
   const { validators, seeds } = keysOf(1);

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { pino } from 'pino';
@@ -9,6 +7,7 @@ import type { Context, Envelope, Peer } from '../../../runtime/actor/actor.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import type { Protocol } from '../../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../../runtime/random.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { decodeSyncResponse, encodeSyncRequest } from '../chain/blocks/sync.ts';
 import { joinByteList } from '../chain/encoding/byte-list.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
@@ -17,11 +16,10 @@ import definition from './index.ts';
 import type { P2pProtocol } from './protocol.ts';
 import { addressOfValidator, freePort, seedOf, testGenesis, testSigner, until } from './testing/network.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-p2p-'));
+const directory = temporaryDirectory();
 const stops: (() => unknown)[] = [];
 after(async () => {
   for (const stop of stops) await stop();
-  rmSync(directory, { recursive: true });
 });
 
 const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + 60_000 };

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import { defineActor, type Peer } from '../../../runtime/actor/actor.ts';
 import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../../runtime/testing/single-thread.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { sign, verify } from '../../../wasm/ed25519/ed25519.ts';
 import { blockHash as blockHashOf, encodeHeader } from '../chain/blocks/block.ts';
 import {
@@ -25,8 +25,7 @@ import type { SignerStart } from './config.ts';
 import signer from './index.ts';
 import { type SignerProtocol, type SignRequest, signerProtocol } from './protocol.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'potoroo-signer-'));
-after(() => rmSync(home, { recursive: true }));
+const home = temporaryDirectory();
 
 const validators = testValidators(4);
 const blockHash = new Uint8Array(32).fill(9);

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { ACTOR_APP } from '../chain/state/actor.ts';
@@ -38,12 +37,11 @@ let directory: string;
 const ledgers: RealLedger[] = [];
 before(async () => {
   server = await testServer();
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
+  directory = temporaryDirectory();
 });
 after(async () => {
   for (const ledger of ledgers) await ledger.stop();
   await server.stop();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 async function start(schema: string): Promise<RealLedger> {

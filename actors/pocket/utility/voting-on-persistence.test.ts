@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
 import { sign } from '../../../wasm/ed25519/ed25519.ts';
 import { decodeBlock, decodeHeader, encodeBlock } from '../chain/blocks/block.ts';
@@ -16,7 +15,7 @@ import { genesisText, NETWORK, SHORT_SESSIONS, type TestKey, testKey } from './t
 const STAKE = 15_000_000_000n;
 const validators = [1, 2, 3, 4].map(testKey);
 const [owner, far] = [testKey(5), validators[3]!];
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-voting-'));
+const directory = temporaryDirectory();
 const running = new Set<RealLedger>();
 let server: TestServer;
 
@@ -26,7 +25,6 @@ before(async () => {
 after(async () => {
   for (const ledger of running) await ledger.stop();
   await server.stop();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 function genesisOf(version: number): string {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { POINT_FILES } from '../point.ts';
 import { planStoragePoints } from './plan.ts';
 import { loseJournalWrites } from './power-loss.ts';
@@ -15,9 +15,8 @@ test('thirty points include the journal, the commit, the indexer, pruning and po
   assert.ok(plan.some(({ target, power }) => target === 'mempool' && power !== 'none'));
 });
 
-test('a power failure undoes the writes and the rename that were not flushed, and a kill does not', (t) => {
-  const control = mkdtempSync(join(tmpdir(), 'potoroo-power-'));
-  t.after(() => rmSync(control, { recursive: true }));
+test('a power failure undoes the writes and the rename that were not flushed, and a kill does not', () => {
+  const control = temporaryDirectory();
   const journal = join(control, 'journal');
   const after = (power: 'none' | 'lost'): string => {
     loseJournalWrites(journal, control, { power, part: 0 });

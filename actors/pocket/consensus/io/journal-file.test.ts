@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import { hasCode } from '../../../../runtime/errors.ts';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { JournalFile } from './journal-file.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-journal-file-'));
-after(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory();
 
 const text = (name: string) => readFileSync(join(directory, name), 'latin1');
 const bytes = (content: string) => Buffer.from(content, 'latin1');

@@ -1,16 +1,15 @@
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { DEFAULT_BAN_MS } from '../core/peer-control.ts';
 import { addressOfValidator, startNode, type TestNode, until } from '../testing/network.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-rules-'));
-after(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory();
 
 const list = ({ network }: TestNode) => network.admin.list();
 const states = (node: TestNode): string[] => list(node).peers.map(({ origin, state }) => `${origin} ${state}`);

@@ -1,19 +1,10 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import fs, {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import fs, { copyFileSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, type TestContext, test } from 'node:test';
+import { type TestContext, test } from 'node:test';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { detectCopy, machineDigest } from '../core/binding.ts';
 import { COMPLETE } from '../core/guard.ts';
@@ -21,8 +12,7 @@ import { SLOT_BYTES } from '../core/record.ts';
 import type { SafetyState } from '../core/rules.ts';
 import { RecordFile } from './record-file.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-signer-'));
-after(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory();
 const owner = { address: new Uint8Array(20).fill(7), networkId: 'test' };
 const state = (height: bigint): SafetyState => ({
   height,

@@ -1,10 +1,10 @@
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, afterEach, describe, it } from 'node:test';
+import { afterEach, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import { type Logger, pino } from 'pino';
@@ -32,8 +32,7 @@ import { RemoteClient, type RemoteClientOptions } from './remote-client.ts';
 import { RemoteServer } from './remote-server.ts';
 import { SignerIdentityCache } from './signer-identity-cache.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'potoroo-remote-'));
-after(() => rmSync(home, { recursive: true }));
+const home = temporaryDirectory();
 const validators = testValidators(4);
 const { seed, publicKey } = validators[0]!;
 const { path: keyFile } = await createKey(home, { unencrypted: true, name: 'validator', seed });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
 import { slowLine } from '../../../../../test/support/faults/slow-line.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import {
@@ -20,7 +20,7 @@ import { openEntry } from './peer-entry.ts';
 const kept = (path: string): number => (existsSync(path) ? readFileSync(path, 'utf8').split('"record"').length - 1 : 0);
 
 describe('nodes configured with one peer', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
+  const directory = temporaryDirectory();
   const file = (index: number): string => join(directory, `${index}.json`);
   let nodes: TestNode[];
   const proven = (): number[] => nodes.map(({ network }) => network.provenValidators);
@@ -32,7 +32,6 @@ describe('nodes configured with one peer', () => {
   });
   after(async () => {
     await Promise.all(nodes.map((node) => node.stop()));
-    rmSync(directory, { recursive: true });
   });
 
   it('discover all other nodes', async () => {
@@ -90,7 +89,7 @@ it('a validator dials a full node only while it seeks other peers', async (t) =>
 });
 
 it('a peer is recorded however late it proves its identity', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
+  const directory = temporaryDirectory();
   const file = join(directory, 'peers.json');
   const signer = testSigner(seedOf(1), 'test');
   const awake = Promise.withResolvers<void>();
@@ -106,11 +105,10 @@ it('a peer is recorded however late it proves its identity', async () => {
   awake.resolve();
   await until(() => kept(file) === 1, 'the file');
   await Promise.all([node.stop(), late.stop()]);
-  rmSync(directory, { recursive: true });
 });
 
 it("finds a validator that the peer file lists under another validator's key, and corrects the file", async (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-peers-'));
+  const directory = temporaryDirectory();
   const [hubFile, file] = [join(directory, 'hub.json'), join(directory, 'node.json')];
   const hub = await testNode({ index: 1, peersFile: hubFile });
   // It dials only the hub, so the node under test has to dial it.
@@ -118,7 +116,6 @@ it("finds a validator that the peer file lists under another validator's key, an
   const nodes = [hub, target];
   t.after(async () => {
     await Promise.all(nodes.map((node) => node.stop()));
-    rmSync(directory, { recursive: true });
   });
   await until(() => kept(hubFile) === 1, "the hub's file");
   const { peerId } = target.network;

@@ -1,3 +1,4 @@
+import { shuffled } from '../../../../../runtime/shuffle.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Multiaddr } from '@multiformats/multiaddr';
@@ -203,7 +204,7 @@ export class Discovery {
     const others = peers.filter(({ address }) => !isWanted.has(address));
     return [
       ...peers.filter(({ address }) => isWanted.has(address)),
-      ...shuffled(others, random).slice(0, MAX_UNASKED),
+      ...shuffled(others, random.fraction).slice(0, MAX_UNASKED),
     ].slice(0, MAX_SHARED_PEERS);
   }
 
@@ -286,7 +287,7 @@ export class Discovery {
     if (isWanting) {
       this.#dialSome(missing, lacking, nowMs);
       const able = sessions.all.filter(({ admitted, link }) => admitted && link?.accepted);
-      const [asked] = shuffled(able, random);
+      const [asked] = shuffled(able, random.fraction);
       if (nowMs >= this.#nextAskMs && asked?.current !== undefined) void this.#ask(asked.current);
     }
     if (this.#unsavedMs !== null && nowMs - this.#unsavedMs >= SAVE_MS) void this.#save();
@@ -317,7 +318,7 @@ export class Discovery {
     );
     const needed = due.filter(({ entry }) => missing.has(entry.address));
     const others = due.filter(({ entry }) => !missing.has(entry.address));
-    const chosen = [...needed, ...shuffled(others, random).slice(0, Math.max(0, lacking))];
+    const chosen = [...needed, ...shuffled(others, random.fraction).slice(0, Math.max(0, lacking))];
     for (const peer of chosen.slice(0, MAX_DIALLING - this.#dialling.size)) {
       // A peer may have several entries.
       if (this.#dialling.has(peer.entry.peerId)) continue;
@@ -369,7 +370,7 @@ export class Discovery {
     this.#nextAskMs = clock.monotonicMs() + backoffMs(this.#asked++, random.fraction(), LONGEST_ASK_MS);
     this.#asking++;
     try {
-      const wanted = shuffled([...this.#missing()], random).slice(0, MAX_WANTED);
+      const wanted = shuffled([...this.#missing()], random.fraction).slice(0, MAX_WANTED);
       const shared = await requestPeers(connection, wanted.map(fromHex), clock);
       for (const peer of shared) {
         await this.#learn(peer, connection, 0).catch((error: unknown) => {
@@ -388,11 +389,4 @@ export class Discovery {
     this.#unsavedMs = null;
     await this.#file.write(this.#book.all.filter(({ metMs }) => metMs > 0).map(({ entry }) => entry));
   }
-}
-
-function shuffled<T>(items: readonly T[], random: Random): T[] {
-  return items
-    .map((item) => ({ item, at: random.fraction() }))
-    .sort((a, b) => a.at - b.at)
-    .map(({ item }) => item);
 }

@@ -1,8 +1,8 @@
+import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
@@ -167,7 +167,7 @@ describe('sentries', { concurrency: 3 }, () => {
   });
 
   it('never reveal a private peer, which accepts nobody else', async (t) => {
-    const directory = mkdtempSync(join(tmpdir(), 'potoroo-sentries-'));
+    const directory = temporaryDirectory();
     const file = (name: string): string => join(directory, name);
     const open = await start(t, { index: 0, peersFile: file('open') });
     const sentry = await startSentry(t, [1], { peers: [open.address], peersFile: file('sentry') });
@@ -187,7 +187,6 @@ describe('sentries', { concurrency: 3 }, () => {
     await until(() => open.network.gossipPeers === 2, 'identify');
     for (const node of [open, sentry, late]) await node.stop();
     const books = ['open', 'sentry'].map((name) => readFileSync(file(name), 'utf8'));
-    rmSync(directory, { recursive: true });
     for (const text of [...shown, ...books]) {
       assert.ok(!text.includes(hidden.network.peerId) && !text.includes(`/tcp/${hidden.port}`), text);
     }
