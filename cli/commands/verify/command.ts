@@ -4,10 +4,13 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { type Proven, verifyStateProof } from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
 import { keyText, stateValueJson } from '../../../actors/pocket/chain/state/proofs/state-proof-json.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
+import { followAndVerify } from '../../../sdk/client/follow-validators.ts';
+import { withClient } from '../../client/node-client.ts';
 import { readProof, resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
 interface Flags extends TrustFlags {
+  node?: string;
   json: boolean;
 }
 
@@ -15,11 +18,12 @@ export function verifyCommand(): Command {
   return new Command('verify')
     .description('Verify a state proof offline; exits with 0 only if it is valid')
     .argument('<proof>', 'file with the response of a /v1/proof route; - reads standard input')
-    .option('--genesis <file>', 'trust the validator set in this genesis file; works until the set changes')
+    .option('--genesis <file>', 'trust the validator set in this genesis file')
     .option('--trusted-header <file>', 'trust the header in this previously verified proof')
     .option('--trusted-hash <hash>', 'trust this hash for the block of the proof')
     .option('--validators-hash <hash>', 'trust the validator set with this hash (val_set_hash in headers)')
     .option('--network-id <id>', 'with --validators-hash: require this network ID')
+    .option('--node <url>', 'fetch the changes of the validator set from this node, which is not trusted')
     .option('--json', 'print JSON', false)
     .addHelpText(
       'after',
@@ -28,12 +32,12 @@ Specify exactly one root of trust, and get it from a different source than the p
 that the trusted validators signed the header, that the trie roots match its state hash, and that the trie
 contains the value (or no value) at the key.
 
-A genesis file cannot verify heights after the validator set changed. In that case, first verify a proof of the
-height that changed the set (its val_set_hash and next_val_set_hash differ) and pass it as --trusted-header.
-Alternatively, get the block hash from a source that you trust.
+If the validator set has changed since the root of trust, pass --node: the command then verifies each header
+that changed it. Without a node, get the block hash from a source that you trust.
 
 Examples:
   $ potoroo verify proof.json --genesis genesis.json
+  $ potoroo verify proof.json --genesis genesis.json --node http://127.0.0.1:50832
   $ potoroo verify later.json --trusted-header proof.json
   $ potoroo verify - --trusted-hash 3fb2a0c95d18e7764a0d1c2b3a495867768594a3b2c1d0e9f8a7b6c5d4e3f201 --json < proof.json
 
@@ -52,7 +56,10 @@ async function verify(file: string, flags: Flags): Promise<void> {
     const trust = await resolveTrust(flags);
     const proof = await readProof(file);
     const { height } = decodeHeader(proof.header);
-    const proven = verifyWithAdvice(height, trust, flags, () => verifyStateProof(proof, trust));
+    const proven =
+      flags.node === undefined
+        ? verifyWithAdvice(height, trust, flags, () => verifyStateProof(proof, trust))
+        : await withClient(flags.node, (node) => followAndVerify(node, proof, trust));
     if (flags.json) printJson({ verified: true, ...fieldsOf(proven) });
     else show(proven);
   } catch (error) {

@@ -9,7 +9,7 @@ import { LightClient } from '../../../../../sdk/light-client.ts';
 import { fetchTransportWith } from '../../../api/client/testing/scripted-transport.ts';
 import { listValidatorChanges } from '../../../api/routes/proofs.ts';
 import type { ResponseOf } from '../../../api/routes/route.ts';
-import { until } from '../../../../../test/support/command.ts';
+import { potoroo, until } from '../../../../../test/support/command.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { decodeSyncRequest, encodeSyncResponse } from '../../../chain/blocks/sync.ts';
 import { CHANGES_OFFSET } from '../../../chain/blocks/validator-changes.ts';
@@ -166,6 +166,12 @@ describe('the record of validator set changes', () => {
       assert.equal((await client.verifiedBalance(address, trustGenesis(genesis), { height })).height, height);
       ({ trust } = await client.verifiedBalance(address, trust, { height }));
     }
+    const [proofFile, genesisFile] = [join(server.home, 'proof.json'), join(server.home, 'genesis.json')];
+    writeFileSync(proofFile, await client.post('/v1/proof/account', { address }));
+    writeFileSync(genesisFile, GENESIS);
+    const verify = async (...options: string[]) =>
+      (await potoroo('verify', proofFile, '--genesis', genesisFile, ...options)).code;
+    assert.deepEqual(await Promise.all([verify(), verify('--node', node.url)]), [1, 0]);
     type Page = ResponseOf<typeof listValidatorChanges>;
     /** The node's pages of changes pass through `edit`. */
     const prove = (edit: (page: Page) => Page) => {
