@@ -1,5 +1,9 @@
 /** The exports of `potoroo/client`, for Node.js and browsers. See docs/develop/client.md. */
 
+export type { RequestOptions } from '../actors/pocket/api/client/connection.ts';
+export { Connection } from '../actors/pocket/api/client/connection.ts';
+export type { Transport, TransportRequest, TransportResponse } from '../actors/pocket/api/client/transport.ts';
+export type { ResponseSchema } from '../actors/pocket/api/routes/route.ts';
 export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 export { type Trust, trustGenesis } from '../actors/pocket/chain/state/proofs/state-proof.ts';
@@ -10,12 +14,14 @@ export { CodedError, hasCode } from '../runtime/errors.ts';
 export { addressToBech32, addressToHex } from './client/address.ts';
 export type { Hex } from './client/arguments.ts';
 export { Client, type ClientOptions, type SendOptions } from './client/client.ts';
-export type { RequestOptions } from '../actors/pocket/api/client/connection.ts';
-export type { ResponseSchema } from '../actors/pocket/api/routes/route.ts';
-export type { Transport, TransportRequest, TransportResponse } from '../actors/pocket/api/client/transport.ts';
-export type { ClaimsOptions, GroupsOptions, HistoryOptions, QueryOptions, SubscribeOptions } from './client/queries/options.ts';
 export { historyCursor } from './client/queries/history-cursor.ts';
-export { Connection } from '../actors/pocket/api/client/connection.ts';
+export type {
+  ClaimsOptions,
+  GroupsOptions,
+  HistoryOptions,
+  QueryOptions,
+  SubscribeOptions,
+} from './client/queries/options.ts';
 export type * from './client/queries/types.ts';
 export type { RelayOptions, RelayRequest, RelayResponse } from './client/relay.ts';
 export {
@@ -26,8 +32,8 @@ export {
   signerFromKey,
   signerFromMnemonic,
 } from './client/signer.ts';
-export type { CommitOptions, PendingTransaction, StoredTransaction } from './client/transactions/pending.ts';
 export * as messages from './client/transactions/messages.ts';
+export type { CommitOptions, PendingTransaction, StoredTransaction } from './client/transactions/pending.ts';
 export type { PrepareOptions } from './client/transactions/prepare.ts';
 export type { ReadinessOptions } from './client/transactions/readiness.ts';
 export { decodeTransaction, type SignedTransaction, signTransaction } from './client/transactions/sign.ts';

@@ -93,7 +93,8 @@ export class Client extends QueryClient {
    */
   async waitForCommit(transaction: PendingTransaction | Hex, options?: CommitOptions): Promise<CommittedTransaction> {
     const { awaitCommit, awaitHash } = await loadTransactions();
-    if (typeof transaction === 'string' || transaction instanceof Uint8Array) return awaitHash(this, transaction, options);
+    if (typeof transaction === 'string' || transaction instanceof Uint8Array)
+      return awaitHash(this, transaction, options);
     return awaitCommit(this, transaction, options);
   }
 

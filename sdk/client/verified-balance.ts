@@ -35,7 +35,13 @@ export interface VerifiedBalance {
  * @param address 40 lower-case hex digits
  * @throws PROOF_*, LIGHT_*, QC_*
  */
-export async function verifyBalance(node: Connection, proof: StateProof, address: string, trust: Trust, options?: RequestOptions): Promise<VerifiedBalance> {
+export async function verifyBalance(
+  node: Connection,
+  proof: StateProof,
+  address: string,
+  trust: Trust,
+  options?: RequestOptions,
+): Promise<VerifiedBalance> {
   const { tree, key, value, header } = await followAndVerify(node, proof, trust, options);
   if (tree !== 'account' || toHex(key) !== address)
     throw new CodedError('PROOF_WRONG', 'The node returned a proof for a different account.');
@@ -48,13 +54,21 @@ export async function verifyBalance(node: Connection, proof: StateProof, address
 }
 
 /** @param address 40 lower-case hex digits. @throws PROOF_*, LIGHT_*, QC_* */
-export async function fetchVerifiedBalance(node: Connection, address: string, trust: Trust, options: VerifyOptions): Promise<VerifiedBalance> {
+export async function fetchVerifiedBalance(
+  node: Connection,
+  address: string,
+  trust: Trust,
+  options: VerifyOptions,
+): Promise<VerifiedBalance> {
   checkArgument(['validators', 'block', 'header'].includes(trust?.kind), 'trust', 'a Trust, as trustGenesis returns');
   const wanted = toJsonHeight('height', options.height ?? 0);
   const minHeight = toJsonHeight('minHeight', options.minHeight ?? 0);
   const lowest = Math.max(minHeight, trust.kind === 'header' ? Number(trust.trusted.header.height) : 0);
   const isInsufficient = (result: unknown): boolean => wanted === 0 && Object(result).height < lowest;
-  const json = await node.requestJson(proveAccount.path, { address, height: wanted }, ANY_JSON, { ...options, isInsufficient });
+  const json = await node.requestJson(proveAccount.path, { address, height: wanted }, ANY_JSON, {
+    ...options,
+    isInsufficient,
+  });
   const verified = await verifyBalance(node, parseStateProof(json), address, trust, options);
   const { height } = verified;
   if (height >= minHeight && (wanted === 0 || height === BigInt(wanted))) return verified;
@@ -65,10 +79,10 @@ export async function fetchVerifiedBalance(node: Connection, address: string, tr
 
 /** @throws GENESIS_HASH, GENESIS_* */
 export async function fetchGenesisTrust(node: Connection, genesisHash: Hex, options?: RequestOptions): Promise<Trust> {
-    const expected = toHex(toBytes('genesisHash', genesisHash));
-    const bytes = await node.requestBytes(getGenesis.path, null, options);
-    const found = toHex(sha256(bytes));
-    if (found === expected) return trustGenesis(parseGenesis(new TextDecoder().decode(bytes)));
-    const message = `The genesis file of ${node.url} has the SHA-256 ${found}, not ${expected}. Use a node of the right network.`;
-    throw new CodedError('GENESIS_HASH', message, { expected, found });
+  const expected = toHex(toBytes('genesisHash', genesisHash));
+  const bytes = await node.requestBytes(getGenesis.path, null, options);
+  const found = toHex(sha256(bytes));
+  if (found === expected) return trustGenesis(parseGenesis(new TextDecoder().decode(bytes)));
+  const message = `The genesis file of ${node.url} has the SHA-256 ${found}, not ${expected}. Use a node of the right network.`;
+  throw new CodedError('GENESIS_HASH', message, { expected, found });
 }

@@ -37,7 +37,10 @@ export class Balancer {
       outgoing.destroy();
     };
     this.counts.requests++;
-    if (fault === 'before') return cut();
+    if (fault === 'before') {
+      cut();
+      return;
+    }
     const forwarded = request(node + path, { method, headers }, (response) => {
       this.#countLag(Number(response.headers['potoroo-height'] ?? this.#highest));
       response.on('error', () => outgoing.destroy());

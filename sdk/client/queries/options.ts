@@ -1,8 +1,8 @@
 import type { Abortable } from '../../../actors/pocket/api/client/abort.ts';
-import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import type { ChainEvent } from './types.ts';
-import type { Hex } from '../arguments.ts';
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
+import type { Hex } from '../arguments.ts';
+import type { ChainEvent } from './types.ts';
 
 export interface QueryOptions extends RequestOptions {
   /** Queries the state after this block. Default, and 0: the latest. */

@@ -3,7 +3,14 @@ import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { orNull } from '../../../runtime/errors.ts';
 import type { Hex } from '../arguments.ts';
 import { newerThan, parseCursor } from './history-cursor.ts';
-import { type ClaimsOptions, type GroupsOptions, type HistoryOptions, type QueryOptions, type SubscribeOptions, toJsonHeight } from './options.ts';
+import {
+  type ClaimsOptions,
+  type GroupsOptions,
+  type HistoryOptions,
+  type QueryOptions,
+  type SubscribeOptions,
+  toJsonHeight,
+} from './options.ts';
 import type {
   Actor,
   ActorType,
@@ -164,7 +171,13 @@ export class QueryClient extends Connection {
   async groups(options: GroupsOptions = {}): Promise<Group[]> {
     const { readAllPages, listGroups, toGroup } = await loadApi();
     const [member] = await this.#filters([options.member], options);
-    return readAllPages(this, listGroups, { member, ...atHeight(options) }, (page) => page.groups.map(toGroup), options);
+    return readAllPages(
+      this,
+      listGroups,
+      { member, ...atHeight(options) },
+      (page) => page.groups.map(toGroup),
+      options,
+    );
   }
 
   /** Null if the proposal is not open. */
@@ -211,7 +224,11 @@ export class QueryClient extends Connection {
 
   async #historyRequest(address: Hex, options: HistoryOptions) {
     if (options.before !== undefined) parseCursor('before', options.before);
-    return { address: await this.resolveAddress(address, options), per_page: HISTORY_PAGE_ITEMS, cursor: options.before };
+    return {
+      address: await this.resolveAddress(address, options),
+      per_page: HISTORY_PAGE_ITEMS,
+      cursor: options.before,
+    };
   }
 }
 

@@ -2,7 +2,12 @@ import type { Connection, RequestOptions } from '../../../actors/pocket/api/clie
 import type { NodePosition } from '../../../actors/pocket/api/client/transport.ts';
 import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/broadcast.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { RESULT_COMMITTED, RESULT_DUPLICATE, RESULT_EXPIRED, RESULT_OK } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
+import {
+  RESULT_COMMITTED,
+  RESULT_DUPLICATE,
+  RESULT_EXPIRED,
+  RESULT_OK,
+} from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { awaitCommit, unknownOutcome } from './await-commit.ts';
 import type { PendingTransaction } from './pending.ts';

@@ -1,8 +1,8 @@
+import { sleep } from '../../../actors/pocket/api/client/abort.ts';
+import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { getConsensusState } from '../../../actors/pocket/api/routes/node.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { errorWithFix } from '../errors.ts';
-import { sleep } from '../../../actors/pocket/api/client/abort.ts';
-import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import type { Health } from '../queries/types.ts';
 
@@ -31,7 +31,10 @@ export async function waitUntilReady(node: QueryClient, options: ReadinessOption
   let deadline = performance.now() + startMs;
   let height: bigint | null = null;
   // The first request also looks for another node that is ready.
-  const anyReady = { ...options, isInsufficient: (result: unknown) => height === null && Object(result).ready === false };
+  const anyReady = {
+    ...options,
+    isInsufficient: (result: unknown) => height === null && Object(result).ready === false,
+  };
   for (;;) {
     const health = await node.health(anyReady).catch((error: unknown) => {
       const isAway = hasCode(error, 'NODE_UNREACHABLE') || hasCode(error, 'NODE_TIMEOUT');

@@ -1,12 +1,11 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { DIAGNOSTIC_EVENTS, EVENTS, liveEvent, MAX_ADDRESSES } from '../routes/events.ts';
+import { DIAGNOSTIC_EVENTS, EVENTS, isChainEvent, liveEvent, MAX_ADDRESSES } from '../routes/events.ts';
 import { sleep } from './abort.ts';
 import type { Connection } from './connection.ts';
 import { isOutage } from './errors.ts';
 import { readEventStream } from './event-stream.ts';
 import { parseNodeError } from './node-error.ts';
-import { type Event, type Subscriber } from './subscriber.ts';
-import { isChainEvent } from '../routes/events.ts';
+import type { Event, Subscriber } from './subscriber.ts';
 
 /** A node sends a heartbeat every 15 s. */
 const SILENCE_MS = 45_000;

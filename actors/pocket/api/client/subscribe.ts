@@ -1,11 +1,10 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { type EventName, subscribeEvents, type TransactionFilter } from '../routes/events.ts';
+import { type EventName, isChainEvent, subscribeEvents, type TransactionFilter } from '../routes/events.ts';
 import { type Abortable, abortedError } from './abort.ts';
 import { Channel } from './channel.ts';
 import type { Connection } from './connection.ts';
 import { checkTimeout } from './errors.ts';
 import { type Event, Subscriber } from './subscriber.ts';
-import { isChainEvent } from '../routes/events.ts';
 
 /** Long enough for a node to restart. */
 const MAX_OUTAGE_MS = 120_000;

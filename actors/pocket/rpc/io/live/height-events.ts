@@ -1,12 +1,12 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { BlockEvent, LiveEvent, TransactionEvent, ValidatorsEvent } from '../../../api/routes/events.ts';
+import { matchesFilter } from '../../../api/routes/events.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { voucherOf } from '../../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { cached } from '../../core/cached.ts';
 import type { Serializable } from '../../core/json.ts';
-import { matchesFilter } from '../../../api/routes/events.ts';
-import { type Subscription } from '../../core/live/subscription.ts';
+import type { Subscription } from '../../core/live/subscription.ts';
 import type { IndexedTransaction } from '../../core/render.ts';
 import { encodeEvent, encodeEventId, type Transport } from './frames.ts';
 
