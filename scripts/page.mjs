@@ -19,9 +19,9 @@ const KERNEL = /^(?:ed25519|trie)\.\w+\.wasm$/;
 
 /** Writes dist/page/ and returns esbuild's metafiles. The kernels must already be built. */
 export async function bundlePage(dist) {
-  const folder = join(dist, 'page');
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
+  const directory = join(dist, 'page');
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
 
   /** Copies a file that is not part of a bundle and returns its new name. */
   const copy = (path) => {
@@ -29,7 +29,7 @@ export async function bundlePage(dist) {
     const digest = createHash('sha256').update(bytes).digest('hex').slice(0, 8);
     const extension = extname(path);
     const name = `${basename(path, extension)}-${digest}${extension}`;
-    writeFileSync(join(folder, name), bytes);
+    writeFileSync(join(directory, name), bytes);
     return name;
   };
   const metafiles = [];
@@ -38,7 +38,7 @@ export async function bundlePage(dist) {
     const { metafile } = await build({
       absWorkingDir: root,
       entryPoints,
-      outdir: folder,
+      outdir: directory,
       entryNames: '[name]-[hash]',
       bundle: true,
       minify: true,
@@ -70,11 +70,11 @@ export async function bundlePage(dist) {
   const names = { SCRIPT, STYLE, ICON: copy(join(sources, 'icon.svg')) };
   const html = readFileSync(join(sources, 'index.html'), 'utf8');
   writeFileSync(
-    join(folder, 'index.html'),
+    join(directory, 'index.html'),
     html.replaceAll(/\b(?:SCRIPT|STYLE|ICON)\b/g, (name) => `assets/${names[name]}`),
   );
-  for (const file of readdirSync(folder).filter((name) => !name.endsWith('.map'))) {
-    writeFileSync(join(folder, `${file}.gz`), gzipSync(readFileSync(join(folder, file)), { level: 9 }));
+  for (const file of readdirSync(directory).filter((name) => !name.endsWith('.map'))) {
+    writeFileSync(join(directory, `${file}.gz`), gzipSync(readFileSync(join(directory, file)), { level: 9 }));
   }
   return metafiles;
 }

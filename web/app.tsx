@@ -3,12 +3,12 @@ import type { ComponentType } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { connection, node } from './data/live.ts';
 import { HOME, parseRoute, type Route, toHref } from './data/route.ts';
-import { acceptingBech32 } from './parts/address-forms.tsx';
-import { copied } from './parts/copy.tsx';
-import { Problems } from './parts/problems.tsx';
-import { Search } from './parts/search.tsx';
-import { Sections } from './parts/sections.tsx';
-import { Title } from './parts/title.tsx';
+import { acceptingBech32 } from './components/path-forms.tsx';
+import { copied } from './components/copy.tsx';
+import { Problems } from './components/problems.tsx';
+import { Search } from './components/search.tsx';
+import { Sections } from './components/sections.tsx';
+import { Title } from './components/title.tsx';
 import { Account, Balances } from './views/account.tsx';
 import { Block } from './views/block.tsx';
 import { Broadcasts } from './views/broadcasts.tsx';
@@ -49,7 +49,7 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
 };
 
 /** The navigation tab of a view. All other views belong to Explore. */
-const PARTS: Readonly<Record<string, string>> = {
+const TABS: Readonly<Record<string, string>> = {
   network: 'network',
   node: 'node',
   crash: 'node',
@@ -63,27 +63,27 @@ addEventListener('hashchange', () => {
 });
 
 export function App() {
-  const { value: place } = route;
-  const View = Object.hasOwn(VIEWS, place.view) ? VIEWS[place.view]! : Missing;
-  const part = Object.hasOwn(PARTS, place.view) ? PARTS[place.view]! : 'explore';
+  const { value: current } = route;
+  const View = Object.hasOwn(VIEWS, current.view) ? VIEWS[current.view]! : NotFound;
+  const tab = Object.hasOwn(TABS, current.view) ? TABS[current.view]! : 'explore';
   const main = useRef<HTMLElement>(null);
-  const address = `${place.view}/${place.id}`;
-  const shown = useRef(address);
+  const path = `${current.view}/${current.id}`;
+  const shown = useRef(path);
   // Runs before paint. Later, it could take the focus from a user who has started typing.
   useLayoutEffect(() => {
-    if (shown.current === address) return;
-    shown.current = address;
+    if (shown.current === path) return;
+    shown.current = path;
     // Behave like a page load: start at the top of the new view.
     scrollTo(0, 0);
     main.current?.focus({ preventScroll: true });
-  }, [address]);
+  }, [path]);
   return (
     <>
-      <Bar part={part} onSkip={() => main.current?.focus()} />
+      <Bar tab={tab} onSkip={() => main.current?.focus()} />
       <main ref={main} tabIndex={-1}>
         <Problems />
-        {part === 'explore' && <Sections {...place} />}
-        <View key={address} {...place} />
+        {tab === 'explore' && <Sections {...current} />}
+        <View key={path} {...current} />
       </main>
       <div class="hidden" aria-live="polite">
         {copied.value && 'Copied'}
@@ -100,7 +100,7 @@ const LINKS = [
   ['Explore', 'explore'],
 ] as const;
 
-function Bar({ part, onSkip }: { part: string; onSkip: () => void }) {
+function Bar({ tab, onSkip }: { tab: string; onSkip: () => void }) {
   return (
     <header class="bar">
       <button type="button" class="skip" onClick={onSkip}>
@@ -115,7 +115,7 @@ function Bar({ part, onSkip }: { part: string; onSkip: () => void }) {
       </a>
       <nav aria-label="Main">
         {LINKS.map(([name, view]) => (
-          <a key={view} href={toHref(view)} aria-current={part === view ? 'page' : undefined}>
+          <a key={view} href={toHref(view)} aria-current={tab === view ? 'page' : undefined}>
             {name}
           </a>
         ))}
@@ -126,7 +126,7 @@ function Bar({ part, onSkip }: { part: string; onSkip: () => void }) {
   );
 }
 
-const WORDS: Readonly<Record<string, string>> = {
+const SYNC_STATE_NAMES: Readonly<Record<string, string>> = {
   pacemaker: 'Voting',
   synced: 'Following',
   sync_mode: 'Syncing',
@@ -138,13 +138,13 @@ function State() {
   const health = node.value?.health;
   const { state } = connection.value;
   if (state !== 'open' || health === undefined) {
-    return <span class="state">{state === 'away' ? 'Disconnected' : 'Connecting'}</span>;
+    return <span class="state">{state === 'disconnected' ? 'Disconnected' : 'Connecting'}</span>;
   }
   const color = health.degraded ? 'down' : health.ready ? 'up' : 'warn';
-  return <span class={`state ${color}`}>{WORDS[health.sync_state] ?? 'Starting'}</span>;
+  return <span class={`state ${color}`}>{SYNC_STATE_NAMES[health.sync_state] ?? 'Starting'}</span>;
 }
 
-function Missing({ view }: Route) {
+function NotFound({ view }: Route) {
   return (
     <>
       <Title>Page not found</Title>

@@ -67,7 +67,7 @@ describe('the web page in a browser', { skip }, () => {
     await waitForHeight((await network.height(1)) + 5);
     const [height, bars] = await page.evaluate(() => [
       Number(document.querySelector('.latest .huge')!.textContent),
-      document.querySelectorAll('.pulse a').length,
+      document.querySelectorAll('.block-bars a').length,
     ]);
     assert.equal(bars, Math.min(60, height! + 1));
     await page.unrouteAll({ behavior: 'wait' });

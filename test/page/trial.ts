@@ -112,7 +112,7 @@ describe('the web page', { skip }, () => {
     const killed = potoroo('actor', 'kill', 'utility', '--by', 'throw', '--home', network.node(1).home);
     await page.locator('body[data-was-red]').waitFor();
     await row.and(page.locator('.up')).waitFor();
-    await row.locator('rect.break').first().waitFor({ state: 'attached' });
+    await row.locator('rect.outage').first().waitFor({ state: 'attached' });
     assert.equal((await killed).code, 0);
     await row.getByRole('link').click();
     await page.getByRole('heading', { name: /utility crashed/ }).waitFor();

@@ -3,9 +3,9 @@ import type { LiveEvent } from '../../actors/pocket/api/routes/events.ts';
 
 export type { BalanceChange as Balance } from '../../actors/pocket/api/routes/accounts.ts';
 export type { StakedActor as Actor } from '../../actors/pocket/api/routes/actors.ts';
-export type { Block, BlockSummary as BlockLine } from '../../actors/pocket/api/routes/blocks.ts';
+export type { Block, BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
 export type {
-  ActorStats as Figures,
+  ActorStats,
   TreeBroadcast as Broadcast,
   TreeBroadcasts as BroadcastsAnswer,
 } from '../../actors/pocket/api/routes/diagnostics.ts';

@@ -25,16 +25,16 @@ export async function fetchApi<T>(path: string, body?: object): Promise<T> {
 }
 
 /**
- * Sends a request when it changes, and again whenever `beat` changes. The last response stays visible during a refresh, but is
+ * Sends a request when it changes, and again whenever `refreshKey` changes. The last response stays visible during a refresh, but is
  * never returned for a different request.
  * @param path null: no request
  */
-export function useQuery<T>(path: string | null, body?: object, beat: unknown = 0): QueryState<T> {
+export function useQuery<T>(path: string | null, body?: object, refreshKey: unknown = 0): QueryState<T> {
   const key = JSON.stringify([path, body]);
   const [state, setState] = useState<{ key: string; answer: QueryState<T> }>({ key, answer: PENDING });
   const refresh = useRef(() => {});
   // Runs before the next effect, so a new request is not sent twice.
-  useEffect(() => refresh.current(), [beat]);
+  useEffect(() => refresh.current(), [refreshKey]);
   useEffect(() => {
     if (path === null) return;
     const asking = new Query(

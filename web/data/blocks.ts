@@ -1,4 +1,4 @@
-import type { BlockLine } from './api-types.ts';
+import type { BlockSummary } from './api-types.ts';
 
 /** Number of recent blocks that the page keeps. */
 export const KEPT_BLOCKS = 60;
@@ -11,10 +11,10 @@ const OVERLAP = 3;
  * @param fetchLatest requests the latest blocks
  */
 export async function refreshBlocks(
-  known: readonly BlockLine[],
+  known: readonly BlockSummary[],
   tip: number,
-  fetchLatest: (count: number) => Promise<readonly BlockLine[]>,
-): Promise<readonly BlockLine[]> {
+  fetchLatest: (count: number) => Promise<readonly BlockSummary[]>,
+): Promise<readonly BlockSummary[]> {
   const count = known.length === 0 ? KEPT_BLOCKS : Math.max(0, tip - known[0]!.height) + OVERLAP;
   if (count >= KEPT_BLOCKS) return fetchLatest(KEPT_BLOCKS);
   const fresh = await fetchLatest(count);
@@ -27,14 +27,14 @@ export async function refreshBlocks(
 /** `none`: the validator was not in the set, or the block's signers are not final yet. */
 export type Participation = 'proposed' | 'signed' | 'missed' | 'none';
 
-export function getParticipation(address: string, { proposer, signers, missed }: BlockLine): Participation {
+export function getParticipation(address: string, { proposer, signers, missed }: BlockSummary): Participation {
   if (missed?.includes(address)) return 'missed';
   if (proposer === address) return 'proposed';
   return signers.includes(address) ? 'signed' : 'none';
 }
 
 /** The share of blocks that a validator signed, of those with final signers that it had to sign; null if there are none. */
-export function getSignedShare(address: string, blocks: readonly BlockLine[]): number | null {
+export function getSignedShare(address: string, blocks: readonly BlockSummary[]): number | null {
   const signed = blocks.filter(({ signers, missed }) => missed !== null && signers.includes(address)).length;
   const due = signed + blocks.filter(({ missed }) => missed?.includes(address)).length;
   return due === 0 ? null : signed / due;

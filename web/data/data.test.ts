@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import type { BlockLine, Figures } from './api-types.ts';
+import type { BlockSummary, ActorStats } from './api-types.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, refreshBlocks } from './blocks.ts';
-import { lifePath, updateOutages } from './lifeline.ts';
+import { cpuPath, updateOutages } from './timeline.ts';
 import { ApiError, Query, type QueryState } from './query.ts';
 import { parseRoute, resolveSearch, toHref } from './route.ts';
 import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
@@ -41,11 +41,11 @@ test('search recognizes heights, addresses and hashes in any notation', () => {
 
 test('a query has one request in flight, and repeats once if it was refreshed meanwhile', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
-  const told: QueryState<string>[] = [];
+  const states: QueryState<string>[] = [];
   const waiting: { resolve: (value: string) => void; reject: (error: ApiError) => void }[] = [];
-  const question = () => new Promise<string>((resolve, reject) => waiting.push({ resolve, reject }));
-  const asking = new Query(question, (answer) => told.push(answer));
-  for (let i = 0; i < 3; i++) void asking.refresh();
+  const send = () => new Promise<string>((resolve, reject) => waiting.push({ resolve, reject }));
+  const query = new Query(send, (state) => states.push(state));
+  for (let i = 0; i < 3; i++) void query.refresh();
   assert.equal(waiting.length, 1);
   waiting[0]!.resolve('first');
   await settled();
@@ -56,25 +56,25 @@ test('a query has one request in flight, and repeats once if it was refreshed me
   await settled();
   t.mock.timers.tick(1_000);
   await settled();
-  assert.equal(waiting.length, 3, 'what passes is asked again');
+  assert.equal(waiting.length, 3, 'a transient error is retried');
   waiting[2]!.reject(unknown);
   await settled();
-  const answers = [
+  const expected = [
     { value: 'first', error: undefined },
     { value: 'first', error: busy },
     { value: undefined, error: unknown },
   ];
-  assert.deepEqual(told, answers);
-  asking.end();
-  void asking.refresh();
+  assert.deepEqual(states, expected);
+  query.end();
+  void query.refresh();
   assert.equal(waiting.length, 3);
 });
 
-const block = (height: number, part: Partial<BlockLine> = {}): BlockLine => ({
-  ...{ height, hash: HASH, timestamp_ms: height * 1_000, proposer: '', transactions: 0, size_bytes: 0, round: 0 },
+const block = (height: number, fields: Partial<BlockSummary> = {}): BlockSummary => ({
+  height, hash: HASH, timestamp_ms: height * 1_000, proposer: '', transactions: 0, size_bytes: 0, round: 0,
   signers: [],
   missed: [],
-  ...part,
+  ...fields,
 });
 
 /** A node at this height. Records the size of each request. */
@@ -104,7 +104,7 @@ test('the list of blocks stays complete, however many arrive during a request', 
 });
 
 test('a validator is marked as missing only final blocks that it had to sign', () => {
-  const seen = [
+  const recent = [
     block(1, { proposer: ADDRESS, signers: [ADDRESS] }),
     block(2, { signers: [ADDRESS] }),
     block(3, { missed: [ADDRESS] }),
@@ -112,16 +112,16 @@ test('a validator is marked as missing only final blocks that it had to sign', (
     block(5, { missed: null }),
   ];
   assert.deepEqual(
-    seen.map((one) => getParticipation(ADDRESS, one)),
+    recent.map((one) => getParticipation(ADDRESS, one)),
     ['proposed', 'signed', 'missed', 'none', 'none'],
   );
-  assert.equal(getSignedShare(ADDRESS, seen), 2 / 3);
-  assert.equal(getSignedShare(ADDRESS, seen.slice(3)), null);
+  assert.equal(getSignedShare(ADDRESS, recent), 2 / 3);
+  assert.equal(getSignedShare(ADDRESS, recent.slice(3)), null);
 });
 
 const sample = (timeMs: number): Sample => ({
-  ...{ time_ms: timeMs, transactions_per_s: null, block_interval_ms: null, commit_ms: null },
-  ...{ mempool_transactions: 0, peers: 3, cpu: { p2p: 0.25 } },
+  time_ms: timeMs, transactions_per_s: null, block_interval_ms: null, commit_ms: null,
+  mempool_transactions: 0, peers: 3, cpu: { p2p: 0.25 },
 });
 
 test('history that arrives after live samples is merged before them', () => {
@@ -129,38 +129,38 @@ test('history that arrives after live samples is merged before them', () => {
   assert.deepEqual(merged, [sample(1_000), sample(SPAN_MS + 500)]);
 });
 
-const actor = (part: Partial<Figures>): Figures => ({
-  ...{ name: 'p2p', group: 'chain', phase: 'running', restarts: 0, uptime_s: 1, recovery_ms: null, last_death: null },
-  ...{ mailbox: 0, delay_ms: 0, cpu: 0.25, memory_bytes: 0, heap_bytes: 0, external_bytes: 0 },
-  ...part,
+const actor = (fields: Partial<ActorStats>): ActorStats => ({
+  name: 'p2p', group: 'chain', phase: 'running', restarts: 0, uptime_s: 1, recovery_ms: null, last_death: null,
+  mailbox: 0, delay_ms: 0, cpu: 0.25, memory_bytes: 0, heap_bytes: 0, external_bytes: 0,
+  ...fields,
 });
-const death = (atMs: number) => ({ time: new Date(atMs).toISOString(), code: 'EXITED', message: '', report: null });
+const crash = (atMs: number) => ({ time: new Date(atMs).toISOString(), code: 'EXITED', message: '', report: null });
 
-test('a lifeline has a gap where its actor was down, for the duration that the supervisor reports', () => {
-  let outages = updateOutages([], 11_000, actor({ phase: 'starting', last_death: death(10_600) }));
+test('a timeline has a gap where its actor was down, for the duration that the supervisor reports', () => {
+  let outages = updateOutages([], 11_000, actor({ phase: 'starting', last_death: crash(10_600) }));
   assert.deepEqual(outages, [{ fromMs: 10_600, toMs: null, reason: 'EXITED' }]);
-  outages = updateOutages(outages, 12_000, actor({ last_death: death(10_600), recovery_ms: 700 }));
+  outages = updateOutages(outages, 12_000, actor({ last_death: crash(10_600), recovery_ms: 700 }));
   assert.deepEqual(outages, [{ fromMs: 10_600, toMs: 11_300, reason: 'EXITED' }]);
-  outages = updateOutages(outages, 13_000, actor({ last_death: death(12_100), recovery_ms: 300 }));
+  outages = updateOutages(outages, 13_000, actor({ last_death: crash(12_100), recovery_ms: 300 }));
   assert.deepEqual(
     outages.map(({ toMs }) => toMs),
     [11_300, 12_400],
   );
-  outages = updateOutages(outages, 12_000 + SPAN_MS, actor({ last_death: death(12_100), recovery_ms: 300 }));
+  outages = updateOutages(outages, 12_000 + SPAN_MS, actor({ last_death: crash(12_100), recovery_ms: 300 }));
   assert.equal(outages.length, 1, 'old outages are dropped');
 });
 
-test('the path of a lifeline shows CPU usage, with gaps where there are no samples', () => {
+test('the path of a timeline shows CPU usage, with gaps where there are no samples', () => {
   const points = toPoints([0, 1_000, 9_000].map(sample), ({ cpu }) => cpu.p2p ?? null);
-  assert.equal(lifePath(points, SPAN_MS), 'M0 1L0 0.500L1000 0.500L1000 1ZM9000 1L9000 0.500L9000 1Z');
-  assert.equal(lifePath([], SPAN_MS), '');
+  assert.equal(cpuPath(points, SPAN_MS), 'M0 1L0 0.500L1000 0.500L1000 1ZM9000 1L9000 0.500L9000 1Z');
+  assert.equal(cpuPath([], SPAN_MS), '');
 });
 
 test('a tree has one row per leaf, and centres each parent on its children', () => {
   const parents = { a: null, b: 'a', c: 'a', d: 'b', e: 'b', f: null };
-  const places = layOutTree(Object.entries(parents).map(([address, parent]) => ({ address, parent })));
+  const nodes = layOutTree(Object.entries(parents).map(([address, parent]) => ({ address, parent })));
   assert.deepEqual(
-    places.map(({ address, column, row }) => `${address} ${column} ${row}`),
+    nodes.map(({ address, column, row }) => `${address} ${column} ${row}`),
     ['a 0 1.25', 'b 1 0.5', 'd 2 0', 'e 2 1', 'c 1 2', 'f 0 3'],
   );
 });

@@ -1,8 +1,8 @@
 import { batch, signal } from '@preact/signals';
 import { fetchApi } from './api.ts';
-import type { ActorEvent, BlockLine, LiveEvent, NodeEvent } from './api-types.ts';
+import type { ActorEvent, BlockSummary, LiveEvent, NodeEvent } from './api-types.ts';
 import { refreshBlocks } from './blocks.ts';
-import { type Outage, updateOutages } from './lifeline.ts';
+import { type Outage, updateOutages } from './timeline.ts';
 import { type ApiError, Query } from './query.ts';
 import { mergeSamples, type Sample, toSample } from './samples.ts';
 
@@ -13,20 +13,20 @@ const TICK_MS = 500;
 /** The node sends an event every second. A connection that is silent for this long is treated as lost. */
 const SILENCE_MS = 15_000;
 
-/** State of the subscription. When `away`, `reason` says why the node refuses it; null: the node does not respond. */
+/** State of the subscription. When `disconnected`, `reason` says why the node refuses it; null: the node does not respond. */
 export type Connection =
   | { readonly state: 'opening' | 'open' }
-  | { readonly state: 'away'; readonly sinceMs: number; readonly reason: string | null };
+  | { readonly state: 'disconnected'; readonly sinceMs: number; readonly reason: string | null };
 
 export const connection = signal<Connection>({ state: 'opening' });
 /** The latest `node` event. */
 export const node = signal<NodeEvent | null>(null);
-/** Figures of the last two minutes, oldest first. */
+/** Samples of the last two minutes, oldest first. */
 export const samples = signal<readonly Sample[]>([]);
 /** By actor name. */
 export const outages = signal<Readonly<Record<string, readonly Outage[]>>>({});
 /** Recent blocks, newest first. */
-export const blocks = signal<readonly BlockLine[]>([]);
+export const blocks = signal<readonly BlockSummary[]>([]);
 /** Incremented after each refresh of the blocks. Views reload their data when it changes. */
 export const refreshCount = signal(0);
 /** Current time by the node's clock, which also dates the blocks. */
@@ -43,7 +43,7 @@ const blockLoader = new Query(
     await new Promise((resolve) => setTimeout(resolve, nextRefreshMs - performance.now()));
     nextRefreshMs = performance.now() + REFRESH_MS;
     const fetchLatest = async (perPage: number) =>
-      (await fetchApi<{ blocks: BlockLine[] }>('v1/query/blocks', { per_page: perPage })).blocks;
+      (await fetchApi<{ blocks: BlockSummary[] }>('v1/query/blocks', { per_page: perPage })).blocks;
     return refreshBlocks(blocks.value, tip, fetchLatest);
   },
   ({ value, error }) => {
@@ -106,7 +106,7 @@ const REFUSED = 'The node has reached rpc.max_subscribers, or a proxy does not f
 
 async function reconnect(refusals: number): Promise<void> {
   const { value: before } = connection;
-  const away = before.state === 'away' ? before : ({ state: 'away', sinceMs: nowMs.value, reason: null } as const);
+  const away = before.state === 'disconnected' ? before : ({ state: 'disconnected', sinceMs: nowMs.value, reason: null } as const);
   connection.value = away;
   // Browsers do not say why a WebSocket was refused. A request to a route with the same access rules does.
   const reason = await fetchApi('v1/node/actors').then(

@@ -1,5 +1,5 @@
 /** An actor restarts in about a second. */
-const AGAIN_MS = 1_000;
+const RETRY_MS = 1_000;
 
 /** An error response from the API, or no response (`UNREACHABLE`). */
 export class ApiError extends Error {
@@ -7,10 +7,10 @@ export class ApiError extends Error {
   /** True for a transient error: the node or one of its actors is restarting or busy. */
   readonly isTransient: boolean;
 
-  constructor(code: string, message: string, passes: boolean) {
+  constructor(code: string, message: string, isTransient: boolean) {
     super(message);
     this.code = code;
-    this.isTransient = passes;
+    this.isTransient = isTransient;
   }
 }
 
@@ -24,41 +24,41 @@ export const PENDING: QueryState<never> = { value: undefined, error: undefined }
 
 /** A repeatable request. At most one is in flight, and transient errors are retried. */
 export class Query<T> {
-  readonly #question: () => Promise<T>;
-  readonly #tell: (answer: QueryState<T>) => void;
-  #answer: QueryState<T> = PENDING;
-  #isWanted = false;
-  #isAsking = false;
-  #isOver = false;
+  readonly #send: () => Promise<T>;
+  readonly #onChange: (state: QueryState<T>) => void;
+  #state: QueryState<T> = PENDING;
+  #isStale = false;
+  #isInFlight = false;
+  #isEnded = false;
 
-  /** @param question fails with an ApiError */
-  constructor(question: () => Promise<T>, tell: (answer: QueryState<T>) => void) {
-    this.#question = question;
-    this.#tell = tell;
+  /** @param send fails with an ApiError */
+  constructor(send: () => Promise<T>, onChange: (state: QueryState<T>) => void) {
+    this.#send = send;
+    this.#onChange = onChange;
   }
 
   /** Sends the request now, or after the one in flight. */
   async refresh(): Promise<void> {
-    this.#isWanted = true;
-    if (this.#isAsking) return;
-    this.#isAsking = true;
-    while (this.#isWanted && !this.#isOver) {
-      this.#isWanted = false;
-      this.#answer = await this.#question().then(
+    this.#isStale = true;
+    if (this.#isInFlight) return;
+    this.#isInFlight = true;
+    while (this.#isStale && !this.#isEnded) {
+      this.#isStale = false;
+      this.#state = await this.#send().then(
         (value) => ({ value, error: undefined }),
-        (error: ApiError) => ({ value: error.isTransient ? this.#answer.value : undefined, error }),
+        (error: ApiError) => ({ value: error.isTransient ? this.#state.value : undefined, error }),
       );
-      if (this.#isOver) return;
-      this.#tell(this.#answer);
-      if (!this.#answer.error?.isTransient) continue;
-      await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
-      this.#isWanted = true;
+      if (this.#isEnded) return;
+      this.#onChange(this.#state);
+      if (!this.#state.error?.isTransient) continue;
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      this.#isStale = true;
     }
-    this.#isAsking = false;
+    this.#isInFlight = false;
   }
 
   /** Stops retrying and reporting. */
   end(): void {
-    this.#isOver = true;
+    this.#isEnded = true;
   }
 }

@@ -2,26 +2,26 @@ import { useQuery } from '../data/api.ts';
 import type { Actor, Balance, Transaction } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { Bech32Address } from '../parts/address-forms.tsx';
-import { Facts } from '../parts/facts.tsx';
-import { GroupAccount, isGroup } from '../parts/group.tsx';
-import { Vouchers } from '../parts/ibc/vouchers.tsx';
-import { Pager } from '../parts/pager.tsx';
-import { Proof } from '../parts/proof.tsx';
-import { type MaybePruned, PrunedNote } from '../parts/pruned-note.tsx';
-import { Empty, QueryResult } from '../parts/query-result.tsx';
-import { Claims } from '../parts/relays/claims.tsx';
-import { OpenReports, ReportCards } from '../parts/relays/reports.tsx';
-import { Session } from '../parts/relays/session.tsx';
-import { StakingStatus } from '../parts/staking-status.tsx';
-import { Title } from '../parts/title.tsx';
-import { Transactions } from '../parts/transactions.tsx';
-import { Address, Amount, ChainText, Height, Hex } from '../parts/values.tsx';
+import { Bech32Address } from '../components/address-forms.tsx';
+import { Properties } from '../components/properties.tsx';
+import { GroupAccount, isGroup } from '../components/group.tsx';
+import { Vouchers } from '../components/ibc/vouchers.tsx';
+import { Pager } from '../components/pager.tsx';
+import { Proof } from '../components/proof.tsx';
+import { type MaybePruned, PrunedNote } from '../components/pruned-note.tsx';
+import { Empty, QueryResult } from '../components/query-result.tsx';
+import { Claims } from '../components/relays/claims.tsx';
+import { OpenReports, ReportCards } from '../components/relays/reports.tsx';
+import { Session } from '../components/relays/session.tsx';
+import { StakingStatus } from '../components/staking-status.tsx';
+import { Title } from '../components/title.tsx';
+import { Transactions } from '../components/transactions.tsx';
+import { Address, Amount, ChainText, Height, Hex } from '../components/values.tsx';
 import { formatNumber, formatPokt, UNKNOWN } from '../text/format.ts';
 
-const LINES = 25;
+const PER_PAGE = 25;
 /** The number of balances shown next to the transactions. The full history has its own view. */
-const FIRST = 10;
+const PREVIEW_ROWS = 10;
 
 interface BalancesAnswer extends MaybePruned {
   readonly balances: readonly Balance[];
@@ -30,7 +30,7 @@ interface BalancesAnswer extends MaybePruned {
 
 /** An account's balance, roles and history. */
 export function Account({ id: address, page }: Route) {
-  const history = useQuery<BalancesAnswer>('v1/query/balances', { address, per_page: FIRST }, refreshCount.value);
+  const history = useQuery<BalancesAnswer>('v1/query/balances', { address, per_page: PREVIEW_ROWS }, refreshCount.value);
   return (
     <>
       <Title>Account</Title>
@@ -38,7 +38,7 @@ export function Account({ id: address, page }: Route) {
         <Hex value={address} what="address" isWhole />
       </p>
       <Bech32Address address={address} />
-      <QueryResult answer={history} what="account">
+      <QueryResult query={history} what="account">
         {({ balances, total_pages, pruned_below }) => (
           <>
             <p class="huge">
@@ -66,14 +66,14 @@ export function Account({ id: address, page }: Route) {
 }
 
 export function Balances({ id: address, page }: Route) {
-  const answer = useQuery<BalancesAnswer>('v1/query/balances', { address, page, per_page: LINES });
+  const query = useQuery<BalancesAnswer>('v1/query/balances', { address, page, per_page: PER_PAGE });
   return (
     <>
       <Title>Balance history</Title>
       <p class="lead">
         <Address value={address} isWhole />
       </p>
-      <QueryResult answer={answer} what="balances">
+      <QueryResult query={query} what="balances">
         {({ balances, total_pages, pruned_below }) => (
           <>
             <BalanceTable balances={balances} isEnd={page === total_pages && !pruned_below} />
@@ -131,15 +131,15 @@ interface AccountTxsAnswer extends MaybePruned {
 }
 
 function History({ address, page }: { address: string; page: number }) {
-  const answer = useQuery<AccountTxsAnswer>(
+  const query = useQuery<AccountTxsAnswer>(
     'v1/query/account_txs',
-    { address, page, per_page: LINES },
+    { address, page, per_page: PER_PAGE },
     page === 1 ? refreshCount.value : 0,
   );
   return (
     <section>
       <h2>Transactions</h2>
-      <QueryResult answer={answer} what="transactions">
+      <QueryResult query={query} what="transactions">
         {({ txs, total_pages, pruned_below }) => (
           <>
             <Transactions transactions={txs} of={address} />
@@ -171,8 +171,8 @@ function Role({ route, name, address }: { route: string; name: string; address: 
         <h2>{name}</h2>
         <StakingStatus actor={actor} />
       </header>
-      <Facts
-        facts={[
+      <Properties
+        entries={[
           ['Stake', <Amount key="stake" value={actor.staked_amount} />],
           ['Service URL', <ChainText key="url" value={actor.service_url || 'none'} />],
           ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],

@@ -1,37 +1,37 @@
 import { useQuery } from '../data/api.ts';
-import type { Block as BlockAnswer, BlockLine, Transaction } from '../data/api-types.ts';
+import type { Block as BlockAnswer, BlockSummary, Transaction } from '../data/api-types.ts';
 import { blocks } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import type { BlocksResponse } from '../parts/block-table.tsx';
-import { Facts } from '../parts/facts.tsx';
-import { Pager } from '../parts/pager.tsx';
-import { QueryResult } from '../parts/query-result.tsx';
-import { Title } from '../parts/title.tsx';
-import { Transactions } from '../parts/transactions.tsx';
-import { Address, ChainText, Hex, Time } from '../parts/values.tsx';
+import type { BlocksResponse } from '../components/block-table.tsx';
+import { Properties } from '../components/properties.tsx';
+import { Pager } from '../components/pager.tsx';
+import { QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Transactions } from '../components/transactions.tsx';
+import { Address, ChainText, Hex, Time } from '../components/values.tsx';
 import { formatCount, formatNumber } from '../text/format.ts';
 
-const LINES = 25;
+const PER_PAGE = 25;
 
 /** A block by its height. */
 export function Block({ id, page }: Route) {
-  const asked = Number(id);
-  const isFirst = asked === 0;
+  const requested = Number(id);
+  const isFirst = requested === 0;
   // The API reads height 0 as the latest block. The first block, genesis unless the node started from a snapshot, is found by hash.
   const first = useQuery<BlocksResponse>('v1/query/blocks', { per_page: 1, sort: 'asc' });
   // Reloads until the next block, which makes the signers final, is committed.
-  const progress = Math.min(blocks.value[0]?.height ?? 0, asked + 1);
+  const progress = Math.min(blocks.value[0]?.height ?? 0, requested + 1);
   const hash = first.value?.blocks[0]?.hash;
   const isKnown = !isFirst || hash !== undefined;
-  const answer = useQuery<BlockAnswer>(
+  const query = useQuery<BlockAnswer>(
     isKnown ? 'v1/query/block' : null,
-    isFirst ? { hash } : { height: asked },
-    Math.max(asked - 1, Math.min(progress, asked)),
+    isFirst ? { hash } : { height: requested },
+    Math.max(requested - 1, Math.min(progress, requested)),
   );
-  const height = answer.value?.block.block_header.height ?? asked;
+  const height = query.value?.block.block_header.height ?? requested;
   const position = height - (first.value?.blocks[0]?.height ?? Number.POSITIVE_INFINITY) + 1;
   const listed = useQuery<BlocksResponse>(
-    answer.value && position > 0 ? 'v1/query/blocks' : null,
+    query.value && position > 0 ? 'v1/query/blocks' : null,
     { page: position, per_page: 1, sort: 'asc' },
     progress,
   );
@@ -44,20 +44,20 @@ export function Block({ id, page }: Route) {
           {height < (blocks.value[0]?.height ?? 0) && <a href={toHref('block', height + 1)}>Next</a>}
         </nav>
       </header>
-      <QueryResult answer={answer} what="block">
-        {(block) => <BlockFacts block={block} line={listed.value?.blocks[0]} />}
+      <QueryResult query={query} what="block">
+        {(block) => <BlockProperties block={block} summary={listed.value?.blocks[0]} />}
       </QueryResult>
-      {height > 0 && answer.value && <Contents height={height} page={page} />}
+      {height > 0 && query.value && <Contents height={height} page={page} />}
     </>
   );
 }
 
-function BlockFacts({ block: { block, commit_cert }, line }: { block: BlockAnswer; line: BlockLine | undefined }) {
+function BlockProperties({ block: { block, commit_cert }, summary }: { block: BlockAnswer; summary: BlockSummary | undefined }) {
   const header = block.block_header;
   return (
     <>
-      <Facts
-        facts={[
+      <Properties
+        entries={[
           ['Time', <Time key="time" atMs={Date.parse(header.timestamp)} isWhole />],
           ['Hash', <Hex key="hash" value={header.block_hash} what="hash" isWhole />],
           ['Proposer', <Address key="proposer" value={header.proposer_addr} isWhole />],
@@ -66,19 +66,19 @@ function BlockFacts({ block: { block, commit_cert }, line }: { block: BlockAnswe
           ['Network', <ChainText key="network" value={header.network_id} />],
         ]}
       />
-      {line && (
+      {summary && (
         <Validators
-          summary={`${formatCount(line.signers.length, 'signer')}${line.missed === null ? ' so far' : ''}`}
-          addresses={line.signers}
+          summary={`${formatCount(summary.signers.length, 'signer')}${summary.missed === null ? ' so far' : ''}`}
+          addresses={summary.signers}
         />
       )}
-      {line?.missed && line.missed.length > 0 && (
-        <Validators summary={`Missed by ${formatCount(line.missed.length, 'validator')}`} addresses={line.missed} />
+      {summary?.missed && summary.missed.length > 0 && (
+        <Validators summary={`Missed by ${formatCount(summary.missed.length, 'validator')}`} addresses={summary.missed} />
       )}
       <details>
         <summary>Header hashes</summary>
-        <Facts
-          facts={[
+        <Properties
+          entries={[
             ['Parent', <Hex key="parent" value={header.parent_hash} what="parent hash" isWhole />],
             ['State', <Hex key="state" value={header.state_hash} what="state hash" isWhole />],
             ['Previous state', <Hex key="before" value={header.prev_state_hash} what="previous state hash" isWhole />],
@@ -123,11 +123,11 @@ interface BlockTxsAnswer {
 }
 
 function Contents({ height, page }: { height: number; page: number }) {
-  const answer = useQuery<BlockTxsAnswer>('v1/query/block_txs', { height, page, per_page: LINES, sort: 'asc' });
+  const query = useQuery<BlockTxsAnswer>('v1/query/block_txs', { height, page, per_page: PER_PAGE, sort: 'asc' });
   return (
     <section>
       <h2>Transactions</h2>
-      <QueryResult answer={answer} what="transactions">
+      <QueryResult query={query} what="transactions">
         {({ transactions, total_pages }) => (
           <>
             <Transactions transactions={transactions} hasHeights={false} />

@@ -2,17 +2,17 @@ import { useQuery } from '../data/api.ts';
 import type { Broadcast, BroadcastsAnswer } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { BroadcastTree } from '../parts/broadcast-tree.tsx';
-import { Facts } from '../parts/facts.tsx';
-import { Empty, QueryResult } from '../parts/query-result.tsx';
-import { Title } from '../parts/title.tsx';
-import { Address, Height, Time } from '../parts/values.tsx';
+import { BroadcastTree } from '../components/broadcast-tree.tsx';
+import { Properties } from '../components/properties.tsx';
+import { Empty, QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Address, Height, Time } from '../components/values.tsx';
 import { formatBytes, formatCount, formatDuration, formatNumber, shortenHex, UNKNOWN } from '../text/format.ts';
 
 /** How large consensus messages reached this node. Without an id, the view follows the latest one. */
 export function Broadcasts({ id }: Route) {
   const path = `v1/node/broadcasts${id === '' ? '' : `?id=${encodeURIComponent(id)}`}`;
-  const answer = useQuery<BroadcastsAnswer>(path, undefined, refreshCount.value);
+  const query = useQuery<BroadcastsAnswer>(path, undefined, refreshCount.value);
   return (
     <>
       <section>
@@ -22,7 +22,7 @@ export function Broadcasts({ id }: Route) {
           that does not get it in time repairs the gap by asking a neighbour or the leader.
         </p>
       </section>
-      <QueryResult answer={answer} what="broadcasts">
+      <QueryResult query={query} what="broadcasts">
         {(value) =>
           value.broadcasts.length === 0 ? (
             <Direct mode={value.mode} />
@@ -73,8 +73,8 @@ function Chosen({ address, broadcasts, tree, isLatest }: BroadcastsAnswer & { is
           <Legend />
         </div>
         <div>
-          <Facts
-            facts={[
+          <Properties
+            entries={[
               ['Height', <Height value={height} />],
               ['Author', <Address value={author} />],
               ['Size', formatBytes(size)],

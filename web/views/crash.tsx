@@ -1,20 +1,20 @@
 import type { CrashReport } from '../../runtime/supervision/crash-report.ts';
 import { useQuery } from '../data/api.ts';
 import type { Route } from '../data/route.ts';
-import { Facts } from '../parts/facts.tsx';
-import { QueryResult } from '../parts/query-result.tsx';
-import { Title } from '../parts/title.tsx';
-import { Time } from '../parts/values.tsx';
+import { Properties } from '../components/properties.tsx';
+import { QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Time } from '../components/values.tsx';
 import { formatBytes, formatDecimal, formatDuration, formatNumber, formatTime } from '../text/format.ts';
 
 /** A crash report: the cause, the stack trace and the actor's last messages. */
 export function Crash({ id }: Route) {
-  const answer = useQuery<CrashReport>(`v1/node/crashes/${encodeURIComponent(id)}`);
-  const { value: report } = answer;
+  const query = useQuery<CrashReport>(`v1/node/crashes/${encodeURIComponent(id)}`);
+  const { value: report } = query;
   return (
     <>
       <Title>{report ? `${report.actor} crashed: ${report.reason.code}` : 'Crash report'}</Title>
-      <QueryResult answer={answer} what="crash report">
+      <QueryResult query={query} what="crash report">
         {(report) => <Report report={report} />}
       </QueryResult>
     </>
@@ -26,8 +26,8 @@ function Report({ report }: { report: CrashReport }) {
   return (
     <>
       <p class="lead">{reason.message}</p>
-      <Facts
-        facts={[
+      <Properties
+        entries={[
           ['Time', <Time key="when" atMs={Date.parse(report.time)} isWhole />],
           ['Supervisor action', report.decision],
           ['Suspected message', report.blamed ?? 'none'],

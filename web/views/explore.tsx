@@ -2,17 +2,17 @@ import { useQuery } from '../data/api.ts';
 import type { Transaction } from '../data/api-types.ts';
 import { blocks, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { type BlocksResponse, BlockTable } from '../parts/block-table.tsx';
-import { Pager } from '../parts/pager.tsx';
-import { type MaybePruned, PrunedNote } from '../parts/pruned-note.tsx';
-import { QueryResult } from '../parts/query-result.tsx';
-import { Title } from '../parts/title.tsx';
-import { Transactions } from '../parts/transactions.tsx';
+import { type BlocksResponse, BlockTable } from '../components/block-table.tsx';
+import { Pager } from '../components/pager.tsx';
+import { type MaybePruned, PrunedNote } from '../components/pruned-note.tsx';
+import { QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Transactions } from '../components/transactions.tsx';
 
 /** Rows per list in the overview. */
-const FIRST = 8;
+const PREVIEW_ROWS = 8;
 /** Rows per page. */
-const LINES = 25;
+const PER_PAGE = 25;
 
 interface TxsAnswer extends MaybePruned {
   readonly txs: readonly Transaction[];
@@ -21,7 +21,7 @@ interface TxsAnswer extends MaybePruned {
 
 /** The explorer's overview of recent activity. */
 export function Explore() {
-  const latest = useQuery<TxsAnswer>('v1/query/txs', { per_page: FIRST }, refreshCount.value);
+  const latest = useQuery<TxsAnswer>('v1/query/txs', { per_page: PREVIEW_ROWS }, refreshCount.value);
   return (
     <>
       <Title isHidden>Explore</Title>
@@ -30,7 +30,7 @@ export function Explore() {
           <h2>Latest transactions</h2>
           <a href={toHref('transactions')}>All transactions</a>
         </header>
-        <QueryResult answer={latest} what="transactions">
+        <QueryResult query={latest} what="transactions">
           {({ txs }) => <Transactions transactions={txs} />}
         </QueryResult>
       </section>
@@ -39,7 +39,7 @@ export function Explore() {
           <h2>Latest blocks</h2>
           <a href={toHref('blocks')}>All blocks</a>
         </header>
-        <BlockTable blocks={blocks.value.slice(0, FIRST)} />
+        <BlockTable blocks={blocks.value.slice(0, PREVIEW_ROWS)} />
       </section>
     </>
   );
@@ -47,15 +47,15 @@ export function Explore() {
 
 export function Blocks({ page }: Route) {
   // New blocks appear only on the first page.
-  const answer = useQuery<BlocksResponse>(
+  const query = useQuery<BlocksResponse>(
     'v1/query/blocks',
-    { page, per_page: LINES },
+    { page, per_page: PER_PAGE },
     page === 1 ? refreshCount.value : 0,
   );
   return (
     <>
       <Title>Blocks</Title>
-      <QueryResult answer={answer} what="blocks">
+      <QueryResult query={query} what="blocks">
         {({ blocks: lines, total_pages, pruned_below }) => (
           <>
             <BlockTable blocks={lines} />
@@ -69,11 +69,11 @@ export function Blocks({ page }: Route) {
 }
 
 export function LatestTransactions({ page }: Route) {
-  const answer = useQuery<TxsAnswer>('v1/query/txs', { page, per_page: LINES }, page === 1 ? refreshCount.value : 0);
+  const query = useQuery<TxsAnswer>('v1/query/txs', { page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
   return (
     <>
       <Title>Transactions</Title>
-      <QueryResult answer={answer} what="transactions">
+      <QueryResult query={query} what="transactions">
         {({ txs, total_pages, pruned_below }) => (
           <>
             <Transactions transactions={txs} />

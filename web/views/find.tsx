@@ -4,9 +4,9 @@ import type { Block, Transaction } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { ApiError } from '../data/query.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { Failure, Loading } from '../parts/query-result.tsx';
-import { Title } from '../parts/title.tsx';
-import { Hex } from '../parts/values.tsx';
+import { Failure, Loading } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Hex } from '../components/values.tsx';
 
 const NOT_FOUND = new ApiError(
   'HASH_UNKNOWN',

@@ -1,13 +1,13 @@
 import { useQuery } from '../data/api.ts';
 import type { IbcSummary } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
-import { Empty, QueryResult } from '../parts/query-result.tsx';
-import { type Column, Table } from '../parts/table.tsx';
-import { Title } from '../parts/title.tsx';
-import { Address, Amount, ChainText, Height } from '../parts/values.tsx';
+import { Empty, QueryResult } from '../components/query-result.tsx';
+import { type Column, Table } from '../components/table.tsx';
+import { Title } from '../components/title.tsx';
+import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { formatDateTime, formatNsTime, formatNumber, UNKNOWN } from '../text/format.ts';
 
-const LINES = 100;
+const PER_PAGE = 100;
 
 type List = 'channels' | 'clients' | 'packets' | 'escrows' | 'denoms';
 type Columns<L extends List> = readonly Column<IbcSummary[L][number]>[];
@@ -78,11 +78,11 @@ const DENOMS: Columns<'denoms'> = [
 
 /** The links to other chains, and the tokens that are on their way or have crossed. */
 export function Ibc() {
-  const answer = useQuery<IbcSummary>('v1/ibc/summary', { limit: LINES }, refreshCount.value);
+  const query = useQuery<IbcSummary>('v1/ibc/summary', { limit: PER_PAGE }, refreshCount.value);
   return (
     <>
       <Title>IBC</Title>
-      <QueryResult answer={answer} what="IBC state">
+      <QueryResult query={query} what="IBC state">
         {(summary) =>
           summary.clients.length === 0 ? (
             <Empty>
@@ -102,7 +102,7 @@ function Lists({ truncated, channels, clients, packets, escrows, denoms }: IbcSu
     <>
       <p class="lead">
         Anyone can open a channel and give its chain any name, so identify a token by its path.
-        {truncated && ` Each list shows only its first ${LINES} items.`}
+        {truncated && ` Each list shows only its first ${PER_PAGE} items.`}
       </p>
       <Section title="Channels" rows={channels} columns={CHANNELS} keyOf={(row) => row.channel_id} />
       <Section title="Clients" rows={clients} columns={CLIENTS} keyOf={(row) => row.client_id} />

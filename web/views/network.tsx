@@ -4,11 +4,11 @@ import { getParticipation, getSignedShare, type Participation } from '../data/bl
 import { blocks, connection, nowMs, refreshCount, samples } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import { type Sample, SPAN_MS, toPoints } from '../data/samples.ts';
-import { BlockBars } from '../parts/block-bars.tsx';
-import { Chart } from '../parts/chart.tsx';
-import { QueryResult } from '../parts/query-result.tsx';
-import { Title } from '../parts/title.tsx';
-import { Address, Amount, Height } from '../parts/values.tsx';
+import { BlockBars } from '../components/block-bars.tsx';
+import { Chart } from '../components/chart.tsx';
+import { QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Address, Amount, Height } from '../components/values.tsx';
 import { formatCount, formatDecimal, formatDuration, formatNumber, formatPercent, UNKNOWN } from '../text/format.ts';
 
 /** Validators shown here. The full list is paginated. */
@@ -91,12 +91,12 @@ interface ValidatorsAnswer {
 }
 
 function Validators() {
-  const answer = useQuery<ValidatorsAnswer>(
+  const query = useQuery<ValidatorsAnswer>(
     'v1/query/validators',
     { per_page: SHOWN, sort: 'asc' },
     refreshCount.value,
   );
-  const seen = [...blocks.value].reverse();
+  const recent = [...blocks.value].reverse();
   return (
     <section>
       <header class="title">
@@ -116,7 +116,7 @@ function Validators() {
           </span>
         </p>
       </header>
-      <QueryResult answer={answer} what="validators">
+      <QueryResult query={query} what="validators">
         {({ validators, total_validators }) => (
           <div class="scroll">
             <table class="validators">
@@ -124,14 +124,14 @@ function Validators() {
                 <tr>
                   <th>Validator</th>
                   <th class="wide end">Stake</th>
-                  <th class="parts">Last {formatCount(seen.length, 'block')}</th>
+                  <th class="participation">Last {formatCount(recent.length, 'block')}</th>
                   <th class="end">Signed</th>
                   <th class="wide end">Proposed</th>
                 </tr>
               </thead>
               <tbody>
                 {validators.map((one) => (
-                  <ValidatorRow key={one.address} validator={one} seen={seen} />
+                  <ValidatorRow key={one.address} validator={one} recent={recent} />
                 ))}
               </tbody>
             </table>
@@ -147,13 +147,13 @@ function Validators() {
   );
 }
 
-function ValidatorRow({ validator, seen }: { validator: Actor; seen: typeof blocks.value }) {
-  const parts = seen.map((block) => getParticipation(validator.address, block));
-  const proposed = seen.filter(({ proposer }) => proposer === validator.address).length;
-  const signed = getSignedShare(validator.address, seen);
+function ValidatorRow({ validator, recent }: { validator: Actor; recent: typeof blocks.value }) {
+  const participation = recent.map((block) => getParticipation(validator.address, block));
+  const proposed = recent.filter(({ proposer }) => proposer === validator.address).length;
+  const signed = getSignedShare(validator.address, recent);
   const state = validator.unstaking_height >= 0 ? 'unstaking' : validator.paused_height >= 0 ? 'paused' : '';
   const path = (wanted: Participation): string =>
-    parts.map((part, i) => (part === wanted ? `M${i * 10} 0h8v20h-8z` : '')).join('');
+    participation.map((part, i) => (part === wanted ? `M${i * 10} 0h8v20h-8z` : '')).join('');
   return (
     <tr>
       <td>
@@ -162,8 +162,8 @@ function ValidatorRow({ validator, seen }: { validator: Actor; seen: typeof bloc
       <td class="wide end">
         <Amount value={validator.staked_amount} />
       </td>
-      <td class="parts">
-        <svg viewBox={`0 0 ${Math.max(parts.length, 1) * 10 - 2} 20`} preserveAspectRatio="none" aria-hidden="true">
+      <td class="participation">
+        <svg viewBox={`0 0 ${Math.max(participation.length, 1) * 10 - 2} 20`} preserveAspectRatio="none" aria-hidden="true">
           <path class="none" d={path('none')} />
           <path class="missed" d={path('missed')} />
           <path class="signed" d={path('signed')} />
@@ -171,7 +171,7 @@ function ValidatorRow({ validator, seen }: { validator: Actor; seen: typeof bloc
         </svg>
       </td>
       <td class="end number signed-share">{signed === null ? UNKNOWN : formatPercent(signed)}</td>
-      <td class="wide end number">{seen.length === 0 ? UNKNOWN : formatPercent(proposed / seen.length)}</td>
+      <td class="wide end number">{recent.length === 0 ? UNKNOWN : formatPercent(proposed / recent.length)}</td>
     </tr>
   );
 }

@@ -1,12 +1,12 @@
 import { useQuery } from '../data/api.ts';
-import type { Figures, NodeEvent } from '../data/api-types.ts';
-import { lifePath } from '../data/lifeline.ts';
+import type { ActorStats, NodeEvent } from '../data/api-types.ts';
+import { cpuPath } from '../data/timeline.ts';
 import { node, nowMs, outages, samples } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import { SPAN_MS, toPoints } from '../data/samples.ts';
-import { Empty, Loading, QueryResult } from '../parts/query-result.tsx';
-import { Title } from '../parts/title.tsx';
-import { Time } from '../parts/values.tsx';
+import { Empty, Loading, QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Time } from '../components/values.tsx';
 import {
   formatAge,
   formatBytes,
@@ -27,7 +27,7 @@ const GROUP_POLICIES: Readonly<Record<string, string>> = {
 };
 
 /** How long a crash is shown next to its actor. */
-const NEWS_MS = 60_000;
+const RECENT_CRASH_MS = 60_000;
 /** A crash report is written and listed within this time of the crash. */
 const REPORT_DELAY_MS = 5_000;
 
@@ -81,7 +81,7 @@ function Total({ name, value }: { name: string; value: string }) {
 }
 
 function Actors({ event }: { event: NodeEvent }) {
-  const groups = new Map<string, Figures[]>();
+  const groups = new Map<string, ActorStats[]>();
   for (const actor of event.actors) groups.set(actor.group, [...(groups.get(actor.group) ?? []), actor]);
   return (
     <div class="scroll">
@@ -89,7 +89,7 @@ function Actors({ event }: { event: NodeEvent }) {
         <thead>
           <tr>
             <th>Actor</th>
-            <th class="life">
+            <th class="timeline">
               <span>
                 <span>2 min ago</span> <span>now</span>
               </span>
@@ -123,18 +123,18 @@ function Actors({ event }: { event: NodeEvent }) {
   );
 }
 
-function ActorRow({ actor, now }: { actor: Figures; now: number }) {
+function ActorRow({ actor, now }: { actor: ActorStats; now: number }) {
   const { name, phase, restarts, uptime_s, mailbox, delay_ms, cpu, memory_bytes } = actor;
   const isUp = phase === 'running';
   return (
     <tr class={isUp ? 'up' : 'down'}>
       <th scope="row">
-        <i class="lamp" aria-hidden="true" />
+        <i class="indicator" aria-hidden="true" />
         {name} <span class={isUp ? 'hidden' : 'tag down'}>{phase}</span>
-        <LastDeath actor={actor} />
+        <LastCrash actor={actor} />
       </th>
-      <td class="life">
-        <Life name={name} now={now} />
+      <td class="timeline">
+        <Timeline name={name} now={now} />
       </td>
       <td class="end number">{cpu === null ? UNKNOWN : formatPercent(cpu)}</td>
       <td class="end wide number">{delay_ms === null ? UNKNOWN : formatDuration(delay_ms)}</td>
@@ -147,30 +147,30 @@ function ActorRow({ actor, now }: { actor: Figures; now: number }) {
 }
 
 /** The cause of a recent crash. */
-function LastDeath({ actor: { phase, last_death: death, recovery_ms } }: { actor: Figures }) {
-  if (death === null) return null;
-  const atMs = Date.parse(death.time);
-  if (phase === 'running' && nowMs.value - atMs > NEWS_MS) return null;
-  const back = phase === 'running' && recovery_ms !== null ? `, recovered in ${formatDuration(recovery_ms)}` : '';
+function LastCrash({ actor: { phase, last_death: crash, recovery_ms } }: { actor: ActorStats }) {
+  if (crash === null) return null;
+  const atMs = Date.parse(crash.time);
+  if (phase === 'running' && nowMs.value - atMs > RECENT_CRASH_MS) return null;
+  const recovery = phase === 'running' && recovery_ms !== null ? `, recovered in ${formatDuration(recovery_ms)}` : '';
   return (
     <small class="soft">
-      {death.report === null ? death.code : <a href={toHref('crash', death.report)}>{death.code}</a>}{' '}
+      {crash.report === null ? crash.code : <a href={toHref('crash', crash.report)}>{crash.code}</a>}{' '}
       {formatAge(atMs, nowMs.value)}
-      {back}
+      {recovery}
     </small>
   );
 }
 
 /** Minimum width of an outage, so that it stays visible. */
-const LEAST_MS = 900;
+const MIN_OUTAGE_MS = 900;
 
-function Life({ name, now }: { name: string; now: number }) {
+function Timeline({ name, now }: { name: string; now: number }) {
   const left = now - SPAN_MS;
   return (
     <svg viewBox={`0 0 ${SPAN_MS} 1`} preserveAspectRatio="none" aria-hidden="true">
       <path
-        class="work"
-        d={lifePath(
+        class="cpu"
+        d={cpuPath(
           toPoints(samples.value, ({ cpu }) => cpu[name] ?? null),
           now,
         )}
@@ -178,10 +178,10 @@ function Life({ name, now }: { name: string; now: number }) {
       {outages.value[name]?.map(({ fromMs, toMs, reason }) => (
         <rect
           key={fromMs}
-          class="break"
+          class="outage"
           x={fromMs - left}
           y={0}
-          width={Math.max(LEAST_MS, (toMs ?? now) - fromMs)}
+          width={Math.max(MIN_OUTAGE_MS, (toMs ?? now) - fromMs)}
           height={1}
         >
           <title>{reason}</title>
@@ -206,9 +206,9 @@ const REPORTS = 20;
 
 function Crashes({ event }: { event: NodeEvent | null }) {
   const hasRecentCrash = event?.actors.some(
-    ({ last_death: death }) => death !== null && event.time_ms - Date.parse(death.time) < REPORT_DELAY_MS,
+    ({ last_death: crash }) => crash !== null && event.time_ms - Date.parse(crash.time) < REPORT_DELAY_MS,
   );
-  const answer = useQuery<CrashesAnswer>(
+  const query = useQuery<CrashesAnswer>(
     'v1/node/crashes',
     undefined,
     hasRecentCrash ? event?.time_ms : restartsOf(event),
@@ -218,7 +218,7 @@ function Crashes({ event }: { event: NodeEvent | null }) {
       <header class="title">
         <h2>Crash reports</h2>
       </header>
-      <QueryResult answer={answer} what="crash reports">
+      <QueryResult query={query} what="crash reports">
         {({ crashes }) =>
           crashes.length === 0 ? (
             <Empty>No crashes. A requested restart does not create a report.</Empty>

@@ -3,20 +3,20 @@ import { useQuery } from '../data/api.ts';
 import type { Governance } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Copy } from '../parts/copy.tsx';
-import { Facts } from '../parts/facts.tsx';
-import { QueryResult } from '../parts/query-result.tsx';
-import { Title } from '../parts/title.tsx';
-import { Address, ChainText, Height } from '../parts/values.tsx';
+import { Copy } from '../components/copy.tsx';
+import { Properties } from '../components/properties.tsx';
+import { QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Address, ChainText, Height } from '../components/values.tsx';
 import { formatNumber } from '../text/format.ts';
 
 /** @param id the name of the parameter to scroll to */
 export function Parameters({ id }: Route) {
-  const answer = useQuery<Governance>('v1/query/governance', {}, refreshCount.value);
+  const query = useQuery<Governance>('v1/query/governance', {}, refreshCount.value);
   return (
     <>
       <Title>Parameters</Title>
-      <QueryResult answer={answer} what="parameters">
+      <QueryResult query={query} what="parameters">
         {(governance) => (
           <>
             <Protocol governance={governance} />
@@ -39,14 +39,14 @@ function Protocol({ governance }: { governance: Governance }) {
           {formatNumber(upgrade_needed.height || governance.height + 1)}. Install a release that has it.
         </p>
       )}
-      <Facts
-        facts={[
+      <Properties
+        entries={[
           ['Protocol version', protocol_version],
           [
             'Pending upgrade',
             upgrade === null ? 'None' : `Version ${upgrade.version} from block ${formatNumber(upgrade.height)}`,
           ],
-          ...(size === undefined ? [] : stateFacts(size)),
+          ...(size === undefined ? [] : stateProperties(size)),
           ...features.map(({ name, enabled, switch_height: at }): [string, string] => [
             `Feature ${name}`,
             onOff(enabled) + (at === null ? '' : `, ${onOff(!enabled)} from block ${formatNumber(at)}`),
@@ -57,7 +57,7 @@ function Protocol({ governance }: { governance: Governance }) {
   );
 }
 
-function stateFacts({ bytes, max_bytes, byte_price }: NonNullable<Governance['state_size']>): [string, string][] {
+function stateProperties({ bytes, max_bytes, byte_price }: NonNullable<Governance['state_size']>): [string, string][] {
   const price = byte_price === '0' ? 'Free' : `${formatNumber(Number(byte_price))} uPOKT per byte`;
   return [
     ['State size', `${formatNumber(bytes)} of ${formatNumber(max_bytes)} bytes`],

@@ -2,12 +2,12 @@ import { useQuery } from '../data/api.ts';
 import type { Actor, RelayStatus } from '../data/api-types.ts';
 import { nowMs } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Empty, QueryResult } from '../parts/query-result.tsx';
-import { Claims } from '../parts/relays/claims.tsx';
-import { Gateway, Servicer } from '../parts/relays/relay-roles.tsx';
-import { Session } from '../parts/relays/session.tsx';
-import { Title } from '../parts/title.tsx';
-import { Address } from '../parts/values.tsx';
+import { Empty, QueryResult } from '../components/query-result.tsx';
+import { Claims } from '../components/relays/claims.tsx';
+import { Gateway, Servicer } from '../components/relays/relay-roles.tsx';
+import { Session } from '../components/relays/session.tsx';
+import { Title } from '../components/title.tsx';
+import { Address } from '../components/values.tsx';
 
 /** The number of applications whose sessions are shown. */
 const SESSIONS = 6;
@@ -21,7 +21,7 @@ export function Relays({ page }: Route) {
   return (
     <>
       <Title>Relays</Title>
-      <QueryResult answer={roles} what="the servicer and the gateway">
+      <QueryResult query={roles} what="the servicer and the gateway">
         {({ servicer, gateway }) => (
           <>
             {gateway && <Gateway status={gateway} />}
@@ -36,7 +36,7 @@ export function Relays({ page }: Route) {
       </section>
       <section>
         <h2>Sessions</h2>
-        <QueryResult answer={applications} what="applications">
+        <QueryResult query={applications} what="applications">
           {({ apps }) => <Sessions apps={apps} />}
         </QueryResult>
       </section>

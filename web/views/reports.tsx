@@ -1,6 +1,6 @@
 import type { Route } from '../data/route.ts';
-import { OpenReports, ReportCards } from '../parts/relays/reports.tsx';
-import { Title } from '../parts/title.tsx';
+import { OpenReports, ReportCards } from '../components/relays/reports.tsx';
+import { Title } from '../components/title.tsx';
 
 /** How fishermen have scored the servicers. */
 export function Reports({ page }: Route) {

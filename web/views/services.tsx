@@ -2,13 +2,13 @@ import { useQuery } from '../data/api.ts';
 import type { Service } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Pager } from '../parts/pager.tsx';
-import { Empty, QueryResult } from '../parts/query-result.tsx';
-import { Title } from '../parts/title.tsx';
-import { Address, ChainText } from '../parts/values.tsx';
+import { Pager } from '../components/pager.tsx';
+import { Empty, QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Address, ChainText } from '../components/values.tsx';
 import { formatNumber, formatShare } from '../text/format.ts';
 
-const LINES = 50;
+const PER_PAGE = 50;
 
 interface ServicesAnswer {
   readonly services: readonly Service[];
@@ -17,11 +17,11 @@ interface ServicesAnswer {
 
 /** The services, with their prices and difficulty. */
 export function Services({ page }: Route) {
-  const answer = useQuery<ServicesAnswer>('v1/query/services', { page, per_page: LINES }, refreshCount.value);
+  const query = useQuery<ServicesAnswer>('v1/query/services', { page, per_page: PER_PAGE }, refreshCount.value);
   return (
     <>
       <Title>Services</Title>
-      <QueryResult answer={answer} what="services">
+      <QueryResult query={query} what="services">
         {({ services, total_pages }) => (
           <>
             <ServiceTable services={services} />

@@ -2,13 +2,13 @@ import { useQuery } from '../data/api.ts';
 import type { Actor } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Pager } from '../parts/pager.tsx';
-import { Empty, QueryResult } from '../parts/query-result.tsx';
-import { StakingStatus } from '../parts/staking-status.tsx';
-import { Title } from '../parts/title.tsx';
-import { Address, Amount, ChainText } from '../parts/values.tsx';
+import { Pager } from '../components/pager.tsx';
+import { Empty, QueryResult } from '../components/query-result.tsx';
+import { StakingStatus } from '../components/staking-status.tsx';
+import { Title } from '../components/title.tsx';
+import { Address, Amount, ChainText } from '../components/values.tsx';
 
-const LINES = 50;
+const PER_PAGE = 50;
 
 /** Lists of staked actors, by route name. */
 const KINDS: Readonly<Record<string, string>> = {
@@ -23,11 +23,11 @@ type ActorsAnswer = Readonly<Record<string, readonly Actor[] | number>> & { read
 
 export function Staked({ id, page }: Route) {
   const kind = Object.hasOwn(KINDS, id) ? id : 'validators';
-  const answer = useQuery<ActorsAnswer>(`v1/query/${kind}`, { page, per_page: LINES, sort: 'asc' }, refreshCount.value);
+  const query = useQuery<ActorsAnswer>(`v1/query/${kind}`, { page, per_page: PER_PAGE, sort: 'asc' }, refreshCount.value);
   return (
     <>
       <Title>{KINDS[kind]!}</Title>
-      <QueryResult answer={answer} what={kind}>
+      <QueryResult query={query} what={kind}>
         {(found) => (
           <>
             <ActorTable actors={found[kind] as readonly Actor[]} />
@@ -85,11 +85,11 @@ interface SupplyAnswer {
 }
 
 export function Supply() {
-  const answer = useQuery<SupplyAnswer>('v1/query/supply', {});
+  const query = useQuery<SupplyAnswer>('v1/query/supply', {});
   return (
     <>
       <Title>Supply</Title>
-      <QueryResult answer={answer} what="supply">
+      <QueryResult query={query} what="supply">
         {({ pools, accounts }) => {
           const lines = [{ address: '', name: 'All accounts', amount: accounts.amount }, ...pools];
           const total = lines.reduce((sum, { amount }) => sum + BigInt(amount), 0n);

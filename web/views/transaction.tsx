@@ -2,22 +2,22 @@ import { useQuery } from '../data/api.ts';
 import type { Transaction as TransactionAnswer } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Facts } from '../parts/facts.tsx';
-import { Field } from '../parts/field.tsx';
-import { IbcMessages } from '../parts/ibc/ibc-messages.tsx';
-import { QueryResult } from '../parts/query-result.tsx';
-import { Title } from '../parts/title.tsx';
-import { Amount, ChainText, Height, Hex, Time } from '../parts/values.tsx';
+import { Properties } from '../components/properties.tsx';
+import { Field } from '../components/field.tsx';
+import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
+import { QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Amount, ChainText, Height, Hex, Time } from '../components/values.tsx';
 import { formatNumber } from '../text/format.ts';
 import { fieldName, messageName } from '../text/message.ts';
 
 export function Transaction({ id }: Route) {
   // Reloads with every block, so a pending transaction appears once it is committed.
-  const answer = useQuery<TransactionAnswer>('v1/query/tx', { hash: id }, refreshCount.value);
+  const query = useQuery<TransactionAnswer>('v1/query/tx', { hash: id }, refreshCount.value);
   return (
     <>
-      <Title>{answer.value ? messageName(answer.value.message_type) : 'Transaction'}</Title>
-      <QueryResult answer={answer} what="transaction">
+      <Title>{query.value ? messageName(query.value.message_type) : 'Transaction'}</Title>
+      <QueryResult query={query} what="transaction">
         {(transaction) => <Contents transaction={transaction} />}
       </QueryResult>
     </>
@@ -43,8 +43,8 @@ function Contents({ transaction }: { transaction: TransactionAnswer }) {
           </p>
         </div>
       )}
-      <Facts
-        facts={fields.map(([field, value]) => [
+      <Properties
+        entries={fields.map(([field, value]) => [
           fieldName(field),
           <Field key={field} name={field} value={value} denom={denom} />,
         ])}
@@ -52,8 +52,8 @@ function Contents({ transaction }: { transaction: TransactionAnswer }) {
       {'messages' in message && <IbcMessages messages={message.messages} />}
       <section>
         <h2>Details</h2>
-        <Facts
-          facts={[
+        <Properties
+          entries={[
             ['Hash', <Hex key="hash" value={tx.hash} what="hash" isWhole />],
             [
               'Block',

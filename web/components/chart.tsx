@@ -20,7 +20,7 @@ const CHARACTER_PX = 7;
 /** Whole steps only: fractions would round to the same label. */
 const Y_STEPS = Array.from({ length: 10 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
 /** Minimum top of the scale, so that an idle network still has distinct labels. */
-const LEAST_TOP = 2;
+const MIN_TOP = 2;
 
 /** A line chart over a sliding time window. */
 export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
@@ -39,13 +39,13 @@ export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
       readout.current!.textContent = at == null || value == null ? '' : `${text(value)} at ${formatTime(at * 1_000)}`;
     };
     const options = { ...optionsOf(element.clientWidth, range, text), hooks: { setCursor: [read] } };
-    const made = new uPlot(options, [[], []], element);
-    plot.current = made;
-    const observer = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height: HEIGHT_PX }));
+    const created = new uPlot(options, [[], []], element);
+    plot.current = created;
+    const observer = new ResizeObserver(() => created.setSize({ width: element.clientWidth, height: HEIGHT_PX }));
     observer.observe(element);
     return () => {
       observer.disconnect();
-      made.destroy();
+      created.destroy();
     };
   }, []);
 
@@ -74,7 +74,7 @@ function optionsOf(width: number, range: () => [number, number], text: (value: n
     padding: [10, 4, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false }, points: { size: 7 } },
-    scales: { x: { time: true, range }, y: { range: (_plot, _min, max) => [0, Math.max(max * 1.15, LEAST_TOP)] } },
+    scales: { x: { time: true, range }, y: { range: (_plot, _min, max) => [0, Math.max(max * 1.15, MIN_TOP)] } },
     axes: [
       {
         ...axis,

@@ -1,6 +1,6 @@
 import type { Transaction } from '../../data/api-types.ts';
 import { formatNumber } from '../../text/format.ts';
-import { Facts } from '../facts.tsx';
+import { Properties } from '../properties.tsx';
 import { ChainText } from '../values.tsx';
 
 type Messages = Extract<Transaction['tx']['txMsg']['message'], { readonly messages: unknown }>['messages'];
@@ -14,7 +14,7 @@ export function IbcMessages({ messages }: { messages: Messages }) {
           <h2>
             {index + 1}. {message.type_url.replace(/^.*\.Msg/, '')}
           </h2>
-          <Facts facts={describe(message).map(([name, text]) => [name, <ChainText key={name} value={text} />])} />
+          <Properties entries={describe(message).map(([name, text]) => [name, <ChainText key={name} value={text} />])} />
         </section>
       ))}
     </>
@@ -23,7 +23,7 @@ export function IbcMessages({ messages }: { messages: Messages }) {
 
 function describe({ id, packet, value }: Messages[number]): [string, string][] {
   const { amount, path, sender, receiver, memo } = packet?.transfer ?? {};
-  const facts = {
+  const fields = {
     ID: id,
     Packet: packet && `${packet.sequence}, from ${packet.source_channel} to ${packet.destination_channel}`,
     Data: packet?.transfer === null ? 'not a valid transfer' : undefined,
@@ -34,5 +34,5 @@ function describe({ id, packet, value }: Messages[number]): [string, string][] {
     Memo: memo,
     Size: `${formatNumber(value.length / 2)} bytes`,
   };
-  return Object.entries(facts).filter((fact): fact is [string, string] => Boolean(fact[1]));
+  return Object.entries(fields).filter((field): field is [string, string] => Boolean(field[1]));
 }

@@ -1,15 +1,15 @@
 import type { ComponentChildren } from 'preact';
 import type { ApiError, QueryState } from '../data/query.ts';
 
-interface AnsweredProps<T> {
-  readonly answer: QueryState<T>;
+interface QueryResultProps<T> {
+  readonly query: QueryState<T>;
   /** Completes the text "Loading …". */
   readonly what: string;
   readonly children: (value: T) => ComponentChildren;
 }
 
 /** Shows a response, a loading indicator or an error. The last response stays visible during a transient error. */
-export function QueryResult<T>({ answer: { value, error }, what, children }: AnsweredProps<T>) {
+export function QueryResult<T>({ query: { value, error }, what, children }: QueryResultProps<T>) {
   if (value !== undefined) return <>{children(value)}</>;
   return error === undefined ? <Loading what={what} /> : <Failure error={error} />;
 }

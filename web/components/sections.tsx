@@ -23,10 +23,10 @@ const LISTS: Readonly<Record<string, string>> = { block: 'blocks', transaction: 
 export function Sections({ view, id }: Route) {
   return (
     <nav class="sections" aria-label="Explore">
-      {SECTIONS.map(([name, itsView, itsId]) => {
-        const isCurrent = itsView === (LISTS[view] ?? view) && (itsId === '' || itsId === id);
+      {SECTIONS.map(([name, linkView, linkId]) => {
+        const isCurrent = linkView === (LISTS[view] ?? view) && (linkId === '' || linkId === id);
         return (
-          <a key={name} href={toHref(itsView, itsId)} aria-current={isCurrent ? 'page' : undefined}>
+          <a key={name} href={toHref(linkView, linkId)} aria-current={isCurrent ? 'page' : undefined}>
             {name}
           </a>
         );

@@ -1,4 +1,4 @@
-import type { Figures } from './api-types.ts';
+import type { ActorStats } from './api-types.ts';
 import { type Point, SPAN_MS } from './samples.ts';
 
 /** A period in which an actor was down. */
@@ -11,7 +11,7 @@ export interface Outage {
 }
 
 /** An actor's recent outages, oldest first. The supervisor dates each crash, so one between two events is not missed. */
-export function updateOutages(known: readonly Outage[], nowMs: number, actor: Figures): readonly Outage[] {
+export function updateOutages(known: readonly Outage[], nowMs: number, actor: ActorStats): readonly Outage[] {
   const { phase, last_death, recovery_ms } = actor;
   if (last_death === null) return [];
   const fromMs = Date.parse(last_death.time);
@@ -24,7 +24,7 @@ export function updateOutages(known: readonly Outage[], nowMs: number, actor: Fi
  * CPU usage as an SVG path in a box of SPAN_MS × 1, closed at the bottom. Unknown values leave a gap.
  * @param nowMs the right edge
  */
-export function lifePath(cpu: readonly Point[], nowMs: number): string {
+export function cpuPath(cpu: readonly Point[], nowMs: number): string {
   let path = '';
   let last: number | null = null;
   for (const { atMs, value } of [...cpu, { atMs: nowMs, value: null }]) {

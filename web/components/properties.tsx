@@ -1,10 +1,10 @@
 import type { ComponentChildren } from 'preact';
 
 /** A list of names and values. */
-export function Facts({ facts }: { facts: readonly (readonly [string, ComponentChildren])[] }) {
+export function Properties({ entries }: { entries: readonly (readonly [string, ComponentChildren])[] }) {
   return (
-    <dl class="facts">
-      {facts.map(([name, value]) => (
+    <dl class="properties">
+      {entries.map(([name, value]) => (
         <div key={name}>
           <dt>{name}</dt>
           <dd>{value}</dd>

@@ -6,7 +6,7 @@ import { Pager } from '../pager.tsx';
 import { Empty, QueryResult } from '../query-result.tsx';
 import { Address, ChainText } from '../values.tsx';
 
-const LINES = 25;
+const PER_PAGE = 25;
 const MILLION = 1_000_000;
 
 interface CardsAnswer {
@@ -16,13 +16,13 @@ interface CardsAnswer {
 
 /** The report cards of one servicer, or of all. Without `page`, only the first page is shown. */
 export function ReportCards({ servicer, page }: { servicer?: string; page?: number }) {
-  const answer = useQuery<CardsAnswer>(
+  const query = useQuery<CardsAnswer>(
     'v1/query/report_cards',
-    { servicer, page, per_page: LINES },
+    { servicer, page, per_page: PER_PAGE },
     refreshCount.value,
   );
   return (
-    <QueryResult answer={answer} what="report cards">
+    <QueryResult query={query} what="report cards">
       {({ report_cards, total_pages }) => (
         <>
           <CardTable cards={report_cards} />
@@ -75,13 +75,13 @@ function CardTable({ cards }: { cards: readonly ReportCard[] }) {
 
 /** The first of the unsettled reports of one fisherman, or of all. */
 export function OpenReports({ fisherman }: { fisherman?: string }) {
-  const answer = useQuery<{ reports: readonly Report[] }>(
+  const query = useQuery<{ reports: readonly Report[] }>(
     'v1/query/reports',
-    { fisherman, per_page: LINES },
+    { fisherman, per_page: PER_PAGE },
     refreshCount.value,
   );
   return (
-    <QueryResult answer={answer} what="reports">
+    <QueryResult query={query} what="reports">
       {({ reports }) => <ReportTable reports={reports} />}
     </QueryResult>
   );

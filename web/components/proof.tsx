@@ -9,7 +9,7 @@ import { Amount, Height, Hex, Time } from './values.tsx';
 type State =
   | { readonly step: 'idle' | 'working' }
   | { readonly step: 'proven'; readonly proof: ProofDocument; readonly proven: VerifiedBalance }
-  | { readonly step: 'refused'; readonly proof: ProofDocument | null; readonly error: ApiError };
+  | { readonly step: 'failed'; readonly proof: ProofDocument | null; readonly error: ApiError };
 
 /** Verifies a balance in the browser with the light client. */
 export function Proof({ address }: { address: string }) {
@@ -21,13 +21,13 @@ export function Proof({ address }: { address: string }) {
       proof ??= await fetchProof(address);
       setState({ step: 'proven', proof, proven: await verify(address, proof, blockHash) });
     } catch (error) {
-      setState({ step: 'refused', proof, error: error as ApiError });
+      setState({ step: 'failed', proof, error: error as ApiError });
     }
   };
   return (
     <div class="proof" role="status">
       {state.step === 'proven' && <Evidence {...state} />}
-      {state.step === 'refused' && <Refusal {...state} again={(hash) => void check(state.proof, hash)} />}
+      {state.step === 'failed' && <VerificationFailure {...state} retryWith={(hash) => void check(state.proof, hash)} />}
       <p>
         <button type="button" disabled={state.step === 'working'} onClick={() => void check(null, '')}>
           {state.step === 'working' ? 'Verifying…' : state.step === 'idle' ? 'Verify this balance' : 'Verify again'}
@@ -72,15 +72,15 @@ function Evidence({ proof, proven }: { proof: ProofDocument; proven: VerifiedBal
   );
 }
 
-interface RefusalProps {
+interface VerificationFailureProps {
   readonly proof: ProofDocument | null;
   readonly error: ApiError;
   /** Checks the same proof against the hash of its block. */
-  readonly again: (blockHash: string) => void;
+  readonly retryWith: (blockHash: string) => void;
 }
 
 /** If the validator set changed too much since the trusted header, the user supplies a trusted block hash. */
-function Refusal({ proof, error, again }: RefusalProps) {
+function VerificationFailure({ proof, error, retryWith }: VerificationFailureProps) {
   const isUntrusted = proof !== null && error.code.startsWith('LIGHT_');
   return (
     <div class="notice down">
@@ -93,7 +93,7 @@ function Refusal({ proof, error, again }: RefusalProps) {
           onSubmit={(event) => {
             event.preventDefault();
             clearTrustedHeader(proof.network_id);
-            again(normalizeHex(String(new FormData(event.currentTarget).get('hash')).trim()));
+            retryWith(normalizeHex(String(new FormData(event.currentTarget).get('hash')).trim()));
           }}
         >
           <label>

@@ -1,6 +1,6 @@
 import { formatNsTime, formatNumber } from '../text/format.ts';
 import { fieldName } from '../text/message.ts';
-import { Facts } from './facts.tsx';
+import { Properties } from './properties.tsx';
 import { Address, Amount, ChainText, Hex } from './values.tsx';
 
 /** Free text, even if it looks like an address or a hash of this chain. */
@@ -18,8 +18,8 @@ export function Field({ name, value, denom }: { name: string; value: unknown; de
     const fields = Object.entries(value);
     const own = 'denom' in value ? String(value.denom) : undefined;
     return (
-      <Facts
-        facts={fields.map(([name, one]) => [fieldName(name), <Field key={name} name={name} value={one} denom={own} />])}
+      <Properties
+        entries={fields.map(([name, one]) => [fieldName(name), <Field key={name} name={name} value={one} denom={own} />])}
       />
     );
   }

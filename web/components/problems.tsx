@@ -2,12 +2,12 @@ import { type Advice, findRootCauses, getAdvice } from '../../actors/pocket/rpc/
 import { connection, node, nowMs } from '../data/live.ts';
 
 /** Shorter disconnects, such as a restart of the rpc actor, are not shown. */
-const READ_MS = 1_500;
+const MIN_DISCONNECT_MS = 1_500;
 
 /** Current problems and their fixes, shown above every view. */
 export function Problems() {
-  const { value: link } = connection;
-  if (link.state === 'away') return nowMs.value - link.sinceMs < READ_MS ? null : <Away reason={link.reason} />;
+  const { value: subscription } = connection;
+  if (subscription.state === 'disconnected') return nowMs.value - subscription.sinceMs < MIN_DISCONNECT_MS ? null : <Disconnected reason={subscription.reason} />;
   const causes = findRootCauses(node.value?.health.reasons ?? []);
   return <ProblemList label="Problems" problems={causes.map((reason) => ({ reason, ...getAdvice(reason) }))} />;
 }
@@ -35,7 +35,7 @@ export function ProblemList({
   );
 }
 
-function Away({ reason }: { reason: string | null }) {
+function Disconnected({ reason }: { reason: string | null }) {
   return (
     <section class="notice warn" role="status">
       <strong>{reason === null ? 'The node is not responding.' : 'Live updates are unavailable.'}</strong>

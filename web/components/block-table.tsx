@@ -1,14 +1,14 @@
-import type { BlockLine } from '../data/api-types.ts';
+import type { BlockSummary } from '../data/api-types.ts';
 import { formatBytes, formatNumber, UNKNOWN } from '../text/format.ts';
 import type { MaybePruned } from './pruned-note.tsx';
 import { Address, Height, Hex, Time } from './values.tsx';
 
 export interface BlocksResponse extends MaybePruned {
-  readonly blocks: readonly BlockLine[];
+  readonly blocks: readonly BlockSummary[];
   readonly total_pages: number;
 }
 
-export function BlockTable({ blocks }: { blocks: readonly BlockLine[] }) {
+export function BlockTable({ blocks }: { blocks: readonly BlockSummary[] }) {
   return (
     <div class="scroll">
       <table>

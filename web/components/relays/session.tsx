@@ -7,13 +7,13 @@ import { Address, ChainText } from '../values.tsx';
 
 /** An application's current servicers, and the progress of its session. */
 export function Session({ application, chain }: { application: string; chain: string }) {
-  const answer = useQuery<Answer>('v1/client/get_session', { app_address: application, chain }, refreshCount.value);
+  const query = useQuery<Answer>('v1/client/get_session', { app_address: application, chain }, refreshCount.value);
   return (
     <div class="session">
       <h3>
         Service <ChainText value={chain} />
       </h3>
-      <QueryResult answer={answer} what="session">
+      <QueryResult query={query} what="session">
         {({ session_number, session_height, num_session_blocks, servicers }) => {
           const [first, length] = [session_height, num_session_blocks];
           const done = Math.min(length, Math.max(0, (blocks.value[0]?.height ?? 0) + 1 - first));

@@ -6,7 +6,7 @@ import { Pager } from '../pager.tsx';
 import { Empty, QueryResult } from '../query-result.tsx';
 import { Address, Amount, ChainText, Height } from '../values.tsx';
 
-const LINES = 25;
+const PER_PAGE = 25;
 
 interface ClaimsAnswer {
   readonly claims: readonly Claim[];
@@ -22,10 +22,10 @@ interface ClaimsProps {
 
 /** Relay claims that are not settled yet. */
 export function Claims({ parties, page }: ClaimsProps) {
-  const question = { ...parties, page: page ?? 1, per_page: LINES };
-  const answer = useQuery<ClaimsAnswer>('v1/query/claims', question, refreshCount.value);
+  const request = { ...parties, page: page ?? 1, per_page: PER_PAGE };
+  const query = useQuery<ClaimsAnswer>('v1/query/claims', request, refreshCount.value);
   return (
-    <QueryResult answer={answer} what="claims">
+    <QueryResult query={query} what="claims">
       {({ claims, total_pages }) => (
         <>
           <ClaimTable claims={claims} />

@@ -5,12 +5,12 @@ import { refreshCount } from '../../data/live.ts';
 import { Table } from '../table.tsx';
 import { Amount, ChainText, Hex } from '../values.tsx';
 
-const LINES = 25;
+const PER_PAGE = 25;
 
 /** The tokens of other chains that an account holds. It shows nothing if there are none. */
 export function Vouchers({ address }: { address: string }) {
   const [cursor, setCursor] = useState<string>();
-  const request = { address, cursor, limit: LINES };
+  const request = { address, cursor, limit: PER_PAGE };
   const { value } = useQuery<TokenBalances>('v1/query/token_balances', request, refreshCount.value);
   const vouchers = value?.balances.filter(({ denom }) => denom !== 'upokt') ?? [];
   if (vouchers.length === 0 && cursor === undefined) return null;

@@ -3,7 +3,7 @@ import type { Group, Proposal } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { formatNumber } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
-import { Facts } from './facts.tsx';
+import { Properties } from './properties.tsx';
 import { Field } from './field.tsx';
 import { Empty, QueryResult } from './query-result.tsx';
 import { Address } from './values.tsx';
@@ -18,15 +18,15 @@ export function isGroup(address: string): boolean {
 
 /** A group's members, rules and open proposals. */
 export function GroupAccount({ address }: { address: string }) {
-  const answer = useQuery<Group>('v1/query/group', { address }, refreshCount.value);
+  const query = useQuery<Group>('v1/query/group', { address }, refreshCount.value);
   return (
     <section>
       <h2>Group</h2>
-      <QueryResult answer={answer} what="group">
+      <QueryResult query={query} what="group">
         {({ members, threshold, delay_blocks, voting_blocks }) => (
           <>
-            <Facts
-              facts={[
+            <Properties
+              entries={[
                 ['Threshold', `${threshold} of ${members.length}`],
                 ['Delay', `${formatNumber(delay_blocks)} blocks`],
                 ['Voting period', `${formatNumber(voting_blocks)} blocks`],
@@ -42,13 +42,13 @@ export function GroupAccount({ address }: { address: string }) {
 }
 
 function Proposals({ group }: { group: string }) {
-  const answer = useQuery<{ proposals: readonly Proposal[] }>(
+  const query = useQuery<{ proposals: readonly Proposal[] }>(
     'v1/query/proposals',
     { group, per_page: ALL },
     refreshCount.value,
   );
   return (
-    <QueryResult answer={answer} what="proposals">
+    <QueryResult query={query} what="proposals">
       {({ proposals }) =>
         proposals.length === 0 ? (
           <Empty>No open proposals.</Empty>
@@ -67,8 +67,8 @@ function OpenProposal({ proposal }: { proposal: Proposal }) {
       <h3>
         Proposal {id}: {messageName(message_type)}
       </h3>
-      <Facts
-        facts={[
+      <Properties
+        entries={[
           ['Message', <Field key="message" name="message" value={message} />],
           ['Approvals', <Addresses key="approvals" addresses={approvals} />],
           [
