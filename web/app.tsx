@@ -1,14 +1,15 @@
 import { signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { connection, node } from './data/live.ts';
-import { HOME, parseRoute, type Route, toHref } from './data/route.ts';
-import { acceptingBech32 } from './components/path-forms.tsx';
+import { acceptingBech32 } from './components/address-forms.tsx';
 import { copied } from './components/copy.tsx';
 import { Problems } from './components/problems.tsx';
 import { Search } from './components/search.tsx';
 import { Sections } from './components/sections.tsx';
 import { Title } from './components/title.tsx';
+import { ChainText } from './components/values.tsx';
+import { connection, networkId, node } from './data/live.ts';
+import { HOME, parseRoute, type Route, toHref } from './data/route.ts';
 import { Account, Balances } from './views/account.tsx';
 import { Block } from './views/block.tsx';
 import { Broadcasts } from './views/broadcasts.tsx';
@@ -106,13 +107,21 @@ function Bar({ tab, onSkip }: { tab: string; onSkip: () => void }) {
       <button type="button" class="skip" onClick={onSkip}>
         Skip to content
       </button>
-      <a class="brand" href={toHref(HOME)}>
-        <svg viewBox="0 0 40 20" aria-hidden="true">
-          <path d="M1 11h8l3-8 5 14" />
-          <path class="again" d="M24 11h15" />
-        </svg>
-        Potoroo
-      </a>
+      <div class="identity">
+        <a class="brand" href={toHref(HOME)}>
+          <svg viewBox="0 0 40 20" aria-hidden="true">
+            <path d="M1 11h8l3-8 5 14" />
+            <path class="again" d="M24 11h15" />
+          </svg>
+          Potoroo
+        </a>
+        {networkId.value !== null && (
+          <span class="tag network" title={`Network ${networkId.value}`}>
+            <span class="hidden">Network </span>
+            <ChainText value={networkId.value} />
+          </span>
+        )}
+      </div>
       <nav aria-label="Main">
         {LINKS.map(([name, view]) => (
           <a key={view} href={toHref(view)} aria-current={tab === view ? 'page' : undefined}>

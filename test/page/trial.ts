@@ -5,12 +5,16 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { parseArgs } from 'node:util';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
-import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { ACTOR_APP } from '../../actors/pocket/chain/state/actor.ts';
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { addressToBech32 } from '../../sdk/client.ts';
+import {
+  addressToBech32,
+  Client,
+  type LocalSigner,
+  type Message,
+  messages,
+  signerFromKey,
+  signTransaction,
+} from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts';
@@ -22,7 +26,7 @@ import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts
 
 /** A short run has one validator, and tries each screen size in only one colour scheme. */
 const { short } = parseArgs({ options: { short: { type: 'boolean', default: false } } }).values;
-const pictures = process.env.POTOROO_PICTURES ?? '';
+const screenshots = process.env.POTOROO_PICTURES ?? '';
 
 const axe = readFileSync(new URL('../../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 
@@ -30,6 +34,8 @@ let directory = '';
 let network: LocalNetwork;
 let browser: Browser;
 let url = '';
+/** Two transactions of the fourth account. */
+let examples: Record<'succeeded' | 'failed', { readonly hash: string; readonly height: bigint }>;
 
 describe('the web page', { skip }, () => {
   before(async () => {
@@ -38,8 +44,17 @@ describe('the web page', { skip }, () => {
     await network.allRunning();
     await network.reaches(3);
     url = `${network.node(1).rpc_url}/`;
+    examples = {
+      succeeded: await commit(
+        3,
+        ({ address }) => messages.send({ from: address, to: accounts()[1]!, amount: 2_500_000n }),
+        'Rent',
+      ),
+      // The account has no stake.
+      failed: await commit(3, ({ address }) => messages.unstake({ actorType: 'application', signer: address })),
+    };
     browser = await launchBrowser();
-    if (pictures !== '') mkdirSync(pictures, { recursive: true });
+    if (screenshots !== '') mkdirSync(screenshots, { recursive: true });
   });
   after(async () => {
     await browser?.close();
@@ -47,22 +62,30 @@ describe('the web page', { skip }, () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** Opens the page, and fails with whatever a browser complains about. */
-  async function open(place = '', options: Parameters<Browser['newContext']>[0] = {}) {
+  /** Opens the page, and collects the browser's errors. */
+  async function open(view = '', options: Parameters<Browser['newContext']>[0] = {}) {
     const context = await browser.newContext({ viewport: { width: 1600, height: 1000 }, ...options });
     const page = await context.newPage();
-    const faults = collectErrors(page);
-    await page.goto(url + place);
-    return { page, context, faults };
+    const errors = collectErrors(page);
+    await page.goto(url + view);
+    return { page, context, errors };
   }
 
-  async function close({ context, faults }: { context: BrowserContext; faults: string[] }): Promise<void> {
+  async function close({ context, errors }: { context: BrowserContext; errors: string[] }): Promise<void> {
     await context.close();
-    assert.deepEqual(faults, []);
+    assert.deepEqual(errors, []);
   }
 
   const accounts = (): string[] =>
     readdirSync(join(directory, 'net', 'accounts')).map((name) => name.replace('.json', ''));
+
+  /** Sends a message from one of the funded accounts, and waits for its block. */
+  async function commit(account: number, build: (signer: LocalSigner) => Message, memo = '') {
+    const { seed } = await loadKey(join(network.directory, 'accounts', `${accounts()[account]}.json`));
+    const [client, signer] = [new Client(url), signerFromKey(seed)];
+    const signed = await signTransaction(await client.prepare(build(signer), { memo }), signer);
+    return client.waitForCommit(await client.broadcast(signed));
+  }
 
   async function latest(page: Page): Promise<string> {
     return (await page.locator('.latest .huge').textContent()) ?? '';
@@ -73,6 +96,45 @@ describe('the web page', { skip }, () => {
     await page.locator('.latest .huge a').waitFor();
     const before = await latest(page);
     await page.waitForFunction((old) => document.querySelector('.latest .huge')?.textContent !== old, before);
+    await close(rest);
+  });
+
+  test('the page names the network, and explains every colour of the block bars', async () => {
+    const { page, ...rest } = await open();
+    const { network_id: networkId } = network.status;
+    await page.getByRole('banner').getByText(networkId).waitFor();
+    await page.waitForFunction((title) => document.title === title, `Network · ${networkId} · Potoroo`);
+    await page.locator('.block-bars a').nth(2).waitFor();
+    const colorsOf = (selector: string) =>
+      page.$$eval(selector, (all) =>
+        all.map((one) => getComputedStyle(one)).map((style) => `${style.backgroundColor} ${style.opacity}`),
+      );
+    const legend = new Set(await colorsOf('.block-bars .legend i'));
+    assert.equal(legend.size, 3);
+    for (const color of await colorsOf('.block-bars a i')) assert.ok(legend.has(color), color);
+    await close(rest);
+  });
+
+  test('on a phone the validators come before the charts, and each navigation takes one line', async () => {
+    const { page, ...rest } = await open();
+    const topsOf = (selector: string) =>
+      page.$$eval(selector, (all) => all.map((one) => one.getBoundingClientRect().top));
+    const areValidatorsFirst = async () => (await topsOf('.validators'))[0]! < (await topsOf('.figures'))[0]!;
+    await page.locator('.validators').waitFor();
+    assert.equal(await areValidatorsFirst(), false);
+    for (const width of [320, 390]) {
+      await page.setViewportSize({ width, height: 800 });
+      await page.goto(`${url}#/network`);
+      await page.locator('.validators').waitFor();
+      assert.equal(await areValidatorsFirst(), true);
+      await page.goto(`${url}#/parameters`);
+      await page.getByRole('heading', { name: 'Parameters' }).waitFor();
+      for (const links of ['.bar nav a', '.sections a']) assert.equal(new Set(await topsOf(links)).size, 1, links);
+      const edges = await page.$$eval('.bar nav a, .sections [aria-current]', (all) =>
+        all.map((one) => one.getBoundingClientRect().right),
+      );
+      assert.ok(Math.max(...edges) <= width, `the tabs and the current section are visible at ${width} px`);
+    }
     await close(rest);
   });
 
@@ -121,42 +183,49 @@ describe('the web page', { skip }, () => {
 
   test('user-supplied chain data is rendered as text', async () => {
     const markup = '<img src="x" onerror="document.title=1"><b>bold</b>';
-    const hash = await stakeApplication(accounts()[2]!, markup, '<b>memo</b>\u200b');
+    // Nobody calls an application, so the chain takes any text as its URL.
+    const stake = { actorType: 'application', amount: 15_000_000_000n, chains: ['0001'], serviceUrl: markup } as const;
+    const { hash } = await commit(
+      2,
+      ({ address, publicKey }) => messages.stake({ ...stake, signer: address, publicKey }),
+      '<b>memo</b>\u200b',
+    );
     const { page, ...rest } = await open();
-    const places = [`transaction/${hash}`, `account/${accounts()[2]}`, 'staked/apps'];
-    for (const place of places) {
-      await page.goto(`${url}#/${place}`);
+    const views = [`transaction/${hash}`, `account/${accounts()[2]}`, 'staked/apps'];
+    for (const view of views) {
+      await page.goto(`${url}#/${view}`);
       await page.getByText(markup).waitFor();
-      assert.equal(await page.locator('main img, main b').count(), 0, place);
+      assert.equal(await page.locator('main img, main b').count(), 0, view);
     }
     await page.goto(`${url}#/transaction/${hash}`);
     await page.getByText('<b>memo</b>\\u{200b}').waitFor();
     await close(rest);
   });
 
-  /** Nobody calls an application, so the chain takes any text as its URL. Resolves with the hash of the transaction. */
-  async function stakeApplication(account: string, serviceUrl: string, memo: string): Promise<string> {
-    const key = await loadKey(join(network.directory, 'accounts', `${account}.json`));
-    const [signer, publicKey] = [fromHex(key.address), fromHex(key.publicKey)];
-    const message: Message = {
-      ...{ type: 'utility.MessageStake', actorType: ACTOR_APP, publicKey, chains: ['0001'] },
-      ...{ amount: 15_000_000_000n, serviceUrl, output: signer, signer },
-    };
-    const { network_id: networkId } = network.status;
-    const validUntilHeight = BigInt(await network.height(1)) + 20n;
-    const { bytes, hash } = signTransaction({ message, nonce: 'markup', networkId, validUntilHeight, memo }, key.seed);
-    const body = JSON.stringify({ raw_hex_bytes: toHex(bytes) });
-    const headers = { 'content-type': 'application/json' };
-    const answer = await fetch(`${url}v1/client/broadcast_tx_sync`, { method: 'POST', headers, body });
-    assert.equal(((await answer.json()) as { code: number }).code, 0);
-    return toHex(hash);
-  }
+  test('a transaction shows whether it succeeded, and its time', async () => {
+    const { page, ...rest } = await open('', { locale: 'en-GB', timezoneId: 'Asia/Tokyo' });
+    for (const [result, { hash, height }] of Object.entries(examples)) {
+      await page.goto(`${url}#/transaction/${hash}`);
+      await page.locator('header .result', { hasText: result }).waitFor();
+      assert.equal(await page.getByText('The transaction failed.').count(), result === 'failed' ? 1 : 0);
+      const shown = await page.locator('main time').getAttribute('datetime');
+      const tokyo = new Date(shown!).toLocaleTimeString('en-GB', { timeZone: 'Asia/Tokyo' });
+      assert.match((await page.locator('main time').textContent())!, new RegExp(`${tokyo} GMT\\+9`));
+      for (const view of [`account/${accounts()[3]}`, `block/${height}`]) {
+        await page.goto(`${url}#/${view}`);
+        const row = page.locator('tr', { has: page.locator(`a[title="${hash}"]`) });
+        assert.equal(await row.locator('.result').textContent(), result, view);
+      }
+      assert.equal(await page.locator('.properties time').getAttribute('datetime'), shown, 'the time of its block');
+    }
+    await close(rest);
+  });
 
   test('a balance proof is verified in the browser', async () => {
     const { page, ...rest } = await open(`#/account/${accounts()[0]}`);
     await page.getByRole('button', { name: 'Verify this balance' }).click();
     await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor();
-    // The second time it goes on from the header that it believes.
+    // The second proof is verified against the stored header.
     await page.getByRole('button', { name: 'Verify again' }).click();
     await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor();
     await close(rest);
@@ -200,7 +269,7 @@ describe('the web page', { skip }, () => {
   });
 
   test('the page waits for a node that restarts', async () => {
-    const { page, context, faults } = await open();
+    const { page, context, errors } = await open();
     await page.locator('.latest .huge a').waitFor();
     assert.equal((await potoroo('localnet', 'node', 'kill', '1', '--dir', network.directory)).code, 0);
     await page.getByText('The node is not responding.').waitFor();
@@ -209,26 +278,27 @@ describe('the web page', { skip }, () => {
     await page.locator('.state.up').waitFor();
     await context.close();
     assert.deepEqual(
-      faults.filter((fault) => !/WebSocket|ERR_|Failed to load/.test(fault)),
+      errors.filter((error) => !/WebSocket|ERR_|Failed to load/.test(error)),
       [],
     );
   });
 
   describe('every view renders in every colour scheme', () => {
-    const sizes = { phone: { width: 390, height: 800 }, desk: { width: 1600, height: 1000 } };
-    const looks = Object.entries(sizes).flatMap(([size, viewport]) =>
+    const sizes = { phone: { width: 390, height: 800 }, desktop: { width: 1600, height: 1000 } };
+    const variants = Object.entries(sizes).flatMap(([size, viewport]) =>
       (['light', 'dark'] as const).map((colorScheme) => ({ name: `${size} ${colorScheme}`, viewport, colorScheme })),
     );
-    for (const { name, ...look } of short ? looks.slice(1, 3) : looks) {
+    for (const { name, ...variant } of short ? variants.slice(1, 3) : variants) {
       test(name, async () => {
-        const { page, ...rest } = await open('', look);
+        const { page, ...rest } = await open('', variant);
         await page.locator('.latest .huge a').waitFor();
         const [validator] = network.nodes.map(({ address }) => address);
         const { servicers } = network.status.relays!;
         const views = [
           ...['network', 'node', 'explore', 'blocks', 'block/2', 'block/0', 'transactions'],
+          ...Object.values(examples).map(({ hash }) => `transaction/${hash}`),
           ...[
-            `account/${accounts()[1]}`,
+            `account/${accounts()[3]}`,
             `account/${validator}`,
             `account/${servicers[0]!.address}`,
             `balances/${validator}`,
@@ -239,11 +309,11 @@ describe('the web page', { skip }, () => {
         for (const view of views) {
           await page.goto(`${url}#/${view}`);
           assert.deepEqual(await findCutContent(page), [], view);
-          if (pictures !== '') {
+          if (screenshots !== '') {
             const file = `${name} ${view}`.replaceAll(/[ /]/g, '-').slice(0, 60);
-            await page.screenshot({ path: join(pictures, `${file}.png`), fullPage: true });
+            await page.screenshot({ path: join(screenshots, `${file}.png`), fullPage: true });
           }
-          assert.deepEqual(await accessibilityFaults(page), [], view);
+          assert.deepEqual(await findAccessibilityViolations(page), [], view);
         }
         await close(rest);
       });
@@ -255,9 +325,9 @@ interface AxeResult {
   readonly violations: readonly { id: string; impact: string; nodes: readonly { html: string }[] }[];
 }
 
-/** What axe finds that shuts people out. */
-async function accessibilityFaults(page: Page): Promise<string[]> {
-  // By the debugger, as an extension would: the policy of the page lets no script in.
+/** The serious and critical violations that axe finds. */
+async function findAccessibilityViolations(page: Page): Promise<string[]> {
+  // Injected through the debugger, because the page's Content Security Policy blocks other scripts.
   await page.evaluate(axe);
   const { violations } = (await page.evaluate('axe.run()')) as AxeResult;
   return violations

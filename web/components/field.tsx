@@ -19,7 +19,10 @@ export function Field({ name, value, denom }: { name: string; value: unknown; de
     const own = 'denom' in value ? String(value.denom) : undefined;
     return (
       <Properties
-        entries={fields.map(([name, one]) => [fieldName(name), <Field key={name} name={name} value={one} denom={own} />])}
+        entries={fields.map(([name, one]) => [
+          fieldName(name),
+          <Field key={name} name={name} value={one} denom={own} />,
+        ])}
       />
     );
   }

@@ -3,8 +3,8 @@ import type { Group, Proposal } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { formatNumber } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
-import { Properties } from './properties.tsx';
 import { Field } from './field.tsx';
+import { Properties } from './properties.tsx';
 import { Empty, QueryResult } from './query-result.tsx';
 import { Address } from './values.tsx';
 

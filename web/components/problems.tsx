@@ -7,7 +7,10 @@ const MIN_DISCONNECT_MS = 1_500;
 /** Current problems and their fixes, shown above every view. */
 export function Problems() {
   const { value: subscription } = connection;
-  if (subscription.state === 'disconnected') return nowMs.value - subscription.sinceMs < MIN_DISCONNECT_MS ? null : <Disconnected reason={subscription.reason} />;
+  if (subscription.state === 'disconnected')
+    return nowMs.value - subscription.sinceMs < MIN_DISCONNECT_MS ? null : (
+      <Disconnected reason={subscription.reason} />
+    );
   const causes = findRootCauses(node.value?.health.reasons ?? []);
   return <ProblemList label="Problems" problems={causes.map((reason) => ({ reason, ...getAdvice(reason) }))} />;
 }

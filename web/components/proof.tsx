@@ -27,7 +27,9 @@ export function Proof({ address }: { address: string }) {
   return (
     <div class="proof" role="status">
       {state.step === 'proven' && <Evidence {...state} />}
-      {state.step === 'failed' && <VerificationFailure {...state} retryWith={(hash) => void check(state.proof, hash)} />}
+      {state.step === 'failed' && (
+        <VerificationFailure {...state} retryWith={(hash) => void check(state.proof, hash)} />
+      )}
       <p>
         <button type="button" disabled={state.step === 'working'} onClick={() => void check(null, '')}>
           {state.step === 'working' ? 'Verifying…' : state.step === 'idle' ? 'Verify this balance' : 'Verify again'}

@@ -1,3 +1,4 @@
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { type Route, toHref } from '../data/route.ts';
 
 /** The views under Explore, with an id if a view has several lists. */
@@ -21,8 +22,13 @@ const SECTIONS = [
 const LISTS: Readonly<Record<string, string>> = { block: 'blocks', transaction: 'transactions' };
 
 export function Sections({ view, id }: Route) {
+  const nav = useRef<HTMLElement>(null);
+  // On a phone the links scroll sideways, and the current one may be out of sight.
+  useLayoutEffect(() => {
+    nav.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
+  }, [view, id]);
   return (
-    <nav class="sections" aria-label="Explore">
+    <nav ref={nav} class="sections" aria-label="Explore">
       {SECTIONS.map(([name, linkView, linkId]) => {
         const isCurrent = linkView === (LISTS[view] ?? view) && (linkId === '' || linkId === id);
         return (

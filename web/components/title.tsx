@@ -1,4 +1,5 @@
 import { useEffect } from 'preact/hooks';
+import { networkId } from '../data/live.ts';
 
 interface TitleProps {
   /** The view's heading. It is also the document title in tabs and history. */
@@ -8,8 +9,9 @@ interface TitleProps {
 }
 
 export function Title({ children: text, isHidden = false }: TitleProps) {
+  const title = [text, networkId.value, 'Potoroo'].filter(Boolean).join(' · ');
   useEffect(() => {
-    document.title = `${text} · Potoroo`;
-  }, [text]);
+    document.title = title;
+  }, [title]);
   return <h1 class={isHidden ? 'hidden' : undefined}>{text}</h1>;
 }

@@ -23,6 +23,7 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
             {hasHeights && <th>Age</th>}
             <th>Transaction</th>
             <th>Type</th>
+            <th>Result</th>
             <th class="wide">From</th>
             <th class="wide">To</th>
             <th class="end">Amount</th>
@@ -40,8 +41,9 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
               <td>
                 <Hex value={one.tx.hash} what="hash" view="transaction" />
               </td>
+              <td>{messageName(one.message_type)}</td>
               <td>
-                {messageName(one.message_type)} {one.result_code !== 0 && <span class="tag down">failed</span>}
+                <Result code={one.result_code} />
               </td>
               <td class="wide">
                 <Address value={one.signer_addr} />
@@ -58,6 +60,11 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
       </table>
     </div>
   );
+}
+
+/** Whether a committed transaction succeeded. */
+export function Result({ code }: { code: number }) {
+  return code === 0 ? <span class="tag result up">succeeded</span> : <span class="tag result down">failed</span>;
 }
 
 function Sum({ transaction, of }: { transaction: Transaction; of: string | undefined }) {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import type { BlockSummary, ActorStats } from './api-types.ts';
+import type { ActorStats, BlockSummary } from './api-types.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, refreshBlocks } from './blocks.ts';
-import { cpuPath, updateOutages } from './timeline.ts';
 import { ApiError, Query, type QueryState } from './query.ts';
 import { parseRoute, resolveSearch, toHref } from './route.ts';
 import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
+import { cpuPath, updateOutages } from './timeline.ts';
 import { layOutTree } from './tree-layout.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
@@ -71,7 +71,13 @@ test('a query has one request in flight, and repeats once if it was refreshed me
 });
 
 const block = (height: number, fields: Partial<BlockSummary> = {}): BlockSummary => ({
-  height, hash: HASH, timestamp_ms: height * 1_000, proposer: '', transactions: 0, size_bytes: 0, round: 0,
+  height,
+  hash: HASH,
+  timestamp_ms: height * 1_000,
+  proposer: '',
+  transactions: 0,
+  size_bytes: 0,
+  round: 0,
   signers: [],
   missed: [],
   ...fields,
@@ -120,8 +126,13 @@ test('a validator is marked as missing only final blocks that it had to sign', (
 });
 
 const sample = (timeMs: number): Sample => ({
-  time_ms: timeMs, transactions_per_s: null, block_interval_ms: null, commit_ms: null,
-  mempool_transactions: 0, peers: 3, cpu: { p2p: 0.25 },
+  time_ms: timeMs,
+  transactions_per_s: null,
+  block_interval_ms: null,
+  commit_ms: null,
+  mempool_transactions: 0,
+  peers: 3,
+  cpu: { p2p: 0.25 },
 });
 
 test('history that arrives after live samples is merged before them', () => {
@@ -130,8 +141,19 @@ test('history that arrives after live samples is merged before them', () => {
 });
 
 const actor = (fields: Partial<ActorStats>): ActorStats => ({
-  name: 'p2p', group: 'chain', phase: 'running', restarts: 0, uptime_s: 1, recovery_ms: null, last_death: null,
-  mailbox: 0, delay_ms: 0, cpu: 0.25, memory_bytes: 0, heap_bytes: 0, external_bytes: 0,
+  name: 'p2p',
+  group: 'chain',
+  phase: 'running',
+  restarts: 0,
+  uptime_s: 1,
+  recovery_ms: null,
+  last_death: null,
+  mailbox: 0,
+  delay_ms: 0,
+  cpu: 0.25,
+  memory_bytes: 0,
+  heap_bytes: 0,
+  external_bytes: 0,
   ...fields,
 });
 const crash = (atMs: number) => ({ time: new Date(atMs).toISOString(), code: 'EXITED', message: '', report: null });

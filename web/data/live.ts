@@ -2,9 +2,9 @@ import { batch, signal } from '@preact/signals';
 import { fetchApi } from './api.ts';
 import type { ActorEvent, BlockSummary, LiveEvent, NodeEvent } from './api-types.ts';
 import { refreshBlocks } from './blocks.ts';
-import { type Outage, updateOutages } from './timeline.ts';
 import { type ApiError, Query } from './query.ts';
 import { mergeSamples, type Sample, toSample } from './samples.ts';
+import { type Outage, updateOutages } from './timeline.ts';
 
 /** Minimum time between two refreshes of the blocks, and therefore of the views. */
 const REFRESH_MS = 900;
@@ -19,6 +19,8 @@ export type Connection =
   | { readonly state: 'disconnected'; readonly sinceMs: number; readonly reason: string | null };
 
 export const connection = signal<Connection>({ state: 'opening' });
+/** Null until the node has named its network. */
+export const networkId = signal<string | null>(null);
 /** The latest `node` event. */
 export const node = signal<NodeEvent | null>(null);
 /** Samples of the last two minutes, oldest first. */
@@ -62,9 +64,18 @@ const historyLoader = new Query(
   },
 );
 
+/** The page also needs the name when it gets no live events. */
+const networkLoader = new Query(
+  () => fetchApi<NodeEvent['health']>('v1/health'),
+  ({ value }) => {
+    networkId.value = value?.network_id ?? networkId.value;
+  },
+);
+
 /** Follows the node for as long as the page is open. */
 export function follow(): void {
   subscribe(0);
+  void networkLoader.refresh();
   loadBlocks();
   setInterval(() => {
     nowMs.value = Date.now() - clockOffsetMs;
@@ -106,7 +117,8 @@ const REFUSED = 'The node has reached rpc.max_subscribers, or a proxy does not f
 
 async function reconnect(refusals: number): Promise<void> {
   const { value: before } = connection;
-  const away = before.state === 'disconnected' ? before : ({ state: 'disconnected', sinceMs: nowMs.value, reason: null } as const);
+  const away =
+    before.state === 'disconnected' ? before : ({ state: 'disconnected', sinceMs: nowMs.value, reason: null } as const);
   connection.value = away;
   // Browsers do not say why a WebSocket was refused. A request to a route with the same access rules does.
   const reason = await fetchApi('v1/node/actors').then(
@@ -133,6 +145,7 @@ function onNodeEvent(event: NodeEvent): void {
   // The list is empty when the supervisor did not respond in time.
   const actors = event.actors.length > 0 ? event.actors : (node.value?.actors ?? []);
   node.value = { ...event, actors };
+  networkId.value = event.health.network_id ?? networkId.value;
   samples.value = mergeSamples(samples.value, [toSample(event)]);
   outages.value = Object.fromEntries(
     actors.map((actor) => [actor.name, updateOutages(outages.value[actor.name] ?? [], event.time_ms, actor)]),

@@ -11,7 +11,10 @@ const GAP_MS = 5_000;
 export function toSample(event: NodeEvent): Sample {
   const { time_ms, transactions_per_s, block_interval_ms, commit_ms, mempool, health, actors } = event;
   return {
-    time_ms, transactions_per_s, block_interval_ms, commit_ms,
+    time_ms,
+    transactions_per_s,
+    block_interval_ms,
+    commit_ms,
     mempool_transactions: mempool?.transactions ?? null,
     peers: health.peers < 0 ? null : health.peers,
     cpu: Object.fromEntries(actors.map(({ name, cpu }) => [name, cpu])),

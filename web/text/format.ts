@@ -5,7 +5,7 @@ const exact = new Intl.NumberFormat(undefined, { maximumFractionDigits: 6 });
 const fixed = [0, 1, 2, 3].map(
   (digits) => new Intl.NumberFormat(undefined, { minimumFractionDigits: digits, maximumFractionDigits: digits }),
 );
-const dateAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+const dateAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'long' });
 const timeOfDay = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
 
 /** Placeholder for an unknown value. */
@@ -64,6 +64,7 @@ export function formatAge(atMs: number, nowMs: number): string {
   return `${sinceMs < MINUTE ? `${formatNumber(Math.floor(sinceMs / SECOND))} s` : formatDuration(sinceMs)} ago`;
 }
 
+/** Names the time zone, because people compare these times with logs and with each other. */
 export function formatDateTime(atMs: number): string {
   return dateAndTime.format(atMs);
 }

@@ -1,13 +1,9 @@
-import { useQuery } from '../data/api.ts';
-import type { Actor, Balance, Transaction } from '../data/api-types.ts';
-import { refreshCount } from '../data/live.ts';
-import { type Route, toHref } from '../data/route.ts';
 import { Bech32Address } from '../components/address-forms.tsx';
-import { Properties } from '../components/properties.tsx';
 import { GroupAccount, isGroup } from '../components/group.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
 import { Pager } from '../components/pager.tsx';
 import { Proof } from '../components/proof.tsx';
+import { Properties } from '../components/properties.tsx';
 import { type MaybePruned, PrunedNote } from '../components/pruned-note.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Claims } from '../components/relays/claims.tsx';
@@ -17,6 +13,10 @@ import { StakingStatus } from '../components/staking-status.tsx';
 import { Title } from '../components/title.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, Amount, ChainText, Height, Hex } from '../components/values.tsx';
+import { useQuery } from '../data/api.ts';
+import type { Actor, Balance, Transaction } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
+import { type Route, toHref } from '../data/route.ts';
 import { formatNumber, formatPokt, UNKNOWN } from '../text/format.ts';
 
 const PER_PAGE = 25;
@@ -30,7 +30,11 @@ interface BalancesAnswer extends MaybePruned {
 
 /** An account's balance, roles and history. */
 export function Account({ id: address, page }: Route) {
-  const history = useQuery<BalancesAnswer>('v1/query/balances', { address, per_page: PREVIEW_ROWS }, refreshCount.value);
+  const history = useQuery<BalancesAnswer>(
+    'v1/query/balances',
+    { address, per_page: PREVIEW_ROWS },
+    refreshCount.value,
+  );
   return (
     <>
       <Title>Account</Title>

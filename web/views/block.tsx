@@ -1,14 +1,14 @@
-import { useQuery } from '../data/api.ts';
-import type { Block as BlockAnswer, BlockSummary, Transaction } from '../data/api-types.ts';
-import { blocks } from '../data/live.ts';
-import { type Route, toHref } from '../data/route.ts';
 import type { BlocksResponse } from '../components/block-table.tsx';
-import { Properties } from '../components/properties.tsx';
 import { Pager } from '../components/pager.tsx';
+import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, ChainText, Hex, Time } from '../components/values.tsx';
+import { useQuery } from '../data/api.ts';
+import type { Block as BlockAnswer, BlockSummary, Transaction } from '../data/api-types.ts';
+import { blocks } from '../data/live.ts';
+import { type Route, toHref } from '../data/route.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
 
 const PER_PAGE = 25;
@@ -52,7 +52,13 @@ export function Block({ id, page }: Route) {
   );
 }
 
-function BlockProperties({ block: { block, commit_cert }, summary }: { block: BlockAnswer; summary: BlockSummary | undefined }) {
+function BlockProperties({
+  block: { block, commit_cert },
+  summary,
+}: {
+  block: BlockAnswer;
+  summary: BlockSummary | undefined;
+}) {
   const header = block.block_header;
   return (
     <>
@@ -73,7 +79,10 @@ function BlockProperties({ block: { block, commit_cert }, summary }: { block: Bl
         />
       )}
       {summary?.missed && summary.missed.length > 0 && (
-        <Validators summary={`Missed by ${formatCount(summary.missed.length, 'validator')}`} addresses={summary.missed} />
+        <Validators
+          summary={`Missed by ${formatCount(summary.missed.length, 'validator')}`}
+          addresses={summary.missed}
+        />
       )}
       <details>
         <summary>Header hashes</summary>

@@ -1,12 +1,13 @@
-import { useQuery } from '../data/api.ts';
-import type { Broadcast, BroadcastsAnswer } from '../data/api-types.ts';
-import { refreshCount } from '../data/live.ts';
-import { type Route, toHref } from '../data/route.ts';
 import { BroadcastTree } from '../components/broadcast-tree.tsx';
+import { Legend } from '../components/legend.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Height, Time } from '../components/values.tsx';
+import { useQuery } from '../data/api.ts';
+import type { Broadcast, BroadcastsAnswer } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
+import { type Route, toHref } from '../data/route.ts';
 import { formatBytes, formatCount, formatDuration, formatNumber, shortenHex, UNKNOWN } from '../text/format.ts';
 
 /** How large consensus messages reached this node. Without an id, the view follows the latest one. */
@@ -70,7 +71,7 @@ function Chosen({ address, broadcasts, tree, isLatest }: BroadcastsAnswer & { is
       <div class="broadcast">
         <div>
           <BroadcastTree tree={tree} broadcast={broadcast} self={address} isRepaired={isRepair(broadcast)} />
-          <Legend />
+          <Legend entries={LEGEND} />
         </div>
         <div>
           <Properties
@@ -97,25 +98,13 @@ function Chosen({ address, broadcasts, tree, isLatest }: BroadcastsAnswer & { is
 }
 
 const LEGEND = [
-  ['author', 'author'],
-  ['own', 'this node'],
-  ['planned', 'planned'],
-  ['delivered', 'delivered'],
-  ['failed', 'late or lost'],
-  ['repair', 'repair'],
+  ['key author', 'author'],
+  ['key own', 'this node'],
+  ['key planned', 'planned'],
+  ['key delivered', 'delivered'],
+  ['key failed', 'late or lost'],
+  ['key repair', 'repair'],
 ] as const;
-
-function Legend() {
-  return (
-    <p class="soft legend">
-      {LEGEND.map(([style, name]) => (
-        <span key={style}>
-          <i class={`key ${style}`} /> {name}
-        </span>
-      ))}
-    </p>
-  );
-}
 
 function isRepair({ source }: Broadcast): boolean {
   return source === 'neighbour' || source === 'author';

@@ -1,10 +1,10 @@
 import type { CrashReport } from '../../runtime/supervision/crash-report.ts';
-import { useQuery } from '../data/api.ts';
-import type { Route } from '../data/route.ts';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Time } from '../components/values.tsx';
+import { useQuery } from '../data/api.ts';
+import type { Route } from '../data/route.ts';
 import { formatBytes, formatDecimal, formatDuration, formatNumber, formatTime } from '../text/format.ts';
 
 /** A crash report: the cause, the stack trace and the actor's last messages. */

@@ -1,13 +1,13 @@
-import { useQuery } from '../data/api.ts';
-import type { Transaction } from '../data/api-types.ts';
-import { blocks, refreshCount } from '../data/live.ts';
-import { type Route, toHref } from '../data/route.ts';
 import { type BlocksResponse, BlockTable } from '../components/block-table.tsx';
 import { Pager } from '../components/pager.tsx';
 import { type MaybePruned, PrunedNote } from '../components/pruned-note.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Transactions } from '../components/transactions.tsx';
+import { useQuery } from '../data/api.ts';
+import type { Transaction } from '../data/api-types.ts';
+import { blocks, refreshCount } from '../data/live.ts';
+import { type Route, toHref } from '../data/route.ts';
 
 /** Rows per list in the overview. */
 const PREVIEW_ROWS = 8;

@@ -1,12 +1,12 @@
 import { useEffect } from 'preact/hooks';
+import { Failure, Loading } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Hex } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import type { Block, Transaction } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { ApiError } from '../data/query.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { Failure, Loading } from '../components/query-result.tsx';
-import { Title } from '../components/title.tsx';
-import { Hex } from '../components/values.tsx';
 
 const NOT_FOUND = new ApiError(
   'HASH_UNKNOWN',

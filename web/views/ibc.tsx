@@ -1,10 +1,10 @@
-import { useQuery } from '../data/api.ts';
-import type { IbcSummary } from '../data/api-types.ts';
-import { refreshCount } from '../data/live.ts';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
+import { useQuery } from '../data/api.ts';
+import type { IbcSummary } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
 import { formatDateTime, formatNsTime, formatNumber, UNKNOWN } from '../text/format.ts';
 
 const PER_PAGE = 100;

@@ -1,14 +1,15 @@
+import { BlockBars } from '../components/block-bars.tsx';
+import { Chart } from '../components/chart.tsx';
+import { Legend } from '../components/legend.tsx';
+import { QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Address, Amount, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import type { Actor } from '../data/api-types.ts';
 import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';
 import { blocks, connection, nowMs, refreshCount, samples } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import { type Sample, SPAN_MS, toPoints } from '../data/samples.ts';
-import { BlockBars } from '../components/block-bars.tsx';
-import { Chart } from '../components/chart.tsx';
-import { QueryResult } from '../components/query-result.tsx';
-import { Title } from '../components/title.tsx';
-import { Address, Amount, Height } from '../components/values.tsx';
 import { formatCount, formatDecimal, formatDuration, formatNumber, formatPercent, UNKNOWN } from '../text/format.ts';
 
 /** Validators shown here. The full list is paginated. */
@@ -90,31 +91,21 @@ interface ValidatorsAnswer {
   readonly total_validators: number;
 }
 
+const LEGEND = [
+  ['cell proposed', 'proposed'],
+  ['cell signed', 'signed'],
+  ['cell missed', 'missed'],
+  ['cell none', 'pending or not in the set'],
+] as const;
+
 function Validators() {
-  const query = useQuery<ValidatorsAnswer>(
-    'v1/query/validators',
-    { per_page: SHOWN, sort: 'asc' },
-    refreshCount.value,
-  );
+  const query = useQuery<ValidatorsAnswer>('v1/query/validators', { per_page: SHOWN, sort: 'asc' }, refreshCount.value);
   const recent = [...blocks.value].reverse();
   return (
     <section>
       <header class="title">
         <h2>Validators</h2>
-        <p class="soft legend">
-          <span>
-            <i class="cell proposed" /> proposed
-          </span>
-          <span>
-            <i class="cell signed" /> signed
-          </span>
-          <span>
-            <i class="cell missed" /> missed
-          </span>
-          <span>
-            <i class="cell none" /> pending or not in the set
-          </span>
-        </p>
+        <Legend entries={LEGEND} />
       </header>
       <QueryResult query={query} what="validators">
         {({ validators, total_validators }) => (
@@ -163,7 +154,11 @@ function ValidatorRow({ validator, recent }: { validator: Actor; recent: typeof 
         <Amount value={validator.staked_amount} />
       </td>
       <td class="participation">
-        <svg viewBox={`0 0 ${Math.max(participation.length, 1) * 10 - 2} 20`} preserveAspectRatio="none" aria-hidden="true">
+        <svg
+          viewBox={`0 0 ${Math.max(participation.length, 1) * 10 - 2} 20`}
+          preserveAspectRatio="none"
+          aria-hidden="true"
+        >
           <path class="none" d={path('none')} />
           <path class="missed" d={path('missed')} />
           <path class="signed" d={path('signed')} />

@@ -1,12 +1,12 @@
-import { useQuery } from '../data/api.ts';
-import type { ActorStats, NodeEvent } from '../data/api-types.ts';
-import { cpuPath } from '../data/timeline.ts';
-import { node, nowMs, outages, samples } from '../data/live.ts';
-import { toHref } from '../data/route.ts';
-import { SPAN_MS, toPoints } from '../data/samples.ts';
 import { Empty, Loading, QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Time } from '../components/values.tsx';
+import { useQuery } from '../data/api.ts';
+import type { ActorStats, NodeEvent } from '../data/api-types.ts';
+import { node, nowMs, outages, samples } from '../data/live.ts';
+import { toHref } from '../data/route.ts';
+import { SPAN_MS, toPoints } from '../data/samples.ts';
+import { cpuPath } from '../data/timeline.ts';
 import {
   formatAge,
   formatBytes,

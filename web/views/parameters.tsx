@@ -1,13 +1,13 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { useQuery } from '../data/api.ts';
-import type { Governance } from '../data/api-types.ts';
-import { refreshCount } from '../data/live.ts';
-import type { Route } from '../data/route.ts';
 import { Copy } from '../components/copy.tsx';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, ChainText, Height } from '../components/values.tsx';
+import { useQuery } from '../data/api.ts';
+import type { Governance } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
+import type { Route } from '../data/route.ts';
 import { formatNumber } from '../text/format.ts';
 
 /** @param id the name of the parameter to scroll to */

@@ -1,13 +1,13 @@
-import { useQuery } from '../data/api.ts';
-import type { Actor, RelayStatus } from '../data/api-types.ts';
-import { nowMs } from '../data/live.ts';
-import type { Route } from '../data/route.ts';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Claims } from '../components/relays/claims.tsx';
 import { Gateway, Servicer } from '../components/relays/relay-roles.tsx';
 import { Session } from '../components/relays/session.tsx';
 import { Title } from '../components/title.tsx';
 import { Address } from '../components/values.tsx';
+import { useQuery } from '../data/api.ts';
+import type { Actor, RelayStatus } from '../data/api-types.ts';
+import { nowMs } from '../data/live.ts';
+import type { Route } from '../data/route.ts';
 
 /** The number of applications whose sessions are shown. */
 const SESSIONS = 6;

@@ -1,6 +1,6 @@
-import type { Route } from '../data/route.ts';
 import { OpenReports, ReportCards } from '../components/relays/reports.tsx';
 import { Title } from '../components/title.tsx';
+import type { Route } from '../data/route.ts';
 
 /** How fishermen have scored the servicers. */
 export function Reports({ page }: Route) {

@@ -1,11 +1,11 @@
-import { useQuery } from '../data/api.ts';
-import type { Service } from '../data/api-types.ts';
-import { refreshCount } from '../data/live.ts';
-import type { Route } from '../data/route.ts';
 import { Pager } from '../components/pager.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, ChainText } from '../components/values.tsx';
+import { useQuery } from '../data/api.ts';
+import type { Service } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
+import type { Route } from '../data/route.ts';
 import { formatNumber, formatShare } from '../text/format.ts';
 
 const PER_PAGE = 50;

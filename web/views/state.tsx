@@ -1,12 +1,12 @@
-import { useQuery } from '../data/api.ts';
-import type { Actor } from '../data/api-types.ts';
-import { refreshCount } from '../data/live.ts';
-import type { Route } from '../data/route.ts';
 import { Pager } from '../components/pager.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { StakingStatus } from '../components/staking-status.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Amount, ChainText } from '../components/values.tsx';
+import { useQuery } from '../data/api.ts';
+import type { Actor } from '../data/api-types.ts';
+import { refreshCount } from '../data/live.ts';
+import type { Route } from '../data/route.ts';
 
 const PER_PAGE = 50;
 
@@ -23,7 +23,11 @@ type ActorsAnswer = Readonly<Record<string, readonly Actor[] | number>> & { read
 
 export function Staked({ id, page }: Route) {
   const kind = Object.hasOwn(KINDS, id) ? id : 'validators';
-  const query = useQuery<ActorsAnswer>(`v1/query/${kind}`, { page, per_page: PER_PAGE, sort: 'asc' }, refreshCount.value);
+  const query = useQuery<ActorsAnswer>(
+    `v1/query/${kind}`,
+    { page, per_page: PER_PAGE, sort: 'asc' },
+    refreshCount.value,
+  );
   return (
     <>
       <Title>{KINDS[kind]!}</Title>

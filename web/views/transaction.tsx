@@ -1,13 +1,14 @@
+import { Field } from '../components/field.tsx';
+import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
+import { Properties } from '../components/properties.tsx';
+import { QueryResult } from '../components/query-result.tsx';
+import { Title } from '../components/title.tsx';
+import { Result } from '../components/transactions.tsx';
+import { Amount, ChainText, Height, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import type { Transaction as TransactionAnswer } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
-import { Properties } from '../components/properties.tsx';
-import { Field } from '../components/field.tsx';
-import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
-import { QueryResult } from '../components/query-result.tsx';
-import { Title } from '../components/title.tsx';
-import { Amount, ChainText, Height, Hex, Time } from '../components/values.tsx';
 import { formatNumber } from '../text/format.ts';
 import { fieldName, messageName } from '../text/message.ts';
 
@@ -16,7 +17,10 @@ export function Transaction({ id }: Route) {
   const query = useQuery<TransactionAnswer>('v1/query/tx', { hash: id }, refreshCount.value);
   return (
     <>
-      <Title>{query.value ? messageName(query.value.message_type) : 'Transaction'}</Title>
+      <header class="title">
+        <Title>{query.value ? messageName(query.value.message_type) : 'Transaction'}</Title>
+        {query.value && <Result code={query.value.result_code} />}
+      </header>
       <QueryResult query={query} what="transaction">
         {(transaction) => <Contents transaction={transaction} />}
       </QueryResult>

@@ -14,7 +14,9 @@ export function IbcMessages({ messages }: { messages: Messages }) {
           <h2>
             {index + 1}. {message.type_url.replace(/^.*\.Msg/, '')}
           </h2>
-          <Properties entries={describe(message).map(([name, text]) => [name, <ChainText key={name} value={text} />])} />
+          <Properties
+            entries={describe(message).map(([name, text]) => [name, <ChainText key={name} value={text} />])}
+          />
         </section>
       ))}
     </>
