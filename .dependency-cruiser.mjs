@@ -73,12 +73,11 @@ const rules = [
   },
   {
     name: 'page-imports-only-formats',
-    comment: 'The page runs in a browser. It may use chain formats and the types of API responses.',
+    comment: 'The page runs in a browser. It may use chain formats, the API library and the health advice.',
     from: { path: '^web/' },
     to: {
       path: '^(actors|runtime|config)/',
-      pathNot:
-        '^actors/pocket/(chain|api|rpc/core|relay-status/core)/|^runtime/(errors|supervision/crash-report)\\.ts$',
+      pathNot: '^actors/pocket/(chain/|api/|rpc/core/advice\\.ts$)|^runtime/(errors|supervision/crash-report)\\.ts$',
     },
   },
   { name: 'no-cycles', from: {}, to: { circular: true } },

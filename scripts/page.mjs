@@ -8,6 +8,7 @@ import { basename, dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { leanPackages } from './lean-packages.mjs';
 import { WITHOUT_NODE } from './portable.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -66,6 +67,7 @@ export async function bundlePage(dist) {
   });
   const [SCRIPT, STYLE] = await bundle(['web/main.tsx', 'web/style/page.css'], {
     define: { LIGHT_CLIENT: JSON.stringify(lightClient) },
+    plugins: [leanPackages],
   });
   const names = { SCRIPT, STYLE, ICON: copy(join(sources, 'icon.svg')) };
   const html = readFileSync(join(sources, 'index.html'), 'utf8');

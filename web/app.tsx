@@ -145,7 +145,7 @@ const SYNC_STATE_NAMES: Readonly<Record<string, string>> = {
 /** The node's state in one word. */
 function State() {
   const health = node.value?.health;
-  const { state } = connection.value;
+  const state = connection.value;
   if (state !== 'open' || health === undefined) {
     return <span class="state">{state === 'disconnected' ? 'Disconnected' : 'Connecting'}</span>;
   }

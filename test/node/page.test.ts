@@ -48,7 +48,7 @@ describe('the web page in a browser', { skip }, () => {
 
   test('charts start with history, without any live figures', async () => {
     const silent = await browser.newPage();
-    await silent.routeWebSocket(/subscribe/, () => undefined);
+    await silent.route(/subscribe/, () => undefined);
     await silent.goto(network.node(1).rpc_url);
     await silent.waitForFunction(() => {
       const labels = [...document.querySelectorAll('.chart')].map((chart) => chart.getAttribute('aria-label')!);

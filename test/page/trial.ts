@@ -4,7 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { parseArgs } from 'node:util';
-import type { Browser, BrowserContext, Page } from 'playwright-core';
+import type { Browser, BrowserContext, Page, Request } from 'playwright-core';
+import { subscribeEvents } from '../../actors/pocket/api/routes/events.ts';
+import { listValidatorChanges } from '../../actors/pocket/api/routes/proofs.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import {
   addressToBech32,
@@ -79,9 +82,11 @@ describe('the web page', { skip }, () => {
   const accounts = (): string[] =>
     readdirSync(join(directory, 'net', 'accounts')).map((name) => name.replace('.json', ''));
 
-  /** Sends a message from one of the funded accounts, and waits for its block. */
-  async function commit(account: number, build: (signer: LocalSigner) => Message, memo = '') {
-    const { seed } = await loadKey(join(network.directory, 'accounts', `${accounts()[account]}.json`));
+  /** Sends a message, and waits for its block. @param key the index of a funded account, or a key file */
+  async function commit(key: number | string, build: (signer: LocalSigner) => Message, memo = '') {
+    const { seed } = await loadKey(
+      typeof key === 'string' ? key : join(network.directory, 'accounts', `${accounts()[key]}.json`),
+    );
     const [client, signer] = [new Client(url), signerFromKey(seed)];
     const signed = await signTransaction(await client.prepare(build(signer), { memo }), signer);
     return client.waitForCommit(await client.broadcast(signed));
@@ -221,12 +226,39 @@ describe('the web page', { skip }, () => {
     await close(rest);
   });
 
-  test('a balance proof is verified in the browser', async () => {
+  test('a balance proof is verified in the browser, also after the validator set has changed', async () => {
     const { page, ...rest } = await open(`#/account/${accounts()[0]}`);
+    const { context } = rest;
     await page.getByRole('button', { name: 'Verify this balance' }).click();
     await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor();
-    // The second proof is verified against the stored header.
+
+    const { home, address } = network.node(1);
+    const client = new Client(url);
+    const { serviceUrl, stakedAmount } = (await client.actor('validator', address))!;
+    await commit(0, (signer) => messages.send({ from: signer.address, to: address, amount: 3_000_000_000n }));
+    for (const step of [1n, 2n]) {
+      const stake = { actorType: 'validator', amount: stakedAmount + step * 1_000_000_000n, serviceUrl } as const;
+      const { resultCode, height } = await commit(homeLayout(home).validatorKey, () =>
+        messages.editStake({ ...stake, signer: address }),
+      );
+      assert.equal(resultCode, 0);
+      await network.reaches(Number(height) + 1, [1]);
+    }
+    // The second proof is verified against the stored header, through both changes.
+    const changes = context.waitForEvent('request', (request) => request.url().includes(listValidatorChanges.path));
     await page.getByRole('button', { name: 'Verify again' }).click();
+    await changes;
+    await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor();
+
+    // If the node withholds the changes since genesis, the user supplies a block hash.
+    await page.evaluate(() => localStorage.clear());
+    await context.route(`**${listValidatorChanges.path}*`, async (route) =>
+      route.fulfill({ json: { ...(await (await route.fetch()).json()), changes: [] } }),
+    );
+    await page.getByRole('button', { name: 'Verify again' }).click();
+    const height = BigInt((await page.locator('.proof label').textContent())!.replaceAll(/\D/g, ''));
+    await page.locator('.proof input').fill((await client.block({ height })).blockHash);
+    await page.getByRole('button', { name: 'Trust this block' }).click();
     await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor();
     await close(rest);
   });
@@ -268,6 +300,45 @@ describe('the web page', { skip }, () => {
     await close(rest);
   });
 
+  test('a tab has one connection for its subscriptions, and none while it is hidden', async () => {
+    const { page, ...rest } = await open('#/node');
+    await page.locator('.state.up').waitFor();
+    const streams = new Set<Request>();
+    page.on('request', (request) => request.url().includes(subscribeEvents.path) && streams.add(request));
+    page.on('requestfailed', (request) => streams.delete(request));
+    page.on('requestfinished', (request) => streams.delete(request));
+    const setHidden = (value: boolean) =>
+      page.evaluate((value) => {
+        Object.defineProperty(document, 'hidden', { value, configurable: true });
+        document.dispatchEvent(new Event('visibilitychange'));
+      }, value);
+    const eventsOf = (request: Request) => new URL(request.url()).searchParams.get('events')!.split(',').sort();
+    await setHidden(true);
+    await setHidden(false);
+    await network.until(
+      'one connection for all events',
+      () => String([...streams].map(eventsOf)) === 'actor,block,node',
+    );
+    await setHidden(true);
+    await network.until('no connection', () => streams.size === 0);
+    await close(rest);
+  });
+
+  test('a page whose live events are refused says why, and polls', async () => {
+    const { page, context } = await open();
+    const json = { code: 'RPC_BUSY', message: 'Too many subscribers.' };
+    await page.route(`**${subscribeEvents.path}*`, (route) => route.fulfill({ status: 503, json }));
+    await page.reload();
+    await page.getByText(json.message).waitFor();
+    await page.getByRole('banner').getByText(network.status.network_id).waitFor();
+    await page.locator('.latest .huge a').waitFor();
+    const before = await latest(page);
+    await page.waitForFunction((old) => document.querySelector('.latest .huge')?.textContent !== old, before);
+    await page.unrouteAll();
+    await page.locator('.state.up').waitFor();
+    await context.close();
+  });
+
   test('the page waits for a node that restarts', async () => {
     const { page, context, errors } = await open();
     await page.locator('.latest .huge a').waitFor();
@@ -278,7 +349,7 @@ describe('the web page', { skip }, () => {
     await page.locator('.state.up').waitFor();
     await context.close();
     assert.deepEqual(
-      errors.filter((error) => !/WebSocket|ERR_|Failed to load/.test(error)),
+      errors.filter((error) => !/ERR_|Failed to load/.test(error)),
       [],
     );
   });

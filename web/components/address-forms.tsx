@@ -1,3 +1,4 @@
+import { getAddress } from '../../actors/pocket/api/routes/accounts.ts';
 import type { ComponentType } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { looksLikeBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
@@ -9,7 +10,7 @@ import { Hex } from './values.tsx';
 
 /** The node converts addresses, because it knows the network's prefix. */
 function useForms(address: string) {
-  return useQuery<{ address: string; bech32: string }>('v1/query/address', { address });
+  return useQuery(getAddress, { address });
 }
 
 /** The Bech32 form of a hex address. */

@@ -1,12 +1,6 @@
-import type { BlockSummary } from '../data/api-types.ts';
+import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
 import { formatBytes, formatNumber, UNKNOWN } from '../text/format.ts';
-import type { MaybePruned } from './pruned-note.tsx';
 import { Address, Height, Hex, Time } from './values.tsx';
-
-export interface BlocksResponse extends MaybePruned {
-  readonly blocks: readonly BlockSummary[];
-  readonly total_pages: number;
-}
 
 export function BlockTable({ blocks }: { blocks: readonly BlockSummary[] }) {
   return (

@@ -1,4 +1,5 @@
-import type { Broadcast, PlannedTree } from '../data/api-types.ts';
+import type { TreeBroadcast } from '../../actors/pocket/api/routes/diagnostics.ts';
+import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
 import { toHref } from '../data/route.ts';
 import { layOutTree, type PositionedNode } from '../data/tree-layout.ts';
 
@@ -10,9 +11,9 @@ const MARGIN = 2;
 const LABEL_DIGITS = 6;
 
 interface BroadcastTreeProps {
-  readonly tree: PlannedTree;
+  readonly tree: NonNullable<TreeBroadcasts['tree']>;
   /** This node's part in the broadcast. */
-  readonly broadcast: Broadcast;
+  readonly broadcast: TreeBroadcast;
   readonly self: string;
   readonly isRepaired: boolean;
 }

@@ -1,5 +1,7 @@
+import { getGroup } from '../../actors/pocket/api/routes/groups.ts';
+import { listProposals } from '../../actors/pocket/api/routes/groups.ts';
+import type { Proposal } from '../../actors/pocket/api/routes/groups.ts';
 import { useQuery } from '../data/api.ts';
-import type { Group, Proposal } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { formatNumber } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
@@ -18,7 +20,7 @@ export function isGroup(address: string): boolean {
 
 /** A group's members, rules and open proposals. */
 export function GroupAccount({ address }: { address: string }) {
-  const query = useQuery<Group>('v1/query/group', { address }, refreshCount.value);
+  const query = useQuery(getGroup, { address }, refreshCount.value);
   return (
     <section>
       <h2>Group</h2>
@@ -42,11 +44,7 @@ export function GroupAccount({ address }: { address: string }) {
 }
 
 function Proposals({ group }: { group: string }) {
-  const query = useQuery<{ proposals: readonly Proposal[] }>(
-    'v1/query/proposals',
-    { group, per_page: ALL },
-    refreshCount.value,
-  );
+  const query = useQuery(listProposals, { group, per_page: ALL }, refreshCount.value);
   return (
     <QueryResult query={query} what="proposals">
       {({ proposals }) =>

@@ -1,16 +1,9 @@
 import { type Advice, findRootCauses, getAdvice } from '../../actors/pocket/rpc/core/advice.ts';
-import { connection, node, nowMs } from '../data/live.ts';
-
-/** Shorter disconnects, such as a restart of the rpc actor, are not shown. */
-const MIN_DISCONNECT_MS = 1_500;
+import { connection, node, refusal } from '../data/live.ts';
 
 /** Current problems and their fixes, shown above every view. */
 export function Problems() {
-  const { value: subscription } = connection;
-  if (subscription.state === 'disconnected')
-    return nowMs.value - subscription.sinceMs < MIN_DISCONNECT_MS ? null : (
-      <Disconnected reason={subscription.reason} />
-    );
+  if (connection.value === 'disconnected') return <Disconnected reason={refusal.value} />;
   const causes = findRootCauses(node.value?.health.reasons ?? []);
   return <ProblemList label="Problems" problems={causes.map((reason) => ({ reason, ...getAdvice(reason) }))} />;
 }

@@ -1,40 +1,26 @@
 import { useState } from 'preact/hooks';
 import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { ApiError } from '../data/query.ts';
-import { clearTrustedHeader, fetchProof, loadTrustedHeader, type ProofDocument, verify } from '../data/verify.ts';
-import type { VerifiedBalance } from '../light-client/worker.ts';
+import { loadTrustedHeader, verify } from '../data/verify.ts';
+import type { FailedVerification, TrustedProof, Verification, VerifiedBalance } from '../light-client/worker.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
 import { Amount, Height, Hex, Time } from './values.tsx';
 
-type State =
-  | { readonly step: 'idle' | 'working' }
-  | { readonly step: 'proven'; readonly proof: ProofDocument; readonly proven: VerifiedBalance }
-  | { readonly step: 'failed'; readonly proof: ProofDocument | null; readonly error: ApiError };
-
 /** Verifies a balance in the browser with the light client. */
-export function Proof({ address }: { address: string }) {
-  const [state, setState] = useState<State>({ step: 'idle' });
-  const check = async (known: ProofDocument | null, blockHash: string): Promise<void> => {
-    setState({ step: 'working' });
-    let proof = known;
-    try {
-      proof ??= await fetchProof(address);
-      setState({ step: 'proven', proof, proven: await verify(address, proof, blockHash) });
-    } catch (error) {
-      setState({ step: 'failed', proof, error: error as ApiError });
-    }
+export function Proof({ networkId, address }: { networkId: string; address: string }) {
+  const [state, setState] = useState<'idle' | 'working' | Verification>('idle');
+  const check = async (trusted?: TrustedProof): Promise<void> => {
+    setState('working');
+    setState(await verify(networkId, address, trusted));
   };
   return (
     <div class="proof" role="status">
-      {state.step === 'proven' && <Evidence {...state} />}
-      {state.step === 'failed' && (
-        <VerificationFailure {...state} retryWith={(hash) => void check(state.proof, hash)} />
-      )}
+      {typeof state === 'object' &&
+        ('error' in state ? <VerificationFailure {...state} onTrust={check} /> : <Evidence proven={state} />)}
       <p>
-        <button type="button" disabled={state.step === 'working'} onClick={() => void check(null, '')}>
-          {state.step === 'working' ? 'Verifying…' : state.step === 'idle' ? 'Verify this balance' : 'Verify again'}
+        <button type="button" disabled={state === 'working'} onClick={() => void check()}>
+          {state === 'working' ? 'Verifying…' : state === 'idle' ? 'Verify this balance' : 'Verify again'}
         </button>
-        {state.step === 'idle' && (
+        {state === 'idle' && (
           <span class="soft"> Your browser checks a Merkle proof and the validators' signatures.</span>
         )}
       </p>
@@ -43,7 +29,8 @@ export function Proof({ address }: { address: string }) {
 }
 
 /** The chain of evidence, from the balance to the trusted header. */
-function Evidence({ proof, proven }: { proof: ProofDocument; proven: VerifiedBalance }) {
+function Evidence({ proven }: { proven: VerifiedBalance }) {
+  const { proof } = proven;
   const sinceMs = loadTrustedHeader(proof.network_id)?.since_ms ?? Date.now();
   return (
     <>
@@ -74,16 +61,13 @@ function Evidence({ proof, proven }: { proof: ProofDocument; proven: VerifiedBal
   );
 }
 
-interface VerificationFailureProps {
-  readonly proof: ProofDocument | null;
-  readonly error: ApiError;
-  /** Checks the same proof against the hash of its block. */
-  readonly retryWith: (blockHash: string) => void;
+interface VerificationFailureProps extends FailedVerification {
+  readonly onTrust: (trusted: TrustedProof) => void;
 }
 
-/** If the validator set changed too much since the trusted header, the user supplies a trusted block hash. */
-function VerificationFailure({ proof, error, retryWith }: VerificationFailureProps) {
-  const isUntrusted = proof !== null && error.code.startsWith('LIGHT_');
+/** If the node cannot link the proof to the trusted header, the user supplies a trusted block hash. */
+function VerificationFailure({ proof, error, onTrust }: VerificationFailureProps) {
+  const isUntrusted = proof !== undefined && error.code.startsWith('LIGHT_');
   return (
     <div class="notice down">
       <strong>Verification failed.</strong>
@@ -94,8 +78,7 @@ function VerificationFailure({ proof, error, retryWith }: VerificationFailurePro
         <form
           onSubmit={(event) => {
             event.preventDefault();
-            clearTrustedHeader(proof.network_id);
-            retryWith(normalizeHex(String(new FormData(event.currentTarget).get('hash')).trim()));
+            onTrust({ proof, blockHash: normalizeHex(String(new FormData(event.currentTarget).get('hash')).trim()) });
           }}
         >
           <label>

@@ -1,5 +1,7 @@
 import type { ComponentChildren } from 'preact';
-import type { ApiError, QueryState } from '../data/query.ts';
+import { isOutage } from '../../actors/pocket/api/client/errors.ts';
+import type { CodedError } from '../../runtime/errors.ts';
+import type { QueryState } from '../data/query.ts';
 
 interface QueryResultProps<T> {
   readonly query: QueryState<T>;
@@ -25,10 +27,10 @@ export function Loading({ what }: { what: string }) {
   );
 }
 
-export function Failure({ error }: { error: ApiError }) {
+export function Failure({ error }: { error: CodedError }) {
   return (
-    <div class={error.isTransient ? 'notice warn' : 'notice'} role="status">
-      <strong>{error.isTransient ? 'Temporarily unavailable. Retrying.' : 'Nothing to show.'}</strong>
+    <div class={isOutage(error) ? 'notice warn' : 'notice'} role="status">
+      <strong>{isOutage(error) ? 'Temporarily unavailable. Retrying.' : 'Nothing to show.'}</strong>
       <p>
         {error.message} <code>{error.code}</code>
       </p>

@@ -1,8 +1,8 @@
-import type { Actor } from '../data/api-types.ts';
+import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { formatNumber } from '../text/format.ts';
 
 /** The status of a staked actor. */
-export function StakingStatus({ actor: { unstaking_height, paused_height } }: { actor: Actor }) {
+export function StakingStatus({ actor: { unstaking_height, paused_height } }: { actor: StakedActor }) {
   if (unstaking_height >= 0)
     return <span class="tag warn">unstaking until block {formatNumber(unstaking_height)}</span>;
   if (paused_height >= 0) return <span class="tag warn">paused since block {formatNumber(paused_height)}</span>;

@@ -1,11 +1,12 @@
-import type { Transaction } from '../data/api-types.ts';
+import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
+import type { TxMessage } from '../../actors/pocket/api/routes/messages.ts';
 import { UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 import { Empty } from './query-result.tsx';
 import { Address, Amount, Height, Hex, Time } from './values.tsx';
 
 interface TransactionsProps {
-  readonly transactions: readonly Transaction[];
+  readonly transactions: readonly CommittedTx[];
   /** The account whose list this is. Amounts that it received are highlighted. */
   readonly of?: string;
   /** False for the transactions of a single block. */
@@ -67,7 +68,7 @@ export function Result({ code }: { code: number }) {
   return code === 0 ? <span class="tag result up">succeeded</span> : <span class="tag result down">failed</span>;
 }
 
-function Sum({ transaction, of }: { transaction: Transaction; of: string | undefined }) {
+function Sum({ transaction, of }: { transaction: CommittedTx; of: string | undefined }) {
   const { message, payee } = movedBy(transaction);
   const tokens = 'voucher' in message ? message.voucher : message;
   if (!('amount' in tokens)) return <span class="soft">{UNKNOWN}</span>;
@@ -83,8 +84,8 @@ function Sum({ transaction, of }: { transaction: Transaction; of: string | undef
 }
 
 /** The message that moves funds, and who receives them. A group's message counts once it is executed. */
-function movedBy({ tx, created = [], recipient_addr }: Transaction): {
-  message: Transaction['tx']['txMsg']['message'];
+function movedBy({ tx, created = [], recipient_addr }: CommittedTx): {
+  message: TxMessage;
   payee: string | undefined;
 } {
   const { message } = tx.txMsg;

@@ -1,4 +1,4 @@
-import type { BlockSummary } from './api-types.ts';
+import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
 
 /** Number of recent blocks that the page keeps. */
 export const KEPT_BLOCKS = 60;

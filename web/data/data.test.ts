@@ -1,9 +1,11 @@
+import type { ActorStats } from '../../actors/pocket/api/routes/diagnostics.ts';
+import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import type { ActorStats, BlockSummary } from './api-types.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, refreshBlocks } from './blocks.ts';
-import { ApiError, Query, type QueryState } from './query.ts';
+import { Query, type QueryState } from './query.ts';
 import { parseRoute, resolveSearch, toHref } from './route.ts';
 import { mergeSamples, type Sample, SPAN_MS, toPoints } from './samples.ts';
 import { cpuPath, updateOutages } from './timeline.ts';
@@ -42,7 +44,7 @@ test('search recognizes heights, addresses and hashes in any notation', () => {
 test('a query has one request in flight, and repeats once if it was refreshed meanwhile', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const states: QueryState<string>[] = [];
-  const waiting: { resolve: (value: string) => void; reject: (error: ApiError) => void }[] = [];
+  const waiting: { resolve: (value: string) => void; reject: (error: CodedError) => void }[] = [];
   const send = () => new Promise<string>((resolve, reject) => waiting.push({ resolve, reject }));
   const query = new Query(send, (state) => states.push(state));
   for (let i = 0; i < 3; i++) void query.refresh();
@@ -51,7 +53,10 @@ test('a query has one request in flight, and repeats once if it was refreshed me
   await settled();
   assert.equal(waiting.length, 2);
 
-  const [busy, unknown] = [new ApiError('RPC_BUSY', '', true), new ApiError('TX_NOT_FOUND', '', false)];
+  const [busy, unknown] = [
+    new CodedError('RPC_BUSY', '', { status: 503 }),
+    new CodedError('TX_NOT_FOUND', '', { status: 404 }),
+  ];
   waiting[1]!.reject(busy);
   await settled();
   t.mock.timers.tick(1_000);

@@ -1,24 +1,28 @@
 import { batch, signal } from '@preact/signals';
-import { fetchApi } from './api.ts';
-import type { ActorEvent, BlockSummary, LiveEvent, NodeEvent } from './api-types.ts';
+import { sleep } from '../../actors/pocket/api/client/abort.ts';
+import { subscribe } from '../../actors/pocket/api/client/subscribe.ts';
+import { type BlockSummary, listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
+import { getNodeHistory } from '../../actors/pocket/api/routes/diagnostics.ts';
+import type { EventName, LiveEvent, NodeEvent } from '../../actors/pocket/api/routes/events.ts';
+import { getHealth } from '../../actors/pocket/api/routes/node.ts';
+import type { CodedError } from '../../runtime/errors.ts';
+import { api } from './api.ts';
 import { refreshBlocks } from './blocks.ts';
-import { type ApiError, Query } from './query.ts';
+import { Query } from './query.ts';
 import { mergeSamples, type Sample, toSample } from './samples.ts';
 import { type Outage, updateOutages } from './timeline.ts';
 
 /** Minimum time between two refreshes of the blocks, and therefore of the views. */
 const REFRESH_MS = 900;
-const RECONNECT_MS = 800;
+const RESUBSCRIBE_MS = 2_000;
 const TICK_MS = 500;
-/** The node sends an event every second. A connection that is silent for this long is treated as lost. */
-const SILENCE_MS = 15_000;
+/** The node sends an event every second. Shorter gaps, such as a restart of the rpc actor, are not shown. */
+const SILENCE_MS = 4_000;
 
-/** State of the subscription. When `disconnected`, `reason` says why the node refuses it; null: the node does not respond. */
-export type Connection =
-  | { readonly state: 'opening' | 'open' }
-  | { readonly state: 'disconnected'; readonly sinceMs: number; readonly reason: string | null };
-
-export const connection = signal<Connection>({ state: 'opening' });
+/** Whether `node` events arrive. */
+export const connection = signal<'opening' | 'open' | 'disconnected'>('opening');
+/** Why the node refuses live events; null if it sends them or does not respond. */
+export const refusal = signal<string | null>(null);
 /** Null until the node has named its network. */
 export const networkId = signal<string | null>(null);
 /** The latest `node` event. */
@@ -36,16 +40,17 @@ export const nowMs = signal(Date.now());
 
 /** How far the browser's clock is ahead of the node's. */
 let clockOffsetMs = 0;
-/** Height of the latest `block` event. */
+/** The latest height that an event reported. */
 let tip = 0;
 let nextRefreshMs = 0;
+let lastEventMs = 0;
+let subscriptions = new AbortController();
 
 const blockLoader = new Query(
   async () => {
     await new Promise((resolve) => setTimeout(resolve, nextRefreshMs - performance.now()));
     nextRefreshMs = performance.now() + REFRESH_MS;
-    const fetchLatest = async (perPage: number) =>
-      (await fetchApi<{ blocks: BlockSummary[] }>('v1/query/blocks', { per_page: perPage })).blocks;
+    const fetchLatest = async (count: number) => (await api.call(listBlocks, { per_page: count })).blocks;
     return refreshBlocks(blocks.value, tip, fetchLatest);
   },
   ({ value, error }) => {
@@ -58,7 +63,7 @@ const blockLoader = new Query(
 );
 
 const historyLoader = new Query(
-  () => fetchApi<{ samples: Sample[] }>('v1/node/history'),
+  () => api.call(getNodeHistory),
   ({ value }) => {
     samples.value = mergeSamples(samples.value, value?.samples ?? []);
   },
@@ -66,7 +71,7 @@ const historyLoader = new Query(
 
 /** The page also needs the name when it gets no live events. */
 const networkLoader = new Query(
-  () => fetchApi<NodeEvent['health']>('v1/health'),
+  () => api.call(getHealth),
   ({ value }) => {
     networkId.value = value?.network_id ?? networkId.value;
   },
@@ -74,73 +79,65 @@ const networkLoader = new Query(
 
 /** Follows the node for as long as the page is open. */
 export function follow(): void {
-  subscribe(0);
   void networkLoader.refresh();
-  loadBlocks();
-  setInterval(() => {
-    nowMs.value = Date.now() - clockOffsetMs;
-  }, TICK_MS);
-  document.addEventListener('visibilitychange', loadBlocks);
+  onVisibilityChange();
+  document.addEventListener('visibilitychange', onVisibilityChange);
+  setInterval(onTick, TICK_MS);
 }
 
-/** A hidden tab loads nothing. */
-function loadBlocks(): void {
-  if (!document.hidden) void blockLoader.refresh();
+/** A hidden tab loads nothing and holds no connection, because a browser opens only six to a host for all its tabs. */
+function onVisibilityChange(): void {
+  subscriptions.abort();
+  if (document.hidden) return;
+  subscriptions = new AbortController();
+  lastEventMs = performance.now();
+  // Blocks have a subscription of their own, which goes on if the node refuses its diagnostics.
+  void listen(['block'], subscriptions.signal);
+  void listen(['actor', 'node'], subscriptions.signal);
+  void blockLoader.refresh();
+  void historyLoader.refresh();
 }
 
-/** @param refusals consecutive attempts that failed although the node responded */
-function subscribe(refusals: number): void {
-  const url = new URL('v1/subscribe?events=block,actor,node', document.baseURI);
-  url.protocol = url.protocol.replace('http', 'ws');
-  const socket = new WebSocket(url);
-  const onLost = (): void => {
-    clearTimeout(watchdog);
-    socket.onclose = null;
-    socket.close();
-    void reconnect(connection.value.state === 'open' ? 0 : refusals);
-  };
-  let watchdog = setTimeout(onLost, SILENCE_MS);
-  socket.onclose = onLost;
-  socket.onopen = () => {
-    connection.value = { state: 'open' };
-    loadBlocks();
-    void historyLoader.refresh();
-  };
-  socket.onmessage = ({ data }) => {
-    clearTimeout(watchdog);
-    watchdog = setTimeout(onLost, SILENCE_MS);
-    onEvent(JSON.parse(data) as LiveEvent);
-  };
-}
-
-const REFUSED = 'The node has reached rpc.max_subscribers, or a proxy does not forward WebSocket connections.';
-
-async function reconnect(refusals: number): Promise<void> {
-  const { value: before } = connection;
-  const away =
-    before.state === 'disconnected' ? before : ({ state: 'disconnected', sinceMs: nowMs.value, reason: null } as const);
-  connection.value = away;
-  // Browsers do not say why a WebSocket was refused. A request to a route with the same access rules does.
-  const reason = await fetchApi('v1/node/actors').then(
-    () => REFUSED,
-    ({ isTransient: passes, message }: ApiError) => (passes ? null : message),
-  );
-  // After a single refusal, the node may simply have come back between the two attempts.
-  connection.value = { ...away, reason: refusals > 0 ? reason : null };
+function onTick(): void {
+  if (document.hidden) return;
+  nowMs.value = Date.now() - clockOffsetMs;
+  if (performance.now() - lastEventMs > SILENCE_MS) connection.value = 'disconnected';
   // Without live events, the page polls.
-  if (reason !== null) loadBlocks();
-  setTimeout(() => subscribe(reason === null ? 0 : refusals + 1), RECONNECT_MS);
+  if (connection.value === 'disconnected') void blockLoader.refresh();
+}
+
+/** The client resumes a subscription through an outage. One that the node refuses is requested again. */
+async function listen(events: readonly EventName[], signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      for await (const event of subscribe(api, { events, signal })) onEvent(event);
+    } catch (error) {
+      const { data, message } = error as CodedError;
+      if (events.includes('node')) refusal.value = data?.status === undefined ? null : message;
+      await sleep(RESUBSCRIBE_MS, signal).catch(() => undefined);
+    }
+  }
 }
 
 function onEvent(event: LiveEvent): void {
   if (event.event === 'node') batch(() => onNodeEvent(event));
   if (event.event === 'actor') onActorEvent(event);
-  if (event.event !== 'block') return;
-  tip = event.height;
-  loadBlocks();
+  if (event.event === 'block') onHeight(event.height);
+}
+
+function onHeight(height: number): void {
+  tip = height;
+  void blockLoader.refresh();
 }
 
 function onNodeEvent(event: NodeEvent): void {
+  if (connection.value === 'disconnected') void historyLoader.refresh();
+  connection.value = 'open';
+  refusal.value = null;
+  lastEventMs = performance.now();
+  // After a rollback, the subscription to blocks waits for a height that is far ahead.
+  const { height } = event.health;
+  if (height >= 0 && height !== blocks.value[0]?.height && height !== tip) onHeight(height);
   clockOffsetMs = Date.now() - event.time_ms;
   // The list is empty when the supervisor did not respond in time.
   const actors = event.actors.length > 0 ? event.actors : (node.value?.actors ?? []);
@@ -153,7 +150,7 @@ function onNodeEvent(event: NodeEvent): void {
 }
 
 /** Shows a crash immediately. Its details follow with the next `node` event. */
-function onActorEvent({ name, phase, restarts }: ActorEvent): void {
+function onActorEvent({ name, phase, restarts }: Extract<LiveEvent, { event: 'actor' }>): void {
   if (node.value === null) return;
   const actors = node.value.actors.map((one) => (one.name === name ? { ...one, phase, restarts } : one));
   node.value = { ...node.value, actors };

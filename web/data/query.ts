@@ -1,28 +1,18 @@
+import { isOutage } from '../../actors/pocket/api/client/errors.ts';
+import type { CodedError } from '../../runtime/errors.ts';
+
 /** An actor restarts in about a second. */
 const RETRY_MS = 1_000;
 
-/** An error response from the API, or no response (`UNREACHABLE`). */
-export class ApiError extends Error {
-  readonly code: string;
-  /** True for a transient error: the node or one of its actors is restarting or busy. */
-  readonly isTransient: boolean;
-
-  constructor(code: string, message: string, isTransient: boolean) {
-    super(message);
-    this.code = code;
-    this.isTransient = isTransient;
-  }
-}
-
 export interface QueryState<T> {
-  /** The latest response; undefined before the first. It is kept during a refresh and a transient error. */
+  /** The latest response; undefined before the first. It is kept during a refresh and an outage. */
   readonly value: T | undefined;
-  readonly error: ApiError | undefined;
+  readonly error: CodedError | undefined;
 }
 
 export const PENDING: QueryState<never> = { value: undefined, error: undefined };
 
-/** A repeatable request. At most one is in flight, and transient errors are retried. */
+/** Data that a view keeps up to date. At most one request is in flight, and an outage makes it refresh by itself. */
 export class Query<T> {
   readonly #send: () => Promise<T>;
   readonly #onChange: (state: QueryState<T>) => void;
@@ -31,7 +21,7 @@ export class Query<T> {
   #isInFlight = false;
   #isEnded = false;
 
-  /** @param send fails with an ApiError */
+  /** @param send fails with a CodedError */
   constructor(send: () => Promise<T>, onChange: (state: QueryState<T>) => void) {
     this.#send = send;
     this.#onChange = onChange;
@@ -46,11 +36,11 @@ export class Query<T> {
       this.#isStale = false;
       this.#state = await this.#send().then(
         (value) => ({ value, error: undefined }),
-        (error: ApiError) => ({ value: error.isTransient ? this.#state.value : undefined, error }),
+        (error: CodedError) => ({ value: isOutage(error) ? this.#state.value : undefined, error }),
       );
       if (this.#isEnded) return;
       this.#onChange(this.#state);
-      if (!this.#state.error?.isTransient) continue;
+      if (!isOutage(this.#state.error)) continue;
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       this.#isStale = true;
     }

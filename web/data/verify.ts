@@ -1,6 +1,5 @@
-import type { VerifiedBalance, VerifyRequest } from '../light-client/worker.ts';
-import { fetchApi } from './api.ts';
-import { ApiError } from './query.ts';
+import type { TrustedProof, Verification, VerifyRequest } from '../light-client/worker.ts';
+import { NODE_URL } from './api.ts';
 
 /** File name of the light client bundle, next to this one. The build defines it. */
 declare const LIGHT_CLIENT: string;
@@ -20,50 +19,30 @@ export function loadTrustedHeader(networkId: string): TrustedHeader | null {
   return text === null ? null : (JSON.parse(text) as TrustedHeader);
 }
 
-export function clearTrustedHeader(networkId: string): void {
-  localStorage.removeItem(keyOf(networkId));
-}
-
-export interface ProofDocument {
-  readonly network_id: string;
-  readonly height: number;
-  readonly block_hash: string;
-}
-
-export function fetchProof(address: string): Promise<ProofDocument> {
-  return fetchApi<ProofDocument>('v1/proof/account', { address });
-}
-
 /**
- * Verifies a proof in a worker. Its header becomes the root of trust for the next proof.
- * @param blockHash trusted hash of the proof's block; empty to use the last verified header, or genesis
- * @throws ApiError with the code of the light client
+ * Verifies a balance in a worker. The verified header becomes the root of trust for the next one.
+ * @param trusted an earlier proof, and the hash of its block from another source. Without it, a new proof is verified
+ * against the last verified header, or genesis
  */
-export async function verify(address: string, proof: ProofDocument, blockHash: string): Promise<VerifiedBalance> {
-  const known = loadTrustedHeader(proof.network_id);
-  const trust = await (async (): Promise<VerifyRequest['trust']> => {
-    if (blockHash !== '') return { kind: 'block', hash: blockHash };
-    if (known !== null) return { kind: 'header', header: known.header };
-    return { kind: 'genesis', genesis: await (await fetch('v1/genesis')).text() };
-  })();
-  const proven = await answerOf({ url: new URL('.', document.baseURI).href, proof, address, trust });
-  const sinceMs = known !== null && blockHash === '' ? known.since_ms : Date.now();
-  const trusted: TrustedHeader = { header: proven.header, height: proof.height, since_ms: sinceMs };
-  localStorage.setItem(keyOf(proof.network_id), JSON.stringify(trusted));
-  return proven;
+export async function verify(networkId: string, address: string, trusted?: TrustedProof): Promise<Verification> {
+  const known = trusted === undefined ? loadTrustedHeader(networkId) : null;
+  const result = await runWorker({ url: NODE_URL, address, trusted, header: known?.header });
+  if ('error' in result) return result;
+  const latest: TrustedHeader = {
+    header: result.header,
+    height: result.proof.height,
+    since_ms: known?.since_ms ?? Date.now(),
+  };
+  localStorage.setItem(keyOf(networkId), JSON.stringify(latest));
+  return result;
 }
 
-function answerOf(question: VerifyRequest): Promise<VerifiedBalance> {
-  return new Promise<VerifiedBalance>((resolve, reject) => {
-    const worker = new Worker(new URL(LIGHT_CLIENT, import.meta.url), { type: 'module' });
-    const end = (settle: () => void): void => {
-      worker.terminate();
-      settle();
-    };
-    worker.onmessage = ({ data }: MessageEvent<VerifiedBalance | { code: string; message: string }>) =>
-      end(() => ('code' in data ? reject(new ApiError(data.code, data.message, false)) : resolve(data)));
-    worker.onerror = () =>
-      end(() => reject(new ApiError('LIGHT_CLIENT_FAILED', 'The light client did not load.', false)));
-    worker.postMessage(question);
-  });
+async function runWorker(request: VerifyRequest): Promise<Verification> {
+  const worker = new Worker(new URL(LIGHT_CLIENT, import.meta.url), { type: 'module' });
+  const error = { code: 'LIGHT_CLIENT_FAILED', message: 'The light client did not load. Reload the page.' };
+  return new Promise<Verification>((resolve) => {
+    worker.onmessage = ({ data }: MessageEvent<Verification>) => resolve(data);
+    worker.onerror = () => resolve({ error });
+    worker.postMessage(request);
+  }).finally(() => worker.terminate());
 }

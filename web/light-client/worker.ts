@@ -1,5 +1,8 @@
 import { setEnvironmentData } from 'node:worker_threads';
 import { Connection } from '../../actors/pocket/api/client/connection.ts';
+import { getGenesis } from '../../actors/pocket/api/routes/node.ts';
+import { proveAccount } from '../../actors/pocket/api/routes/proofs.ts';
+import type { ResponseOf } from '../../actors/pocket/api/routes/route.ts';
 import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { verifyBalance } from '../../sdk/client/verified-balance.ts';
@@ -23,21 +26,34 @@ import { bestBuild, sharedAs, vectorBuild } from '../../wasm/kernel.ts';
 /** Maps the kernels' build names to their file names next to this worker. */
 declare const KERNELS: Readonly<Record<string, string>>;
 
-export interface VerifyRequest {
-  /** The node that serves the changes of the validator set. */
-  readonly url: string;
-  /** The response of /v1/proof/account. */
-  readonly proof: unknown;
-  /** Hex address that the proof must be about. */
-  readonly address: string;
-  readonly trust:
-    | { readonly kind: 'genesis'; readonly genesis: string }
-    /** Canonical bytes, hex. */
-    | { readonly kind: 'header'; readonly header: string }
-    | { readonly kind: 'block'; readonly hash: string };
+type ProofDocument = ResponseOf<typeof proveAccount>;
+
+export interface TrustedProof {
+  readonly proof: ProofDocument;
+  /** The hash of its block, from a source other than the node. */
+  readonly blockHash: string;
 }
 
+export interface VerifyRequest {
+  /** The node that supplies the proof, the changes of the validator set and the genesis file. */
+  readonly url: string;
+  /** Hex address that the proof must be about. */
+  readonly address: string;
+  readonly trusted: TrustedProof | undefined;
+  /** The last verified header as canonical bytes, hex. Without it and `trusted`, the genesis validators are trusted. */
+  readonly header: string | undefined;
+}
+
+export interface FailedVerification {
+  /** Missing if the node sent none. */
+  readonly proof?: ProofDocument | undefined;
+  readonly error: { readonly code: string; readonly message: string };
+}
+
+export type Verification = VerifiedBalance | FailedVerification;
+
 export interface VerifiedBalance {
+  readonly proof: ProofDocument;
   /** uPOKT. */
   readonly amount: string;
   /** Canonical bytes of the newly trusted header, hex. */
@@ -49,20 +65,26 @@ export interface VerifiedBalance {
   readonly validators: number;
 }
 
-addEventListener('message', ({ data }: MessageEvent<VerifyRequest>) => {
-  answer(data).then(postMessage, (error: unknown) => {
+addEventListener('message', async ({ data: request }: MessageEvent<VerifyRequest>) => {
+  const node = new Connection(request.url);
+  let proof = request.trusted?.proof;
+  try {
+    proof ??= await node.call(proveAccount, { address: request.address });
+    postMessage(await verify(node, proof, request));
+  } catch (error) {
     const { code, message } = toErrorRecord(error);
-    postMessage({ code, message });
-  });
+    postMessage({ proof, error: { code, message } } satisfies FailedVerification);
+  }
 });
 
-async function answer({ url, proof: document, address, trust }: VerifyRequest): Promise<VerifiedBalance> {
+async function verify(node: Connection, document: ProofDocument, request: VerifyRequest): Promise<VerifiedBalance> {
   const builds = new Set([bestBuild(), vectorBuild()]);
   await Promise.all([...builds].flatMap((build) => [`ed25519.${build}.wasm`, `trie.${build}.wasm`]).map(loadKernel));
   const proof = parseStateProof(document);
-  const { amount } = await verifyBalance(new Connection(url), proof, address, trustOf(trust));
+  const { amount } = await verifyBalance(node, proof, request.address, await loadTrust(node, request));
   const { stateHash, stateTreeHashes } = decodeHeader(proof.header);
   return {
+    proof: document,
     amount: String(amount),
     header: toHex(proof.header),
     state_hash: toHex(stateHash),
@@ -72,15 +94,10 @@ async function answer({ url, proof: document, address, trust }: VerifyRequest): 
   };
 }
 
-function trustOf(trust: VerifyRequest['trust']): Trust {
-  switch (trust.kind) {
-    case 'genesis':
-      return trustGenesis(parseGenesis(trust.genesis));
-    case 'header':
-      return { kind: 'header', trusted: trustHeader(decodeHeader(fromHex(trust.header))) };
-    case 'block':
-      return { kind: 'block', hash: fromHex(trust.hash) };
-  }
+async function loadTrust(node: Connection, { trusted, header }: VerifyRequest): Promise<Trust> {
+  if (trusted !== undefined) return { kind: 'block', hash: fromHex(trusted.blockHash) };
+  if (header !== undefined) return { kind: 'header', trusted: trustHeader(decodeHeader(fromHex(header))) };
+  return trustGenesis(parseGenesis(await node.get(getGenesis.path)));
 }
 
 /** Puts a kernel into the environment data, where the threads of a node also look for it. */

@@ -1,10 +1,13 @@
+import { listBalances } from '../../actors/pocket/api/routes/accounts.ts';
+import { listAccountTxs } from '../../actors/pocket/api/routes/transactions.ts';
+import type { BalanceChange } from '../../actors/pocket/api/routes/accounts.ts';
 import { Bech32Address } from '../components/address-forms.tsx';
 import { GroupAccount, isGroup } from '../components/group.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
 import { Pager } from '../components/pager.tsx';
 import { Proof } from '../components/proof.tsx';
 import { Properties } from '../components/properties.tsx';
-import { type MaybePruned, PrunedNote } from '../components/pruned-note.tsx';
+import { PrunedNote } from '../components/pruned-note.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Claims } from '../components/relays/claims.tsx';
 import { OpenReports, ReportCards } from '../components/relays/reports.tsx';
@@ -13,9 +16,9 @@ import { StakingStatus } from '../components/staking-status.tsx';
 import { Title } from '../components/title.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, Amount, ChainText, Height, Hex } from '../components/values.tsx';
+import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
 import { useQuery } from '../data/api.ts';
-import type { Actor, Balance, Transaction } from '../data/api-types.ts';
-import { refreshCount } from '../data/live.ts';
+import { networkId, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { formatNumber, formatPokt, UNKNOWN } from '../text/format.ts';
 
@@ -23,18 +26,9 @@ const PER_PAGE = 25;
 /** The number of balances shown next to the transactions. The full history has its own view. */
 const PREVIEW_ROWS = 10;
 
-interface BalancesAnswer extends MaybePruned {
-  readonly balances: readonly Balance[];
-  readonly total_pages: number;
-}
-
 /** An account's balance, roles and history. */
 export function Account({ id: address, page }: Route) {
-  const history = useQuery<BalancesAnswer>(
-    'v1/query/balances',
-    { address, per_page: PREVIEW_ROWS },
-    refreshCount.value,
-  );
+  const history = useQuery(listBalances, { address, per_page: PREVIEW_ROWS }, refreshCount.value);
   return (
     <>
       <Title>Account</Title>
@@ -48,11 +42,11 @@ export function Account({ id: address, page }: Route) {
             <p class="huge">
               <Amount value={balances[0]?.amount ?? '0'} />
             </p>
-            <Proof address={address} />
+            {networkId.value !== null && <Proof networkId={networkId.value} address={address} />}
             <Vouchers address={address} />
             {isGroup(address) && <GroupAccount address={address} />}
-            {ROLES.map(([route, name]) => (
-              <Role key={route} route={route} name={name} address={address} />
+            {ROLES.map(([type, name]) => (
+              <Role key={type} type={type} name={name} address={address} />
             ))}
             <History address={address} page={page} />
             <section>
@@ -70,7 +64,7 @@ export function Account({ id: address, page }: Route) {
 }
 
 export function Balances({ id: address, page }: Route) {
-  const query = useQuery<BalancesAnswer>('v1/query/balances', { address, page, per_page: PER_PAGE });
+  const query = useQuery(listBalances, { address, page, per_page: PER_PAGE });
   return (
     <>
       <Title>Balance history</Title>
@@ -91,7 +85,7 @@ export function Balances({ id: address, page }: Route) {
 }
 
 /** @param isEnd true if the last row is the account's first balance; otherwise the change in that row is unknown */
-function BalanceTable({ balances, isEnd }: { balances: readonly Balance[]; isEnd: boolean }) {
+function BalanceTable({ balances, isEnd }: { balances: readonly BalanceChange[]; isEnd: boolean }) {
   if (balances.length === 0) return <Empty>This account has never held funds.</Empty>;
   return (
     <div class="scroll">
@@ -129,17 +123,8 @@ function Change({ from, to }: { from: string | null; to: string }) {
   return change > 0n ? <span class="received">+{formatPokt(change)}</span> : formatPokt(change);
 }
 
-interface AccountTxsAnswer extends MaybePruned {
-  readonly txs: readonly Transaction[];
-  readonly total_pages: number;
-}
-
 function History({ address, page }: { address: string; page: number }) {
-  const query = useQuery<AccountTxsAnswer>(
-    'v1/query/account_txs',
-    { address, page, per_page: PER_PAGE },
-    page === 1 ? refreshCount.value : 0,
-  );
+  const query = useQuery(listAccountTxs, { address, page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
   return (
     <section>
       <h2>Transactions</h2>
@@ -156,17 +141,16 @@ function History({ address, page }: { address: string; page: number }) {
   );
 }
 
-/** Staking roles, by route name. */
 const ROLES = [
   ['validator', 'Validator'],
-  ['app', 'Application'],
+  ['application', 'Application'],
   ['servicer', 'Servicer'],
   ['gateway', 'Gateway'],
   ['fisherman', 'Fisherman'],
 ] as const;
 
-function Role({ route, name, address }: { route: string; name: string; address: string }) {
-  const { value: actor } = useQuery<Actor>(`v1/query/${route}`, { address }, refreshCount.value);
+function Role({ type, name, address }: { type: ActorTypeName; name: string; address: string }) {
+  const { value: actor } = useQuery(ACTOR_ROUTES[type].get, { address }, refreshCount.value);
   if (actor === undefined) return null;
   const { chains, gateways = [], geo_zone, revenue_shares = [] } = actor;
   return (
@@ -182,7 +166,7 @@ function Role({ route, name, address }: { route: string; name: string; address: 
           ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],
           ['Output address', <Address key="output" value={actor.output_addr} isWhole />],
           ['Public key', <Hex key="key" value={actor.public_key} what="public key" isWhole />],
-          ...(route === 'validator' ? [['Consecutive missed blocks', formatNumber(actor.missed_blocks)] as const] : []),
+          ...(type === 'validator' ? [['Consecutive missed blocks', formatNumber(actor.missed_blocks)] as const] : []),
           ...(gateways.length > 0
             ? [['Gateways', gateways.map((one) => <Address key={one} value={one} />)] as const]
             : []),
@@ -198,20 +182,20 @@ function Role({ route, name, address }: { route: string; name: string; address: 
           ),
         ]}
       />
-      {route === 'app' && chains.map((chain) => <Session key={chain} application={address} chain={chain} />)}
-      {(route === 'app' || route === 'servicer') && (
+      {type === 'application' && chains.map((chain) => <Session key={chain} application={address} chain={chain} />)}
+      {(type === 'application' || type === 'servicer') && (
         <>
           <h3>Relay claims</h3>
-          <Claims parties={route === 'app' ? { application: address } : { servicer: address }} />
+          <Claims parties={type === 'application' ? { application: address } : { servicer: address }} />
         </>
       )}
-      {route === 'servicer' && (
+      {type === 'servicer' && (
         <>
           <h3>Report cards</h3>
           <ReportCards servicer={address} />
         </>
       )}
-      {route === 'fisherman' && (
+      {type === 'fisherman' && (
         <>
           <h3>Open reports</h3>
           <OpenReports fisherman={address} />

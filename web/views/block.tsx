@@ -1,4 +1,8 @@
-import type { BlocksResponse } from '../components/block-table.tsx';
+import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
+import { getBlock } from '../../actors/pocket/api/routes/blocks.ts';
+import { listBlockTxs } from '../../actors/pocket/api/routes/transactions.ts';
+import type { Block as CommittedBlock } from '../../actors/pocket/api/routes/blocks.ts';
+import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
 import { Pager } from '../components/pager.tsx';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/query-result.tsx';
@@ -6,7 +10,6 @@ import { Title } from '../components/title.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, ChainText, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import type { Block as BlockAnswer, BlockSummary, Transaction } from '../data/api-types.ts';
 import { blocks } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { formatCount, formatNumber } from '../text/format.ts';
@@ -18,21 +21,20 @@ export function Block({ id, page }: Route) {
   const requested = Number(id);
   const isFirst = requested === 0;
   // The API reads height 0 as the latest block. The first block, genesis unless the node started from a snapshot, is found by hash.
-  const first = useQuery<BlocksResponse>('v1/query/blocks', { per_page: 1, sort: 'asc' });
+  const first = useQuery(listBlocks, { per_page: 1, sort: 'asc' });
   // Reloads until the next block, which makes the signers final, is committed.
   const progress = Math.min(blocks.value[0]?.height ?? 0, requested + 1);
   const hash = first.value?.blocks[0]?.hash;
-  const isKnown = !isFirst || hash !== undefined;
-  const query = useQuery<BlockAnswer>(
-    isKnown ? 'v1/query/block' : null,
-    isFirst ? { hash } : { height: requested },
+  const query = useQuery(
+    getBlock,
+    isFirst ? (hash === undefined ? null : { hash }) : { height: requested },
     Math.max(requested - 1, Math.min(progress, requested)),
   );
   const height = query.value?.block.block_header.height ?? requested;
   const position = height - (first.value?.blocks[0]?.height ?? Number.POSITIVE_INFINITY) + 1;
-  const listed = useQuery<BlocksResponse>(
-    query.value && position > 0 ? 'v1/query/blocks' : null,
-    { page: position, per_page: 1, sort: 'asc' },
+  const listed = useQuery(
+    listBlocks,
+    query.value && position > 0 ? { page: position, per_page: 1, sort: 'asc' } : null,
     progress,
   );
   return (
@@ -56,7 +58,7 @@ function BlockProperties({
   block: { block, commit_cert },
   summary,
 }: {
-  block: BlockAnswer;
+  block: CommittedBlock;
   summary: BlockSummary | undefined;
 }) {
   const header = block.block_header;
@@ -126,13 +128,8 @@ function Validators({ summary, addresses }: { summary: string; addresses: readon
   );
 }
 
-interface BlockTxsAnswer {
-  readonly transactions: readonly Transaction[];
-  readonly total_pages: number;
-}
-
 function Contents({ height, page }: { height: number; page: number }) {
-  const query = useQuery<BlockTxsAnswer>('v1/query/block_txs', { height, page, per_page: PER_PAGE, sort: 'asc' });
+  const query = useQuery(listBlockTxs, { height, page, per_page: PER_PAGE, sort: 'asc' });
   return (
     <section>
       <h2>Transactions</h2>

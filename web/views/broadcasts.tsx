@@ -1,19 +1,20 @@
+import type { TreeBroadcast } from '../../actors/pocket/api/routes/diagnostics.ts';
+import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
 import { BroadcastTree } from '../components/broadcast-tree.tsx';
 import { Legend } from '../components/legend.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Height, Time } from '../components/values.tsx';
+import { isRepair, listTreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
 import { useQuery } from '../data/api.ts';
-import type { Broadcast, BroadcastsAnswer } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { formatBytes, formatCount, formatDuration, formatNumber, shortenHex, UNKNOWN } from '../text/format.ts';
 
 /** How large consensus messages reached this node. Without an id, the view follows the latest one. */
 export function Broadcasts({ id }: Route) {
-  const path = `v1/node/broadcasts${id === '' ? '' : `?id=${encodeURIComponent(id)}`}`;
-  const query = useQuery<BroadcastsAnswer>(path, undefined, refreshCount.value);
+  const query = useQuery(listTreeBroadcasts, { id: id || undefined }, refreshCount.value);
   return (
     <>
       <section>
@@ -39,7 +40,7 @@ export function Broadcasts({ id }: Route) {
   );
 }
 
-function Direct({ mode }: Pick<BroadcastsAnswer, 'mode'>) {
+function Direct({ mode }: Pick<TreeBroadcasts, 'mode'>) {
   if (mode === 'always') {
     return <Empty>No tree broadcast has reached this node since p2p started. Only validators take part.</Empty>;
   }
@@ -57,7 +58,7 @@ function Direct({ mode }: Pick<BroadcastsAnswer, 'mode'>) {
   );
 }
 
-function Chosen({ address, broadcasts, tree, isLatest }: BroadcastsAnswer & { isLatest: boolean }) {
+function Chosen({ address, broadcasts, tree, isLatest }: TreeBroadcasts & { isLatest: boolean }) {
   const broadcast = broadcasts.findLast(({ id }) => id === tree?.id);
   const latest = <a href={toHref('broadcasts')}>Follow the latest</a>;
   if (tree === null || broadcast === undefined) return <Empty>This message is no longer listed. {latest}.</Empty>;
@@ -106,17 +107,13 @@ const LEGEND = [
   ['key repair', 'repair'],
 ] as const;
 
-function isRepair({ source }: Broadcast): boolean {
-  return source === 'neighbour' || source === 'author';
-}
-
-function Delivery(broadcast: Broadcast) {
+function Delivery(broadcast: TreeBroadcast) {
   if (isRepair(broadcast)) return <span class="tag warn">repair by {broadcast.source}</span>;
   if (broadcast.source === null) return <span class="tag down">not received</span>;
   return <>{broadcast.source === 'self' ? 'sent by this node' : 'from the parent'}</>;
 }
 
-function Recent({ broadcasts, chosen }: { broadcasts: readonly Broadcast[]; chosen: string | undefined }) {
+function Recent({ broadcasts, chosen }: { broadcasts: readonly TreeBroadcast[]; chosen: string | undefined }) {
   return (
     <section>
       <header class="title">

@@ -1,3 +1,4 @@
+import { getCrash } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { CrashReport } from '../../runtime/supervision/crash-report.ts';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/query-result.tsx';
@@ -9,13 +10,13 @@ import { formatBytes, formatDecimal, formatDuration, formatNumber, formatTime } 
 
 /** A crash report: the cause, the stack trace and the actor's last messages. */
 export function Crash({ id }: Route) {
-  const query = useQuery<CrashReport>(`v1/node/crashes/${encodeURIComponent(id)}`);
+  const query = useQuery(getCrash, { name: id });
   const { value: report } = query;
   return (
     <>
       <Title>{report ? `${report.actor} crashed: ${report.reason.code}` : 'Crash report'}</Title>
       <QueryResult query={query} what="crash report">
-        {(report) => <Report report={report} />}
+        {(report) => <Report report={report as unknown as CrashReport} />}
       </QueryResult>
     </>
   );

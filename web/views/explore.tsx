@@ -1,11 +1,12 @@
-import { type BlocksResponse, BlockTable } from '../components/block-table.tsx';
+import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
+import { listTxs } from '../../actors/pocket/api/routes/transactions.ts';
+import { BlockTable } from '../components/block-table.tsx';
 import { Pager } from '../components/pager.tsx';
-import { type MaybePruned, PrunedNote } from '../components/pruned-note.tsx';
+import { PrunedNote } from '../components/pruned-note.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { useQuery } from '../data/api.ts';
-import type { Transaction } from '../data/api-types.ts';
 import { blocks, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
 
@@ -14,14 +15,9 @@ const PREVIEW_ROWS = 8;
 /** Rows per page. */
 const PER_PAGE = 25;
 
-interface TxsAnswer extends MaybePruned {
-  readonly txs: readonly Transaction[];
-  readonly total_pages: number;
-}
-
 /** The explorer's overview of recent activity. */
 export function Explore() {
-  const latest = useQuery<TxsAnswer>('v1/query/txs', { per_page: PREVIEW_ROWS }, refreshCount.value);
+  const latest = useQuery(listTxs, { per_page: PREVIEW_ROWS }, refreshCount.value);
   return (
     <>
       <Title isHidden>Explore</Title>
@@ -47,11 +43,7 @@ export function Explore() {
 
 export function Blocks({ page }: Route) {
   // New blocks appear only on the first page.
-  const query = useQuery<BlocksResponse>(
-    'v1/query/blocks',
-    { page, per_page: PER_PAGE },
-    page === 1 ? refreshCount.value : 0,
-  );
+  const query = useQuery(listBlocks, { page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
   return (
     <>
       <Title>Blocks</Title>
@@ -69,7 +61,7 @@ export function Blocks({ page }: Route) {
 }
 
 export function LatestTransactions({ page }: Route) {
-  const query = useQuery<TxsAnswer>('v1/query/txs', { page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
+  const query = useQuery(listTxs, { page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
   return (
     <>
       <Title>Transactions</Title>

@@ -1,23 +1,24 @@
+import { getBlock } from '../../actors/pocket/api/routes/blocks.ts';
+import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { useEffect } from 'preact/hooks';
 import { Failure, Loading } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Hex } from '../components/values.tsx';
+import { isOutage } from '../../actors/pocket/api/client/errors.ts';
+import { CodedError } from '../../runtime/errors.ts';
 import { useQuery } from '../data/api.ts';
-import type { Block, Transaction } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
-import { ApiError } from '../data/query.ts';
 import { type Route, toHref } from '../data/route.ts';
 
-const NOT_FOUND = new ApiError(
+const NOT_FOUND = new CodedError(
   'HASH_UNKNOWN',
   'No committed transaction or block has this hash. This page opens it if it is committed later.',
-  false,
 );
 
 /** Redirects to the transaction or block with this hash. Searches again after every block. */
 export function Find({ id: hash }: Route) {
-  const transaction = useQuery<Transaction>('v1/query/tx', { hash }, refreshCount.value);
-  const block = useQuery<Block>('v1/query/block', { hash }, refreshCount.value);
+  const transaction = useQuery(getTx, { hash }, refreshCount.value);
+  const block = useQuery(getBlock, { hash }, refreshCount.value);
   const target = transaction.value
     ? toHref('transaction', hash)
     : block.value && toHref('block', block.value.block.block_header.height);
@@ -34,7 +35,7 @@ export function Find({ id: hash }: Route) {
       {errors.includes(undefined) ? (
         <Loading what="search results" />
       ) : (
-        <Failure error={errors.find((error) => error?.isTransient) ?? NOT_FOUND} />
+        <Failure error={errors.find(isOutage) ?? NOT_FOUND} />
       )}
     </>
   );

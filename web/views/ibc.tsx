@@ -1,9 +1,10 @@
+import { getIbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
+import type { IbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import type { IbcSummary } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import { formatDateTime, formatNsTime, formatNumber, UNKNOWN } from '../text/format.ts';
 
@@ -78,7 +79,7 @@ const DENOMS: Columns<'denoms'> = [
 
 /** The links to other chains, and the tokens that are on their way or have crossed. */
 export function Ibc() {
-  const query = useQuery<IbcSummary>('v1/ibc/summary', { limit: PER_PAGE }, refreshCount.value);
+  const query = useQuery(getIbcSummary, { limit: PER_PAGE }, refreshCount.value);
   return (
     <>
       <Title>IBC</Title>

@@ -1,3 +1,5 @@
+import { listValidators } from '../../actors/pocket/api/routes/actors.ts';
+import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { BlockBars } from '../components/block-bars.tsx';
 import { Chart } from '../components/chart.tsx';
 import { Legend } from '../components/legend.tsx';
@@ -5,7 +7,6 @@ import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Amount, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import type { Actor } from '../data/api-types.ts';
 import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';
 import { blocks, connection, nowMs, refreshCount, samples } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
@@ -76,7 +77,7 @@ function Figures() {
 function Tile({ name, select, text }: Figure) {
   const points = toPoints(samples.value, select);
   const latest = points.at(-1);
-  const value = connection.value.state === 'open' ? (latest?.value ?? null) : null;
+  const value = connection.value === 'open' ? (latest?.value ?? null) : null;
   return (
     <div class="tile">
       <h2>{name}</h2>
@@ -84,11 +85,6 @@ function Tile({ name, select, text }: Figure) {
       <Chart points={points} spanMs={SPAN_MS} nowMs={latest?.atMs ?? nowMs.value} text={text} label={name} />
     </div>
   );
-}
-
-interface ValidatorsAnswer {
-  readonly validators: readonly Actor[];
-  readonly total_validators: number;
 }
 
 const LEGEND = [
@@ -99,7 +95,7 @@ const LEGEND = [
 ] as const;
 
 function Validators() {
-  const query = useQuery<ValidatorsAnswer>('v1/query/validators', { per_page: SHOWN, sort: 'asc' }, refreshCount.value);
+  const query = useQuery(listValidators, { per_page: SHOWN, sort: 'asc' }, refreshCount.value);
   const recent = [...blocks.value].reverse();
   return (
     <section>
@@ -138,7 +134,7 @@ function Validators() {
   );
 }
 
-function ValidatorRow({ validator, recent }: { validator: Actor; recent: typeof blocks.value }) {
+function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: typeof blocks.value }) {
   const participation = recent.map((block) => getParticipation(validator.address, block));
   const proposed = recent.filter(({ proposer }) => proposer === validator.address).length;
   const signed = getSignedShare(validator.address, recent);

@@ -1,8 +1,10 @@
+import { listCrashes } from '../../actors/pocket/api/routes/diagnostics.ts';
+import type { ActorStats } from '../../actors/pocket/api/routes/diagnostics.ts';
+import type { NodeEvent } from '../../actors/pocket/api/routes/events.ts';
 import { Empty, Loading, QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import type { ActorStats, NodeEvent } from '../data/api-types.ts';
 import { node, nowMs, outages, samples } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import { SPAN_MS, toPoints } from '../data/samples.ts';
@@ -191,16 +193,6 @@ function Timeline({ name, now }: { name: string; now: number }) {
   );
 }
 
-interface CrashesAnswer {
-  readonly crashes: readonly {
-    readonly name: string;
-    readonly actor: string;
-    readonly time: string;
-    readonly code: string;
-    readonly message: string;
-  }[];
-}
-
 /** Reports shown here. Older ones are in the node's home directory. */
 const REPORTS = 20;
 
@@ -208,11 +200,7 @@ function Crashes({ event }: { event: NodeEvent | null }) {
   const hasRecentCrash = event?.actors.some(
     ({ last_death: crash }) => crash !== null && event.time_ms - Date.parse(crash.time) < REPORT_DELAY_MS,
   );
-  const query = useQuery<CrashesAnswer>(
-    'v1/node/crashes',
-    undefined,
-    hasRecentCrash ? event?.time_ms : restartsOf(event),
-  );
+  const query = useQuery(listCrashes, undefined, hasRecentCrash ? event?.time_ms : restartsOf(event));
   return (
     <section>
       <header class="title">

@@ -1,3 +1,5 @@
+import { getGovernance } from '../../actors/pocket/api/routes/governance.ts';
+import type { Governance } from '../../actors/pocket/api/routes/governance.ts';
 import { useEffect, useRef } from 'preact/hooks';
 import { Copy } from '../components/copy.tsx';
 import { Properties } from '../components/properties.tsx';
@@ -5,14 +7,13 @@ import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import type { Governance } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { formatNumber } from '../text/format.ts';
 
 /** @param id the name of the parameter to scroll to */
 export function Parameters({ id }: Route) {
-  const query = useQuery<Governance>('v1/query/governance', {}, refreshCount.value);
+  const query = useQuery(getGovernance, {}, refreshCount.value);
   return (
     <>
       <Title>Parameters</Title>

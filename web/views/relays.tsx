@@ -1,3 +1,6 @@
+import { getRelayStatus } from '../../actors/pocket/api/routes/relay-status.ts';
+import { listApplications } from '../../actors/pocket/api/routes/actors.ts';
+import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Claims } from '../components/relays/claims.tsx';
 import { Gateway, Servicer } from '../components/relays/relay-roles.tsx';
@@ -5,7 +8,6 @@ import { Session } from '../components/relays/session.tsx';
 import { Title } from '../components/title.tsx';
 import { Address } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import type { Actor, RelayStatus } from '../data/api-types.ts';
 import { nowMs } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 
@@ -16,8 +18,8 @@ const REFRESH_MS = 3_000;
 
 /** This node's servicer and gateway, and the network's claims and sessions. */
 export function Relays({ page }: Route) {
-  const roles = useQuery<RelayStatus>('v1/node/relays', undefined, Math.floor(nowMs.value / REFRESH_MS));
-  const applications = useQuery<{ apps: readonly Actor[] }>('v1/query/apps', { per_page: SESSIONS });
+  const roles = useQuery(getRelayStatus, undefined, Math.floor(nowMs.value / REFRESH_MS));
+  const applications = useQuery(listApplications, { per_page: SESSIONS });
   return (
     <>
       <Title>Relays</Title>
@@ -44,7 +46,7 @@ export function Relays({ page }: Route) {
   );
 }
 
-function Sessions({ apps }: { apps: readonly Actor[] }) {
+function Sessions({ apps }: { apps: readonly StakedActor[] }) {
   if (apps.length === 0) return <Empty>No applications are staked.</Empty>;
   return (
     <div class="sessions">

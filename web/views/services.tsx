@@ -1,23 +1,19 @@
+import { listServices } from '../../actors/pocket/api/routes/services.ts';
+import type { ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
 import { Pager } from '../components/pager.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, ChainText } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import type { Service } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { formatNumber, formatShare } from '../text/format.ts';
 
 const PER_PAGE = 50;
 
-interface ServicesAnswer {
-  readonly services: readonly Service[];
-  readonly total_pages: number;
-}
-
 /** The services, with their prices and difficulty. */
 export function Services({ page }: Route) {
-  const query = useQuery<ServicesAnswer>('v1/query/services', { page, per_page: PER_PAGE }, refreshCount.value);
+  const query = useQuery(listServices, { page, per_page: PER_PAGE }, refreshCount.value);
   return (
     <>
       <Title>Services</Title>
@@ -33,7 +29,7 @@ export function Services({ page }: Route) {
   );
 }
 
-function ServiceTable({ services }: { services: readonly Service[] }) {
+function ServiceTable({ services }: { services: readonly ServiceJson[] }) {
   if (services.length === 0) return <Empty>No services have been added, and no relays were paid for recently.</Empty>;
   return (
     <div class="scroll">

@@ -1,41 +1,38 @@
+import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
+import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { Pager } from '../components/pager.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { StakingStatus } from '../components/staking-status.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Amount, ChainText } from '../components/values.tsx';
+import { ACTOR_ROUTES, type ActorTypeName, actorsOn } from '../../actors/pocket/api/routes/actors.ts';
 import { useQuery } from '../data/api.ts';
-import type { Actor } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 
 const PER_PAGE = 50;
 
-/** Lists of staked actors, by route name. */
-const KINDS: Readonly<Record<string, string>> = {
-  validators: 'Validators',
-  apps: 'Applications',
-  servicers: 'Servicers',
-  gateways: 'Gateways',
-  fishermen: 'Fishermen',
+/** The lists of staked actors, by the ID in their route. */
+const LISTS: Readonly<Record<string, readonly [type: ActorTypeName, title: string]>> = {
+  validators: ['validator', 'Validators'],
+  apps: ['application', 'Applications'],
+  servicers: ['servicer', 'Servicers'],
+  gateways: ['gateway', 'Gateways'],
+  fishermen: ['fisherman', 'Fishermen'],
 };
 
-type ActorsAnswer = Readonly<Record<string, readonly Actor[] | number>> & { readonly total_pages: number };
-
 export function Staked({ id, page }: Route) {
-  const kind = Object.hasOwn(KINDS, id) ? id : 'validators';
-  const query = useQuery<ActorsAnswer>(
-    `v1/query/${kind}`,
-    { page, per_page: PER_PAGE, sort: 'asc' },
-    refreshCount.value,
-  );
+  const list = Object.hasOwn(LISTS, id) ? id : 'validators';
+  const [type, title] = LISTS[list]!;
+  const query = useQuery(ACTOR_ROUTES[type].list, { page, per_page: PER_PAGE, sort: 'asc' }, refreshCount.value);
   return (
     <>
-      <Title>{KINDS[kind]!}</Title>
-      <QueryResult query={query} what={kind}>
+      <Title>{title}</Title>
+      <QueryResult query={query} what={title.toLowerCase()}>
         {(found) => (
           <>
-            <ActorTable actors={found[kind] as readonly Actor[]} />
-            <Pager view="staked" id={kind} page={page} pages={found.total_pages} />
+            <ActorTable actors={actorsOn(type, found)} />
+            <Pager view="staked" id={list} page={page} pages={found.total_pages} />
           </>
         )}
       </QueryResult>
@@ -43,7 +40,7 @@ export function Staked({ id, page }: Route) {
   );
 }
 
-function ActorTable({ actors }: { actors: readonly Actor[] }) {
+function ActorTable({ actors }: { actors: readonly StakedActor[] }) {
   if (actors.length === 0) return <Empty>None are staked.</Empty>;
   return (
     <div class="scroll">
@@ -83,13 +80,8 @@ function ActorTable({ actors }: { actors: readonly Actor[] }) {
   );
 }
 
-interface SupplyAnswer {
-  readonly pools: readonly { readonly address: string; readonly name: string; readonly amount: string }[];
-  readonly accounts: { readonly amount: string };
-}
-
 export function Supply() {
-  const query = useQuery<SupplyAnswer>('v1/query/supply', {});
+  const query = useQuery(getSupply, {});
   return (
     <>
       <Title>Supply</Title>

@@ -1,3 +1,5 @@
+import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
+import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { Field } from '../components/field.tsx';
 import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
 import { Properties } from '../components/properties.tsx';
@@ -6,7 +8,6 @@ import { Title } from '../components/title.tsx';
 import { Result } from '../components/transactions.tsx';
 import { Amount, ChainText, Height, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import type { Transaction as TransactionAnswer } from '../data/api-types.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 import { formatNumber } from '../text/format.ts';
@@ -14,7 +15,7 @@ import { fieldName, messageName } from '../text/message.ts';
 
 export function Transaction({ id }: Route) {
   // Reloads with every block, so a pending transaction appears once it is committed.
-  const query = useQuery<TransactionAnswer>('v1/query/tx', { hash: id }, refreshCount.value);
+  const query = useQuery(getTx, { hash: id }, refreshCount.value);
   return (
     <>
       <header class="title">
@@ -28,7 +29,7 @@ export function Transaction({ id }: Route) {
   );
 }
 
-function Contents({ transaction }: { transaction: TransactionAnswer }) {
+function Contents({ transaction }: { transaction: CommittedTx }) {
   const { height, index, timestamp_ms, result_code, error, created, tx } = transaction;
   const { fee, max_fee, memo, message, nonce, signature, valid_until_height } = tx.txMsg;
   const shown = 'voucher' in message ? { ...message, ...message.voucher } : message;

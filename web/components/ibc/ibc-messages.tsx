@@ -1,9 +1,9 @@
-import type { Transaction } from '../../data/api-types.ts';
+import type { TxMessage } from '../../../actors/pocket/api/routes/messages.ts';
 import { formatNumber } from '../../text/format.ts';
 import { Properties } from '../properties.tsx';
 import { ChainText } from '../values.tsx';
 
-type Messages = Extract<Transaction['tx']['txMsg']['message'], { readonly messages: unknown }>['messages'];
+type Messages = Extract<TxMessage, { readonly messages: unknown }>['messages'];
 
 /** The messages that a relayer's transaction carries, in order. Their proofs and headers are left out. */
 export function IbcMessages({ messages }: { messages: Messages }) {

@@ -1,6 +1,6 @@
+import { listTokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
 import { useState } from 'preact/hooks';
 import { useQuery } from '../../data/api.ts';
-import type { TokenBalances } from '../../data/api-types.ts';
 import { refreshCount } from '../../data/live.ts';
 import { Table } from '../table.tsx';
 import { Amount, ChainText, Hex } from '../values.tsx';
@@ -11,7 +11,7 @@ const PER_PAGE = 25;
 export function Vouchers({ address }: { address: string }) {
   const [cursor, setCursor] = useState<string>();
   const request = { address, cursor, limit: PER_PAGE };
-  const { value } = useQuery<TokenBalances>('v1/query/token_balances', request, refreshCount.value);
+  const { value } = useQuery(listTokenBalances, request, refreshCount.value);
   const vouchers = value?.balances.filter(({ denom }) => denom !== 'upokt') ?? [];
   if (vouchers.length === 0 && cursor === undefined) return null;
   return (

@@ -1,5 +1,6 @@
+import { listClaims } from '../../../actors/pocket/api/routes/relays.ts';
+import type { Claim } from '../../../actors/pocket/api/routes/relays.ts';
 import { useQuery } from '../../data/api.ts';
-import type { Claim } from '../../data/api-types.ts';
 import { refreshCount } from '../../data/live.ts';
 import { formatNumber } from '../../text/format.ts';
 import { Pager } from '../pager.tsx';
@@ -7,11 +8,6 @@ import { Empty, QueryResult } from '../query-result.tsx';
 import { Address, Amount, ChainText, Height } from '../values.tsx';
 
 const PER_PAGE = 25;
-
-interface ClaimsAnswer {
-  readonly claims: readonly Claim[];
-  readonly total_pages: number;
-}
 
 interface ClaimsProps {
   /** Filter; all claims if omitted. */
@@ -23,7 +19,7 @@ interface ClaimsProps {
 /** Relay claims that are not settled yet. */
 export function Claims({ parties, page }: ClaimsProps) {
   const request = { ...parties, page: page ?? 1, per_page: PER_PAGE };
-  const query = useQuery<ClaimsAnswer>('v1/query/claims', request, refreshCount.value);
+  const query = useQuery(listClaims, request, refreshCount.value);
   return (
     <QueryResult query={query} what="claims">
       {({ claims, total_pages }) => (

@@ -1,5 +1,8 @@
+import { listReportCards } from '../../../actors/pocket/api/routes/services.ts';
+import { listReports } from '../../../actors/pocket/api/routes/services.ts';
+import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
+import type { ReportCard } from '../../../actors/pocket/api/routes/services.ts';
 import { useQuery } from '../../data/api.ts';
-import type { Report, ReportCard } from '../../data/api-types.ts';
 import { refreshCount } from '../../data/live.ts';
 import { formatNumber, formatShare } from '../../text/format.ts';
 import { Pager } from '../pager.tsx';
@@ -9,18 +12,9 @@ import { Address, ChainText } from '../values.tsx';
 const PER_PAGE = 25;
 const MILLION = 1_000_000;
 
-interface CardsAnswer {
-  readonly report_cards: readonly ReportCard[];
-  readonly total_pages: number;
-}
-
 /** The report cards of one servicer, or of all. Without `page`, only the first page is shown. */
 export function ReportCards({ servicer, page }: { servicer?: string; page?: number }) {
-  const query = useQuery<CardsAnswer>(
-    'v1/query/report_cards',
-    { servicer, page, per_page: PER_PAGE },
-    refreshCount.value,
-  );
+  const query = useQuery(listReportCards, { servicer, page, per_page: PER_PAGE }, refreshCount.value);
   return (
     <QueryResult query={query} what="report cards">
       {({ report_cards, total_pages }) => (
@@ -75,11 +69,7 @@ function CardTable({ cards }: { cards: readonly ReportCard[] }) {
 
 /** The first of the unsettled reports of one fisherman, or of all. */
 export function OpenReports({ fisherman }: { fisherman?: string }) {
-  const query = useQuery<{ reports: readonly Report[] }>(
-    'v1/query/reports',
-    { fisherman, per_page: PER_PAGE },
-    refreshCount.value,
-  );
+  const query = useQuery(listReports, { fisherman, per_page: PER_PAGE }, refreshCount.value);
   return (
     <QueryResult query={query} what="reports">
       {({ reports }) => <ReportTable reports={reports} />}
@@ -87,7 +77,7 @@ export function OpenReports({ fisherman }: { fisherman?: string }) {
   );
 }
 
-function ReportTable({ reports }: { reports: readonly Report[] }) {
+function ReportTable({ reports }: { reports: readonly ReportJson[] }) {
   if (reports.length === 0)
     return <Empty>No open reports. Fishermen report after each session that they sampled.</Empty>;
   return (

@@ -1,5 +1,5 @@
+import { getSession } from '../../../actors/pocket/api/routes/relays.ts';
 import { useQuery } from '../../data/api.ts';
-import type { Session as Answer } from '../../data/api-types.ts';
 import { blocks, refreshCount } from '../../data/live.ts';
 import { formatNumber } from '../../text/format.ts';
 import { QueryResult } from '../query-result.tsx';
@@ -7,7 +7,7 @@ import { Address, ChainText } from '../values.tsx';
 
 /** An application's current servicers, and the progress of its session. */
 export function Session({ application, chain }: { application: string; chain: string }) {
-  const query = useQuery<Answer>('v1/client/get_session', { app_address: application, chain }, refreshCount.value);
+  const query = useQuery(getSession, { app_address: application, chain }, refreshCount.value);
   return (
     <div class="session">
       <h3>
