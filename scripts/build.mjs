@@ -1,8 +1,8 @@
 /**
  * Builds the parts that are out of date. Without arguments it builds both.
  *
- * - `product` is what users install: kernels (wasm/build), bundles (dist/threads), web page (dist/page), type declarations
- *   (dist/types), licence notices and the SBOM.
+ * - `product` is what users install: kernels (wasm/build), bundles (dist/threads), client library (dist/client), web page
+ *   (dist/page), type declarations (dist/types), licence notices and the SBOM.
  * - `tests` compiles every source file into dist, for tests, benchmarks and the generated docs.
  */
 import { spawn } from 'node:child_process';
@@ -12,6 +12,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundledPackages } from './bundled-packages.mjs';
 import { findCommit } from './commit.mjs';
+import { findDeclarations } from './declarations.mjs';
 import { licences } from './licences.mjs';
 import { newestMs } from './newest.mjs';
 import { sbom } from './sbom.mjs';
@@ -42,23 +43,29 @@ export type IbcMessage = { readonly $typeName: string; readonly [field: string]:
 const BUILD = {
   async product() {
     const { bundleThreads } = await import('./bundle.mjs');
+    const { bundleClient } = await import('./client.mjs');
     const { buildKernels } = await import('./kernels.mjs');
     const { bundlePage } = await import('./page.mjs');
     rmSync(types, { recursive: true, force: true });
     // The kernel build uses one core and the compiler another.
     const declared = compile('tsconfig.types.json');
     await buildKernels();
-    const [threads, page] = await Promise.all([bundleThreads(dist), bundlePage(dist)]);
+    const [threads, client, page] = await Promise.all([bundleThreads(dist), bundleClient(dist), bundlePage(dist)]);
+    // Earlier releases have the library at this path.
+    writeFileSync(join(dist, 'threads', 'client.js'), "export * from '../client/index.js';\n");
     writeFileSync(join(dist, 'threads', 'LICENSES.txt'), licences(root, bundledPackages(threads)));
+    writeFileSync(join(dist, 'client', 'LICENSES.txt'), licences(root, bundledPackages([client])));
     writeFileSync(join(dist, 'page', 'LICENSES.txt'), licences(root, bundledPackages(page)));
-    writeFileSync(join(dist, 'sbom.cdx.json'), sbom(root, bundledPackages([...threads, ...page])));
+    writeFileSync(join(dist, 'sbom.cdx.json'), sbom(root, bundledPackages([...threads, client, ...page])));
     await declared;
     writeFileSync(join(types, 'actors/pocket/chain/ibc/messages.d.ts'), IBC_MESSAGE_TYPE);
     keepDeclarationsOf(['sdk/client.d.ts', 'sdk/light-client.d.ts'].map((file) => join(types, file)));
+    // With `node16`, TypeScript would refuse ES module declarations in a CommonJS project, although Node.js can require the libraries.
+    writeFileSync(join(types, 'package.json'), '{ "type": "commonjs" }\n');
   },
   async tests() {
     // Outputs of deleted sources must not stay: the test runner and Node would still find them.
-    const kept = ['threads', 'page', 'types', 'sbom.cdx.json', '.product', 'node_modules'];
+    const kept = ['threads', 'client', 'page', 'types', 'sbom.cdx.json', '.product', 'node_modules'];
     for (const name of existsSync(dist) ? readdirSync(dist) : []) {
       if (!kept.includes(name)) rmSync(join(dist, name), { recursive: true });
     }
@@ -77,12 +84,7 @@ async function compile(project) {
 
 /** Deletes the declaration files that the libraries' public types do not refer to. */
 function keepDeclarationsOf(libraries) {
-  const needed = new Set(libraries);
-  for (const file of needed) {
-    for (const [, path] of readFileSync(file, 'utf8').matchAll(/ from '(\.[^']+)\.ts'/g)) {
-      needed.add(join(dirname(file), `${path}.d.ts`));
-    }
-  }
+  const needed = findDeclarations(libraries);
   for (const entry of readdirSync(types, { recursive: true })) {
     const file = join(types, entry);
     if (file.endsWith('.d.ts') && !needed.has(file)) rmSync(file);

@@ -1,5 +1,5 @@
 /**
- * Bundles the command, each actor, the other threads and the two libraries into dist/threads/, with the packages that they
+ * Bundles the command, each actor, the other threads and the light client into dist/threads/, with the packages that they
  * import. Loading hundreds of modules would double an actor's restart time, and users get exactly the tested package versions.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,6 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { binaryBytea } from './binary-bytea.mjs';
 import { leanPackages } from './lean-packages.mjs';
-import { bundleClient } from './portable.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
@@ -93,7 +92,6 @@ export async function bundleThreads(dist) {
   rmSync(folder, { recursive: true, force: true });
   return Promise.all([
     bundle({ ...PARTS, outdir: folder, entryPoints: ENTRIES }),
-    bundleClient(join(folder, 'client.js')),
     ...actors().map(([name, path]) => bundleActor(folder, name, path)),
   ]);
 }

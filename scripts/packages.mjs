@@ -10,7 +10,7 @@ import { BYTEA_EDITS, binaryBytea } from './binary-bytea.mjs';
 import { PARTS, writtenEntries } from './bundle.mjs';
 
 /** Built-in modules, browser-only packages, packages that load their own files, and packages that esbuild resolves differently. */
-const UNBUNDLED = /^(node:|potoroo\/|buffer\/$|piscina$|playwright-core$|jsonc-parser$)/;
+const UNBUNDLED = /^(node:|potoroo[/-]|buffer\/$|piscina$|playwright-core$|jsonc-parser$)/;
 
 /** An import of a package, as the compiler emits it. */
 const IMPORT = /^(?:import|export|\}).*? from ["']([^"'.][^"']*)["'];|import\('([^'.$][^']*)'\)/gm;
@@ -64,7 +64,7 @@ export async function bundlePackages(root, dist) {
 function importedBy(dist) {
   const modules = new Set();
   for (const file of readdirSync(dist, { recursive: true })) {
-    if (!file.endsWith('.js') || /^(threads|page|node_modules|shared-tests)\b/.test(file)) continue;
+    if (!file.endsWith('.js') || /^(threads|client|page|node_modules|shared-tests)\b/.test(file)) continue;
     for (const [, bound, loaded] of readFileSync(join(dist, file), 'utf8').matchAll(IMPORT))
       modules.add(bound ?? loaded);
   }

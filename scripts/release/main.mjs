@@ -1,6 +1,7 @@
 /**
- * `npm run release` writes release/: an archive that runs without Node.js or npm, OCI images of the node and the operator, and their
- * checksums. Everything is for this machine's platform. It needs no container engine and no registry.
+ * `npm run release` writes release/: an archive that runs without Node.js or npm, OCI images of the node and the operator, the
+ * client package, and their checksums. The archive and the images are for this machine's platform.
+ * It needs no container engine and no registry.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -83,6 +84,11 @@ async function writeOperatorImage() {
   });
 }
 
+function writeClientPackage() {
+  announce(`potoroo-client-${version}.tgz`);
+  execFileSync(process.execPath, [join(root, 'scripts/release/client-package.mjs'), output], { stdio: 'inherit' });
+}
+
 /** In the format of `sha256sum --check`. */
 async function writeChecksums() {
   const lines = [];
@@ -95,6 +101,7 @@ process.umask(0o022);
 try {
   rmSync(output, { recursive: true, force: true });
   mkdirSync(output);
+  writeClientPackage();
   const installation = writeArchive();
   if (process.platform === 'linux') {
     await writeNodeImage(installation);

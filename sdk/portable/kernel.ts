@@ -6,12 +6,13 @@ import type { Build, KernelExports, KernelName } from '../../wasm/kernel.ts';
  * find and a page none to fetch. A client verifies little, so it needs only the builds that run everywhere.
  */
 
-/** The plain builds, base64. */
-declare const KERNELS: Readonly<Record<KernelName, string>>;
+/** The plain builds in base64, by name. */
+declare const KERNELS_JSON: string;
 
 export const vectorBuild = (): Build => 'plain';
 export const bestBuild = (): Build => 'plain';
 
 export function instantiateKernel<Exports extends KernelExports>(name: KernelName): Exports {
-  return instantiateSync<Exports>(new WebAssembly.Module(Buffer.from(KERNELS[name], 'base64')), {}).exports;
+  const kernels = JSON.parse(KERNELS_JSON) as Record<KernelName, string>;
+  return instantiateSync<Exports>(new WebAssembly.Module(Buffer.from(kernels[name], 'base64')), {}).exports;
 }

@@ -362,6 +362,22 @@ export const SCENARIOS: readonly Scenario[] = [
     needs: CONTROL_PLANE,
   },
   {
+    name: 'client-package',
+    summary: 'The client package in an empty project: TypeScript, Node.js, and the size of a Vite page',
+    when: [
+      ...pocket('api/'),
+      'sdk/',
+      'scripts/client.mjs',
+      'scripts/portable.mjs',
+      'scripts/release/',
+      'test/release/client-package.ts',
+    ],
+    command: [SPEC_REPORTER, 'dist/test/release/client-package.js'],
+    short: { seconds: 45 },
+    cores: 1,
+    needs: [chromium],
+  },
+  {
     name: 'release',
     summary: 'Builds the release, and runs the archive. As root, with umoci and crane, it also runs the images',
     when: ['scripts/release/', 'scripts/bundle.mjs', 'bin/', 'test/release/'],

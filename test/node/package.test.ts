@@ -49,9 +49,10 @@ const run = promisify(execFile);
 const PRODUCT = [
   /^(package\.json|(README|CONTRIBUTING|SECURITY)\.md|LICENSE|bin\/(potoroo|node-version\.js|package\.json))$/,
   /^dist\/threads\/([\w-]+\.c?js(\.map)?|LICENSES\.txt|commit\.txt)$/,
+  /^dist\/client\/([\w-]+\.js|package\.json|LICENSES\.txt)$/,
   /^dist\/sbom\.cdx\.json$/,
   /^dist\/page\/([\w.-]+\.(html|js|css|svg|wasm)(\.gz|\.map)?|LICENSES\.txt)$/,
-  /^dist\/types\/[\w/-]+\.d\.ts$/,
+  /^dist\/types\/([\w/-]+\.d\.ts|package\.json)$/,
   /^wasm\/build\/\w+\.(plain|simd|relaxed)\.wasm$/,
   /^actors\/pocket\/chain\/proto\/[\w/]+\.proto$/,
   /^examples\/(README\.md|[\w-]+\.mjs)$/,

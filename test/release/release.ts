@@ -29,7 +29,7 @@ execFileSync(process.execPath, ['scripts/release/main.mjs', '--any-node'], {
 describe('the release', () => {
   it('has a checksum for each file', () => {
     const checked = execFileSync('shasum', ['-a', '256', '--check', 'SHA256SUMS'], { ...OPTIONS, cwd: RELEASE });
-    assert.equal(checked.match(/: OK$/gm)?.length, process.platform === 'linux' ? 3 : 1);
+    assert.equal(checked.match(/: OK$/gm)?.length, process.platform === 'linux' ? 4 : 2);
   });
 
   it('runs the local network through a link, without Node.js or npm on the PATH', () => {
