@@ -7,8 +7,8 @@ import { parseArgs } from 'node:util';
 import type { Browser, BrowserContext, Page, Request } from 'playwright-core';
 import { subscribeEvents } from '../../actors/pocket/api/routes/events.ts';
 import { listValidatorChanges } from '../../actors/pocket/api/routes/proofs.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
 import {
   addressToBech32,
   Client,
@@ -223,6 +223,8 @@ describe('the web page', { skip }, () => {
       }
       assert.equal(await page.locator('.properties time').getAttribute('datetime'), shown, 'the time of its block');
     }
+    await page.goto(`${url}#/account/${accounts()[3]}`);
+    await page.getByText('-2.5 POKT').waitFor();
     await close(rest);
   });
 

@@ -1,6 +1,5 @@
-import { getGroup } from '../../actors/pocket/api/routes/groups.ts';
-import { listProposals } from '../../actors/pocket/api/routes/groups.ts';
 import type { Proposal } from '../../actors/pocket/api/routes/groups.ts';
+import { getGroup, listProposals } from '../../actors/pocket/api/routes/groups.ts';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
 import { formatNumber } from '../text/format.ts';

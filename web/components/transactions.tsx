@@ -1,5 +1,5 @@
-import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
 import type { TxMessage } from '../../actors/pocket/api/routes/messages.ts';
+import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 import { Empty } from './query-result.tsx';
@@ -7,7 +7,7 @@ import { Address, Amount, Height, Hex, Time } from './values.tsx';
 
 interface TransactionsProps {
   readonly transactions: readonly CommittedTx[];
-  /** The account whose list this is. Amounts that it received are highlighted. */
+  /** The account whose list this is. Amounts that it sent or received get a sign. */
   readonly of?: string;
   /** False for the transactions of a single block. */
   readonly hasHeights?: boolean;
@@ -75,9 +75,11 @@ function Sum({ transaction, of }: { transaction: CommittedTx; of: string | undef
   const amount = <Amount value={tokens.amount} denom={'denom' in tokens ? tokens.denom : undefined} />;
   if (transaction.result_code !== 0) return <s>{amount}</s>;
   const isReceived = of !== undefined && payee === of && transaction.signer_addr !== of;
+  const isSent = 'from_addr' in message && message.from_addr === of && payee !== of;
   return (
     <span class={isReceived ? 'received' : undefined}>
       {isReceived && '+'}
+      {isSent && '-'}
       {amount}
     </span>
   );

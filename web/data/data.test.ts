@@ -1,8 +1,8 @@
-import type { ActorStats } from '../../actors/pocket/api/routes/diagnostics.ts';
-import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
+import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
+import type { ActorStats } from '../../actors/pocket/api/routes/diagnostics.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { getParticipation, getSignedShare, KEPT_BLOCKS, refreshBlocks } from './blocks.ts';
 import { Query, type QueryState } from './query.ts';

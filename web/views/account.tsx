@@ -1,6 +1,7 @@
-import { listBalances } from '../../actors/pocket/api/routes/accounts.ts';
-import { listAccountTxs } from '../../actors/pocket/api/routes/transactions.ts';
 import type { BalanceChange } from '../../actors/pocket/api/routes/accounts.ts';
+import { listBalances } from '../../actors/pocket/api/routes/accounts.ts';
+import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
+import { listAccountTxs } from '../../actors/pocket/api/routes/transactions.ts';
 import { Bech32Address } from '../components/address-forms.tsx';
 import { GroupAccount, isGroup } from '../components/group.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
@@ -16,7 +17,6 @@ import { StakingStatus } from '../components/staking-status.tsx';
 import { Title } from '../components/title.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, Amount, ChainText, Height, Hex } from '../components/values.tsx';
-import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
 import { useQuery } from '../data/api.ts';
 import { networkId, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
@@ -31,11 +31,13 @@ export function Account({ id: address, page }: Route) {
   const history = useQuery(listBalances, { address, per_page: PREVIEW_ROWS }, refreshCount.value);
   return (
     <>
-      <Title>Account</Title>
-      <p class="lead">
-        <Hex value={address} what="address" isWhole />
-      </p>
-      <Bech32Address address={address} />
+      <section>
+        <Title>Account</Title>
+        <p class="lead">
+          <Hex value={address} what="address" isWhole />
+        </p>
+        <Bech32Address address={address} />
+      </section>
       <QueryResult query={history} what="account">
         {({ balances, total_pages, pruned_below }) => (
           <>

@@ -1,8 +1,6 @@
-import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
-import { getBlock } from '../../actors/pocket/api/routes/blocks.ts';
+import type { BlockSummary, Block as CommittedBlock } from '../../actors/pocket/api/routes/blocks.ts';
+import { getBlock, listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { listBlockTxs } from '../../actors/pocket/api/routes/transactions.ts';
-import type { Block as CommittedBlock } from '../../actors/pocket/api/routes/blocks.ts';
-import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
 import { Pager } from '../components/pager.tsx';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/query-result.tsx';

@@ -1,12 +1,11 @@
-import type { TreeBroadcast } from '../../actors/pocket/api/routes/diagnostics.ts';
-import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
+import type { TreeBroadcast, TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
+import { isRepair, listTreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
 import { BroadcastTree } from '../components/broadcast-tree.tsx';
 import { Legend } from '../components/legend.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Height, Time } from '../components/values.tsx';
-import { isRepair, listTreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';

@@ -1,11 +1,11 @@
+import { useEffect } from 'preact/hooks';
+import { isOutage } from '../../actors/pocket/api/client/errors.ts';
 import { getBlock } from '../../actors/pocket/api/routes/blocks.ts';
 import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
-import { useEffect } from 'preact/hooks';
+import { CodedError } from '../../runtime/errors.ts';
 import { Failure, Loading } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Hex } from '../components/values.tsx';
-import { isOutage } from '../../actors/pocket/api/client/errors.ts';
-import { CodedError } from '../../runtime/errors.ts';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';

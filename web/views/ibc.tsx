@@ -1,5 +1,5 @@
-import { getIbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
 import type { IbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
+import { getIbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';

@@ -1,5 +1,5 @@
-import { listCrashes } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { ActorStats } from '../../actors/pocket/api/routes/diagnostics.ts';
+import { listCrashes } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { NodeEvent } from '../../actors/pocket/api/routes/events.ts';
 import { Empty, Loading, QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';

@@ -1,6 +1,6 @@
-import { getRelayStatus } from '../../actors/pocket/api/routes/relay-status.ts';
-import { listApplications } from '../../actors/pocket/api/routes/actors.ts';
 import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import { listApplications } from '../../actors/pocket/api/routes/actors.ts';
+import { getRelayStatus } from '../../actors/pocket/api/routes/relay-status.ts';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Claims } from '../components/relays/claims.tsx';
 import { Gateway, Servicer } from '../components/relays/relay-roles.tsx';

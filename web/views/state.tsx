@@ -1,11 +1,11 @@
 import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
 import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import { ACTOR_ROUTES, type ActorTypeName, actorsOn } from '../../actors/pocket/api/routes/actors.ts';
 import { Pager } from '../components/pager.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { StakingStatus } from '../components/staking-status.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Amount, ChainText } from '../components/values.tsx';
-import { ACTOR_ROUTES, type ActorTypeName, actorsOn } from '../../actors/pocket/api/routes/actors.ts';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';

@@ -1,5 +1,5 @@
-import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
 import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
+import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { Field } from '../components/field.tsx';
 import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
 import { Properties } from '../components/properties.tsx';
@@ -44,7 +44,7 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
         <div class="notice down">
           <strong>The transaction failed. Its fee was charged.</strong>
           <p>
-            <ChainText value={error} /> <code>{result_code}</code>
+            <ChainText value={error} /> (code {result_code})
           </p>
         </div>
       )}

@@ -1,5 +1,5 @@
-import { listTokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
 import { useState } from 'preact/hooks';
+import { listTokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import { Table } from '../table.tsx';

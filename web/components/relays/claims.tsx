@@ -1,5 +1,5 @@
-import { listClaims } from '../../../actors/pocket/api/routes/relays.ts';
 import type { Claim } from '../../../actors/pocket/api/routes/relays.ts';
+import { listClaims } from '../../../actors/pocket/api/routes/relays.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import { formatNumber } from '../../text/format.ts';

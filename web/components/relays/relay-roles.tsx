@@ -1,6 +1,5 @@
-import type { GatewayStatus } from '../../../actors/pocket/api/routes/relay-status.ts';
-import type { ServicerStatus } from '../../../actors/pocket/api/routes/relay-status.ts';
 import type { ComponentChildren } from 'preact';
+import type { GatewayStatus, ServicerStatus } from '../../../actors/pocket/api/routes/relay-status.ts';
 import { formatNumber, UNKNOWN } from '../../text/format.ts';
 import { ProblemList } from '../problems.tsx';
 import { Address, Amount, ChainText, Height } from '../values.tsx';

@@ -1,7 +1,6 @@
-import { listReportCards } from '../../../actors/pocket/api/routes/services.ts';
-import { listReports } from '../../../actors/pocket/api/routes/services.ts';
-import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import type { ReportCard } from '../../../actors/pocket/api/routes/services.ts';
+import { listReportCards, listReports } from '../../../actors/pocket/api/routes/services.ts';
+import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
 import { formatNumber, formatShare } from '../../text/format.ts';
