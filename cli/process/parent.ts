@@ -1,5 +1,5 @@
 import type { ErrorRecord } from '../../runtime/errors.ts';
-import { toJson } from '../terminal/json-text.ts';
+import { toJson } from '../../actors/pocket/rpc/core/json.ts';
 
 /** A message from a node to its parent process. */
 export type NodeNotice = { kind: 'ready' } | { kind: 'failed'; error: ErrorRecord };

@@ -1,19 +1,6 @@
 import { findNodeAtLocation, type Node, parseTree } from 'jsonc-parser';
 import { CodedError } from '../../runtime/errors.ts';
 
-/** Serializes a value as compact JSON. Bigints are written as JSON numbers of any length. */
-export function toJson(value: unknown): string {
-  if (typeof value === 'bigint') return value.toString();
-  if (Array.isArray(value)) return `[${value.map(toJson).join(',')}]`;
-  if (typeof value === 'object' && value !== null) {
-    return `{${Object.entries(value)
-      .filter(([, inner]) => inner !== undefined)
-      .map(([key, inner]) => `${JSON.stringify(key)}:${toJson(inner)}`)
-      .join(',')}}`;
-  }
-  return JSON.stringify(value) ?? 'null';
-}
-
 /**
  * Extracts one value from JSON text: a string without its quotes, anything else as written, so large numbers keep every digit.
  * @param path keys and array indices, separated by dots: `problems.0.reason`

@@ -2,11 +2,12 @@ import * as z from 'zod';
 import { MAX_BATCH_CALLS } from '../chain/json-rpc/json-rpc.ts';
 import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
 import { MAX_COMPUTE_UNITS } from '../chain/relays/relay.ts';
+import { hexSchema } from '../chain/encoding/schemas.ts';
 
 /** The most entries of a list of servicers. */
 const MAX_ENTRIES = 1_000;
 
-export const addressSchema = z.string().regex(/^[0-9a-f]{40}$/, 'must be 40 lowercase hex digits');
+export const addressSchema = hexSchema(20);
 const servicersSchema = z.array(addressSchema).max(MAX_ENTRIES).default([]);
 
 export const timeoutSchema = z.int().min(100).max(600_000);

@@ -4,41 +4,9 @@ import { Counter, Histogram } from '../../../runtime/plain-metrics.ts';
 const SECONDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 5, 20];
 
 /** The metrics of the persistence actor. */
-export interface PersistenceMetrics {
-  readonly commitSeconds: Histogram;
-  readonly stageSeconds: Histogram;
-  readonly hashSeconds: Histogram;
-  readonly readSeconds: Histogram;
-  readonly height: Gauge;
-  readonly indexedHeight: Gauge;
-  readonly sqlRowsHeight: Gauge;
-  readonly unindexed: Gauge;
-  readonly indexSegments: Gauge;
-  readonly rows: Counter;
-  readonly staged: Gauge;
-  readonly evicted: Counter;
-  readonly cacheLookups: Counter<'result'>;
-  readonly trieLeaves: Gauge<'tree'>;
-  readonly stateBytes: Gauge;
-  readonly maxStateBytes: Gauge;
-  readonly stateBytePrice: Gauge;
-  readonly replayKeys: Gauge;
-  readonly proofHeights: Gauge;
-  readonly proofBytes: Gauge;
-  readonly retries: Counter;
-  readonly snapshotHeight: Gauge;
-  readonly snapshotBytes: Gauge;
-  readonly snapshotSeconds: Gauge;
-  readonly snapshotFailures: Counter;
-  readonly restoreSeconds: Gauge;
-  readonly databaseBytes: Gauge;
-  readonly diskFreeBytes: Gauge<'volume'>;
-  readonly diskBytes: Gauge<'volume'>;
-  readonly earliestHeight: Gauge;
-  readonly pruneFailures: Counter;
-}
+export type PersistenceMetrics = ReturnType<typeof persistenceMetrics>;
 
-export function persistenceMetrics(registry: Registry): PersistenceMetrics {
+export function persistenceMetrics(registry: Registry) {
   const registers = [registry];
   const seconds = (name: string, help: string): Histogram =>
     new Histogram({ name: `potoroo_persistence_${name}_seconds`, help, buckets: SECONDS, registers });

@@ -5,6 +5,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { MALLOC_SETTINGS } from '../../process/malloc.ts';
 import type { NodeNotice, StopRequest } from '../../process/parent.ts';
+import { exponentialDelayMs } from '../../../runtime/backoff.ts';
 
 /** A node allows itself 3.5 s to shut down. After that it is stuck. */
 const STOP_DEADLINE_MS = 4_000;
@@ -180,7 +181,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     if (this.#child !== child) return;
     this.#child = null;
     this.#deaths = systemClock.monotonicMs() - this.#startedMs > QUIET_MS ? 1 : this.#deaths + 1;
-    const waitMs = Math.min(BACKOFF_CAP_MS, BACKOFF_MS * 2 ** (this.#deaths - 1));
+    const waitMs = exponentialDelayMs(this.#deaths - 1, BACKOFF_MS, BACKOFF_CAP_MS);
     this.#set({ state: 'down', pid: null });
     this.#options.note(`${this.#name} exited (${how}); restarting it in ${waitMs / 1000} s`);
     this.#retry = setTimeout(() => {

@@ -28,6 +28,7 @@ import { readHomeServiceUrl, readHomeValidatorKey } from './home.ts';
 import { reportCardsCommand } from './report-cards-command.ts';
 import { revenueShareCommand } from './revenue-share-command.ts';
 import { listCommand, statusCommand } from './show-commands.ts';
+import { SERVICE_ID } from '../../../actors/pocket/chain/state/service.ts';
 
 const KEY = 'key that signs and pays: name, address, or path of a key file';
 const CHAINS = 'comma-separated service IDs of four letters or digits each';
@@ -303,7 +304,7 @@ async function order(
 /** @throws USAGE */
 function chainsIn(text: string): string[] {
   const chains = text.split(',');
-  if (chains.every((id) => /^[0-9A-Za-z]{4}$/.test(id))) return chains;
+  if (chains.every((id) => SERVICE_ID.test(id))) return chains;
   throw usageError(`<chains> must be ${CHAINS}, such as 0001,0021`);
 }
 

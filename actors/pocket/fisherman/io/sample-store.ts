@@ -7,10 +7,11 @@ import { syncDirectory, writeFileAtomically } from '../../../../runtime/files/at
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import type { Sample } from '../../chain/relays/report-proof.ts';
 import { readJsonFile } from './history-file.ts';
+import { hexSchema } from '../../chain/encoding/schemas.ts';
 
 const SUFFIX = '.samples.json';
 
-const addressSchema = z.string().regex(/^[0-9a-f]{40}$/);
+const addressSchema = hexSchema(20);
 const fileSchema = z.object({
   id: z.object({
     fisherman: addressSchema,

@@ -4,6 +4,7 @@ import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import { toJson } from './json.ts';
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 
 type Committed = Pick<
   MessageOf<PersistenceProtocol['emit']['committed']>,
@@ -17,7 +18,7 @@ const MAX_BLOCKS = 4;
 export class RecentBlocks {
   readonly #tip: SharedTip;
   /** Each block becomes JSON when it is first requested. */
-  readonly #blocks = new Map<bigint, Committed | string>();
+  readonly #blocks = new BoundedMap<bigint, Committed | string>(MAX_BLOCKS);
 
   constructor(tip: SharedTip) {
     this.#tip = tip;
@@ -27,7 +28,6 @@ export class RecentBlocks {
     // A restored snapshot is announced with all parameters and without its transactions, so such events are left to SQL.
     if (block.params !== null) return;
     this.#blocks.set(block.height, block);
-    if (this.#blocks.size > MAX_BLOCKS) this.#blocks.delete(this.#blocks.keys().next().value!);
   }
 
   clear(): void {

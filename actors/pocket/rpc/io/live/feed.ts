@@ -4,6 +4,7 @@ import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Queries } from '../queries.ts';
 import { HeightEvents } from './height-events.ts';
+import { SerialQueue } from '../../../../../runtime/serial-queue.ts';
 
 /** Cache limits for subscribers that lag slightly: heights, and block bytes. Events take several times that much. */
 const MAX_KEPT = 64;
@@ -23,7 +24,7 @@ export class Feed {
   readonly #clock: Clock;
   readonly #queries: Queries;
   readonly #kept = new Map<bigint, Kept>();
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #backfill = new SerialQueue();
 
   constructor(clock: Clock, queries: Queries) {
     this.#clock = clock;
@@ -54,11 +55,7 @@ export class Feed {
   }
 
   /** Past heights are read one query at a time, so they do not delay new blocks or other requests. */
-  readonly #inTurn: Pace = (query) => {
-    const answer = this.#turn.then(query);
-    this.#turn = answer.catch(() => undefined);
-    return answer;
-  };
+  readonly #inTurn: Pace = (query) => this.#backfill.run(query);
 
   #forgetOldest(): void {
     let bytes = [...this.#kept.values()].reduce((sum, kept) => sum + kept.bytes, 0);
