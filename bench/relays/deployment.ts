@@ -76,7 +76,7 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
     const servicer = await start('servicer', SERVICER_KEY.seed, {
       services: Object.fromEntries(['0021', MINED_SERVICE, CACHED_SERVICE].map((id) => [id, { url: backend.url }])),
     });
-    node.stake_servicer(SERVICER_KEY, servicer.url);
+    node.stakeServicer(SERVICER_KEY, servicer.url);
     const gateway = await start('gateway', node.delegate.seed, {
       applications: [{ address: toHex(node.application.address) }],
       services: { [CACHED_SERVICE]: { cache: true } },

@@ -11,7 +11,7 @@ import { seedOf, testGenesis, VALIDATOR } from '../../actors/pocket/persistence/
 import { choosePorts, type NodePorts } from '../../cli/commands/localnet/ports.ts';
 import { createHome } from '../../config/home.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { order, potoroo } from '../../test/support/command.ts';
+import { potorooOrThrow, potoroo } from '../../test/support/command.ts';
 import { RunningCommand } from '../../test/support/running-command.ts';
 import { parseExposition } from '../support/exposition.ts';
 import { ProcessTable } from '../support/processes.ts';
@@ -99,9 +99,9 @@ async function writeHome(home: string, genesis: string, ports: NodePorts, peers:
 /** The signer would stop at staged votes that it has not recorded. A first start creates its record. */
 async function acceptStagedVotes(home: string): Promise<void> {
   const node = new RunningCommand('start', '--home', home);
-  await node.says(/: rpc http/);
+  await node.waitForOutput(/: rpc http/);
   await node.end('SIGTERM');
-  await order('signer', 'accept', '--home', home, '--sole-signer', '--unsigned-from', String(FILL_BLOCKS + 1));
+  await potorooOrThrow('signer', 'accept', '--home', home, '--sole-signer', '--unsigned-from', String(FILL_BLOCKS + 1));
 }
 
 export async function measureFullState(maxBytes: number): Promise<FullStep[]> {

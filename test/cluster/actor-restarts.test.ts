@@ -51,7 +51,7 @@ before(async () => {
     { validators: 2 },
   );
   const [{ home, metrics_url }] = network.entries as [(typeof network.entries)[0]];
-  audit = new ChainAudit(network.victim.databaseUrl);
+  audit = new ChainAudit(network.target.databaseUrl);
   // A view takes at least tens of milliseconds, and the record holds all of it until the next.
   safety = new SafetyWatch(join(home, 'signer', 'record'), 15);
   scraper = new Scraper(metrics_url);
@@ -69,8 +69,8 @@ after(async () => {
 /** Kills one actor of the target with each fault in turn, and waits for a block after each. */
 async function crash(actor: string, faults: readonly Fault[]): Promise<void> {
   for (const fault of faults) {
-    await network.kill([actor], fault);
-    await network.goesOn(1);
+    await network.killActors([actor], fault);
+    await network.waitForBlocks(1);
   }
 }
 
@@ -94,7 +94,7 @@ test('p2p: the node reconnects to its peer, and its gossip arrives', async () =>
   const source = network.transactions();
   const other = network.entries[1]!.address;
   const given: string[] = [];
-  await network.until('the other one has proposed what only the victim was given', async () => {
+  await network.until('the other one has proposed what only the target was given', async () => {
     const { bytes, hash } = source.next(0n);
     await network.clients[0]!.postJson('/v1/client/broadcast_tx_sync', { raw_hex_bytes: bytes });
     given.push(hash);
@@ -106,7 +106,7 @@ test('persistence: killed repeatedly in the middle of a commit, it exposes only 
   let reached = 0;
   for (let time = 0; time < 8; time++) {
     await audit.commitBegins();
-    const killed = network.kill(['persistence']);
+    const killed = network.killActors(['persistence']);
     for (let check = 0; check < 3; check++) {
       const { height, faults } = await audit.faults();
       assert.deepEqual(faults, []);
@@ -116,13 +116,13 @@ test('persistence: killed repeatedly in the middle of a commit, it exposes only 
     await killed;
   }
   await crash('persistence', ['throw']);
-  await network.goesOn(BLOCKS_AFTER);
+  await network.waitForBlocks(BLOCKS_AFTER);
   assert.deepEqual((await audit.faults()).faults, []);
 });
 
 test('signer: however it crashes, it never double-signs', async () => {
   await crash('signer', ['throw', 'terminate', 'reject', 'terminate']);
-  await network.goesOn(BLOCKS_AFTER);
+  await network.waitForBlocks(BLOCKS_AFTER);
   await eventually(network, 'enough signatures were seen', () => {
     assert.ok(safety.signatures > 50, `${safety.signatures} signatures`);
   });
@@ -139,21 +139,21 @@ test('consensus: it resumes at the same height, and never in a round that it has
     (await client.getJson('/v1/consensus/state')) as { height: number; round: number };
   for (const fault of ['loop', 'throw', 'terminate', 'exit'] as const) {
     const before = await position();
-    await network.kill(['consensus'], fault);
+    await network.killActors(['consensus'], fault);
     const now = await position();
     const isBack = now.height < before.height || (now.height === before.height && now.round < before.round);
     assert.ok(!isBack, `${JSON.stringify(before)}, then ${JSON.stringify(now)}`);
   }
-  await network.goesOn(BLOCKS_AFTER);
+  await network.waitForBlocks(BLOCKS_AFTER);
 });
 
 test('telemetry: no counter decreases when it crashes, alone or with another actor between two scrapes', async () => {
   const handled = 'potoroo_actor_messages_total{actor="consensus",lane="consensus"}';
   const before = (await scraper.scrape())?.get(handled) ?? 0;
   assert.ok(before > 0);
-  await network.kill(['telemetry'], 'throw');
-  await network.kill(['telemetry', 'consensus']);
-  await network.kill(['rpc', 'telemetry']);
+  await network.killActors(['telemetry'], 'throw');
+  await network.killActors(['telemetry', 'consensus']);
+  await network.killActors(['rpc', 'telemetry']);
   await eventually(network, 'the counter has grown', async () => {
     const now = (await scraper.scrape())?.get(handled) ?? 0;
     assert.ok(now > before, `${before}, then ${now}`);
@@ -166,8 +166,8 @@ for (const actors of [
   ['signer', 'p2p', 'utility'],
 ]) {
   test(`the node keeps running after ${actors.join(' and ')} crash at once`, async () => {
-    await network.kill(actors);
-    await network.goesOn(BLOCKS_AFTER);
+    await network.killActors(actors);
+    await network.waitForBlocks(BLOCKS_AFTER);
   });
 }
 
@@ -194,7 +194,7 @@ test('utility: without a quorum nothing is committed, and accepted transactions 
     // Utility depends on it, and restarts with it.
     [['persistence'], 'exit'],
   ] as const) {
-    await network.kill(actors, fault);
+    await network.killActors(actors, fault);
     // The journal is replayed in the background, so that a dead persistence does not block the start.
     await network.until('it is all there again', async () => (await pending()).length === hashes.length);
     assert.deepEqual(await pending(), hashes, `in the same order after the death of ${actors}`);
@@ -203,7 +203,7 @@ test('utility: without a quorum nothing is committed, and accepted transactions 
   await network.startNode(2);
   await network.until('all of it is committed', async () => (await pending()).length === 0);
   client.close();
-  await network.agrees(hashes);
+  await network.assertAgreement(hashes);
 });
 
 test('every restarted actor used the code cache of its first instance', () => {

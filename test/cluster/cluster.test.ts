@@ -302,7 +302,7 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     await command('start', 4);
     await network.reaches((await network.height(1)) + 3);
     assert.match(log(), /this node does not vote until it reconnects/);
-    await signer!.serve().says(/node connected/);
+    await signer!.serve().waitForOutput(/node connected/);
     const returned = await network.height(4);
     await network.until('it takes part', async () => {
       const { height } = await signer!.status();

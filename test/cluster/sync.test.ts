@@ -74,7 +74,7 @@ describe('catching up', { timeout: LIMIT_MS }, () => {
     await network.reaches(BLOCKS);
     await network.stopNode(LATE);
     network.wipe(LATE);
-    await network.goesOn(1);
+    await network.waitForBlocks(1);
     await network.startNode(LATE);
     await inSync([1, 2, 3]);
     // Metrics are cached, and blocks this quick may leave the node behind once more.
@@ -89,8 +89,8 @@ describe('catching up', { timeout: LIMIT_MS }, () => {
     assert.match(log(), /writing the genesis state/);
     assert.match(log(), /"to":"sync_mode".*behind the network: syncing/);
     assert.match(log(), /"to":"pacemaker".*synced with the network/);
-    await network.goesOn(1);
-    await network.agrees([]);
+    await network.waitForBlocks(1);
+    await network.assertAgreement([]);
   });
 
   it('a validator that serves forged blocks and certificates is detected, and the other peers suffice', async () => {

@@ -36,8 +36,8 @@ it("a Byron node forges with cardano-node's files and flags, as the manual shows
   const parameters = [BIN, ...command.split(/\s+/).slice(1), '--port', '0'];
   const node = new RunningProcess([process.execPath, ...parameters], { cwd: directory });
   try {
-    await node.says(/"forged a block"/);
-    await node.says(/"trace":"ChainDB"/);
+    await node.waitForOutput(/"forged a block"/);
+    await node.waitForOutput(/"trace":"ChainDB"/);
     const nodeFile = join(directory, 'db.potoroo/run/node.json');
     await until('the addresses', async () => existsSync(nodeFile));
     const { address, metrics_url, ekg_url } = JSON.parse(readFileSync(nodeFile, 'utf8'));
@@ -56,10 +56,10 @@ it("a Byron node forges with cardano-node's files and flags, as the manual shows
     // An invalid topology is not applied, and a valid one keeps the port that was picked.
     writeFileSync(join(directory, 'topology.json'), '{"peers": []}');
     node.child.kill('SIGHUP');
-    await node.says(/none of the keys/);
+    await node.waitForOutput(/none of the keys/);
     writeFileSync(join(directory, 'topology.json'), '{}');
     node.child.kill('SIGHUP');
-    await node.says(new RegExp(`("address":"${address}".*){2}`, 's'));
+    await node.waitForOutput(new RegExp(`("address":"${address}".*){2}`, 's'));
     const socket = connect(Number(address.split(':')[1]), '127.0.0.1');
     await once(socket, 'connect');
     socket.destroy();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createInterface } from 'node:readline';
 import { it } from 'node:test';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { order } from '../support/command.ts';
+import { potorooOrThrow } from '../support/command.ts';
 import { RunningCommand } from '../support/running-command.ts';
 
 const LOCALNET = ['byron', 'localnet'];
@@ -14,7 +14,7 @@ it('Byron-era nodes take turns, and one that was offline for more than k blocks 
   timeout: TIMEOUT_MS,
 }, async () => {
   const directory = temporaryDirectory();
-  const run = (...parameters: string[]) => order(...LOCALNET, ...parameters, '--dir', directory);
+  const run = (...parameters: string[]) => potorooOrThrow(...LOCALNET, ...parameters, '--dir', directory);
   const size = ['--nodes', '3', '--k', String(K), '--slot-ms', '300', '--slots', '120'];
   const network = new RunningCommand(...LOCALNET, '--dir', directory, ...size, '--json');
   try {

@@ -53,7 +53,7 @@ describe('a node with a primary and a standby', { skip }, () => {
   let network: InProcessNetwork;
   let home: string;
 
-  const lastDeath = () => network.victim.status().find(({ name }) => name === 'persistence')?.lastDeath?.code;
+  const lastDeath = () => network.target.status().find(({ name }) => name === 'persistence')?.lastDeath?.code;
   const db = async (...parameters: string[]) => {
     const { code, stdout, stderr } = await potoroo('db', ...parameters, '--home', home, '--json');
     assert.equal(code, 0, stdout + stderr);
@@ -93,12 +93,12 @@ describe('a node with a primary and a standby', { skip }, () => {
     await network.until('the standby serves', async () => {
       return (await client.requestJson('/v1/health', null, getHealth.response)).standbys?.[0]?.state === 'serving';
     });
-    await network.goesOn(3);
+    await network.waitForBlocks(3);
     servers.killPrimary();
     const reported = [...follower.hashes];
     const acceptedBefore = network.driver.acceptedHashes().length;
     await servers.run('Fail over');
-    await network.goesOn(3);
+    await network.waitForBlocks(3);
     await network.settle();
     await follower.stop();
 
@@ -145,12 +145,12 @@ describe('a node with a primary and a standby', { skip }, () => {
       'replication stops',
       async () => (await servers.query('primary', 'select pid from pg_stat_replication')) === '',
     );
-    await network.goesOn(3);
+    await network.waitForBlocks(3);
     servers.killPrimary();
     await servers.run('Fail over');
     await servers.discardPrimary();
-    await network.goesOn(3);
-    await network.agrees(network.driver.acceptedHashes());
+    await network.waitForBlocks(3);
+    await network.assertAgreement(network.driver.acceptedHashes());
     assert.equal(lastDeath(), 'DATABASE_DIVERGED');
     const facts = `select count(*) = max(height) + 1,
       (select count(*) from potoroo.v_transactions where message_type like '%Double%') from potoroo.block`;
@@ -159,14 +159,14 @@ describe('a node with a primary and a standby', { skip }, () => {
 
   it('catches up after a restore with pg_restore, and moves to the embedded server through a backup', async () => {
     await servers.run('With pg_dump', BACKUPS_PAGE);
-    await network.goesOn(2);
+    await network.waitForBlocks(2);
     await network.stopNode(1);
     await servers.query('primary', 'drop schema potoroo, potoroo_reader cascade');
     await servers.run('With pg_restore', BACKUPS_PAGE);
     assert.equal((await db('check')).sound, true);
     await network.startNode(1);
-    await network.goesOn(2);
-    await network.agrees(network.driver.acceptedHashes());
+    await network.waitForBlocks(2);
+    await network.assertAgreement(network.driver.acceptedHashes());
 
     await network.stopNode(1);
     const { height } = await db('backup', '--out', join(home, 'backup'));

@@ -11,7 +11,7 @@ import type { JoinedBroadcast } from '../../cli/commands/debug/join.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from '../page/browser.ts';
-import { order, potoroo } from '../support/command.ts';
+import { potorooOrThrow, potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
 /** The built page, served by a real node, in a real browser. The scenario `page` is the longer version. */
@@ -31,7 +31,16 @@ describe('the web page in a browser', { skip }, () => {
     network = LocalNetwork.quick(join(directory, 'net'), '--no-fisherman', '--tree', 'always');
     await network.reaches(3);
     accounts = readdirSync(join(network.directory, 'accounts')).map((name) => name.replace('.json', ''));
-    await order('account', 'send', accounts[0]!, accounts[1]!, '123456789012', '--wait', '--dir', network.directory);
+    await potorooOrThrow(
+      'account',
+      'send',
+      accounts[0]!,
+      accounts[1]!,
+      '123456789012',
+      '--wait',
+      '--dir',
+      network.directory,
+    );
     await network.reaches(12);
     page = await browser.newPage({ viewport: { width: 390, height: 800 }, locale: 'en-US' });
     errors = collectErrors(page);

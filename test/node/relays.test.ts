@@ -130,7 +130,7 @@ describe('relays on a real chain', () => {
     const { gateway } = JSON.parse(readFileSync(file, 'utf8'));
     writeFileSync(file, JSON.stringify({ gateway: { ...gateway, cors_origins: 5 } }));
     gatewayShell.child.kill('SIGHUP');
-    await gatewayShell.says(/gateway.cors_origins is 5.*keeping the previous/);
+    await gatewayShell.waitForOutput(/gateway.cors_origins is 5.*keeping the previous/);
     assert.ok(await isServed());
     writeFileSync(file, JSON.stringify({ gateway: { ...gateway, applications: [] } }));
     gatewayShell.child.kill('SIGHUP');

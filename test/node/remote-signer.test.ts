@@ -56,7 +56,7 @@ before(async () => {
   node = homeLayout(nodes[0]!.home);
   signer = await MovedSigner.from(node, join(directory, 'signer'));
   validator = new RunningCommand('start', '--home', node.home);
-  await validator.says(/node .*: rpc http/);
+  await validator.waitForOutput(/node .*: rpc http/);
   await commits(2);
 });
 after(async () => {
@@ -71,14 +71,14 @@ describe('a validator with a remote signer', () => {
   });
 
   it('has a signer that answers probes and counts its signatures', async () => {
-    const [, url] = await signer.process.says(/metrics at (\S+)\/metrics/);
+    const [, url] = await signer.process.waitForOutput(/metrics at (\S+)\/metrics/);
     assert.equal((await fetch(`${url}/health?ready`)).status, 200);
     assert.match(await (await fetch(`${url}/metrics`)).text(), /^potoroo_signer_signatures_total\S* [1-9]/m);
   });
 
   it('halts when its signer is killed, and resumes when the signer restarts', async () => {
     await signer.process.end('SIGKILL');
-    await validator.says(/remote signer is unreachable/);
+    await validator.waitForOutput(/remote signer is unreachable/);
     await waitForSignerReason(/^signer: SIGNER_UNREACHABLE: /);
     const stopped = await height();
     await sleep(3_000);
@@ -91,7 +91,7 @@ describe('a validator with a remote signer', () => {
     assert.equal(verdict, 'ready');
     assert.ok(signed > stopped);
     validator = new RunningCommand('start', '--home', node.home);
-    await validator.says(/node .*: rpc http/);
+    await validator.waitForOutput(/node .*: rpc http/);
     await commits(2);
   });
 
@@ -100,7 +100,7 @@ describe('a validator with a remote signer', () => {
     await signer.process.end('SIGTERM');
     rmSync(join(node.keys, 'signer-link.key.met'));
     validator = new RunningCommand('start', '--home', node.home);
-    await validator.says(/node .*: rpc http/);
+    await validator.waitForOutput(/node .*: rpc http/);
     await until('it has tried its signer', async () => {
       const answer = await ask('/v1/consensus/state');
       assert.equal(answer.status, 503);
@@ -114,7 +114,7 @@ describe('a validator with a remote signer', () => {
 
   it('is refused by a signer that does not allow it, until it does', async () => {
     assert.equal(await signer.process.end('SIGINT'), 0, 'Ctrl-C shuts it down gracefully');
-    await signer.serve(NOBODY).says(/refused a node that is not listed in --allow/);
+    await signer.serve(NOBODY).waitForOutput(/refused a node that is not listed in --allow/);
     const before = await height();
     await sleep(2_000);
     assert.equal(await height(), before);

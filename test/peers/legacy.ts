@@ -8,7 +8,7 @@ import { OldNode, offerTransaction, subscribe } from '../../actors/byron/legacy/
 import { submitTransaction } from '../../cli/commands/byron/submit.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { toHex } from '../../wasm/bytes.ts';
-import { order, potoroo, until } from '../support/command.ts';
+import { potorooOrThrow, potoroo, until } from '../support/command.ts';
 import { ROOT } from '../support/pages.ts';
 import { CACHE } from '../support/programs.ts';
 import { RunningCommand, RunningProcess } from '../support/running-command.ts';
@@ -59,7 +59,7 @@ async function startPython(command: string, port: number, ready: string, ...more
 function initHome(name: string, port: number, ...peerPorts: number[]): Promise<void> {
   const peers = peerPorts.flatMap((one) => ['--peer', local(one)]);
   const ports = ['--port', `${port}`, '--metrics-port', '0'];
-  return order('byron', 'init', '--home', join(directory, name), '--genesis', genesis, ...ports, ...peers);
+  return potorooOrThrow('byron', 'init', '--home', join(directory, name), '--genesis', genesis, ...ports, ...peers);
 }
 
 async function startNode(command: string, name: string, ...options: string[]): Promise<RunningCommand> {
@@ -73,7 +73,7 @@ async function startNode(command: string, name: string, ...options: string[]): P
     ...options,
   );
   cleanups.push(() => node.end('SIGTERM'));
-  await node.says(/is up/);
+  await node.waitForOutput(/is up/);
   return node;
 }
 

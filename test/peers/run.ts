@@ -72,7 +72,7 @@ async function asServer(program: string): Promise<void> {
   const port = 3_999;
   const server = new RunningProcess([program, 'serve', `127.0.0.1:${port}`, String(MAGIC), story]);
   try {
-    await server.says(/^listening$/m);
+    await server.waitForOutput(/^listening$/m);
     const node = await startNode({ peers: [port] });
     const tip = async (): Promise<string> => toHex((await node.storage.ask('tips', {})).tip.point.hash);
     await until('the chain of the program', async () => (await tip()) === toHex(branch.at(-1)!.hash));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createKey, type KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { BIN, order, until } from '../support/command.ts';
+import { BIN, potorooOrThrow, until } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { ManagedProcess } from './managed-process.ts';
@@ -158,7 +158,7 @@ function stakingIn(network: LocalNetwork, services: NonNullable<DeploymentOption
   const accounts = join(network.directory, 'accounts');
   const payers = readdirSync(accounts).map((name) => join(accounts, name));
   const nodeUrl = network.node(1).rpc_url;
-  const submit = (...parameters: string[]): Promise<void> => order(...parameters, '--node', nodeUrl, '--wait');
+  const submit = (...parameters: string[]): Promise<void> => potorooOrThrow(...parameters, '--node', nodeUrl, '--wait');
   const homeWith = async (home: string, section: object, keys: string): Promise<KeyInfo> => {
     mkdirSync(home, { recursive: true });
     writeFileSync(join(home, 'config.json'), JSON.stringify(section));

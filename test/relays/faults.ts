@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '../../runtime/random.ts';
-import { order } from '../support/command.ts';
+import { potorooOrThrow } from '../support/command.ts';
 import { type Deployment, SESSION } from './deployment.ts';
 import type { Failure } from './requests.ts';
 
@@ -51,7 +51,7 @@ async function killAndStart(deployment: Deployment, kind: Kind, random: Random):
   if (kind === 'node') {
     // The node that the servicers and the gateway use.
     for (const action of ['kill', 'start']) {
-      await order('localnet', 'node', action, '1', '--dir', network.directory);
+      await potorooOrThrow('localnet', 'node', action, '1', '--dir', network.directory);
     }
     return;
   }

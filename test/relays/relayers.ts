@@ -12,7 +12,7 @@ import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { NO_VALKEY, ValkeyServer } from '../../runtime/valkey/testing/server.ts';
-import { BIN, order, potoroo } from '../support/command.ts';
+import { BIN, potorooOrThrow, potoroo } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { ManagedProcess } from './managed-process.ts';
 
@@ -104,7 +104,7 @@ try {
   await second.managed.start();
   const accounts = join(network.directory, 'accounts');
   const stake = ['15000000000', SERVICE, await listen(createBalancer(ports)), '--node', node, '--wait'];
-  await order(
+  await potorooOrThrow(
     'account',
     'send',
     join(accounts, readdirSync(accounts)[0]!),
@@ -114,7 +114,7 @@ try {
     node,
     '--wait',
   );
-  await order('servicer', 'stake', key.path, ...stake);
+  await potorooOrThrow('servicer', 'stake', key.path, ...stake);
 
   let answered = 0;
   const gateway = `http://127.0.0.1:${network.status.relays!.gateway.port}/v1/${SERVICE}`;

@@ -69,7 +69,7 @@ export function potorooWithin(limitMs: number, parameters: readonly string[]): P
 }
 
 /** Like `potoroo`, but throws if the command fails. */
-export async function order(...parameters: string[]): Promise<void> {
+export async function potorooOrThrow(...parameters: string[]): Promise<void> {
   const { code, stderr } = await potoroo(...parameters);
   if (code !== 0) throw new Error(`potoroo ${parameters.join(' ')}: ${stderr}`);
 }

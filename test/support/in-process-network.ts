@@ -83,7 +83,7 @@ export class InProcessNetwork {
     return network;
   }
 
-  get victim(): RunningNode {
+  get target(): RunningNode {
     return this.#nodes.get(1)!;
   }
 
@@ -118,7 +118,7 @@ export class InProcessNetwork {
   async until(what: string, poll: Poll<true>): Promise<void> {
     await retryUntil(what, poll).catch(async (error: Error) => {
       const states = await Promise.all(this.clients.map((client) => client.get('/v1/consensus/state').catch(String)));
-      const actors = this.victim
+      const actors = this.target
         .status()
         .map(({ name, phase, lastDeath }) => `${name} ${phase} ${lastDeath?.code ?? ''}`);
       throw new Error([error.message, ...states, ...actors].join('\n'));
@@ -136,18 +136,18 @@ export class InProcessNetwork {
   }
 
   /** Resolves when the target has committed this many blocks above the current top height. */
-  async goesOn(blocks: number): Promise<void> {
+  async waitForBlocks(blocks: number): Promise<void> {
     await this.reaches((await this.top()) + blocks, this.clients.slice(0, 1));
   }
 
   /** Kills these actors of the target at once, and resolves when all have restarted. */
-  async kill(actors: readonly string[], by: Fault = 'terminate'): Promise<void> {
+  async killActors(actors: readonly string[], by: Fault = 'terminate'): Promise<void> {
     const before = this.#incarnations();
-    await Promise.all(actors.map((actor) => this.victim.kill(actor, by)));
+    await Promise.all(actors.map((actor) => this.target.kill(actor, by)));
     await this.until(`${actors.join(' and ')} run again after ${by}`, () => {
       const now = this.#incarnations();
       const isNew = actors.every((actor) => now.get(actor)! > before.get(actor)!);
-      return isNew && this.victim.status().every(({ phase }) => phase === 'running');
+      return isNew && this.target.status().every(({ phase }) => phase === 'running');
     });
   }
 
@@ -155,17 +155,17 @@ export class InProcessNetwork {
   async settle(): Promise<void> {
     this.driver.halt();
     await this.until('all is committed', () => isSettled(this.driver.figures()));
-    await this.agrees(this.driver.acceptedHashes());
+    await this.assertAgreement(this.driver.acceptedHashes());
   }
 
   /** Asserts that all nodes have the same chain, with each of these transactions once. */
-  async agrees(accepted: readonly string[]): Promise<void> {
+  async assertAgreement(accepted: readonly string[]): Promise<void> {
     const to = await this.top();
     await this.reaches(to);
     await assertOneChain(this.clients, to, accepted);
   }
 
   #incarnations(): Map<string, number> {
-    return new Map(this.victim.status().map(({ name, incarnation }) => [name, incarnation]));
+    return new Map(this.target.status().map(({ name, incarnation }) => [name, incarnation]));
   }
 }

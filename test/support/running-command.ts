@@ -36,7 +36,7 @@ export class RunningProcess {
   }
 
   /** @throws if the process exits first */
-  says(pattern: RegExp): Promise<RegExpExecArray> {
+  waitForOutput(pattern: RegExp): Promise<RegExpExecArray> {
     return until(`${pattern}`, () => {
       this.assertRunning();
       return pattern.exec(this.output) ?? undefined;

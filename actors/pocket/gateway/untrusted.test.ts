@@ -64,7 +64,7 @@ async function stakeRogueServicer(world: RelayWorld, reply: HttpResponse | strin
     const answers = results.map((_, index) => ({ index, code: 0, payload }));
     response.end(encodeRelayAnswers({ id, signature, answers, error: '' }));
   });
-  world.node.stake_servicer(key, rogue.url);
+  world.node.stakeServicer(key, rogue.url);
   return rogue;
 }
 

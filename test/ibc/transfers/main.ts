@@ -11,7 +11,7 @@ import { type NetworkPair, withNetworkPair } from '../../../cli/commands/localne
 import { linkNetworks, writeRelayerConfig } from '../../../cli/commands/localnet/ibc/relayer.ts';
 import type { LocalNode } from '../../../cli/commands/localnet/local-node.ts';
 import { numbersFrom } from '../../killsweep/random.ts';
-import { BIN, order } from '../../support/command.ts';
+import { BIN, potorooOrThrow } from '../../support/command.ts';
 import { step } from '../../support/step.ts';
 import { activateAsDocumented } from './activation.ts';
 import {
@@ -114,7 +114,7 @@ async function auditNodes(networks: NetworkPair): Promise<void> {
     await networks[side].countRestarts();
     assert.equal(networks[side].actorRestarts, 0, `actors crashed on ${side}`);
     console.log(`network ${side} has ${height} equal blocks on all nodes`);
-    for (const { home } of networks[side].status.nodes) await order('db', 'check', '--home', home);
+    for (const { home } of networks[side].status.nodes) await potorooOrThrow('db', 'check', '--home', home);
   }
   assert.deepEqual(crashes, []);
 }

@@ -9,7 +9,7 @@ import { connect, testServer } from '../../../actors/pocket/persistence/testing/
 import { hashGenesisText } from '../../../cli/commands/init/genesis.ts';
 import { KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
 import { newDevnetKey } from '../../../config/devnet.ts';
-import { order, until } from '../../support/command.ts';
+import { potorooOrThrow, until } from '../../support/command.ts';
 import { step } from '../../support/step.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import type { List, Metadata, Pod } from '../harness/objects.ts';
@@ -275,7 +275,7 @@ async function stake(cluster: Cluster, publicKey: string, serviceUrl: string): P
   const owner = join(cluster.directory, 'owner.json');
   writeFileSync(owner, await readKeyFile(cluster, 'potoroo-owner'), { mode: 0o600 });
   const node = cluster.kubelet.url(DEVNET, FULL_NODE, RPC_PORT);
-  await order(
+  await potorooOrThrow(
     'validator',
     'stake',
     owner,

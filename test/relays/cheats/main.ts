@@ -16,7 +16,7 @@ import { loadAccounts } from '../../../cli/load/accounts.ts';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { order, potoroo } from '../../support/command.ts';
+import { potorooOrThrow, potoroo } from '../../support/command.ts';
 import { wipeHome } from '../../support/in-process-network.ts';
 import { LocalNetwork } from '../../support/local-network.ts';
 import { findBalanceFaults, findStateFaults, readBalances } from './balances.ts';
@@ -54,13 +54,14 @@ const faults: string[] = [];
 /** Wipes the last node, and restores the first node's snapshot of this height. */
 async function restore(height: number): Promise<void> {
   const { number, home } = network.nodes.at(-1)!;
-  const node = (action: string) => order('localnet', 'node', action, String(number), '--dir', network.directory);
+  const node = (action: string) =>
+    potorooOrThrow('localnet', 'node', action, String(number), '--dir', network.directory);
   await node('stop');
   wipeHome(home);
   await network.reaches(height + 1, [1]);
   const state = join(directory, 'state');
-  await order('snapshot', 'create', '--home', layout.home(1), '--height', String(height), '--out', state);
-  await order('snapshot', 'restore', state, '--home', home);
+  await potorooOrThrow('snapshot', 'create', '--home', layout.home(1), '--height', String(height), '--out', state);
+  await potorooOrThrow('snapshot', 'restore', state, '--home', home);
   await node('start');
   say(`node ${number} began again after height ${height}`);
 }

@@ -47,7 +47,7 @@ export class MovedSigner {
     // Any address will do until the node's peer ID is known.
     useSigner(`/ip4/127.0.0.1/tcp/1/p2p/${NOBODY}`);
     const signer = new MovedSigner(home, (await statusIn(node)).peer_id);
-    const [address, port] = await signer.process.says(/\/ip4\/127\.0\.0\.1\/tcp\/(\d+)\/p2p\/12D3KooW\w+/);
+    const [address, port] = await signer.process.waitForOutput(/\/ip4\/127\.0\.0\.1\/tcp\/(\d+)\/p2p\/12D3KooW\w+/);
     signer.#port = port!;
     useSigner(address);
     return signer;

@@ -81,7 +81,7 @@ export class StandInNode {
     return node;
   }
 
-  stake_servicer(key: TestKey, url: string): void {
+  stakeServicer(key: TestKey, url: string): void {
     this.#servicers.push({ key, url });
   }
 

@@ -88,7 +88,7 @@ export class RelayWorld {
       { miner: mining as unknown as Behaviour<Protocol> },
     );
     const url = readFileSync(addressFile, 'utf8').trim();
-    if (!this.#staked.has(number)) this.node.stake_servicer(key, url);
+    if (!this.#staked.has(number)) this.node.stakeServicer(key, url);
     this.#staked.add(number);
     let isStopped = false;
     const stop = async (): Promise<void> => {

@@ -91,7 +91,7 @@ test('subscriptions miss and repeat nothing when their socket breaks or their se
   first.advanceTo(125);
   await received(125);
   second.advanceTo(125);
-  world.node.stake_servicer(unseated.key, unseated.url);
+  world.node.stakeServicer(unseated.key, unseated.url);
   world.node.height += 10;
 
   const numbers = Array.from({ length: 25 }, (_, i) => 101 + i);

@@ -46,7 +46,7 @@ async function start(t: TestContext) {
     const peer = new FramePeer(socket);
     socket.on('message', (frame: Buffer) => frame[0] === FRAME.BATCH && arrivals.emit('batch', peer));
   });
-  world.node.stake_servicer(KEY, url);
+  world.node.stakeServicer(KEY, url);
   const { sender, route } = await startSender(world, KEY);
   /** Sends a relay, and returns when the servicer has it. */
   const relay = async () => {
@@ -180,7 +180,7 @@ test('a connection that breaks during the upgrade is not taken for a refusal', a
     methods.push(method!);
     socket.destroy();
   });
-  world.node.stake_servicer(KEY, url);
+  world.node.stakeServicer(KEY, url);
   const { sender, route } = await startSender(world, KEY);
   for (let i = 0; i < 2; i++) await sender.send(route, requestOf('/'), 1n, OPTIONS);
   assert.deepEqual(methods, ['GET', 'POST', 'GET', 'POST']);

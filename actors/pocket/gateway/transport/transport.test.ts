@@ -282,7 +282,7 @@ test('a client that accepts a stream gets a servicer with a WebSocket, and one w
     request.pipe(httpRequest(other.url + request.url, { method: 'POST' }, (answer) => answer.pipe(response)));
   });
   world.node.unstakeServicer(other.key);
-  world.node.stake_servicer(other.key, withoutUpgrades);
+  world.node.stakeServicer(other.key, withoutUpgrades);
   world.node.height += 10;
   const { url, reload } = await world.startGateway({
     services: { '0021': { preferred_servicers: [toHex(other.key.address)] } },
