@@ -11,7 +11,7 @@ import { seedOf, testGenesis, VALIDATOR } from '../../actors/pocket/persistence/
 import { choosePorts, type NodePorts } from '../../cli/commands/localnet/ports.ts';
 import { createHome } from '../../config/home.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { potorooOrThrow, potoroo } from '../../test/support/command.ts';
+import { potoroo, potorooOrThrow } from '../../test/support/command.ts';
 import { RunningCommand } from '../../test/support/running-command.ts';
 import { parseExposition } from '../support/exposition.ts';
 import { ProcessTable } from '../support/processes.ts';

@@ -1,10 +1,10 @@
 import { basename, delimiter, dirname, relative } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { CommanderError } from 'commander';
+import { toJson } from '../../actors/pocket/rpc/core/json.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../runtime/errors.ts';
 import { printable } from '../../runtime/logging/printable.ts';
 import { selectField } from './json-text.ts';
-import { toJson } from '../../actors/pocket/rpc/core/json.ts';
 
 /** Exit codes shared by all commands. */
 export const EXIT_OK = 0;

@@ -11,7 +11,7 @@ import type { JoinedBroadcast } from '../../cli/commands/debug/join.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from '../page/browser.ts';
-import { potorooOrThrow, potoroo } from '../support/command.ts';
+import { potoroo, potorooOrThrow } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
 /** The built page, served by a real node, in a real browser. The scenario `page` is the longer version. */

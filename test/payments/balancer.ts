@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, request, type ServerResponse } from
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import type { Random } from '../../runtime/random.ts';
 
-/** The share of requests with each fault: closed before a node has it, after a node has responded, and within the response. */
+/** The share of requests with each fault: closed before a node has it, after its response, or within the response. */
 const FAULT_RATE = 0.04;
 const MAX_STREAM_MS = 4_000;
 

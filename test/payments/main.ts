@@ -1,9 +1,10 @@
 /**
  * `npm run test:e2e -- payments -- [--payments 200] [--seed S]`
  *
- * A program pays as docs/develop/client.md says, through a load balancer that closes connections. Of the three nodes behind it, one
- * prunes and one is cut off from its peers from time to time. The nodes and the program are killed with SIGKILL. It passes if
- * every payment is made exactly once, and a subscription through the same balancer reports each once.
+ * A program pays as docs/develop/client.md says, through a load balancer that closes connections. Of the three nodes
+ * behind it, one prunes and one is cut off from its peers from time to time. The nodes and the program are killed with
+ * SIGKILL. It passes if every payment is made exactly once, and a subscription through the same balancer reports each
+ * once.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

@@ -1,6 +1,7 @@
 /**
- * The paying program: `payer.js URL NETWORK_ID KEY_FILE DIRECTORY COUNT`. It makes each payment with the manual's `payOnce`, and
- * keeps no record of success, so after each restart it asks again about every earlier payment. It prints one line for each event.
+ * The paying program: `payer.js URL NETWORK_ID KEY_FILE DIRECTORY COUNT`. It makes each payment with the manual's
+ * `payOnce`, and keeps no record of success, so after each restart it asks again about every earlier payment. It prints
+ * one line for each event.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

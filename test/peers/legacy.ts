@@ -8,7 +8,7 @@ import { OldNode, offerTransaction, subscribe } from '../../actors/byron/legacy/
 import { submitTransaction } from '../../cli/commands/byron/submit.ts';
 import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { toHex } from '../../wasm/bytes.ts';
-import { potorooOrThrow, potoroo, until } from '../support/command.ts';
+import { potoroo, potorooOrThrow, until } from '../support/command.ts';
 import { ROOT } from '../support/pages.ts';
 import { CACHE } from '../support/programs.ts';
 import { RunningCommand, RunningProcess } from '../support/running-command.ts';

@@ -91,10 +91,7 @@ export async function createDeployment(
     const backendUrl = `http://127.0.0.1:${ethereum}`;
     const backend = new ManagedProcess(
       [anvil(), '--port', String(ethereum), '--block-time', '1', '--mnemonic', MNEMONIC],
-      {
-        log: join(directory, 'anvil.log'),
-        url: backendUrl,
-      },
+      { log: join(directory, 'anvil.log'), url: backendUrl },
     );
     const staking = stakingIn(network, { [SERVICE]: { url: backendUrl }, ...options.services });
     const homes = await Promise.all(

@@ -12,7 +12,7 @@ import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { NO_VALKEY, ValkeyServer } from '../../runtime/valkey/testing/server.ts';
-import { BIN, potorooOrThrow, potoroo } from '../support/command.ts';
+import { BIN, potoroo, potorooOrThrow } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { ManagedProcess } from './managed-process.ts';
 

@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { exponentialDelayMs } from '../../../runtime/backoff.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { MALLOC_SETTINGS } from '../../process/malloc.ts';
 import type { NodeNotice, StopRequest } from '../../process/parent.ts';
-import { exponentialDelayMs } from '../../../runtime/backoff.ts';
 
 /** A node allows itself 3.5 s to shut down. After that it is stuck. */
 const STOP_DEADLINE_MS = 4_000;

@@ -3,6 +3,7 @@ import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
 import { GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
+import { SERVICE_ID } from '../../../actors/pocket/chain/state/service.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
 import { addressOfKey } from '../../../sdk/client/signer.ts';
@@ -28,7 +29,6 @@ import { readHomeServiceUrl, readHomeValidatorKey } from './home.ts';
 import { reportCardsCommand } from './report-cards-command.ts';
 import { revenueShareCommand } from './revenue-share-command.ts';
 import { listCommand, statusCommand } from './show-commands.ts';
-import { SERVICE_ID } from '../../../actors/pocket/chain/state/service.ts';
 
 const KEY = 'key that signs and pays: name, address, or path of a key file';
 const CHAINS = 'comma-separated service IDs of four letters or digits each';

@@ -16,7 +16,7 @@ import { loadAccounts } from '../../../cli/load/accounts.ts';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { potorooOrThrow, potoroo } from '../../support/command.ts';
+import { potoroo, potorooOrThrow } from '../../support/command.ts';
 import { wipeHome } from '../../support/in-process-network.ts';
 import { LocalNetwork } from '../../support/local-network.ts';
 import { findBalanceFaults, findStateFaults, readBalances } from './balances.ts';

@@ -11,9 +11,7 @@ export const MAX_IBC_TRANSACTION_BYTES = 262_144;
 /** A network's max_block_bytes is at most this. */
 export const MAX_BLOCK_BYTES = 8_000_000;
 
-/**
- * The largest state value. An actor's chains and URL are bounded by the genesis file or by its staking transaction.
- */
+/** The largest state value. An actor's chains and URL are bounded by the genesis file or by its staking transaction. */
 export const MAX_VALUE_BYTES = 524_288;
 
 /** MAX_VALIDATORS signers of 110 bytes each, twice over. */

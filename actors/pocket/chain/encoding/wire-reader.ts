@@ -6,9 +6,7 @@ import { type WireField, type WireLayout, wireLayout } from './wire-layout.ts';
 const GIVE_UP = Symbol('not read');
 
 const MAX_TEXT_BYTES = 8_192;
-/**
- * A scratch buffer for strings. The annotation lets browser bundles, which have no Buffer, drop it if it is unused.
- */
+/** A scratch buffer for strings. The annotation lets browser bundles, which have no Buffer, drop it if it is unused. */
 const letters = /* @__PURE__ */ Buffer.alloc(MAX_TEXT_BYTES);
 
 /**

@@ -5,9 +5,9 @@ import * as z from 'zod';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { syncDirectory, writeFileAtomically } from '../../../../runtime/files/atomic-write.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
+import { hexSchema } from '../../chain/encoding/schemas.ts';
 import type { Sample } from '../../chain/relays/report-proof.ts';
 import { readJsonFile } from './history-file.ts';
-import { hexSchema } from '../../chain/encoding/schemas.ts';
 
 const SUFFIX = '.samples.json';
 

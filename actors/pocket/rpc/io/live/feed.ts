@@ -1,10 +1,10 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { SerialQueue } from '../../../../../runtime/serial-queue.ts';
 import type { ValidatorStake, ValidatorsEvent } from '../../../api/routes/events.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Queries } from '../queries.ts';
 import { HeightEvents } from './height-events.ts';
-import { SerialQueue } from '../../../../../runtime/serial-queue.ts';
 
 /** Cache limits for subscribers that lag slightly: heights, and block bytes. Events take several times that much. */
 const MAX_KEPT = 64;
