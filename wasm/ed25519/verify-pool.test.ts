@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { hashMany } from '../hash/hash-many.ts';
 import { toArrays } from '../slices.ts';
 import { publicKeyOf, sign, verifyPacked } from './ed25519.ts';
@@ -85,8 +85,9 @@ test('a full queue rejects work, and signals this in advance', async (context) =
 });
 
 /** A worker whose thread exits during the first `deaths` tasks, counted across restarts. */
-function dyingWorker(deaths: number): URL {
-  const directory = temporaryDirectory();
+function dyingWorker(context: TestContext, deaths: number): URL {
+  const directory = mkdtempSync(join(tmpdir(), 'verify-pool-'));
+  context.after(() => rmSync(directory, { recursive: true }));
   const source = `
     import { mkdirSync } from 'node:fs';
     import runTask from ${JSON.stringify(new URL('./verify-worker.js', import.meta.url).href)};
@@ -103,12 +104,12 @@ function dyingWorker(deaths: number): URL {
 }
 
 test('a thread crash loses no signature', async (context) => {
-  const pool = poolFor(context, dyingWorker(1));
+  const pool = poolFor(context, dyingWorker(context, 1));
   assert.deepEqual(await pool.verify(valid(130)), ones(130));
 });
 
 test('signatures that crash two threads are abandoned, and the pool keeps running', async (context) => {
-  const pool = poolFor(context, dyingWorker(2));
+  const pool = poolFor(context, dyingWorker(context, 2));
   await assert.rejects(pool.verify(valid(10)), { code: 'VERIFY_POOL_FAILED' });
   assert.deepEqual(await pool.verify(valid(10)), ones(10));
   assert.equal(pool.ready, true);

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { nodeUrlSchema } from '../node-api/config.ts';
 
 const httpUrlSchema = z
@@ -104,7 +105,7 @@ export const fishermanConfigSchema = z.strictObject({
     .default([])
     .describe('The gateways that you trust, by application. An application without one is not sampled.'),
   services: z
-    .record(z.string().regex(/^[0-9A-Za-z]{4}$/, 'must be a service ID: four letters or digits'), serviceSchema)
+    .record(serviceIdSchema, serviceSchema)
     .default({ '0001': { sampler: 'pocket', requests: [] } })
     .describe('How each service is sampled, by service ID. A service that is not listed is not sampled.'),
   samples_per_session: z

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { parseAddressRule } from '../../../runtime/http/ip-address.ts';
 import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
+import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
 import { nodeUrlSchema } from '../node-api/config.ts';
 import {
@@ -87,7 +88,7 @@ export const gatewayConfigSchema = z.strictObject({
       'Applications that pay for relays. Each must have delegated to this gateway, or have its key in keys/gateway.',
     ),
   services: z
-    .record(z.string().regex(/^[0-9A-Za-z]{4}$/, 'must be a service ID: four letters or digits'), serviceConfigSchema)
+    .record(serviceIdSchema, serviceConfigSchema)
     .default({})
     .describe(
       'Settings for single services, by service ID. A service that is not listed is relayed with the defaults.',

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
+import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
 import { nodeUrlSchema } from '../node-api/config.ts';
 
@@ -9,8 +10,6 @@ const httpUrl = z
     (text) => URL.canParse(text) && /^https?:$/.test(new URL(text).protocol),
     'must be a URL such as http://127.0.0.1:8545',
   );
-
-const serviceIdSchema = z.string().regex(/^[0-9A-Za-z]{4}$/, 'must be a service ID: four letters or digits');
 
 const socketUrl = z
   .string()

@@ -1,8 +1,9 @@
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { listSupportedChains } from '../../../actors/pocket/api/routes/actors.ts';
 import { getService, listServices } from '../../../actors/pocket/api/routes/services.ts';
+import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
 import { type ServiceJson, serviceJson } from '../../../actors/pocket/chain/state/record-json.ts';
-import { defaultService, SERVICE_ID } from '../../../actors/pocket/chain/state/service.ts';
+import { defaultService } from '../../../actors/pocket/chain/state/service.ts';
 import { orNull } from '../../../runtime/errors.ts';
 import type { NodeClient } from '../../client/node-client.ts';
 import { usageError } from '../../terminal/terminal.ts';

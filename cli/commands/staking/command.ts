@@ -1,9 +1,9 @@
 import { Command } from 'commander';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
 import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
 import { GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
-import { SERVICE_ID } from '../../../actors/pocket/chain/state/service.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
 import { addressOfKey } from '../../../sdk/client/signer.ts';

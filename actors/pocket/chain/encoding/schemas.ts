@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { SERVICE_ID } from '../state/service.ts';
 import { normalizeHex } from './hex.ts';
+import { SERVICE_ID } from './text.ts';
 
 /** Exactly `bytes` bytes in lower-case hex, as Potoroo writes them. */
 export function hexSchema(bytes: number, message = `must be ${2 * bytes} lowercase hex digits`): z.ZodString {

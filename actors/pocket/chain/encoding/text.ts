@@ -1,3 +1,5 @@
+export const SERVICE_ID = /^[0-9A-Za-z]{4}$/;
+
 /** C0, DEL, C1, line and paragraph separators, and the bidirectional marks, overrides and isolates. */
 const CONTROL_CHARACTER = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/u;
 

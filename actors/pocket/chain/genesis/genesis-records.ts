@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { compareBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
+import { SERVICE_ID } from '../encoding/text.ts';
 import { IBC_KEY, IBC_TREES, type IbcKey } from '../ibc/entries.ts';
 import { CHECKPOINTS_PREFIX } from '../ibc/paths.ts';
 import { findPricesProblem } from '../relays/price.ts';
@@ -17,7 +18,7 @@ import { isPoolAddress } from '../state/pools.ts';
 import { parsePricesJson } from '../state/record-json.ts';
 import { MAX_REPORT_SAMPLES } from '../state/report.ts';
 import { CARD_REPORTS, MAX_CARDS, type ReportCards } from '../state/report-cards.ts';
-import { isServiceName, SERVICE_ID, SERVICE_NAME_FIX, type Service } from '../state/service.ts';
+import { isServiceName, SERVICE_NAME_FIX, type Service } from '../state/service.ts';
 import { address, amount, whole } from './genesis-fields.ts';
 
 /** The parts of a genesis file that exist from protocol version 2. Each message says how to fix the entry. */

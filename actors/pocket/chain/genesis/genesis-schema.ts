@@ -7,7 +7,7 @@ import { NETWORK_ID } from '../encoding/canonical.ts';
 import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { hexSchema, userHexSchema } from '../encoding/schemas.ts';
 import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
-import { isStorableText } from '../encoding/text.ts';
+import { isStorableText, SERVICE_ID } from '../encoding/text.ts';
 import { checkParamValue, MAX_PARAM_CHARACTERS, normalizeParamValue } from '../governance/param-value.ts';
 import { FEATURES, LATEST_VERSION } from '../governance/versions.ts';
 import {
@@ -22,7 +22,6 @@ import {
 import { actorOptions } from '../state/actor-options.ts';
 import { IBC_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS, V4_PARAMS } from '../state/params.ts';
 import { IBC_POOLS } from '../state/pools.ts';
-import { SERVICE_ID } from '../state/service.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
 import { AMOUNT, address, amount, whole } from './genesis-fields.ts';
 import { delegations, geoZone, groups, ibcState, reportCards, revenueShares, services } from './genesis-records.ts';

@@ -3,6 +3,7 @@ import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
 import { HASH_BYTES, PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
+import { SERVICE_ID } from '../encoding/text.ts';
 import {
   HttpRequestSchema,
   HttpResponseSchema,
@@ -11,7 +12,6 @@ import {
   RelayMetaSchema,
   RelayResultSchema,
 } from '../gen/relay_pb.ts';
-import { SERVICE_ID } from '../state/service.ts';
 
 /** Messages between gateways and servicers. One signature covers a batch of relays, and another its responses. */
 

@@ -3,8 +3,8 @@ import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from '../encoding/canonical.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
+import { SERVICE_ID } from '../encoding/text.ts';
 import { ClaimSchema } from '../gen/state_pb.ts';
-import { SERVICE_ID } from './service.ts';
 
 /** Hash, sum and count of the trie of a claim. */
 export const CLAIM_ROOT_BYTES = HASH_BYTES + 16;

@@ -2,9 +2,9 @@ import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32, isUint64 } from '../encoding/canonical.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
+import { SERVICE_ID } from '../encoding/text.ts';
 import { ReportCardsSchema } from '../gen/state_pb.ts';
 import { MAX_REPORT_SAMPLES } from './report.ts';
-import { SERVICE_ID } from './service.ts';
 
 /**
  * From protocol version 4 on, a servicer has up to two entries in the trie. Its dated cards hold every report with its

@@ -2,9 +2,9 @@ import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32, isUint64 } from '../encoding/canonical.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
+import { SERVICE_ID } from '../encoding/text.ts';
 import { ReportSchema } from '../gen/state_pb.ts';
 import type { ClaimId } from './claim.ts';
-import { SERVICE_ID } from './service.ts';
 
 /** Bounds the weight of one report in a report card, and the length of its proof. */
 export const MAX_REPORT_SAMPLES = 10_000;

@@ -4,10 +4,10 @@ import { ADDRESS_BYTES } from '../../encoding/address.ts';
 import { MAX_AMOUNT, parseAmount } from '../../encoding/amounts.ts';
 import { decodeCanonical, encodeCanonical, type Format } from '../../encoding/canonical.ts';
 import { MAX_TRANSACTION_BYTES } from '../../encoding/sizes.ts';
+import { SERVICE_ID } from '../../encoding/text.ts';
 import type { ChainErrorCode } from '../../errors.ts';
 import type { ProtocolRule } from '../../governance/versions.ts';
 import type { ClaimId } from '../../state/claim.ts';
-import { SERVICE_ID } from '../../state/service.ts';
 import type { Message } from '../messages.ts';
 
 /** What a network must have for a message type to be valid. `what` names the message in the error. */

@@ -1,4 +1,5 @@
 import { toHex } from '../../encoding/hex.ts';
+import { SERVICE_ID } from '../../encoding/text.ts';
 import {
   MessageReportProofSchema,
   MessageReportSchema,
@@ -10,7 +11,7 @@ import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../state/actor.ts
 import { copyShares, findSharesProblem, sharesJson } from '../../state/actor-options.ts';
 import { measurementsJson, pricesJson, reportIdJson } from '../../state/record-json.ts';
 import { findMeasurementsProblem, reportedFields, reportIdOf } from '../../state/report.ts';
-import { isServiceName, SERVICE_ID, SERVICE_NAME_FIX } from '../../state/service.ts';
+import { isServiceName, SERVICE_NAME_FIX } from '../../state/service.ts';
 import type { MessageReport, MessageReportProof, MessageRevenueShare, MessageService } from '../service-messages.ts';
 import { type ActorRef, check, checkAddress, checkOnClaim, row } from './row.ts';
 
