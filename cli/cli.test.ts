@@ -11,11 +11,11 @@ import type { Command } from 'commander';
 import * as z from 'zod';
 import { hasCode } from '../runtime/errors.ts';
 import { identityOf } from '../runtime/files/process-identity.ts';
+import { refusingPort } from '../runtime/testing/refusing-port.ts';
 import { NodeClient } from './client/node-client.ts';
 import { acquireLock } from './process/lock.ts';
 import { StopSignals } from './process/signals.ts';
 import { program } from './program.ts';
-import { refusingPort } from '../runtime/testing/refusing-port.ts';
 
 const DOWN_PORT = await refusingPort();
 

@@ -1,10 +1,10 @@
 import * as z from 'zod';
+import { getProposal } from '../../../actors/pocket/api/routes/groups.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { encodeMessage, messageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
-import { getProposal } from '../../../actors/pocket/api/routes/groups.ts';
 import { toProposal } from '../../../sdk/client/queries/results.ts';
 import type { Proposal } from '../../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../client/node-client.ts';

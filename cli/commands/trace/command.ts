@@ -4,7 +4,7 @@ import { transactionTrace } from '../../../actors/pocket/chain/transactions/trac
 import { CodedError } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { type Span, traceOf } from '../../../runtime/tracing/span.ts';
-import { NodeClient } from '../../client/node-client.ts';
+import { withClient } from '../../client/node-client.ts';
 import {
   notRunningError,
   parseHashArgument,
@@ -63,9 +63,8 @@ function metricsUrl(home: HomeLayout): string {
 }
 
 /** Fetches the spans of the transaction and of the blocks that included it. @throws TRACE_MISSING, the node's TRACES_OFF */
-async function fetchSpans(hash: string, url: string): Promise<Span[]> {
-  const client = new NodeClient(url);
-  try {
+function fetchSpans(hash: string, url: string): Promise<Span[]> {
+  return withClient(url, async (client) => {
     const read = (trace: string): Promise<Span[]> => client.requestJson(`/traces/${trace}`, null, spansSchema);
     const own = await read(transactionTrace(hash));
     if (own.length === 0) {
@@ -77,7 +76,5 @@ async function fetchSpans(hash: string, url: string): Promise<Span[]> {
     const blocks = new Set(own.flatMap(({ about }) => (about.in === undefined ? [] : [traceOf(String(about.in))])));
     const others = await Promise.all([...blocks].map(read));
     return [...own, ...others.flat()].sort((a, b) => a.start_us - b.start_us);
-  } finally {
-    client.close();
-  }
+  });
 }

@@ -6,13 +6,13 @@ import {
   listIbcEntries,
   listTokenBalances,
 } from '../../../actors/pocket/api/routes/ibc.ts';
+import { getTx } from '../../../actors/pocket/api/routes/transactions.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
 import { type SignedSubmission, Submitter } from '../../../actors/pocket/node-api/submitter.ts';
 import { orNull } from '../../../runtime/errors.ts';
-import { getTx } from '../../../actors/pocket/api/routes/transactions.ts';
 
 /** The longest list that a node accepts or returns. */
 const LIMIT = 1_000;

@@ -17,7 +17,6 @@ import { defineRoute } from './route.ts';
 export const getAccount = defineRoute({
   method: 'POST',
   path: '/v1/query/account',
-  tag: 'query',
   summary: 'Get an account at a height.',
   request: addressHeightRequest,
   response: z
@@ -29,7 +28,6 @@ export const getAccount = defineRoute({
 export const getBalance = defineRoute({
   method: 'POST',
   path: '/v1/query/balance',
-  tag: 'query',
   summary: 'Get a balance at a height.',
   request: addressHeightRequest,
   response: z.object({ balance: integer('uPOKT.') }).describe('Balance as an exact integer.'),
@@ -41,7 +39,6 @@ export type BalanceChange = z.infer<typeof balanceChange>;
 export const listBalances = defineRoute({
   method: 'POST',
   path: '/v1/query/balances',
-  tag: 'query',
   summary: 'List the balance history of an account: one entry per block that changed it. Extension of V1.',
   request: historyRequest,
   response: z
@@ -60,7 +57,6 @@ const pool = z.object({ address: hex('20 bytes.'), name: z.string(), amount, den
 export const getSupply = defineRoute({
   method: 'POST',
   path: '/v1/query/supply',
-  tag: 'query',
   summary: 'Get pool balances and total supply at a height.',
   request: heightRequest,
   response: z
@@ -75,7 +71,6 @@ export const getSupply = defineRoute({
 export const getAddress = defineRoute({
   method: 'POST',
   path: '/v1/query/address',
-  tag: 'query',
   summary: 'Check an address, and get it in hex and in Bech32.',
   request: z.strictObject({ address: addressField('Any address.') }),
   response: z

@@ -45,7 +45,6 @@ function routesOf<Many extends string>(type: string, one: string, many: Many) {
     get: defineRoute({
       method: 'POST',
       path: `/v1/query/${one}`,
-      tag: 'query',
       summary: `Get an actor of type ${type} at a height.`,
       request: addressHeightRequest,
       response: stakedActor.describe('A staked actor.'),
@@ -53,7 +52,6 @@ function routesOf<Many extends string>(type: string, one: string, many: Many) {
     list: defineRoute({
       method: 'POST',
       path: `/v1/query/${many}`,
-      tag: 'query',
       summary: `List actors of type ${type} at a height, in any status.`,
       request: sortedListRequest,
       response: z.object({ ...shape, ...paged }).describe('Actors of any status, sorted by address.'),
@@ -70,11 +68,9 @@ export const ACTOR_ROUTES = {
 };
 export type ActorTypeName = keyof typeof ACTOR_ROUTES;
 
-export const { get: getApplication, list: listApplications } = ACTOR_ROUTES.application;
-export const { get: getServicer, list: listServicers } = ACTOR_ROUTES.servicer;
-export const { get: getFisherman, list: listFishermen } = ACTOR_ROUTES.fisherman;
-export const { get: getValidator, list: listValidators } = ACTOR_ROUTES.validator;
-export const { get: getGateway, list: listGateways } = ACTOR_ROUTES.gateway;
+export const listApplications = ACTOR_ROUTES.application.list;
+export const getServicer = ACTOR_ROUTES.servicer.get;
+export const listValidators = ACTOR_ROUTES.validator.list;
 
 /** The actors on a page of `ACTOR_ROUTES[type].list`. */
 export function actorsOn(type: ActorTypeName, page: object): StakedActor[] {
@@ -84,7 +80,6 @@ export function actorsOn(type: ActorTypeName, page: object): StakedActor[] {
 export const listSupportedChains = defineRoute({
   method: 'POST',
   path: '/v1/query/supported_chains',
-  tag: 'query',
   summary: 'List the relay chains that have a servicer at a height.',
   request: heightRequest,
   response: z

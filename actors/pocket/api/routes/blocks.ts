@@ -69,7 +69,6 @@ export type Block = z.infer<typeof block>;
 export const getBlock = defineRoute({
   method: 'POST',
   path: '/v1/query/block',
-  tag: 'query',
   summary: 'Get a block by height or hash.',
   request: z.strictObject({
     height: heightField,
@@ -102,7 +101,6 @@ export type BlockSummary = z.infer<typeof blockSummary>;
 export const listBlocks = defineRoute({
   method: 'POST',
   path: '/v1/query/blocks',
-  tag: 'query',
   summary: 'List block summaries with their signers. Extension of V1.',
   request: z.strictObject({
     page: pageFields.page,
@@ -118,7 +116,6 @@ export const listBlocks = defineRoute({
 export const listTxHashes = defineRoute({
   method: 'GET',
   path: '/v1/query/tx_hashes',
-  tag: 'query',
   summary: 'List block, state and transaction hashes for a range of heights. Extension of V1.',
   request: z
     .object({ from: queryHeight('First height.'), to: queryHeight('Last height.') })

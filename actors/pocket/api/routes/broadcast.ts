@@ -51,7 +51,6 @@ export type SubmitResult = z.infer<typeof submitResult>;
 export const broadcastTxSync = defineRoute({
   method: 'POST',
   path: '/v1/client/broadcast_tx_sync',
-  tag: 'client',
   summary: 'Submit one transaction. After a 503 or 504, resubmit the same bytes.',
   request: z.strictObject({
     address: addressField(
@@ -69,7 +68,6 @@ export const broadcastTxSync = defineRoute({
 export const broadcastTxsSync = defineRoute({
   method: 'POST',
   path: '/v1/client/broadcast_txs_sync',
-  tag: 'client',
   summary: 'Submit up to 1000 transactions. After a 503 or 504, resubmit the same bytes. Extension of V1.',
   request: z.strictObject({ raw_hex_bytes: hexList }),
   response: z

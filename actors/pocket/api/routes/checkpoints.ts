@@ -35,7 +35,6 @@ export type Checkpoint = z.infer<typeof checkpoint>;
 export const getCheckpoint = defineRoute({
   method: 'POST',
   path: '/v1/ibc/checkpoint',
-  tag: 'ibc',
   summary: 'Get the checkpoint of a height: its block as a signed CometBFT header. Extension of V1.',
   request: z.strictObject({
     height: heightField(0)
@@ -48,7 +47,6 @@ export const getCheckpoint = defineRoute({
 export const getCheckpointValidators = defineRoute({
   method: 'POST',
   path: '/v1/ibc/validators',
-  tag: 'ibc',
   summary: "Get the validator set of a height in CometBFT's form. Extension of V1.",
   request: z.strictObject({
     height: heightField(1).meta({
@@ -77,7 +75,6 @@ export const getCheckpointValidators = defineRoute({
 export const submitEvidence = defineRoute({
   method: 'POST',
   path: '/v1/ibc/evidence',
-  tag: 'ibc',
   summary: 'Report a false checkpoint, so that its signers are slashed. It needs no key or fee. Extension of V1.',
   request: z.strictObject({
     signed_header: protobuf('A false tendermint.types.SignedHeader with the chain ID of this network.'),

@@ -34,7 +34,6 @@ export type ActorStats = z.infer<typeof actorStats>;
 export const listNodeActors = defineRoute({
   method: 'GET',
   path: '/v1/node/actors',
-  tag: 'node',
   summary: 'Get the status of each actor. Extension of V1.',
   response: z.object({ actors: z.array(actorStats) }).describe('Actors of the node, in start order. Extension of V1.'),
   errors: [403, 503],
@@ -54,7 +53,6 @@ export type HistorySample = z.infer<typeof historySample>;
 export const getNodeHistory = defineRoute({
   method: 'GET',
   path: '/v1/node/history',
-  tag: 'node',
   summary: "Get the node's recent figures. Extension of V1.",
   response: z
     .object({ samples: z.array(historySample) })
@@ -75,7 +73,6 @@ const crash = z.object({
 export const listCrashes = defineRoute({
   method: 'GET',
   path: '/v1/node/crashes',
-  tag: 'node',
   summary: 'List stored crash reports. Extension of V1.',
   response: z.object({ crashes: z.array(crash) }).describe('Crash reports, newest first. Extension of V1.'),
   errors: [403, 503],
@@ -84,7 +81,6 @@ export const listCrashes = defineRoute({
 export const getCrash = defineRoute({
   method: 'GET',
   path: '/v1/node/crashes/:name',
-  tag: 'node',
   summary: 'Get a crash report, with secrets redacted. Extension of V1.',
   request: z.object({ name: z.string() }),
   response: z
@@ -129,7 +125,6 @@ const treeResponse = z.object({
 export const listTreeBroadcasts = defineRoute({
   method: 'GET',
   path: '/v1/node/broadcasts',
-  tag: 'node',
   summary: "List this node's part in recent tree broadcasts. Extension of V1.",
   request: z.object({
     id: z

@@ -17,7 +17,6 @@ const param = z.object({ parameter_name: z.string(), parameter_value: z.string()
 export const getParam = defineRoute({
   method: 'POST',
   path: '/v1/query/param',
-  tag: 'query',
   summary: 'Get a governance parameter at a height.',
   request: paramHeightRequest,
   response: param
@@ -28,7 +27,6 @@ export const getParam = defineRoute({
 export const listParams = defineRoute({
   method: 'GET',
   path: '/v1/query/all_chain_params',
-  tag: 'query',
   summary: 'List all governance parameters at the latest height.',
   response: z.array(param).describe('Every governance parameter, by name.'),
 });
@@ -36,7 +34,6 @@ export const listParams = defineRoute({
 export const listParamChanges = defineRoute({
   method: 'POST',
   path: '/v1/query/param_history',
-  tag: 'query',
   summary: 'List the changes of a governance parameter.',
   request: paramHeightRequest,
   response: z
@@ -89,7 +86,6 @@ export type Governance = z.infer<typeof governance>;
 export const getGovernance = defineRoute({
   method: 'POST',
   path: '/v1/query/governance',
-  tag: 'query',
   summary: 'Get the protocol version, pending upgrade, features, and parameters with their owners.',
   request: heightRequest,
   response: governance,
@@ -98,7 +94,6 @@ export const getGovernance = defineRoute({
 export const listSessions = defineRoute({
   method: 'GET',
   path: '/v1/query/sessions',
-  tag: 'query',
   summary: 'List the open sessions with their parameters.',
   response: z
     .object({

@@ -9,7 +9,6 @@ const group = lenient(groupSchema);
 export const getGroup = defineRoute({
   method: 'POST',
   path: '/v1/query/group',
-  tag: 'query',
   summary: 'Get a group account.',
   request: addressHeightRequest,
   response: group,
@@ -18,7 +17,6 @@ export const getGroup = defineRoute({
 export const listGroups = defineRoute({
   method: 'POST',
   path: '/v1/query/groups',
-  tag: 'query',
   summary: 'List the group accounts.',
   request: listRequest.extend({
     member: addressField('Only the groups of this member.').optional(),
@@ -42,7 +40,6 @@ export const proposalRequest = z.strictObject({
 export const getProposal = defineRoute({
   method: 'POST',
   path: '/v1/query/proposal',
-  tag: 'query',
   summary: "Get a group's open proposal.",
   request: proposalRequest,
   response: proposal,
@@ -51,7 +48,6 @@ export const getProposal = defineRoute({
 export const listProposals = defineRoute({
   method: 'POST',
   path: '/v1/query/proposals',
-  tag: 'query',
   summary: "List a group's open proposals.",
   request: listRequest.extend({ group: addressField('Group address.') }),
   response: z

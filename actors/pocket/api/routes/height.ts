@@ -4,7 +4,6 @@ import { defineRoute } from './route.ts';
 export const getHeight = defineRoute({
   method: 'GET',
   path: '/v1/query/height',
-  tag: 'query',
   summary: 'Get the latest committed height.',
   response: z
     .object({ height: z.int().min(0).meta({ format: 'int64', description: 'Latest committed height.' }) })

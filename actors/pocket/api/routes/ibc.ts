@@ -24,7 +24,6 @@ const latestHeight = integer('The latest height, whose state this is.');
 export const proveIbcKeys = defineRoute({
   method: 'POST',
   path: '/v1/ibc/proofs',
-  tag: 'ibc',
   summary: 'Prove the presence or absence of keys in the IBC state.',
   request: z.strictObject({
     keys: listField(key, MAX_PROOF_KEYS, 'keys', 'ICS-24 paths, such as `connections/connection-0`.'),
@@ -48,7 +47,6 @@ export const proveIbcKeys = defineRoute({
 export const listIbcEntries = defineRoute({
   method: 'POST',
   path: '/v1/ibc/state',
-  tag: 'ibc',
   summary: 'List raw entries of the latest IBC state.',
   request: z.strictObject({
     tree: z.enum(IBC_TREES).default('ibc').describe('The trie.'),
@@ -71,7 +69,6 @@ export const listIbcEntries = defineRoute({
 export const listTokenBalances = defineRoute({
   method: 'POST',
   path: '/v1/query/token_balances',
-  tag: 'query',
   summary: "List an account's uPOKT and IBC vouchers.",
   request: addressHeightRequest.extend({
     cursor: z
@@ -137,7 +134,6 @@ const packet = z.object({
 export const getIbcSummary = defineRoute({
   method: 'POST',
   path: '/v1/ibc/summary',
-  tag: 'ibc',
   summary: 'List clients, connections, channels, open packets and escrows.',
   request: z.strictObject({ limit: limit.describe('The most items of each list.') }),
   response: z
@@ -180,7 +176,6 @@ export type RateLimit = z.infer<typeof rateLimit>;
 export const listRateLimits = defineRoute({
   method: 'POST',
   path: '/v1/ibc/rate_limits',
-  tag: 'ibc',
   summary: 'List the rate limits of channels, with their current flow.',
   request: z.strictObject({
     channel_id: z.string().regex(IDENTIFIER, 'must be an ID like channel-0').optional().describe('Only this channel.'),

@@ -134,7 +134,6 @@ export const getGenesisState = defineRoute({
 export const getRetention = defineRoute({
   method: 'GET',
   path: '/v1/query/retention',
-  tag: 'query',
   summary: 'Get the range of heights that this node has. Extension of V1.',
   response: z
     .object({
@@ -155,7 +154,6 @@ export const getRetention = defineRoute({
 export const getConsensusState = defineRoute({
   method: 'GET',
   path: '/v1/consensus/state',
-  tag: 'consensus',
   summary: 'Get the consensus height, round and step.',
   response: z
     .object({
@@ -194,7 +192,6 @@ const peer = z.object({
 export const listPeers = defineRoute({
   method: 'GET',
   path: '/v1/p2p/peers',
-  tag: 'p2p',
   summary: 'List peers. Extension of V1.',
   response: z
     .object({ self: peer, peers: z.array(peer) })

@@ -12,7 +12,6 @@ function defineProof<Request extends z.ZodType>(name: string, summary: string, r
   return defineRoute({
     method: 'POST',
     path: `/v1/proof/${name}`,
-    tag: 'proof',
     summary: `${summary} \`potoroo verify\` verifies the response offline. Extension of V1.`,
     request,
     response: stateProofJsonSchema,
@@ -89,7 +88,6 @@ export type ValidatorChange = z.infer<typeof validatorChange>;
 export const listValidatorChanges = defineRoute({
   method: 'POST',
   path: '/v1/proof/validator_changes',
-  tag: 'proof',
   summary: 'List the headers that changed the validator set, with their certificates. Extension of V1.',
   request: z.strictObject({
     from: heightField.describe('The first height to search. 0 or omitted: from genesis.'),

@@ -99,7 +99,7 @@ const fisherman = z.object({
 });
 export type FishermanStatus = z.infer<typeof fisherman>;
 
-export const relayStatusSchema = z
+const relayStatusSchema = z
   .object({ servicer: servicer.nullable(), gateway: gateway.nullable(), fisherman: fisherman.nullable() })
   .describe('The relay roles of a home. A role that it does not have is null. Extension of V1.');
 export type RelayStatus = z.infer<typeof relayStatusSchema>;
@@ -110,7 +110,6 @@ export type RoleState = ServicerStatus['state'];
 export const getRelayStatus = defineRoute({
   method: 'GET',
   path: '/v1/node/relays',
-  tag: 'node',
   summary: "Get the state of this home's relay roles. Extension of V1.",
   response: relayStatusSchema,
   errors: [403, 503],

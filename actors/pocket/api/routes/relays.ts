@@ -45,7 +45,6 @@ export type Session = z.infer<typeof session>;
 export const getSession = defineRoute({
   method: 'POST',
   path: '/v1/client/get_session',
-  tag: 'client',
   summary: 'Get the session of an application. Defaults to the session of the next block.',
   request: z.strictObject({
     app_address: addressField('Address of the application.'),
@@ -62,7 +61,6 @@ export const getSession = defineRoute({
 export const listFishermanSessions = defineRoute({
   method: 'POST',
   path: '/v1/client/get_fisherman_sessions',
-  tag: 'client',
   summary: 'List the sessions that a fisherman samples. Defaults to those of the next block.',
   request: z.strictObject({
     address: addressField('Address of the fisherman.'),
@@ -95,7 +93,6 @@ export type Claim = z.infer<typeof claim>;
 export const listClaims = defineRoute({
   method: 'POST',
   path: '/v1/query/claims',
-  tag: 'query',
   summary: 'List open relay claims.',
   request: z
     .strictObject({

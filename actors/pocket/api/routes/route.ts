@@ -22,8 +22,8 @@ export interface Route<Request extends Schema | undefined = Schema | undefined, 
   readonly method: 'GET' | 'POST';
   /** A segment such as `:name` is filled from the request's field of that name. */
   readonly path: string;
-  /** The section of the OpenAPI document. */
-  readonly tag: string;
+  /** The section of the OpenAPI document. Default: the path's segment after `/v1`. */
+  readonly tag?: string;
   readonly summary: string;
   /** The JSON body of a POST, or the query string and path parameters of a GET. Only the server applies it. */
   readonly request?: Request;

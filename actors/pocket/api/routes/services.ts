@@ -11,7 +11,6 @@ export const serviceRequest = z.strictObject({ id: serviceField, height: heightF
 export const getService = defineRoute({
   method: 'POST',
   path: '/v1/query/service',
-  tag: 'query',
   summary: 'Get a service with its prices and difficulty.',
   request: serviceRequest,
   response: service,
@@ -20,7 +19,6 @@ export const getService = defineRoute({
 export const listServices = defineRoute({
   method: 'POST',
   path: '/v1/query/services',
-  tag: 'query',
   summary: 'List the services that have an owner or were paid for recently.',
   request: listRequest,
   response: z
@@ -33,7 +31,6 @@ const servicerListRequest = listRequest.extend({ servicer: addressField('Only th
 export const listReports = defineRoute({
   method: 'POST',
   path: '/v1/query/reports',
-  tag: 'query',
   summary: "List the fishermen's unsettled reports.",
   request: servicerListRequest.extend({ fisherman: addressField('Only this fisherman.').optional() }),
   response: z
@@ -47,7 +44,6 @@ export type ReportCard = z.infer<typeof reportCard>;
 export const listReportCards = defineRoute({
   method: 'POST',
   path: '/v1/query/report_cards',
-  tag: 'query',
   summary: "List the servicers' report cards.",
   request: servicerListRequest,
   response: z

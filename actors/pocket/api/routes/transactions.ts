@@ -65,12 +65,11 @@ const committedTx = z
 export type CommittedTx = z.infer<typeof committedTx>;
 
 /** With the code TX_NOT_FOUND, nodes after version 0.5.0 say what they searched. */
-export const txNotFound = errorResponse.extend({ searched: recentField(searchedHeights) }).describe('Error.');
+const txNotFound = errorResponse.extend({ searched: recentField(searchedHeights) }).describe('Error.');
 
 export const getTx = defineRoute({
   method: 'POST',
   path: '/v1/query/tx',
-  tag: 'query',
   summary: 'Get a committed transaction by hash.',
   request: z.strictObject({ hash: hashField('Hash of the transaction.') }),
   response: committedTx,
@@ -80,7 +79,6 @@ export const getTx = defineRoute({
 export const listBlockTxs = defineRoute({
   method: 'POST',
   path: '/v1/query/block_txs',
-  tag: 'query',
   summary: 'List the transactions of a block.',
   request: sortedListRequest,
   response: z
@@ -101,7 +99,6 @@ const history = z
 export const listTxs = defineRoute({
   method: 'POST',
   path: '/v1/query/txs',
-  tag: 'query',
   summary: 'List committed transactions, newest first. Extension of V1.',
   request: latestRequest,
   response: history,
@@ -110,7 +107,6 @@ export const listTxs = defineRoute({
 export const listAccountTxs = defineRoute({
   method: 'POST',
   path: '/v1/query/account_txs',
-  tag: 'query',
   summary: 'List the transactions that an account sent or received, newest first.',
   request: historyRequest,
   response: history,
@@ -119,7 +115,6 @@ export const listAccountTxs = defineRoute({
 export const listUnconfirmedTxs = defineRoute({
   method: 'POST',
   path: '/v1/query/unconfirmed_txs',
-  tag: 'query',
   summary: 'List the transactions in the mempool, oldest first.',
   request: z.strictObject({
     ...pageFields,

@@ -24,7 +24,7 @@ export function registerRaw<R extends Route>(
   handler: Handler<R, unknown>,
   options?: RouteShorthandOptions,
 ): void {
-  const { method, path, tag, summary, request, errors = QUERY_ERRORS } = route;
+  const { method, path, tag = path.split('/')[2]!, summary, request, errors = QUERY_ERRORS } = route;
   const part = method === 'POST' ? 'body' : path.includes(':') ? 'params' : 'query';
   const failures = Object.fromEntries(errors.map((status) => [status, errorResponse]));
   app.route({
