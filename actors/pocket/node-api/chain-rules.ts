@@ -1,9 +1,9 @@
 import { listParams, listSessions } from '../api/routes/governance.ts';
-import { type Params } from '../chain/governance/protocol-state.ts';
+import { hashParams } from '../chain/governance/params-hash.ts';
+import type { Params } from '../chain/governance/protocol-state.ts';
 import { hasRule } from '../chain/governance/versions.ts';
 import { type RelayRules, readRelayRules } from '../chain/relays/relay-rules.ts';
 import type { Caller } from './node-api.ts';
-import { hashParams } from '../chain/governance/params-hash.ts';
 
 /** A network that predates relays has this parameter only from the height at which relays begin. */
 const RELAYS_MARKER_PARAM = 'session_grace';

@@ -8,7 +8,7 @@ import type { Caller } from './node-api.ts';
 const CHECK_MS = 60_000;
 const RECHECK_MS = 2_000;
 
-export type StakeState = 'unknown' | 'staked' | 'unstaked' | 'not_delegated' | 'paused' | 'unstaking';
+type StakeState = 'unknown' | 'staked' | 'unstaked' | 'not_delegated' | 'paused' | 'unstaking';
 
 /** What the chain says about a servicer or an application. */
 export interface StakeStatus {

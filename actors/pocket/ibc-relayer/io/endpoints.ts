@@ -13,7 +13,14 @@ const STALE_MS = 30_000;
 const WARNING_INTERVAL_MS = 30_000;
 
 /** The endpoint is out of order. Status 502 and above means the same. */
-const BROKEN = ['HTTP_UNREACHABLE', 'HTTP_TIMEOUT', 'HTTP_BROKEN', 'IBC_ENDPOINT_INVALID', 'NODE_ANSWER', 'NODE_BEHIND'];
+const BROKEN = [
+  'HTTP_UNREACHABLE',
+  'HTTP_TIMEOUT',
+  'HTTP_BROKEN',
+  'IBC_ENDPOINT_INVALID',
+  'NODE_ANSWER',
+  'NODE_BEHIND',
+];
 /** The endpoint works, but another one may have more history. */
 const LACKING = ['IBC_ENDPOINT_ERROR', 'IBC_PACKET_UNAVAILABLE', 'HEIGHT_PRUNED', 'CHECKPOINT_NOT_FOUND'];
 
