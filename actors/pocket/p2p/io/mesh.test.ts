@@ -225,7 +225,7 @@ describe('validators in a line topology, each connected to its neighbours', () =
   });
 
   it('gossip through each other', async () => {
-    await until(() => nodes.every(({ network }) => network.gossipPeers > 0), 'the subscriptions');
+    await until(() => nodes.map(({ network }) => network.gossipPeers).join() === '1,2,2,1', 'every subscription');
     nodes[0]!.network.gossip(joinByteList([bytes('from one end to the other')]));
     await until(() => nodes[3]!.batches.length === 1, 'the transaction');
   });
