@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../messaging/protocol.ts';
+import { defineProtocol, message, request } from '../messaging/protocol.ts';
 import type { ActorPhase, ActorStatus } from '../supervision/child-spec.ts';
 
 /** State of one actor, as other actors see it. */
@@ -25,13 +25,13 @@ export const MAX_NOTE_BYTES = 1 << 20;
 export const mainProtocol = defineProtocol('main', {
   ask: {
     /** The note is stored once the response arrives. A note that is too large is ignored. */
-    keep: question<{ note: Uint8Array }, object>('bulk', 1_000, ['note'], []),
-    status: question<object, { actors: ActorHealth[] }>('control', 1_000, [], ['actors']),
-    kept: question<object, { note: Uint8Array | null }>('control', 1_000, [], ['note']),
+    keep: request<{ note: Uint8Array }, object>('bulk', 1_000, ['note'], []),
+    status: request<object, { actors: ActorHealth[] }>('control', 1_000, [], ['actors']),
+    kept: request<object, { note: Uint8Array | null }>('control', 1_000, [], ['note']),
     /** Whether the process can serve its clients: for one relay service, or for all if `service` is empty. */
-    ready: question<{ service: string }, { isReady: boolean }>('sync', 4_000, ['service'], ['isReady']),
+    ready: request<{ service: string }, { isReady: boolean }>('sync', 4_000, ['service'], ['isReady']),
     /** The status of all actors, in start order. */
-    actors: question<object, { actors: ActorStatus[] }>('control', 1_000, [], ['actors']),
+    actors: request<object, { actors: ActorStatus[] }>('control', 1_000, [], ['actors']),
   },
   emit: {
     /** An actor changed its phase or restarted. */

@@ -42,7 +42,7 @@ export function message<T extends object>(lane: Lane, fields: readonly (keyof T 
 }
 
 /** Declares a request and its reply. */
-export function question<Q extends object, A extends object>(
+export function request<Q extends object, A extends object>(
   lane: Lane,
   timeoutMs: number,
   fields: readonly (keyof Q & string)[],

@@ -1,4 +1,4 @@
-import { defineProtocol, question } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, request } from '../../../runtime/messaging/protocol.ts';
 
 export interface ByronPeer {
   /** `host:port`. For an inbound peer, the source address of its connection. */
@@ -14,7 +14,7 @@ export interface ByronPeer {
 export const networkProtocol = defineProtocol('network', {
   ask: {
     /** `listen` is this node's listen address. */
-    peers: question<object, { listen: string; peers: ByronPeer[] }>('bulk', 5_000, [], ['listen', 'peers']),
+    peers: request<object, { listen: string; peers: ByronPeer[] }>('bulk', 5_000, [], ['listen', 'peers']),
   },
   records: [['address', 'phase', 'inbound', 'round_trip_ms']],
 });

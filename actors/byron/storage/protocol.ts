@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
 
 /** A position on a chain. A boundary block may share its slot with the next block, so points are compared by hash. */
 export interface Point {
@@ -87,7 +87,7 @@ export interface Rejection {
 export const storageProtocol = defineProtocol('storage', {
   ask: {
     /** The first of the points that is on the selected chain, or null. The origin always is. */
-    intersect: question<{ points: Point[] }, { point: Point | null; tip: Tip }>(
+    intersect: request<{ points: Point[] }, { point: Point | null; tip: Tip }>(
       'sync',
       5_000,
       ['points'],
@@ -97,14 +97,14 @@ export const storageProtocol = defineProtocol('storage', {
      * The newest of these blocks that is on the selected chain, or null. Hashes have 32 bytes. The first search for an
      * old or unknown block reads the index of every later epoch.
      */
-    locate: question<{ hashes: Uint8Array[] }, { point: Point | null }>('bulk', 60_000, ['hashes'], ['point']),
+    locate: request<{ hashes: Uint8Array[] }, { point: Point | null }>('bulk', 60_000, ['hashes'], ['point']),
     /** The tip and the immutable tip. */
-    tips: question<object, { tip: Tip; immutable: Tip }>('sync', 5_000, [], ['tip', 'immutable']),
+    tips: request<object, { tip: Tip; immutable: Tip }>('sync', 5_000, [], ['tip', 'immutable']),
     /**
      * The ledger at the tip, at the immutable tip, or at any point between them. For another point `view` is null, and
      * `isTooOld` is true if it is on the selected chain.
      */
-    ledgerAt: question<{ at: Point | 'tip' | 'immutable' }, { view: LedgerView | null; isTooOld: boolean }>(
+    ledgerAt: request<{ at: Point | 'tip' | 'immutable' }, { view: LedgerView | null; isTooOld: boolean }>(
       'sync',
       5_000,
       ['at'],
@@ -114,18 +114,18 @@ export const storageProtocol = defineProtocol('storage', {
      * Points on the selected chain, newest first: 0, 1, 2, 3, 5, 8, 13 … blocks below the tip, then the immutable tip
      * or the origin.
      */
-    checkpoints: question<object, { points: Point[] }>('sync', 5_000, [], ['points']),
+    checkpoints: request<object, { points: Point[] }>('sync', 5_000, [], ['points']),
     /**
      * The headers after `after` on the selected chain. If `after` was rolled back, `rollback` is the intersection and
      * the list continues from there.
      * @throws BYRON_POINT_UNKNOWN
      */
-    headersAfter: question<
+    headersAfter: request<
       { after: Point; limit: number },
       { rollback: Point | null; headers: StoredHeader[]; tip: Tip }
     >('sync', 5_000, ['after', 'limit'], ['rollback', 'headers', 'tip']),
     /** Like `headersAfter`, with whole blocks. @throws BYRON_POINT_UNKNOWN */
-    blocksAfter: question<{ after: Point; limit: number }, { rollback: Point | null; blocks: StoredBlock[]; tip: Tip }>(
+    blocksAfter: request<{ after: Point; limit: number }, { rollback: Point | null; blocks: StoredBlock[]; tip: Tip }>(
       'sync',
       10_000,
       ['after', 'limit'],
@@ -135,7 +135,7 @@ export const storageProtocol = defineProtocol('storage', {
      * The blocks between two points, inclusive, on any fork. `blocks` is null if there is no such range, and `isEnd` is
      * true if the last one is `to`. To page, pass the last returned point as `after`; start with null.
      */
-    range: question<
+    range: request<
       { from: Point; to: Point; after: Point | null; limit: number },
       { blocks: StoredBlock[] | null; isEnd: boolean }
     >('sync', 10_000, ['from', 'to', 'after', 'limit'], ['blocks', 'isEnd']),
@@ -146,7 +146,7 @@ export const storageProtocol = defineProtocol('storage', {
      * before offering the next headers.
      * @throws BYRON_POINT_UNKNOWN
      */
-    wanted: question<
+    wanted: request<
       { after: Point; headers: TaggedHeader[] },
       { wanted: boolean[]; earlyMs: number; refused: Rejection | null }
     >('sync', 10_000, ['after', 'headers'], ['wanted', 'earlyMs', 'refused']),
@@ -155,14 +155,14 @@ export const storageProtocol = defineProtocol('storage', {
      * rejected one are kept. `added` counts the new ones. Send 1 to 8 MB at a time while syncing, because signatures
      * are verified in batches, and single blocks at the tip.
      */
-    add: question<{ blocks: Uint8Array[] }, { tip: Tip; added: number; refused: Rejection | null }>(
+    add: request<{ blocks: Uint8Array[] }, { tip: Tip; added: number; refused: Rejection | null }>(
       'consensus',
       60_000,
       ['blocks'],
       ['tip', 'added', 'refused'],
     ),
     /** Builds a block template for the forge. @param delegate hash of the delegate key, hex */
-    prospect: question<{ slot: bigint; delegate: string }, BlockTemplate>(
+    prospect: request<{ slot: bigint; delegate: string }, BlockTemplate>(
       'consensus',
       10_000,
       ['slot', 'delegate'],
@@ -172,23 +172,23 @@ export const storageProtocol = defineProtocol('storage', {
      * Submits items to the mempool, in order. If it is full, `wait` waits up to 20 s for room. After that, or without
      * `wait`, the code is BYRON_MEMPOOL_FULL and the items may be submitted again.
      */
-    submit: question<{ items: MempoolItem[]; wait: boolean }, { verdicts: SubmitResult[] }>(
+    submit: request<{ items: MempoolItem[]; wait: boolean }, { verdicts: SubmitResult[] }>(
       'bulk',
       30_000,
       ['items', 'wait'],
       ['verdicts'],
     ),
     /** Mempool items added after a ticket (0 for all), in arrival order. */
-    pendingAfter: question<{ ticket: bigint; limit: number }, { entries: MempoolEntry[] }>(
+    pendingAfter: request<{ ticket: bigint; limit: number }, { entries: MempoolEntry[] }>(
       'sync',
       5_000,
       ['ticket', 'limit'],
       ['entries'],
     ),
     /** Mempool items by id; null for those that were removed. */
-    pendingItems: question<{ ids: Uint8Array[] }, { items: (MempoolItem | null)[] }>('sync', 5_000, ['ids'], ['items']),
+    pendingItems: request<{ ids: Uint8Array[] }, { items: (MempoolItem | null)[] }>('sync', 5_000, ['ids'], ['items']),
     /** Mempool usage. `slot` is the slot for which its contents are valid. */
-    mempool: question<object, { slot: bigint; capacity: number; bytes: number; count: number }>(
+    mempool: request<object, { slot: bigint; capacity: number; bytes: number; count: number }>(
       'sync',
       5_000,
       [],

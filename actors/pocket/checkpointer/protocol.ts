@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
 
 /** The checkpointer runs only while the feature `ibc` is on. Otherwise messages are dropped and requests fail. */
 export const checkpointerProtocol = defineProtocol('checkpointer', {
@@ -8,7 +8,7 @@ export const checkpointerProtocol = defineProtocol('checkpointer', {
   },
   ask: {
     /** This node's canonical votes for a height, for a peer. If it has none, it starts to sign that height. */
-    votes: question<{ height: bigint }, { votes: Uint8Array[] }>('sync', 5_000, ['height'], ['votes']),
+    votes: request<{ height: bigint }, { votes: Uint8Array[] }>('sync', 5_000, ['height'], ['votes']),
   },
 });
 export type CheckpointerProtocol = typeof checkpointerProtocol;

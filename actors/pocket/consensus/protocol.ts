@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
 
 export interface ConsensusState {
   /** The height being decided: the last committed height + 1. */
@@ -56,7 +56,7 @@ export const consensusProtocol = defineProtocol('consensus', {
     follow: message<object>('control', []),
   },
   ask: {
-    state: question<object, ConsensusState>(
+    state: request<object, ConsensusState>(
       'control',
       5_000,
       [],
@@ -78,8 +78,8 @@ export const consensusProtocol = defineProtocol('consensus', {
       ],
     ),
     /** Starts the next view in manual mode. Fails with NOT_MANUAL in automatic mode. */
-    trigger: question<object, { height: bigint; round: number }>('control', 5_000, [], ['height', 'round']),
-    setManual: question<{ manual: boolean }, { manual: boolean }>('control', 5_000, ['manual'], ['manual']),
+    trigger: request<object, { height: bigint; round: number }>('control', 5_000, [], ['height', 'round']),
+    setManual: request<{ manual: boolean }, { manual: boolean }>('control', 5_000, ['manual'], ['manual']),
   },
   emit: {
     /** A view was entered. */

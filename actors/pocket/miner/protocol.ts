@@ -1,4 +1,4 @@
-import { defineProtocol, question } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, request } from '../../../runtime/messaging/protocol.ts';
 import type { RelayLogId } from '../chain/relays/log-name.ts';
 
 export type { RelayLogId };
@@ -18,14 +18,14 @@ export const minerProtocol = defineProtocol('miner', {
      * Replies once the operating system has the relays, so that they survive a crash of this process.
      * @throws RELAY_LOG_FAILED
      */
-    append: question<ServedRelays, object>(
+    append: request<ServedRelays, object>(
       'consensus',
       5_000,
       ['servicer', 'application', 'service', 'sessionHeight', 'records', 'units'],
       [],
     ),
     /** The compute units in the log. */
-    served: question<RelayLogId, { units: bigint }>(
+    served: request<RelayLogId, { units: bigint }>(
       'consensus',
       5_000,
       ['servicer', 'application', 'service', 'sessionHeight'],

@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
 import type { Announcement } from '../chain/blocks/announcement.ts';
 import type { ByteList } from '../chain/encoding/byte-list.ts';
 import type { PeerChange, PeerChangeResult, PeerList } from './core/peer-control.ts';
@@ -126,7 +126,7 @@ export const p2pProtocol = defineProtocol('p2p', {
      * `patienceMs` is an inactivity timeout, because a response of several megabytes can take longer on a slow link.
      * @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED
      */
-    request: question<{ to: Uint8Array; request: Uint8Array; patienceMs: number }, { response: Uint8Array }>(
+    request: request<{ to: Uint8Array; request: Uint8Array; patienceMs: number }, { response: Uint8Array }>(
       'sync',
       65_000,
       ['to', 'request', 'patienceMs'],
@@ -136,32 +136,32 @@ export const p2pProtocol = defineProtocol('p2p', {
      * Requests the votes for a checkpoint from a random peer that follows their topic.
      * @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED
      */
-    checkpointVotes: question<{ height: bigint }, { peerId: string; votes: Uint8Array[] }>(
+    checkpointVotes: request<{ height: bigint }, { peerId: string; votes: Uint8Array[] }>(
       'sync',
       65_000,
       ['height'],
       ['peerId', 'votes'],
     ),
     /** Private peers are empty entries. `problems` says what keeps a validator's messages from the others. */
-    peers: question<object, { self: PeerInfo; peers: PeerInfo[]; problems: string[] }>(
+    peers: request<object, { self: PeerInfo; peers: PeerInfo[]; problems: string[] }>(
       'bulk',
       5_000,
       [],
       ['self', 'peers', 'problems'],
     ),
     /** The last 64 tree broadcasts that this node took part in, oldest first. `self` is its hex address. */
-    broadcasts: question<object, { self: string; mode: TreeMode; broadcasts: BroadcastRecord[] }>(
+    broadcasts: request<object, { self: string; mode: TreeMode; broadcasts: BroadcastRecord[] }>(
       'bulk',
       5_000,
       [],
       ['self', 'mode', 'broadcasts'],
     ),
     /** The tree of one of those broadcasts, or null if it is no longer recorded. */
-    plannedTree: question<{ id: string }, { tree: PlannedTree | null }>('bulk', 5_000, ['id'], ['tree']),
+    plannedTree: request<{ id: string }, { tree: PlannedTree | null }>('bulk', 5_000, ['id'], ['tree']),
     /** For `potoroo peer`. The control lane keeps these usable while a peer floods the node. */
-    peerList: question<object, { list: PeerList }>('control', 10_000, [], ['list']),
+    peerList: request<object, { list: PeerList }>('control', 10_000, [], ['list']),
     /** The change is durable before the response. @throws PEER_INVALID, PEER_UNKNOWN, PEER_BANNED, PEER_RULES_* */
-    changePeers: question<{ change: PeerChange }, { result: PeerChangeResult }>(
+    changePeers: request<{ change: PeerChange }, { result: PeerChangeResult }>(
       'control',
       10_000,
       ['change'],

@@ -1,36 +1,36 @@
-import { question } from '../../../runtime/messaging/protocol.ts';
+import { request } from '../../../runtime/messaging/protocol.ts';
 
 /** The requests of `persistenceProtocol` that concern IBC checkpoints. */
 export const CHECKPOINT_REQUESTS = {
   /** The complete checkpoint of a height, or the newest one for height 0, as CometBFT's SignedHeader. May be null. */
-  checkpoint: question<{ height: bigint }, { height: bigint; signedHeader: Uint8Array | null }>(
+  checkpoint: request<{ height: bigint }, { height: bigint; signedHeader: Uint8Array | null }>(
     'sync',
     10_000,
     ['height'],
     ['height', 'signedHeader'],
   ),
   /** Stores a checkpoint that the caller has verified. `sets` are its validator sets, unless already sent. */
-  saveCheckpoint: question<{ signedHeader: Uint8Array; sets: Uint8Array[] }, object>(
+  saveCheckpoint: request<{ signedHeader: Uint8Array; sets: Uint8Array[] }, object>(
     'bulk',
     10_000,
     ['signedHeader', 'sets'],
     [],
   ),
   /** The heights that have checkpoints: `first` is where `ibc` was last turned on, or null while it is off. */
-  checkpointRange: question<object, { first: bigint | null; tip: bigint }>('sync', 10_000, [], ['first', 'tip']),
+  checkpointRange: request<object, { first: bigint | null; tip: bigint }>('sync', 10_000, [], ['first', 'tip']),
   /** CometBFT's ValidatorSet of a height. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
-  checkpointSet: question<{ height: bigint }, { validators: Uint8Array }>('sync', 10_000, ['height'], ['validators']),
+  checkpointSet: request<{ height: bigint }, { validators: Uint8Array }>('sync', 10_000, ['height'], ['validators']),
   /** The canonical validator set of a height. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
-  voters: question<{ height: bigint }, { voters: Uint8Array }>('sync', 10_000, ['height'], ['voters']),
+  voters: request<{ height: bigint }, { voters: Uint8Array }>('sync', 10_000, ['height'], ['voters']),
   /** A page of the heights that change the validator set and lack their checkpoint. Continue at `next`, if set. */
-  missedChanges: question<{ from: bigint }, { heights: bigint[]; next: bigint | null }>(
+  missedChanges: request<{ from: bigint }, { heights: bigint[]; next: bigint | null }>(
     'bulk',
     10_000,
     ['from'],
     ['heights', 'next'],
   ),
   /** The digest of the checkpoint of the tip (`at` is null) or of a staged block. @throws PARENT_UNKNOWN */
-  checkpointDigest: question<{ at: Uint8Array | null }, { height: bigint; digest: Uint8Array }>(
+  checkpointDigest: request<{ at: Uint8Array | null }, { height: bigint; digest: Uint8Array }>(
     'consensus',
     10_000,
     ['at'],

@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
 import type { Body } from '../chain/blocks/body.ts';
 import type { Validator } from '../chain/consensus/validators.ts';
 import type { HashList } from '../chain/encoding/hash-list.ts';
@@ -236,8 +236,8 @@ export interface ChangeGap {
 export const persistenceProtocol = defineProtocol('persistence', {
   ask: {
     /** Why the database cannot be written to, as `CODE: advice`; empty if it is healthy. */
-    health: question<object, { fault: string }>('control', 1_000, [], ['fault']),
-    tip: question<object, Tip>(
+    health: request<object, { fault: string }>('control', 1_000, [], ['fault']),
+    tip: request<object, Tip>(
       'control',
       10_000,
       [],
@@ -259,7 +259,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * `accounts` holds concatenated addresses, which may repeat.
      * @throws PARENT_UNKNOWN
      */
-    read: question<
+    read: request<
       { at: Uint8Array | null; accounts: Uint8Array; pools: Uint8Array[]; replayKeys: HashList },
       {
         height: bigint;
@@ -286,7 +286,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * decide that block.
      * @throws PARENT_UNKNOWN
      */
-    validators: question<{ at: Uint8Array | null }, { actors: Actor[]; voters: Uint8Array[] }>(
+    validators: request<{ at: Uint8Array | null }, { actors: Actor[]; voters: Uint8Array[] }>(
       'consensus',
       10_000,
       ['at'],
@@ -297,7 +297,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * `state_bytes`. `paramsAt` in chain/governance gives those in force in the block after it.
      * @throws PARENT_UNKNOWN
      */
-    params: question<{ at: Uint8Array | null }, { height: bigint; params: [string, string][]; stateBytes: number }>(
+    params: request<{ at: Uint8Array | null }, { height: bigint; params: [string, string][]; stateBytes: number }>(
       'consensus',
       10_000,
       ['at'],
@@ -307,7 +307,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * The relay state at the tip (`at` is null) or a staged block.
      * @throws PARENT_UNKNOWN, RELAYS_NOT_BEGUN
      */
-    relays: question<RelayRequest & { at: Uint8Array | null }, RelayStateReply>(
+    relays: request<RelayRequest & { at: Uint8Array | null }, RelayStateReply>(
       'consensus',
       10_000,
       ['at', 'height', 'pausedSince', 'actors', 'claims', 'reports', 'services'],
@@ -330,23 +330,23 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * The requested entries that exist at the tip (`at` is null) or a staged block, each once.
      * @throws PARENT_UNKNOWN
      */
-    ibc: question<IbcRequest & { at: Uint8Array | null }, { entries: IbcEntry[] }>(
+    ibc: request<IbcRequest & { at: Uint8Array | null }, { entries: IbcEntry[] }>(
       'consensus',
       10_000,
       ['at', 'keys', 'series'],
       ['entries'],
     ),
     /** Groups and proposals at the tip (`at` is null) or a staged block. @throws PARENT_UNKNOWN, RELAYS_NOT_BEGUN */
-    groups: question<GroupRequest & { at: Uint8Array | null }, GroupView>(
+    groups: request<GroupRequest & { at: Uint8Array | null }, GroupView>(
       'consensus',
       10_000,
       ['at', 'groups', 'proposals'],
       ['groups', 'proposals'],
     ),
     /** The unsettled sessions at the tip and the session of the next block, oldest first. @throws RELAYS_NOT_BEGUN */
-    sessions: question<object, { height: bigint; sessions: SessionStart[] }>('sync', 5_000, [], ['height', 'sessions']),
+    sessions: request<object, { height: bigint; sessions: SessionStart[] }>('sync', 5_000, [], ['height', 'sessions']),
     /** @throws RELAYS_NOT_BEGUN, SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY */
-    session: question<SessionRequest, Session>(
+    session: request<SessionRequest, Session>(
       'sync',
       5_000,
       ['application', 'service', 'height'],
@@ -356,7 +356,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * `height` is any height in the sessions; 0 for the next block.
      * @throws RELAYS_NOT_BEGUN, SESSION_UNKNOWN
      */
-    fishermanSessions: question<
+    fishermanSessions: request<
       { fisherman: Uint8Array; height: bigint; offset: number; limit: number },
       FishermanSessions
     >('sync', 5_000, ['fisherman', 'height', 'offset', 'limit'], ['height', 'blocks', 'total', 'sessions']),
@@ -366,7 +366,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * the body root.
      * @throws PARENT_UNKNOWN, STATE_HASH_MISMATCH, SNAPSHOT_RESTORING
      */
-    stage: question<
+    stage: request<
       {
         header: Uint8Array;
         body: Body;
@@ -383,19 +383,19 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * Replies with the validators of the next height.
      * @throws BLOCK_NOT_STAGED (execute it again), COMMIT_CONFLICT, DATABASE_DIVERGED, SNAPSHOT_RESTORING
      */
-    commit: question<{ blockHash: Uint8Array; commitQc: Uint8Array }, Pick<Tip, 'height'> & NextHeight>(
+    commit: request<{ blockHash: Uint8Array; commitQc: Uint8Array }, Pick<Tip, 'height'> & NextHeight>(
       'consensus',
       30_000,
       ['blockHash', 'commitQc'],
       ['height', 'validators', 'hasIbc', 'missedBlocks'],
     ),
     /** A staged or committed block by hash; null if unknown. */
-    block: question<{ blockHash: Uint8Array }, { block: Uint8Array | null }>('sync', 10_000, ['blockHash'], ['block']),
+    block: request<{ blockHash: Uint8Array }, { block: Uint8Array | null }>('sync', 10_000, ['blockHash'], ['block']),
     /**
      * At most `count` committed blocks, and about `maxBytes`, starting at `from`. Empty above the tip and below the
      * first stored block (see `snapshots`). Genesis has no QC and is not served.
      */
-    blocks: question<{ from: bigint; count: number; maxBytes: number }, { blocks: StoredBlock[] }>(
+    blocks: request<{ from: bigint; count: number; maxBytes: number }, { blocks: StoredBlock[] }>(
       'sync',
       10_000,
       ['from', 'count', 'maxBytes'],
@@ -405,7 +405,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * A proof of a value, or of its absence, in a committed state.
      * @throws PROOF_PRUNED {oldest}, BLOCK_NOT_FOUND
      */
-    prove: question<ProofRequest, ProofParts>(
+    prove: request<ProofRequest, ProofParts>(
       'sync',
       10_000,
       ['height', 'tree', 'key'],
@@ -416,7 +416,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * A proof is an encoded MerkleProof, and shows absence if the value is null.
      * @throws PROOF_PRUNED {oldest}, BLOCK_NOT_FOUND, IBC_STATE_EMPTY
      */
-    proveIbc: question<
+    proveIbc: request<
       { height: bigint; keys: string[] },
       { height: bigint; proofs: { value: Uint8Array | null; proof: Uint8Array }[] }
     >('sync', 10_000, ['height', 'keys'], ['height', 'proofs']),
@@ -425,7 +425,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * stored header. Below it, a `count` above 1 gets the next header that was kept: a validator set change, or the
      * first stored one. From CHANGES_OFFSET + h, the reply has the validator set changes from height h on.
      */
-    headers: question<{ from: bigint; count: number }, { headers: StoredHeader[] }>(
+    headers: request<{ from: bigint; count: number }, { headers: StoredHeader[] }>(
       'sync',
       10_000,
       ['from', 'count'],
@@ -433,38 +433,38 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ),
     /** The headers that change the validator set, in order and with the new sets. `next` is the height to
      * continue from, or null. `setBefore` is the encoded set that decided the first of them. */
-    changes: question<{ from: bigint }, { headers: StoredHeader[]; next: bigint | null; setBefore: Uint8Array }>(
+    changes: request<{ from: bigint }, { headers: StoredHeader[]; next: bigint | null; setBefore: Uint8Array }>(
       'sync',
       10_000,
       ['from'],
       ['headers', 'next', 'setBefore'],
     ),
     /** The first gap in those changes, or null. */
-    changeGap: question<object, { gap: ChangeGap | null }>('sync', 60_000, [], ['gap']),
+    changeGap: request<object, { gap: ChangeGap | null }>('sync', 60_000, [], ['gap']),
     /**
      * Verifies a peer's changes, and stores those that continue the record into a gap. Replies with the first gap that
      * is left.
      * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_* if a change is false. None is stored then
      */
-    fillChangeGap: question<{ gap: ChangeGap; changes: StoredHeader[] }, { gap: ChangeGap | null }>(
+    fillChangeGap: request<{ gap: ChangeGap; changes: StoredHeader[] }, { gap: ChangeGap | null }>(
       'sync',
       60_000,
       ['gap', 'changes'],
       ['gap'],
     ),
     /** What decides whether sync may replace the chain with a snapshot. */
-    historyPolicy: question<object, HistoryPolicy>(
+    historyPolicy: request<object, HistoryPolicy>(
       'control',
       10_000,
       [],
       ['retention', 'startFrom', 'stateFrom', 'joiningUntil'],
     ),
     /** The heights of the local snapshots in ascending order, and the first height that `blocks` serves. */
-    snapshots: question<object, { heights: bigint[]; earliest: bigint }>('sync', 10_000, [], ['heights', 'earliest']),
+    snapshots: request<object, { heights: bigint[]; earliest: bigint }>('sync', 10_000, [], ['heights', 'earliest']),
     /** The canonical manifest (chain/state/snapshots/snapshot.ts) of the snapshot at a height, or null. */
-    manifest: question<{ height: bigint }, { manifest: Uint8Array | null }>('sync', 10_000, ['height'], ['manifest']),
+    manifest: request<{ height: bigint }, { manifest: Uint8Array | null }>('sync', 10_000, ['height'], ['manifest']),
     /** One chunk of that snapshot, by its index in the manifest. */
-    chunk: question<{ height: bigint; index: number }, { chunk: Uint8Array | null }>(
+    chunk: request<{ height: bigint; index: number }, { chunk: Uint8Array | null }>(
       'sync',
       10_000,
       ['height', 'index'],
@@ -474,7 +474,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * Keeps validator set changes that the caller has verified on its way to a snapshot, in place of any above `after`.
      * `restoreEnd` adds them to the chain.
      */
-    restoreChanges: question<{ after: bigint; changes: StoredHeader[] }, object>(
+    restoreChanges: request<{ after: bigint; changes: StoredHeader[] }, object>(
       'sync',
       60_000,
       ['after', 'changes'],
@@ -486,9 +486,9 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * @throws SNAPSHOT_FORBIDDEN, SNAPSHOT_NOT_NEEDED, SNAPSHOT_WRONG_NETWORK; SNAPSHOT_*, HEADER_*, QC_*, VALIDATORS_*
      * for a malformed manifest
      */
-    restoreBegin: question<{ manifest: Uint8Array }, { missing: number[] }>('sync', 60_000, ['manifest'], ['missing']),
+    restoreBegin: request<{ manifest: Uint8Array }, { missing: number[] }>('sync', 60_000, ['manifest'], ['missing']),
     /** Stores one chunk durably. @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_CHUNK_MISMATCH (try another peer) */
-    restoreChunk: question<{ index: number; chunk: Uint8Array }, object>('sync', 60_000, ['index', 'chunk'], []),
+    restoreChunk: request<{ index: number; chunk: Uint8Array }, object>('sync', 60_000, ['index', 'chunk'], []),
     /**
      * Replaces the chain with the snapshot in one database transaction and emits `committed`. Meanwhile `stage` and
      * `commit` fail with SNAPSHOT_RESTORING. After a failure, request the tip; if it is unchanged, start again.
@@ -496,7 +496,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * SNAPSHOT_RESTORING; SNAPSHOT_FORBIDDEN, SNAPSHOT_INVALID and STATE_HASH_MISMATCH, after which the snapshot is
      * dropped
      */
-    restoreEnd: question<object, Tip>(
+    restoreEnd: request<object, Tip>(
       'sync',
       // A million accounts take a minute. Only the caller waits for it.
       3_600_000,
@@ -518,14 +518,14 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * A page of the transactions that a rollback or an earlier release left for utility's journal, oldest first. Pass
      * `last` as `after` for the next page.
      */
-    journaled: question<{ after: bigint; limit: number }, { transactions: Uint8Array[]; last: bigint }>(
+    journaled: request<{ after: bigint; limit: number }, { transactions: Uint8Array[]; last: bigint }>(
       'bulk',
       10_000,
       ['after', 'limit'],
       ['transactions', 'last'],
     ),
     /** Deletes those transactions, by SHA3-256 of their bytes, once utility has stored them. */
-    forget: question<{ hashes: Uint8Array[] }, object>('bulk', 10_000, ['hashes'], []),
+    forget: request<{ hashes: Uint8Array[] }, object>('bulk', 10_000, ['hashes'], []),
     ...CHECKPOINT_REQUESTS,
   },
   emit: {

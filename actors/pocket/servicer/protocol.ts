@@ -1,4 +1,4 @@
-import { defineProtocol, question } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, request } from '../../../runtime/messaging/protocol.ts';
 import { readyRequest } from '../../telemetry/protocol.ts';
 import type { RelayLogId } from '../miner/protocol.ts';
 
@@ -10,7 +10,7 @@ export const servicerProtocol = defineProtocol('servicer', {
   ask: {
     ready: readyRequest,
     /** Counts a session's batches in progress. The miner delays its claim until they finish. */
-    underWay: question<RelayLogId, { batches: number }>(
+    underWay: request<RelayLogId, { batches: number }>(
       'consensus',
       1_000,
       ['servicer', 'application', 'service', 'sessionHeight'],

@@ -1,4 +1,4 @@
-import { defineProtocol, message, question } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
 import type { BeaconProof } from '../chain/blocks/block.ts';
 import type { ByteList } from '../chain/encoding/byte-list.ts';
 import { type HashList, hexHashes } from '../chain/encoding/hash-list.ts';
@@ -63,14 +63,14 @@ export interface DeliveryStatus {
 export const utilityProtocol = defineProtocol('utility', {
   ask: {
     /** Admits canonically encoded transactions in order. Replies once the accepted ones are durable. */
-    submit: question<{ transactions: ByteList }, SubmitReply>('bulk', 10_000, ['transactions'], ['hashes', 'refusals']),
+    submit: request<{ transactions: ByteList }, SubmitReply>('bulk', 10_000, ['transactions'], ['hashes', 'refusals']),
     /**
      * Builds, executes and stages a block on `parent`, the hash of a committed or staged block. `quorumCertificate` is
      * the parent's canonical commit QC, empty at height 1. Replies with the encoded block. Its transactions stay in the
      * mempool.
      * @throws PROPOSAL_INVALID, PARENT_UNKNOWN
      */
-    propose: question<
+    propose: request<
       {
         parent: Uint8Array;
         height: bigint;
@@ -96,7 +96,7 @@ export const utilityProtocol = defineProtocol('utility', {
      * committed. With `isBodyVerified`, the caller has compared the transactions with the header's body root.
      * @throws BLOCK_INVALID (with the reason), PARENT_UNKNOWN
      */
-    execute: question<{ block: Uint8Array; isDecided?: boolean; isBodyVerified?: boolean }, { blockHash: Uint8Array }>(
+    execute: request<{ block: Uint8Array; isDecided?: boolean; isBodyVerified?: boolean }, { blockHash: Uint8Array }>(
       'consensus',
       10_000,
       ['block', 'isDecided', 'isBodyVerified'],
@@ -106,17 +106,17 @@ export const utilityProtocol = defineProtocol('utility', {
      * Executes and stages consecutive decided blocks on top of each other. Replies with the number that succeeded
      * before the first failure. `execute` reports the reason for that one. The caller has checked the body roots.
      */
-    executeRun: question<{ blocks: Uint8Array[] }, { executed: number }>('consensus', 30_000, ['blocks'], ['executed']),
+    executeRun: request<{ blocks: Uint8Array[] }, { executed: number }>('consensus', 30_000, ['blocks'], ['executed']),
     /** A page of the mempool, oldest first. Pages start at 1. */
-    pending: question<{ page: number; perPage: number }, { transactions: PendingTransaction[]; total: number }>(
+    pending: request<{ page: number; perPage: number }, { transactions: PendingTransaction[]; total: number }>(
       'bulk',
       5_000,
       ['page', 'perPage'],
       ['transactions', 'total'],
     ),
     /** The size of the mempool. */
-    load: question<object, { transactions: number; bytes: number }>('control', 1_000, [], ['transactions', 'bytes']),
-    delivery: question<object, DeliveryStatus>('control', 1_000, [], ['overdue', 'dropped']),
+    load: request<object, { transactions: number; bytes: number }>('control', 1_000, [], ['transactions', 'bytes']),
+    delivery: request<object, DeliveryStatus>('control', 1_000, [], ['overdue', 'dropped']),
   },
   emit: {
     /** Emitted when the mempool becomes empty or non-empty, and when consensus restarts. */

@@ -1,10 +1,10 @@
-import { defineProtocol, message, question } from '../../messaging/protocol.ts';
+import { defineProtocol, message, request } from '../../messaging/protocol.ts';
 
 /** Two small actors for the runtime's tests: one that misbehaves on demand, and one that calls it. */
 export const echoProtocol = defineProtocol('echo', {
   tell: { note: message<{ text: string; data: Uint8Array }>('bulk', ['text', 'data']) },
   ask: {
-    say: question<{ text: string; amount: bigint }, { text: string; amount: bigint; incarnation: number }>(
+    say: request<{ text: string; amount: bigint }, { text: string; amount: bigint; incarnation: number }>(
       'consensus',
       2_000,
       ['text', 'amount'],
@@ -15,33 +15,28 @@ export const echoProtocol = defineProtocol('echo', {
      * `trap` traps in a kernel. `heap` and `buffers` consume memory. `hang` blocks the thread, and `syscall` blocks it
      * so that it cannot be terminated. `sleep` responds after 300 ms.
      */
-    misbehave: question<{ how: string }, { how: string }>('bulk', 2_000, ['how'], ['how']),
-    notes: question<object, { texts: string[]; bytes: number }>('control', 2_000, [], ['texts', 'bytes']),
+    misbehave: request<{ how: string }, { how: string }>('bulk', 2_000, ['how'], ['how']),
+    notes: request<object, { texts: string[]; bytes: number }>('control', 2_000, [], ['texts', 'bytes']),
   },
   emit: { heard: message<{ text: string }>('control', ['text']) },
 });
 
 export const callerProtocol = defineProtocol('caller', {
   ask: {
-    call: question<
+    call: request<
       { text: string; amount: bigint },
       { text: string; amount: bigint; incarnation: number; code: string }
     >('control', 5_000, ['text', 'amount'], ['text', 'amount', 'incarnation', 'code']),
-    provoke: question<{ how: string }, { code: string }>('control', 5_000, ['how'], ['code']),
-    flood: question<{ messages: number; bytes: number }, { sent: number }>(
+    provoke: request<{ how: string }, { code: string }>('control', 5_000, ['how'], ['code']),
+    flood: request<{ messages: number; bytes: number }, { sent: number }>(
       'control',
       20_000,
       ['messages', 'bytes'],
       ['sent'],
     ),
     /** Stores a note for the next incarnation. Returns the previous note and the actors that are up. */
-    remember: question<{ note: string }, { note: string; peers: string }>(
-      'control',
-      5_000,
-      ['note'],
-      ['note', 'peers'],
-    ),
-    state: question<object, { incarnation: number; heard: string[]; rebound: string[] }>(
+    remember: request<{ note: string }, { note: string; peers: string }>('control', 5_000, ['note'], ['note', 'peers']),
+    state: request<object, { incarnation: number; heard: string[]; rebound: string[] }>(
       'control',
       5_000,
       [],
