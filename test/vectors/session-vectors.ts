@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { minAmount } from '../../actors/pocket/chain/encoding/amounts.ts';
 import { computeDraw, drawnPosition, needsProof } from '../../actors/pocket/chain/relays/claim-draw.ts';
 import { claimCap, priceOfUnits, splitEarnings, splitPayment } from '../../actors/pocket/chain/relays/payment.ts';
 import { decodeTarget } from '../../actors/pocket/chain/relays/relay-mining.ts';
@@ -15,6 +14,7 @@ import {
 import { sessionWindows } from '../../actors/pocket/chain/relays/windows.ts';
 import { claimedBytes } from '../../actors/pocket/chain/state/claim.ts';
 import type { Tally } from './tally.ts';
+import { min } from '../../actors/pocket/chain/encoding/bigint.ts';
 
 /** The file's own form; its `meta` explains the fields. Byte strings are hex, amounts are decimal text. */
 export interface SessionVectors {
@@ -199,7 +199,7 @@ function checkPayment({ expected, ...vector }: SessionVectors['payments'][number
   };
   const value = priceOfUnits(BigInt(vector.compute_units), rate, decodeTarget(bytes(vector.target)));
   assert.equal(String(value), expected.value);
-  const amount = minAmount(value, cap);
+  const amount = min(value, cap);
   assert.equal(String(amount), expected.amount);
   const { dao, proposer, owner, servicer } = splitPayment(amount);
   assert.deepEqual([dao, proposer, owner].map(String), [expected.dao, expected.proposer, expected.service_owner]);

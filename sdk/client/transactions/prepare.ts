@@ -1,6 +1,5 @@
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import { minAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../actors/pocket/chain/encoding/sizes.ts';
 import { transactionFee } from '../../../actors/pocket/chain/transactions/fees.ts';
@@ -10,6 +9,7 @@ import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { errorWithFix } from '../errors.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import { estimateGrowth } from './growth-estimate.ts';
+import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 
 /** Default lifetime of a transaction: about a minute, which fits any reasonable `tx_window_blocks`. */
 export const VALID_BLOCKS = 100;
@@ -78,7 +78,7 @@ function defaultMaxFee(
   // The field adds to the size, which some fees depend on.
   const fee = feeOf({ ...transaction, maxFee: LARGEST_MAX_FEE }, params);
   const cost = fee + bytePrice * BigInt(estimateGrowth(transaction.message));
-  return minAmount(FEE_MARGIN * cost, LARGEST_MAX_FEE) || 1n;
+  return min(FEE_MARGIN * cost, LARGEST_MAX_FEE) || 1n;
 }
 
 export function randomNonce(): string {

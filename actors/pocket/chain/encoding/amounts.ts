@@ -29,7 +29,3 @@ export function formatAmount(amount: bigint): string {
   }
   return amount.toString();
 }
-
-export function minAmount(a: bigint, b: bigint): bigint {
-  return a < b ? a : b;
-}

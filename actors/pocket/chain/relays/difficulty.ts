@@ -1,8 +1,8 @@
-import { minAmount } from '../encoding/amounts.ts';
 import { integerParam } from '../governance/param-value.ts';
 import type { Service, ServiceSettings } from '../state/service.ts';
 import { BASE_TARGET, encodeTarget, nextAverage, nextTarget } from './relay-mining.ts';
 import type { RelayRules } from './relay-rules.ts';
+import { min } from '../encoding/bigint.ts';
 
 /** Keeps the moving average, with its rounding, below 2^64. */
 const MAX_RELAYS_PER_SESSION = 2n ** 63n;
@@ -29,7 +29,7 @@ export function reprice(amount: bigint, from: RelayPrice, to: RelayPrice): bigin
  * @param price the price at which `service.paid` is counted
  */
 export function retarget(service: Service, { params }: RelayRules, { worth, granularity }: RelayPrice): Service {
-  const relays = worth === 0n ? 0n : minAmount((service.paid * granularity) / worth, MAX_RELAYS_PER_SESSION);
+  const relays = worth === 0n ? 0n : min((service.paid * granularity) / worth, MAX_RELAYS_PER_SESSION);
   const average = service.average === 0n ? relays : nextAverage(service.average, relays);
   const wanted = integerParam(params, 'target_num_relays');
   const target = average <= wanted ? null : encodeTarget(nextTarget(BASE_TARGET, wanted, average));

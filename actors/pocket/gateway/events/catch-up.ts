@@ -1,12 +1,13 @@
 import { hasCode } from '../../../../runtime/errors.ts';
 import { type JsonObject, parseJson, splitJson } from '../../chain/json-rpc/json-text.ts';
-import { type BlockId, formatBlockNumber, max, min, parseBlockId, parseBlockNumber } from '../core/rpc/block-number.ts';
+import { type BlockId, formatBlockNumber, parseBlockId, parseBlockNumber } from '../core/rpc/block-number.ts';
 import { withoutMembers } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError } from '../errors.ts';
 import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 import { REORG_DEPTH } from '../tracker/core/backend-view.ts';
 import { type Anchor, EventHistory, type Log, parseLog } from './core/event-history.ts';
 import { fetchLogPages } from './log-pages.ts';
+import { max, min } from '../../chain/encoding/bigint.ts';
 
 /** Finds what has happened on an Ethereum chain since a history's tip. A step that fails leaves the history unchanged. */
 

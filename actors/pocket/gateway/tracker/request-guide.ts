@@ -2,7 +2,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { formatRpcResponse, type ParsedRequest, type RpcCall } from '../../chain/json-rpc/json-rpc.ts';
 import { decodeText, isObject, parseJson } from '../../chain/json-rpc/json-text.ts';
 import { words } from '../../chain/json-rpc/name-patterns.ts';
-import { formatBlockNumber, max, min } from '../core/rpc/block-number.ts';
+import { formatBlockNumber } from '../core/rpc/block-number.ts';
 import { BACKEND_ERRORS, classifyError, isBackendError } from '../core/rpc/error-kind.ts';
 import { findNamedBlock } from '../core/rpc/named-block.ts';
 import {
@@ -24,6 +24,7 @@ import { type BackendView, REORG_DEPTH } from './core/backend-view.ts';
 import type { ChainTracker } from './core/chain-tracker.ts';
 import { isObserved, observe, observeLogs } from './core/observe.ts';
 import type { Probes } from './probes.ts';
+import { max, min } from '../../chain/encoding/bigint.ts';
 
 /** Selects the backend that is furthest ahead. */
 const FURTHEST = 2n ** 64n;

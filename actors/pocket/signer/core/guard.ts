@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { compareViews, type SafetyState } from './rules.ts';
+import { max } from '../../chain/encoding/bigint.ts';
 
 /** A view in which a signature by this key was observed. */
 export interface ObservedSignature {
@@ -86,9 +87,9 @@ export function initializeFloor(guard: Guard, state: SafetyState, height: bigint
  * @param reached the network's height according to the operator, or 0 to use the observed one
  */
 export function acceptAtHeight({ stale, floor, fresh }: Guard, reached: bigint): Guard {
-  const known = maximum(stale?.height ?? 0n, reached);
+  const known = max(stale?.height ?? 0n, reached);
   if (known === 0n) return { stale: null, fresh, floor };
-  return { stale: null, fresh: false, floor: maximum(floor, known + 1n) };
+  return { stale: null, fresh: false, floor: max(floor, known + 1n) };
 }
 
 /**
@@ -97,7 +98,7 @@ export function acceptAtHeight({ stale, floor, fresh }: Guard, reached: bigint):
  * @throws CodedError SIGNER_RISK if a signature at or above that height is recorded or was observed
  */
 export function acceptUnsignedFrom({ stale }: Guard, state: SafetyState, from: bigint): Guard {
-  const height = maximum(stale?.height ?? 0n, state.height);
+  const height = max(stale?.height ?? 0n, state.height);
   if (height < from) return { stale: null, fresh: false, floor: from - 1n };
   throw new CodedError(
     'SIGNER_RISK',
@@ -108,10 +109,6 @@ export function acceptUnsignedFrom({ stale }: Guard, state: SafetyState, from: b
 
 /** The stricter of two guards of one key. */
 export function mergeGuards(a: Guard, b: Guard): Guard {
-  const stricter = { ...a, floor: maximum(a.floor, b.floor), fresh: a.fresh && b.fresh };
+  const stricter = { ...a, floor: max(a.floor, b.floor), fresh: a.fresh && b.fresh };
   return b.stale === null ? stricter : markStale(stricter, b.stale);
-}
-
-function maximum(a: bigint, b: bigint): bigint {
-  return a > b ? a : b;
 }

@@ -1,6 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_STAKED_VALIDATORS, type VoteWeight } from '../../chain/consensus/validators.ts';
-import { minAmount } from '../../chain/encoding/amounts.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
 import { activatedAt, type Schedule, withChanges } from '../../chain/governance/activation.ts';
@@ -31,6 +30,7 @@ import {
 import { type StateSpace, stateSpaceOf, withInitialLimit } from '../../chain/state/state-size.ts';
 import { IBC_BYTE_FEE_PARAM, transactionFee } from '../../chain/transactions/fees.ts';
 import { type Message, SEND_FEE_PARAM } from '../../chain/transactions/messages.ts';
+import { min } from '../../chain/encoding/bigint.ts';
 
 /**
  * The most transactions in a block on any network. A full block of transfers verifies in a quarter of a second on
@@ -272,14 +272,14 @@ function stakingRulesOf(
 
 /** An older genesis may hold any number for these unused parameters. Clamping keeps the upgrade from failing. */
 function laterStakingRulesOf(params: Params, { name, pool }: (typeof LATER_TYPES)[number]): StakingRules {
-  const blocks = (suffix: string): bigint => minAmount(integerParam(params, `${name}_${suffix}`), LARGEST);
+  const blocks = (suffix: string): bigint => min(integerParam(params, `${name}_${suffix}`), LARGEST);
   return {
     pool: toHex(pool),
     minimumStake: integerParam(params, `${name}_minimum_stake`),
     unstakingBlocks: blocks('unstaking_blocks'),
     minimumPauseBlocks: blocks('minimum_pause_blocks'),
     maxPauseBlocks: blocks('max_pause_blocks'),
-    maxChains: Number(minAmount(integerParam(params, `${name}_max_chains`), 1_000n)),
+    maxChains: Number(min(integerParam(params, `${name}_max_chains`), 1_000n)),
     maxActors: MAX_STAKED_ACTORS,
   };
 }

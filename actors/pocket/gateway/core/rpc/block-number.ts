@@ -13,14 +13,6 @@ export function parseBlockNumber(value: unknown): bigint | null {
   return typeof value === 'string' && /^(?:0x[0-9a-f]{1,16}|[0-9]{1,20})$/i.test(value) ? BigInt(value) : null;
 }
 
-export function min(a: bigint, b: bigint): bigint {
-  return a < b ? a : b;
-}
-
-export function max(a: bigint, b: bigint): bigint {
-  return a > b ? a : b;
-}
-
 /** Returns the hash in lowercase, or null unless the value is a hex string of at most 32 bytes. */
 export function parseHash(value: unknown): string | null {
   return typeof value === 'string' && /^0x[0-9a-f]{1,64}$/i.test(value) ? value.toLowerCase() : null;

@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
-import { min } from '../../core/rpc/block-number.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 
 /** Reorganizations are followed to this depth, which is two epochs of Ethereum. */
 export const REORG_DEPTH = 64n;

@@ -1,5 +1,4 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { minAmount } from '../../../chain/encoding/amounts.ts';
 import { channelKey, nextSequenceSendKey, rateLimitKey, TRANSFER_PORT } from '../../../chain/ibc/paths.ts';
 import {
   availableOf,
@@ -14,6 +13,7 @@ import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { decodeUint64 } from '../../../chain/ibc/values.ts';
 import type { MessageRateLimit } from '../../../chain/transactions/governance-messages.ts';
 import { type IbcContext, requireStored } from './context.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 
 /**
  * Rate limits. Only final movements are flow: a packet that is received, and a sent one that is acknowledged as a
@@ -49,7 +49,7 @@ export function setRateLimit(context: IbcContext, message: MessageRateLimit): vo
   const before = read(context, token);
   const regrouped = (direction: Direction): Slot[] =>
     (before?.[direction].slots ?? []).reduce<Slot[]>(
-      (slots, { endMs, amount }) => withAdded(slots, slotEnd(minAmount(endMs, nowMsOf(context)), windowMs), amount),
+      (slots, { endMs, amount }) => withAdded(slots, slotEnd(min(endMs, nowMsOf(context)), windowMs), amount),
       [],
     );
   const limit = {
@@ -94,7 +94,7 @@ export function settleOutflow(
   const limit = read(context, flow);
   if (limit === null) return;
   // Only an edited genesis file can have reserved less than a packet's amount.
-  const reserved = sequence < limit.firstSequence ? 0n : minAmount(flow.amount, limit.pending);
+  const reserved = sequence < limit.firstSequence ? 0n : min(flow.amount, limit.pending);
   const released = { ...limit, pending: limit.pending - reserved };
   write(
     context,

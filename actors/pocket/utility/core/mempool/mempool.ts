@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { ABSENT, fitted } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
-import { MAX_AMOUNT, minAmount } from '../../../chain/encoding/amounts.ts';
+import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import type { ByteList } from '../../../chain/encoding/byte-list.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { AMOUNT_BYTES, amountAt, setAmount } from '../../../chain/state/balance-list.ts';
@@ -16,6 +16,7 @@ import { OfferSchedule } from './offer-schedule.ts';
 import { PendingVouchers } from './pending-vouchers.ts';
 import { type Sender, Senders } from './senders.ts';
 import { SlotIndex, senderLimit } from './slot-index.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 
 /** A full mempool refuses new transactions. Only unfunded ones are evicted. */
 export interface MempoolLimits {
@@ -171,7 +172,7 @@ export class Mempool {
     const entry = this.#store.add(batch, index);
     if (entry >= this.#senderOf.length) this.#grow();
     // A rollback can return a failed transfer of the largest amount, whose fee comes on top.
-    const cost = minAmount(fullCost, MAX_AMOUNT);
+    const cost = min(fullCost, MAX_AMOUNT);
     let sender = ABSENT;
     if (other === null || other.payer !== null) {
       sender = this.#senders.add(batch.parties, index * PARTIES_BYTES, cost, isClaim(other));

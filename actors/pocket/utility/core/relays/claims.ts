@@ -1,7 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
-import { minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { computeDraw, drawnPosition, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { claimCap, priceOfUnits } from '../../../chain/relays/payment.ts';
@@ -16,6 +15,7 @@ import { requireAuthorizedActor } from '../staking.ts';
 import { requireOpenWindow } from './open-window.ts';
 import { checkProof, verifyProofRecord } from './proof-records.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 
 /**
  * Validates a claim and returns its state value.
@@ -51,7 +51,7 @@ export function validateClaim(
     service,
     sessionHeight,
     root,
-    amount: minAmount(value, claimCap(stake, chains.length, seats)),
+    amount: min(value, claimCap(stake, chains.length, seats)),
     proved: false,
     settleHeight: settlementHeight(height, book.windowsOf(session)),
   };

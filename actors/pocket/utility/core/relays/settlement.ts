@@ -1,5 +1,5 @@
 import { invariant } from '../../../../../runtime/errors.ts';
-import { MAX_AMOUNT, minAmount } from '../../../chain/encoding/amounts.ts';
+import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
@@ -23,6 +23,7 @@ import { beginUnstaking } from '../staking.ts';
 import { addReport, currentCards } from './cards.ts';
 import { takeDue } from './record-overlay.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 
 const [APP_STAKES, DAO, REWARDS] = [toHex(POOL_APP_STAKE), toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];
 
@@ -54,7 +55,7 @@ function settleReport(state: BlockState, book: RelayOverlay, report: Report): vo
   const fisherman = partyOf(state, ACTOR_FISHERMAN, report.fisherman);
   const isNeeded = needsReportProof(report, session.proofSeed, rules);
   if (!acceptOrFine(state, fisherman, { isNeeded, ...report }, missingProofFine(reportPay(report), rules))) return;
-  const pay = minAmount(reportPay(report), state.pools.get(DAO));
+  const pay = min(reportPay(report), state.pools.get(DAO));
   state.pools.add(DAO, -pay);
   const source = { counterparty: toHex(report.fisherman), detail: report.service };
   state.accounts.add(toHex(fisherman.output), pay, { reason: 'report_pay', ...source });
@@ -81,7 +82,7 @@ function acceptOrFine(
   // What is not proved is accepted only if its author could have paid the fine for a false one.
   if (!isNeeded) return actor.stakedAmount >= fine;
   if (proved) return true;
-  const burned = minAmount(fine, actor.stakedAmount);
+  const burned = min(fine, actor.stakedAmount);
   state.pools.add(stakingRules(state.rules, actor.type).pool, -burned);
   state.accounts.recordSlash(toHex(actor.address), burned, 'missing_proof');
   lowerStake(state, actor, burned);
@@ -105,7 +106,7 @@ function payClaim(state: BlockState, book: RelayOverlay, claim: Claim, servicer:
     state.accounts.add(toHex(address), amount, { reason: 'relay_pay', ...source });
   }
   if (hasRule(state.rules.version, 'relayMining')) {
-    book.services.put({ ...service, paid: minAmount(service.paid + countedAmount(state, book, claim), MAX_AMOUNT) });
+    book.services.put({ ...service, paid: min(service.paid + countedAmount(state, book, claim), MAX_AMOUNT) });
   }
 }
 

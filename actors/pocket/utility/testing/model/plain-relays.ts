@@ -1,4 +1,3 @@
-import { minAmount } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { drawOf } from '../../../chain/relays/claim-draw.ts';
 import { BASE_TARGET, nextAverage } from '../../../chain/relays/relay-mining.ts';
@@ -20,6 +19,7 @@ import {
   TYPE_NAMES,
   windowsOf,
 } from './plain-state.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 
 /** Sessions, claims and reports in the plain model. It shares only the vector-tested hashes with the ledger. */
 
@@ -108,7 +108,7 @@ export function claim(state: PlainState, message: MessageClaim): boolean {
   const cap = stake / BigInt(4 * chains.length * seated(state, ACTOR_SERVICER, message).length);
   const target = services.get(message.service)?.target ?? BASE_TARGET;
   const worth = readUnitSum(message.root) * BASE_TARGET * numberIn(params, 'compute_units_to_tokens_multiplier');
-  const amount = minAmount(worth / (target * numberIn(params, 'compute_unit_cost_granularity')), cap);
+  const amount = min(worth / (target * numberIn(params, 'compute_unit_cost_granularity')), cap);
   lowerStake(state, state.actor(ACTOR_APP, message.application)!, amount);
   state.claims.set(key, { ...message, amount, settles, proved: false });
   return true;
@@ -158,11 +158,11 @@ function isDrawn(state: PlainState, open: Open): boolean {
 function stands(state: PlainState, open: Open & { proved: boolean }, author: PlainActor): boolean {
   const { params } = state.session(open.sessionHeight)!;
   const threshold = numberIn(params, 'proof_requirement_threshold');
-  const fine = (minAmount(amountOf(open), threshold) * numberIn(params, 'proof_missing_penalty')) / threshold;
+  const fine = (min(amountOf(open), threshold) * numberIn(params, 'proof_missing_penalty')) / threshold;
   if (!isDrawn(state, open)) return author.stake >= fine;
   if (open.proved) return true;
-  state.move(STAKE_POOLS[author.type]!, null, minAmount(fine, author.stake));
-  lowerStake(state, author, minAmount(fine, author.stake));
+  state.move(STAKE_POOLS[author.type]!, null, min(fine, author.stake));
+  lowerStake(state, author, min(fine, author.stake));
   return false;
 }
 
@@ -170,7 +170,7 @@ export function settle(state: PlainState): void {
   for (const open of takeDue(state, state.reports)) {
     const fisherman = state.actor(ACTOR_FISHERMAN, open.fisherman)!;
     if (!stands(state, open, fisherman)) continue;
-    state.move('DAO', fisherman.output, minAmount(amountOf(open), state.balance('DAO')));
+    state.move('DAO', fisherman.output, min(amountOf(open), state.balance('DAO')));
     const card = `${toHex(open.servicer)}/${open.service}`;
     state.results.set(card, [
       ...(state.results.get(card) ?? []),
