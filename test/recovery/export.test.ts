@@ -9,7 +9,7 @@ import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts
 import { encodeAck } from '../../actors/pocket/chain/ibc/packet.ts';
 import { sumAmounts } from '../../actors/pocket/chain/state/account.ts';
 import { groupAddress } from '../../actors/pocket/chain/state/groups/group.ts';
-import { Database } from '../../actors/pocket/persistence/io/database.ts';
+import type { Database } from '../../actors/pocket/persistence/io/database.ts';
 import { type ChainExportOptions, exportChain } from '../../actors/pocket/persistence/io/genesis/export-chain.ts';
 import { openDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';

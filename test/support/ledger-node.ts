@@ -6,7 +6,7 @@ import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts
 import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
 import persistence from '../../actors/pocket/persistence/index.ts';
 import { type PersistenceProtocol, persistenceProtocol } from '../../actors/pocket/persistence/protocol.ts';
-import { type TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import type { TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
 import type { DeliveryStatus, SubmitResult, UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { min } from '../../actors/pocket/chain/encoding/bigint.ts';
 import { computeDraw, drawnPosition, needsProof } from '../../actors/pocket/chain/relays/claim-draw.ts';
 import { claimCap, priceOfUnits, splitEarnings, splitPayment } from '../../actors/pocket/chain/relays/payment.ts';
 import { decodeTarget } from '../../actors/pocket/chain/relays/relay-mining.ts';
@@ -14,7 +15,6 @@ import {
 import { sessionWindows } from '../../actors/pocket/chain/relays/windows.ts';
 import { claimedBytes } from '../../actors/pocket/chain/state/claim.ts';
 import type { Tally } from './tally.ts';
-import { min } from '../../actors/pocket/chain/encoding/bigint.ts';
 
 /** The file's own form; its `meta` explains the fields. Byte strings are hex, amounts are decimal text. */
 export interface SessionVectors {

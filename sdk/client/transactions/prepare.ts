@@ -1,5 +1,6 @@
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
+import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../actors/pocket/chain/encoding/sizes.ts';
 import { transactionFee } from '../../../actors/pocket/chain/transactions/fees.ts';
@@ -9,7 +10,6 @@ import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { errorWithFix } from '../errors.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import { estimateGrowth } from './growth-estimate.ts';
-import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 
 /** Default lifetime of a transaction: about a minute, which fits any reasonable `tx_window_blocks`. */
 export const VALID_BLOCKS = 100;

@@ -1,8 +1,8 @@
+import { min } from '../encoding/bigint.ts';
 import { integerParam } from '../governance/param-value.ts';
 import type { Service, ServiceSettings } from '../state/service.ts';
 import { BASE_TARGET, encodeTarget, nextAverage, nextTarget } from './relay-mining.ts';
 import type { RelayRules } from './relay-rules.ts';
-import { min } from '../encoding/bigint.ts';
 
 /** Keeps the moving average, with its rounding, below 2^64. */
 const MAX_RELAYS_PER_SESSION = 2n ** 63n;

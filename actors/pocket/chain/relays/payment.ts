@@ -1,8 +1,8 @@
+import { min } from '../encoding/bigint.ts';
 import type { RevenueShare } from '../state/actor-options.ts';
 import { FULL_SCORE, payFactor, type ReportCard } from '../state/report-cards.ts';
 import { BASE_TARGET, claimedAmount } from './relay-mining.ts';
 import type { RelayRules } from './relay-rules.ts';
-import { min } from '../encoding/bigint.ts';
 
 /** In basis points. */
 const DAO_SHARE = 450n;

@@ -1,5 +1,5 @@
-import { type Reputation, type ServicerState, STATES } from './reputation.ts';
 import { max, min } from '../../chain/encoding/bigint.ts';
+import { type Reputation, type ServicerState, STATES } from './reputation.ts';
 
 /** A servicer that a request may go to. */
 export interface Candidate {

@@ -1,4 +1,5 @@
 import { hasCode } from '../../../../runtime/errors.ts';
+import { max, min } from '../../chain/encoding/bigint.ts';
 import { type JsonObject, parseJson, splitJson } from '../../chain/json-rpc/json-text.ts';
 import { type BlockId, formatBlockNumber, parseBlockId, parseBlockNumber } from '../core/rpc/block-number.ts';
 import { withoutMembers } from '../core/rpc/rpc-exchange.ts';
@@ -7,7 +8,6 @@ import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 import { REORG_DEPTH } from '../tracker/core/backend-view.ts';
 import { type Anchor, EventHistory, type Log, parseLog } from './core/event-history.ts';
 import { fetchLogPages } from './log-pages.ts';
-import { max, min } from '../../chain/encoding/bigint.ts';
 
 /** Finds what has happened on an Ethereum chain since a history's tip. A step that fails leaves the history unchanged. */
 

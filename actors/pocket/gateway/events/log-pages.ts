@@ -1,10 +1,10 @@
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { min } from '../../chain/encoding/bigint.ts';
 import type { JsonObject } from '../../chain/json-rpc/json-text.ts';
 import { formatBlockNumber } from '../core/rpc/block-number.ts';
 import { classifyError } from '../core/rpc/error-kind.ts';
 import { gatewayError } from '../errors.ts';
 import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
-import { min } from '../../chain/encoding/bigint.ts';
 
 /** The most `eth_getLogs` calls for one range, including the refused ones. */
 const MAX_CALLS = 100;

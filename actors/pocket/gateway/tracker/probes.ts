@@ -1,5 +1,6 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
+import { max } from '../../chain/encoding/bigint.ts';
 import type { RpcBody } from '../../chain/json-rpc/json-rpc.ts';
 import type { Account } from '../accounts/account.ts';
 import { formatBlockNumber, medianHeight, parseBlockId, parseHeight } from '../core/rpc/block-number.ts';
@@ -11,7 +12,6 @@ import type { RoutePicker, Seat } from '../route-picker.ts';
 import { RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 import type { BackendView } from './core/backend-view.ts';
 import type { ChainTracker } from './core/chain-tracker.ts';
-import { max } from '../../chain/encoding/bigint.ts';
 
 /** A round ends when its slowest probe does, and a backend that is behind keeps its traffic until then. */
 const PROBE_TIMEOUT_MS = 3_000;

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../../runtime/clock.ts';
+import { max, min } from '../../chain/encoding/bigint.ts';
 import { formatRpcResponse, type ParsedRequest, type RpcCall } from '../../chain/json-rpc/json-rpc.ts';
 import { decodeText, isObject, parseJson } from '../../chain/json-rpc/json-text.ts';
 import { words } from '../../chain/json-rpc/name-patterns.ts';
@@ -24,7 +25,6 @@ import { type BackendView, REORG_DEPTH } from './core/backend-view.ts';
 import type { ChainTracker } from './core/chain-tracker.ts';
 import { isObserved, observe, observeLogs } from './core/observe.ts';
 import type { Probes } from './probes.ts';
-import { max, min } from '../../chain/encoding/bigint.ts';
 
 /** Selects the backend that is furthest ahead. */
 const FURTHEST = 2n ** 64n;

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { max } from '../../chain/encoding/bigint.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { compareViews, type SafetyState } from './rules.ts';
-import { max } from '../../chain/encoding/bigint.ts';
 
 /** A view in which a signature by this key was observed. */
 export interface ObservedSignature {

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_STAKED_VALIDATORS, type VoteWeight } from '../../chain/consensus/validators.ts';
+import { min } from '../../chain/encoding/bigint.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
 import { activatedAt, type Schedule, withChanges } from '../../chain/governance/activation.ts';
@@ -30,7 +31,6 @@ import {
 import { type StateSpace, stateSpaceOf, withInitialLimit } from '../../chain/state/state-size.ts';
 import { IBC_BYTE_FEE_PARAM, transactionFee } from '../../chain/transactions/fees.ts';
 import { type Message, SEND_FEE_PARAM } from '../../chain/transactions/messages.ts';
-import { min } from '../../chain/encoding/bigint.ts';
 
 /**
  * The most transactions in a block on any network. A full block of transfers verifies in a quarter of a second on

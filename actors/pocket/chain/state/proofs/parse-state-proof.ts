@@ -29,10 +29,10 @@ export function parseStateProof(json: unknown): StateProof {
 
 export function parseVoters(validators: StateProofJson['validators']): Voter[] {
   return validators.map((voter) => ({
-      address: fromHex(voter.address),
-      publicKey: fromHex(voter.public_key),
-      power: BigInt(voter.power),
-    }));
+    address: fromHex(voter.address),
+    publicKey: fromHex(voter.public_key),
+    power: BigInt(voter.power),
+  }));
 }
 
 /** @throws PROOF_MALFORMED */

@@ -1,8 +1,8 @@
+import { max, min } from '../../../chain/encoding/bigint.ts';
 import { isObject } from '../../../chain/json-rpc/json-text.ts';
 import { type BlockId, parseBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
 import { withoutMembers } from '../../core/rpc/rpc-exchange.ts';
 import { REORG_DEPTH } from '../../tracker/core/backend-view.ts';
-import { max, min } from '../../../chain/encoding/bigint.ts';
 
 /** Blocks with logs that are remembered. Only a backend that invents blocks reaches this between two catch-ups. */
 const MAX_BLOCKS = 4_096;

@@ -1,7 +1,7 @@
 import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
-import { type BlockId } from '../../core/rpc/block-number.ts';
-import { BackendView, REORG_DEPTH } from './backend-view.ts';
 import { max } from '../../../chain/encoding/bigint.ts';
+import type { BlockId } from '../../core/rpc/block-number.ts';
+import { BackendView, REORG_DEPTH } from './backend-view.ts';
 
 const MAX_BACKENDS = 256;
 const MAX_BLOCK_NUMBERS = 1_024;

@@ -18,7 +18,7 @@ import { falseCheckpointTransaction } from '../../../chain/transactions/transact
 import { genesisText, NETWORK, type TestKey, testKey } from '../../../utility/testing/fixtures.ts';
 import { openDatabase } from '../../testing/earlier-rows.ts';
 import { type TestServer, testServer } from '../../testing/harness.ts';
-import { Database } from '../database.ts';
+import type { Database } from '../database.ts';
 import { checkChain } from '../repair/check-chain.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { deleteIbcCheckpoints } from './write.ts';

@@ -29,7 +29,7 @@ import {
   testServer,
 } from '../../testing/harness.ts';
 import { HOLDER, IBC_HISTORY } from '../../testing/ibc-history.ts';
-import { Database } from '../database.ts';
+import type { Database } from '../database.ts';
 import { exportChain } from '../genesis/export-chain.ts';
 import type { Sql } from '../pool.ts';
 import { readBlocks } from '../read-chain.ts';

@@ -3,7 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import fc from 'fast-check';
 import { openDatabase } from '../../testing/earlier-rows.ts';
 import { type TestServer, testServer } from '../../testing/harness.ts';
-import { Database, type Transaction } from '../database.ts';
+import type { Database, Transaction } from '../database.ts';
 import { type ColumnValue, type CopyTarget, copyRows } from './copy.ts';
 import { insertRows } from './insert.ts';
 

@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 import { channelKey, nextSequenceSendKey, rateLimitKey, TRANSFER_PORT } from '../../../chain/ibc/paths.ts';
 import {
   availableOf,
@@ -13,7 +14,6 @@ import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { decodeUint64 } from '../../../chain/ibc/values.ts';
 import type { MessageRateLimit } from '../../../chain/transactions/governance-messages.ts';
 import { type IbcContext, requireStored } from './context.ts';
-import { min } from '../../../chain/encoding/bigint.ts';
 
 /**
  * Rate limits. Only final movements are flow: a packet that is received, and a sent one that is acknowledged as a

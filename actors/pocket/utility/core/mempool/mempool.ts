@@ -2,6 +2,7 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { ABSENT, fitted } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 import type { ByteList } from '../../../chain/encoding/byte-list.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { AMOUNT_BYTES, amountAt, setAmount } from '../../../chain/state/balance-list.ts';
@@ -16,7 +17,6 @@ import { OfferSchedule } from './offer-schedule.ts';
 import { PendingVouchers } from './pending-vouchers.ts';
 import { type Sender, Senders } from './senders.ts';
 import { SlotIndex, senderLimit } from './slot-index.ts';
-import { min } from '../../../chain/encoding/bigint.ts';
 
 /** A full mempool refuses new transactions. Only unfunded ones are evicted. */
 export interface MempoolLimits {

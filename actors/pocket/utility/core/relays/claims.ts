@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { computeDraw, drawnPosition, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { claimCap, priceOfUnits } from '../../../chain/relays/payment.ts';
@@ -15,7 +16,6 @@ import { requireAuthorizedActor } from '../staking.ts';
 import { requireOpenWindow } from './open-window.ts';
 import { checkProof, verifyProofRecord } from './proof-records.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
-import { min } from '../../../chain/encoding/bigint.ts';
 
 /**
  * Validates a claim and returns its state value.

@@ -1,5 +1,6 @@
 import { invariant } from '../../../../../runtime/errors.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
@@ -23,7 +24,6 @@ import { beginUnstaking } from '../staking.ts';
 import { addReport, currentCards } from './cards.ts';
 import { takeDue } from './record-overlay.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
-import { min } from '../../../chain/encoding/bigint.ts';
 
 const [APP_STAKES, DAO, REWARDS] = [toHex(POOL_APP_STAKE), toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];
 

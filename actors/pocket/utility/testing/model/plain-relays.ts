@@ -1,3 +1,4 @@
+import { min } from '../../../chain/encoding/bigint.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { drawOf } from '../../../chain/relays/claim-draw.ts';
 import { BASE_TARGET, nextAverage } from '../../../chain/relays/relay-mining.ts';
@@ -19,7 +20,6 @@ import {
   TYPE_NAMES,
   windowsOf,
 } from './plain-state.ts';
-import { min } from '../../../chain/encoding/bigint.ts';
 
 /** Sessions, claims and reports in the plain model. It shares only the vector-tested hashes with the ledger. */
 
