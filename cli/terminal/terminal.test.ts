@@ -16,16 +16,34 @@ const UNSAFE = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}]|^forged/mu;
 const LARGE = '340282366920938463463374607431768211455';
 
 const actor = {
-  ...{ address: ADDRESS, public_key: '', chains: [HOSTILE], service_url: HOSTILE, staked_amount: '1' },
-  ...{ paused_height: -1, unstaking_height: -1, output_addr: '', missed_blocks: 0, punished_height: 0 },
+  address: ADDRESS,
+  actor_type: 'application',
+  public_key: '',
+  chains: [HOSTILE],
+  service_url: HOSTILE,
+  staked_amount: '1',
+  paused_height: -1,
+  unstaking_height: -1,
+  output_addr: '',
+  missed_blocks: 0,
+  punished_height: 0,
 };
+const hashes = 'state_hash prev_state_hash val_set_hash next_val_set_hash parent_hash body_root block_hash'.split(' ');
+const header = {
+  ...Object.fromEntries(hashes.map((name) => [name, ''])),
+  height: 1,
+  network_id: HOSTILE,
+  proposer_addr: ADDRESS,
+  quorum_cert: null,
+  timestamp: '2026-01-01T00:00:00.000Z',
+  state_tree_hashes: {},
+  version: 1,
+};
+const block = { block: { block_header: header, transactions: [] }, commit_cert: null };
 const ANSWERS: Readonly<Record<string, readonly [number, string]>> = {
   '/v1/query/app': [200, JSON.stringify(actor)],
-  '/v1/query/validators': [200, JSON.stringify({ total_pages: 1, validators: [actor] })],
-  '/v1/query/block': [
-    200,
-    JSON.stringify({ block: { block_header: { network_id: HOSTILE }, transactions: [] } }, null, 2),
-  ],
+  '/v1/query/validators': [200, JSON.stringify({ page: 1, total_pages: 1, total_validators: 1, validators: [actor] })],
+  '/v1/query/block': [200, JSON.stringify(block, null, 2)],
   '/v1/query/balance': [200, `{"balance":${LARGE}}`],
   '/v1/query/height': [400, JSON.stringify({ code: HOSTILE, message: HOSTILE })],
   '/v1/query/supply': [502, HOSTILE],
@@ -57,7 +75,8 @@ describe('output that quotes a hostile node', () => {
       ['query', 'supply'],
     ]) {
       const { stdout, stderr } = await potoroo(...command);
-      assert.match(stdout + stderr, /\\u001b\[2J\\u009b2J\\u000d\\u000aforged/, command.join(' '));
+      // In an error, the client has already replaced control characters with spaces.
+      assert.match(stdout + stderr, /\[2J(\\u009b| )2J(\\u000d\\u000a|\\r\\n| {2})forged/, command.join(' '));
       assert.doesNotMatch(stdout + stderr, UNSAFE, command.join(' '));
     }
   });
