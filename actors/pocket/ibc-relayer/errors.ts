@@ -9,7 +9,7 @@ export const IBC_RELAYER_ERRORS = {
     'A Cosmos chain has no staking module that tells its unbonding period. Pass --unbonding-period.',
   IBC_CHECK_FAILED:
     'A node, account or link lacks something that the relayer needs. Nothing was sent. The message gives the fix.',
-  IBC_RATE_LIMITED:
+  IBC_ENDPOINT_LIMITED:
     "A chain's endpoint limits the rate of requests. The relayer waits. Add fallback_urls, or use your own node.",
   IBC_FAILOVER: 'An endpoint failed, stalled or lied, so the relayer uses the next one of its chain.',
   IBC_BALANCE_LOW: "The relayer's account has less than min_balance. Send funds to it.",

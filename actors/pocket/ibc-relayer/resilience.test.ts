@@ -86,7 +86,7 @@ test('a backlog clears through a node that serves three searches and two proofs 
   a.packets = async (channel, sequences, found = []) => {
     searched.push(...sequences.slice(0, 3));
     found.push(...(await packets(channel, sequences.slice(0, 3))));
-    if (sequences.length > 3) throw new CodedError('IBC_RATE_LIMITED', 'limited');
+    if (sequences.length > 3) throw new CodedError('IBC_ENDPOINT_LIMITED', 'limited');
     return found;
   };
   a.prove = (keys) => prove(keys.slice(0, 2));

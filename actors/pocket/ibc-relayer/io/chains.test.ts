@@ -224,7 +224,7 @@ test('status 429 from either kind of node pauses its requests', async (context) 
   const potoroo = new PotorooChain('pocket', await serve(context, refuse), KEY);
   context.after(() => potoroo.close());
   for (const chain of [potoroo, await cosmosAt(context, refuse)]) {
-    await assert.rejects(chain.latestHeader(), { code: 'IBC_RATE_LIMITED', message: /another (600|5\d\d) s/ });
+    await assert.rejects(chain.latestHeader(), { code: 'IBC_ENDPOINT_LIMITED', message: /another (600|5\d\d) s/ });
   }
 });
 

@@ -31,7 +31,7 @@ const envelope = z.object({
 
 type Conditions = Readonly<Record<string, string | bigint>>;
 
-/** A client of CometBFT's JSON-RPC. All methods throw IBC_ENDPOINT_ERROR, IBC_ENDPOINT_INVALID, IBC_RATE_LIMITED and HTTP_*. */
+/** A client of CometBFT's JSON-RPC. All methods throw IBC_ENDPOINT_ERROR, IBC_ENDPOINT_INVALID, IBC_ENDPOINT_LIMITED and HTTP_*. */
 export class CometRpc {
   readonly endpoints: Endpoints<HttpClient>;
 

@@ -193,7 +193,7 @@ export class CosmosAccount {
     } catch (error) {
       const refused = refusalIn(error);
       if (refused.kind === 'size') return refused;
-      if (hasCode(error, 'IBC_RATE_LIMITED') || hasCode(error, 'HTTP_UNREACHABLE')) throw error;
+      if (hasCode(error, 'IBC_ENDPOINT_LIMITED') || hasCode(error, 'HTTP_UNREACHABLE')) throw error;
       return isOutage(error) || refused.log.includes('tx already exists in cache') ? 'pending' : refused;
     }
   }

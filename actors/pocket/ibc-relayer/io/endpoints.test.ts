@@ -38,12 +38,12 @@ test('a request waits as long as a rate limit asks, and the warning keeps the pa
   const startMs = performance.now();
   assert.equal(await call(), 'a');
   assert.ok(performance.now() - startMs >= 100);
-  assert.deepEqual(warnings, ['IBC_RATE_LIMITED: a has a rate limit; pausing for 1 s']);
+  assert.deepEqual(warnings, ['IBC_ENDPOINT_LIMITED: a has a rate limit; pausing for 1 s']);
 });
 
 test('a long pause fails requests without sending them, unless another endpoint is free', async () => {
   const alone = endpointsWith({ a: [limited('600')] });
-  for (const _ of [1, 2]) await assert.rejects(alone.call(), { code: 'IBC_RATE_LIMITED' });
+  for (const _ of [1, 2]) await assert.rejects(alone.call(), { code: 'IBC_ENDPOINT_LIMITED' });
   assert.deepEqual(alone.calls, ['a']);
   assert.equal(await endpointsWith({ a: [limited('600')], b: [] }).call(), 'b');
 });

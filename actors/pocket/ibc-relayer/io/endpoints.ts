@@ -37,7 +37,9 @@ interface Endpoint<Client> {
 /** True if the error says nothing about the request, so that the same one can succeed later. */
 export function isOutage(error: unknown): boolean {
   const { code, data } = toErrorRecord(error);
-  return code === 'IBC_RATE_LIMITED' || (data.status !== 413 && (BROKEN.includes(code) || Number(data.status) >= 502));
+  return (
+    code === 'IBC_ENDPOINT_LIMITED' || (data.status !== 413 && (BROKEN.includes(code) || Number(data.status) >= 502))
+  );
 }
 
 /** Throws any other error again. */
@@ -70,7 +72,7 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
     return this.#closing.signal;
   }
 
-  /** @param request may be repeated, also on another endpoint @throws IBC_RATE_LIMITED, and the errors of the request */
+  /** @param request may be repeated, also on another endpoint @throws IBC_ENDPOINT_LIMITED, and the errors of the request */
   async call<T>(request: (client: Client) => Promise<T>): Promise<T> {
     if (this.#inFlight < MAX_IN_FLIGHT) this.#inFlight++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
@@ -149,7 +151,7 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
       const { host, resumeAtMs } = candidates.reduce((a, b) => (a.resumeAtMs <= b.resumeAtMs ? a : b));
       if (resumeAtMs > deadlineMs) {
         const problem = `The rate limit of ${host} allows no request for another ${Math.ceil((resumeAtMs - nowMs) / 1_000)} s`;
-        throw new CodedError('IBC_RATE_LIMITED', `${problem}. Add fallback_urls, or use a node of your own.`);
+        throw new CodedError('IBC_ENDPOINT_LIMITED', `${problem}. Add fallback_urls, or use a node of your own.`);
       }
       await sleep(Math.ceil(resumeAtMs - nowMs), undefined, { signal: this.signal });
     }
@@ -162,7 +164,7 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
     if (endpoint.resumeAtMs <= nowMs) endpoint.refusals++;
     else if (retryAfter === undefined) return;
     endpoint.resumeAtMs = Math.max(endpoint.resumeAtMs, nowMs + pauseMs);
-    this.#report('IBC_RATE_LIMITED', `${endpoint.host} ${reason}; pausing for ${Math.ceil(pauseMs / 1_000)} s`);
+    this.#report('IBC_ENDPOINT_LIMITED', `${endpoint.host} ${reason}; pausing for ${Math.ceil(pauseMs / 1_000)} s`);
     if (endpoint !== this.#current) return;
     this.#switchTo(
       this.#inOrder().find(({ resumeAtMs }) => resumeAtMs <= nowMs),
