@@ -470,14 +470,9 @@ function copyCode(): string {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-code-')));
   directories.push(directory);
   const io = 'actors/pocket/persistence/io/server';
-  const modules = readdirSync(join(DIST, io))
-    .filter((name) => name.endsWith('.js') && !name.endsWith('.test.js'))
-    .map((name) => `${io}/${name}`)
-    .concat('runtime/postgres/session.js');
-  const shared = ['errors', 'files/file-lock', 'files/process-identity', 'files/atomic-write'].map(
-    (name) => `runtime/${name}.js`,
-  );
-  for (const path of [...modules, ...shared]) cpSync(join(DIST, path), join(directory, 'dist', path));
+  for (const path of [io, 'runtime']) {
+    cpSync(join(DIST, path), join(directory, 'dist', path), { recursive: true });
+  }
   writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
   const script = readFileSync(OWNER, 'utf8')
     .replace(/^import \{ pino \}.*$/m, 'const pino = () => ({ debug() {}, info() {}, warn() {}, error() {} });')
