@@ -48,10 +48,10 @@ export class Cheaters {
     this.#rules = rules;
     this.#api = new NodeApi({ url: network.node(1).rpc_url, address_file: '' });
     this.#chain = new ChainApi(this.#api);
-    const [application, honest, stranger, ...cheats] = keys;
+    const [application, honest, otherService, ...cheats] = keys;
     this.#application = application!;
     this.#honest = honest!;
-    this.#otherService = stranger!;
+    this.#otherService = otherService!;
     this.#cheats = cheats;
     this.outputs = new Map([honest!, ...cheats].map((key) => [key, Uint8Array.from(randomBytes(20))]));
   }
@@ -82,7 +82,7 @@ export class Cheaters {
 
   /** Runs the session of this height until its claims are settled. Returns the honest servicer's reward in uPOKT. */
   async play(height: number): Promise<bigint> {
-    const [application, honest, stranger] = [this.#application, this.#honest, this.#otherService];
+    const [application, honest, otherService] = [this.#application, this.#honest, this.#otherService];
     const session = await fetchSession(this.#api, application.hex, SERVICE, BigInt(height));
     const { session_height: sessionHeight, num_session_blocks: blocks, session_id: sessionId } = session;
     const windows = sessionWindows({ height: sessionHeight, blocks }, this.#rules.offsets);
@@ -97,8 +97,13 @@ export class Cheaters {
     await this.#reaches(windows.claimOpen);
     const claims: [Served, TestKey][] = [[truth, honest], ...lies.map(({ lie, key }): [Served, TestKey] => [lie, key])];
     for (const [served, key] of claims) await this.#mustPass(claimOf(served, key), key, windows.claimClose);
-    const foreign = { ...truth, place: { ...truth.place, servicer: stranger.address } };
-    await this.#mustFail('a claim of another servicer', claimOf(foreign, stranger), stranger, windows.claimClose);
+    const foreign = { ...truth, place: { ...truth.place, servicer: otherService.address } };
+    await this.#mustFail(
+      'a claim of another servicer',
+      claimOf(foreign, otherService),
+      otherService,
+      windows.claimClose,
+    );
     for (const [, key] of claims) await this.#isClaimed(sessionHeight, key);
     await this.#mustFail('a second claim', claimOf(truth, honest), honest, windows.claimClose);
 
