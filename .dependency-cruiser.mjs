@@ -20,7 +20,7 @@ const LAYERS = [
 const TEST_CODE = '\\.test\\.ts$|/testing/';
 
 /** Modules without a thread, which every actor of the same protocol may import. */
-const LIBRARIES = '(chain|api|keys|node-api|relay-status|shared-log|ledger|peering)';
+const LIBRARIES = '(chain|api|keys|node-api|relay-status|relay-wire|shared-log|ledger|peering)';
 
 const NODE_AND_THREADS =
   '^(node:|fs$|path$|worker_threads$|piscina$|comlink$|postgres$|fastify$|libp2p$|pino$|prom-client$)';
@@ -44,12 +44,20 @@ const rules = [
   {
     name: 'actors-import-only-protocols',
     from: { path: '^actors/(pocket|byron)/([^/]+)/', pathNot: TEST_CODE },
-    to: { path: '^actors/', pathNot: `^actors/$1/$2/|/protocol\\.ts$|^actors/$1/${LIBRARIES}/|^actors/$1/[^/]+$` },
+    to: {
+      path: '^actors/',
+      pathNot: `^actors/$1/$2/|/(protocol|shared-tip)\\.ts$|^actors/$1/${LIBRARIES}/|^actors/$1/[^/]+$`,
+    },
   },
   {
     name: 'chain-is-pure',
     from: { path: '^actors/[^/]+/chain/', pathNot: TEST_CODE },
     to: { pathNot: `^actors/[^/]+/chain/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
+  },
+  {
+    name: 'relay-wire-is-pure',
+    from: { path: '^actors/pocket/relay-wire/', pathNot: TEST_CODE },
+    to: { pathNot: `^actors/pocket/(relay-wire|chain)/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
   },
   {
     name: 'api-runs-in-a-browser',

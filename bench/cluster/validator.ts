@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
-import { findDataDirectory } from '../../actors/pocket/persistence/io/server/location.ts';
 import type { NodeStatus } from '../../cli/commands/localnet/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
 import { wipeHome } from '../../test/support/in-process-network.ts';
 import { parseExposition } from '../support/exposition.ts';
 import { diskBytes } from './disk.ts';

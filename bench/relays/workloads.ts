@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
+import { ANSWER, decodeRelayAnswers, encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
 import {
   decodeAnswers,
   decodeFrame,
@@ -7,8 +8,7 @@ import {
   FRAME,
   RELAYS_PATH,
   SUBPROTOCOL,
-} from '../../actors/pocket/chain/relays/frames.ts';
-import { ANSWER, decodeRelayAnswers, encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
+} from '../../actors/pocket/relay-wire/frames.ts';
 import { HttpClient } from '../../runtime/http/client.ts';
 import { signedBatchOf } from '../../test/support/relays/relay-transport.ts';
 import { CACHED_SERVICE, type Deployment, MINED_SERVICE, type Role, SERVICER_KEY } from './deployment.ts';

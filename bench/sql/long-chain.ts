@@ -1,7 +1,7 @@
 import type postgres from 'postgres';
-import { SQL_ROWS_SETTINGS } from '../../actors/pocket/persistence/io/server/settings.ts';
 import { connect, startActor, type TestActor, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { hasCode } from '../../runtime/errors.ts';
+import { SQL_ROWS_SETTINGS } from '../../runtime/postgres/embedded/settings.ts';
 import { QUERY_CANCELED } from '../../runtime/postgres/errors.ts';
 import { measureQuery, obviousQuestions, type QueryCost } from '../../test/sql/questions.ts';
 import { SyntheticChain } from '../../test/sql/synthetic-chain.ts';

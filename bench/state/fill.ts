@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { proveBeacon } from '../../actors/pocket/chain/blocks/beacon.ts';
 import { ADDRESS_BYTES } from '../../actors/pocket/chain/encoding/address.ts';
 import { ENTRY_BYTES } from '../../actors/pocket/chain/state/state-size.ts';
-import { startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
 import { draft, qcOf, seedOf, silent, startActor, VALIDATOR } from '../../actors/pocket/persistence/testing/harness.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
 
 const [home, bytes, blocks] = process.argv.slice(2) as [string, string, string];
 const server = await startEmbedded({ home, log: silent });

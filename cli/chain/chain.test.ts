@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
-import { startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
 import { damageBalance } from '../../actors/pocket/persistence/testing/damage.ts';
 import {
   address,
@@ -20,6 +19,7 @@ import {
 } from '../../actors/pocket/persistence/testing/harness.ts';
 import { createHome } from '../../config/home.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
 import { type Outcome, potoroo } from '../../test/support/command.ts';
 import { lockHome } from '../process/lock.ts';
 

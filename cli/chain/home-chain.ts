@@ -9,8 +9,6 @@ import { Database, LONG_ATTEMPT_MS } from '../../actors/pocket/persistence/io/da
 import { migrate } from '../../actors/pocket/persistence/io/migrate.ts';
 import { hasGenesis, requireGenesis } from '../../actors/pocket/persistence/io/open-chain.ts';
 import { explainFullDisk, releaseReserve } from '../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
-import { startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
-import { findDataDirectory } from '../../actors/pocket/persistence/io/server/location.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
 import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -18,6 +16,8 @@ import { CodedError, hasCode } from '../../runtime/errors.ts';
 import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 import type { PinnedText } from '../../runtime/files/pinned-text.ts';
 import { parseJson } from '../../runtime/files/text.ts';
+import { startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
+import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
 import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
 import { resolveHome, type TargetFlags } from '../client/resolve-node.ts';
 import { openNodeLog } from '../log/node-log.ts';

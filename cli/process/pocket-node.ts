@@ -1,12 +1,12 @@
 import { closeSync, openSync } from 'node:fs';
 import type { NodeOptions, RunningNode } from '../../actors/nodes/pocket.ts';
 import { explainFullDisk } from '../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
-import { findDataDirectory } from '../../actors/pocket/persistence/io/server/location.ts';
 import { loadConfig, parseConfigText, readConfigText, valueAt } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { protectSecret } from '../../runtime/files/secret-access.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
+import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
 import { programName } from '../terminal/terminal.ts';
 import { warnAboutEnvironment } from './environment-warnings.ts';
 import type { NodeKind } from './node-process.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { SharedTip } from '../../actors/pocket/chain/blocks/shared-tip.ts';
+import { SharedTip } from '../../actors/pocket/persistence/shared-tip.ts';
 import { rpcConfigSchema } from '../../actors/pocket/rpc/config.ts';
 import { NodePosition } from '../../actors/pocket/rpc/core/node-position.ts';
 import { createApi } from '../../actors/pocket/rpc/io/api.ts';

@@ -3,8 +3,6 @@ import { checkTimeout } from '../../actors/pocket/api/client/errors.ts';
 import { fetchTransport, readBody, type Transport } from '../../actors/pocket/api/client/transport.ts';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { batchSignBytes, verifyBatch } from '../../actors/pocket/chain/relays/batch-signature.ts';
-import { RELAYS_PATH } from '../../actors/pocket/chain/relays/frames.ts';
-import { filterResponseHeaders, findRequestProblem } from '../../actors/pocket/chain/relays/http-policy.ts';
 import { countComputeUnits } from '../../actors/pocket/chain/relays/price.ts';
 import {
   ANSWER,
@@ -20,6 +18,8 @@ import {
   NONCE_BYTES,
 } from '../../actors/pocket/chain/relays/relay.ts';
 import { parseServiceUrl } from '../../actors/pocket/gateway/core/service-url.ts';
+import { RELAYS_PATH } from '../../actors/pocket/relay-wire/frames.ts';
+import { filterResponseHeaders, findRequestProblem } from '../../actors/pocket/relay-wire/http-policy.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { isPublicAddress } from '../../runtime/http/ip-address.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';

@@ -12,13 +12,13 @@ const SPEC_REPORTER = '--test-reporter=spec';
 const FIXED_SEED = ['--seed', '1'];
 
 const pocket = (...paths: string[]): string[] => paths.map((path) => `actors/pocket/${path}`);
-const RELAYS = [...pocket('gateway/', 'servicer/', 'chain/relays/'), 'test/relays/'];
+const RELAYS = [...pocket('gateway/', 'servicer/', 'chain/relays/', 'relay-wire/'), 'test/relays/'];
 const STORAGE = pocket('persistence/', 'utility/journal/');
 const BYRON = ['actors/byron/', 'cli/commands/byron/'];
 const KUBERNETES = ['cli/commands/kubernetes/', 'test/kubernetes/'];
 const CONTROL_PLANE = [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')];
 const INSTALLATION = [
-  ...pocket('persistence/io/server/embedded.test.ts'),
+  'runtime/postgres/embedded/embedded.test.ts',
   'test/node/package.test.ts',
   'test/node/page.test.ts',
 ];

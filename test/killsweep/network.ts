@@ -4,12 +4,12 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type EmbeddedDatabase, startEmbedded } from '../../actors/pocket/persistence/io/server/embedded.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../cli/commands/localnet/files.ts';
 import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
+import { type EmbeddedDatabase, startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
 
 const OBSERVER = fileURLToPath(new URL('./observer.js', import.meta.url));
 const VALIDATORS = 4;

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { parseAddressRule } from '../../../runtime/http/ip-address.ts';
 import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
-import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
 import { nodeUrlSchema } from '../node-api/config.ts';
+import { namePatternsSchema } from '../relay-wire/name-patterns.ts';
 import {
   addressSchema,
   batchCallsSchema,

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode } from '../../../runtime/errors.ts';
-import type { ParsedRequest } from '../chain/json-rpc/json-rpc.ts';
 import { encodeHttpRequest } from '../chain/relays/relay.ts';
+import type { ParsedRequest } from '../relay-wire/json-rpc.ts';
 import type { Accounts } from './accounts/accounts.ts';
 import { KnownRequests } from './core/known-requests.ts';
 import { Latencies } from './core/latency.ts';

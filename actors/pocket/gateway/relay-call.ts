@@ -1,4 +1,4 @@
-import type { ParsedRequest } from '../chain/json-rpc/json-rpc.ts';
+import type { ParsedRequest } from '../relay-wire/json-rpc.ts';
 import type { Account } from './accounts/account.ts';
 import type { RelaySuccess } from './transport/types.ts';
 

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { RpcBody } from '../chain/json-rpc/json-rpc.ts';
+import type { RpcBody } from '../relay-wire/json-rpc.ts';
 import { type ErrorResponse, toErrorResponse } from './core/error-response.ts';
 import type { GatewayMetrics } from './metrics.ts';
 

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../runtime/errors.ts';
-import { parseRequest } from '../chain/json-rpc/json-rpc.ts';
-import { decodeText, isObject, parseJson } from '../chain/json-rpc/json-text.ts';
 import type { HttpHeader } from '../chain/relays/relay.ts';
+import { parseRequest } from '../relay-wire/json-rpc.ts';
+import { decodeText, isObject, parseJson } from '../relay-wire/json-text.ts';
 import { VIA } from './core/client-request.ts';
 import { JSON_HEADERS, memberText } from './core/rpc/rpc-exchange.ts';
 import { gatewayError } from './errors.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { hexSchema } from '../chain/encoding/schemas.ts';
-import { MAX_BATCH_CALLS } from '../chain/json-rpc/json-rpc.ts';
-import { namePatternsSchema } from '../chain/json-rpc/name-patterns.ts';
 import { MAX_COMPUTE_UNITS } from '../chain/relays/relay.ts';
+import { MAX_BATCH_CALLS } from '../relay-wire/json-rpc.ts';
+import { namePatternsSchema } from '../relay-wire/name-patterns.ts';
 
 /** The most entries of a list of servicers. */
 const MAX_ENTRIES = 1_000;

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { fromHex } from '../chain/encoding/hex.ts';
-import { logName, type RelayLogId } from '../chain/relays/log-name.ts';
 import type { SessionWindows } from '../chain/relays/windows.ts';
+import { logName, type RelayLogId } from '../relay-wire/log-name.ts';
 import type { SharedLogs } from '../shared-log/shared-logs.ts';
 import { type Earning, isSameSession, isSettled, newEarning } from './core/earnings.ts';
 import type { RelayLogStore } from './relay-log-store.ts';

@@ -1,7 +1,6 @@
 import { dirname } from 'node:path';
 import type { Behaviour, Context } from '../../../runtime/actor/actor.ts';
 import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/postgres/url.ts';
-import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { type RelayRules, relayRulesOf } from '../chain/relays/relay-rules.ts';
 import { stateSpaceOf } from '../chain/state/state-size.ts';
 import type { PersistenceStart } from './config.ts';
@@ -23,6 +22,7 @@ import { LiveChain } from './live-chain.ts';
 import { MemoryReserve } from './memory-reserve.ts';
 import { type PersistenceMetrics, persistenceMetrics } from './metrics.ts';
 import type { PersistenceProtocol } from './protocol.ts';
+import { SharedTip } from './shared-tip.ts';
 
 /** How long to wait for a server that starts together with the node, or is recovering from a crash. */
 const CONNECT_TIMEOUT_MS = 20_000;

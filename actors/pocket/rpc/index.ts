@@ -1,10 +1,10 @@
 import { type Behaviour, type Context, defineActor, listen } from '../../../runtime/actor/actor.ts';
 import { mainProtocol } from '../../../runtime/actor/main-protocol.ts';
-import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { checkpointerProtocol } from '../checkpointer/protocol.ts';
 import { consensusProtocol } from '../consensus/protocol.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
+import { SharedTip } from '../persistence/shared-tip.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
 import type { RpcStart } from './config.ts';
 import { NodePosition } from './core/node-position.ts';

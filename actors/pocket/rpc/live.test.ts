@@ -12,9 +12,9 @@ import type { ActorEvent } from '../../../runtime/actor/main-protocol.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
 import { until } from '../../../test/support/command.ts';
 import { getNodeHistory } from '../api/routes/diagnostics.ts';
-import { SharedTip } from '../chain/blocks/shared-tip.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Tip } from '../persistence/protocol.ts';
+import { SharedTip } from '../persistence/shared-tip.ts';
 import {
   address,
   advance,

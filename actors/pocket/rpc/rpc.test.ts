@@ -10,7 +10,7 @@ import { afterEach, beforeEach, test } from 'node:test';
 import { buildCommit } from '../../../runtime/build-commit.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { HEIGHT_HEADER, NETWORK_HEADER } from '../api/routes/route.ts';
-import { SharedTip } from '../chain/blocks/shared-tip.ts';
+import { SharedTip } from '../persistence/shared-tip.ts';
 import { submitReply, submitted } from '../utility/testing/submit.ts';
 import { type RpcConfig, rpcConfigSchema } from './config.ts';
 import { ALL_ROUTES } from './testing/check-response.ts';

@@ -4,7 +4,7 @@ import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
 import { findFreePort } from '../../../runtime/testing/free-port.ts';
 import { until } from '../../../test/support/command.ts';
-import { SharedTip } from '../chain/blocks/shared-tip.ts';
+import { SharedTip } from '../persistence/shared-tip.ts';
 import {
   advance,
   draft,

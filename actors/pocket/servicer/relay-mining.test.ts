@@ -15,7 +15,6 @@ import { RelayWorld, type TestServicer } from '../../../test/support/relays/rela
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { compareBytes, toHex } from '../chain/encoding/hex.ts';
 import { decodeCountedRelay, relayDigest } from '../chain/relays/counted-relay.ts';
-import { parseLogName } from '../chain/relays/log-name.ts';
 import { DEFAULT_PRICES } from '../chain/relays/price.ts';
 import { ANSWER, decodeRelayAnswers, decodeRelayBatch, decodeRelayMeta } from '../chain/relays/relay.ts';
 import { encodeMetas } from '../chain/relays/relay-leaves.ts';
@@ -24,6 +23,7 @@ import { relayRules } from '../chain/relays/relay-rules.ts';
 import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
 import { V2_PARAMS } from '../chain/state/params.ts';
 import { RelayLog } from '../miner/io/relay-log.ts';
+import { parseLogName } from '../relay-wire/log-name.ts';
 import { ServedSession } from './core/served-session.ts';
 
 const TENTH = encodeTarget(BASE_TARGET / 10n);

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import type { Valkey } from '../../../runtime/valkey/valkey.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { logName, parseLogName, type RelayLogId } from '../chain/relays/log-name.ts';
+import { logName, parseLogName, type RelayLogId } from '../relay-wire/log-name.ts';
 import * as scripts from './scripts.ts';
 
 /** Of a request hash, for duplicate detection. */

@@ -1,5 +1,5 @@
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import type { ParsedRequest, RpcCall } from '../../chain/json-rpc/json-rpc.ts';
+import type { ParsedRequest, RpcCall } from '../../relay-wire/json-rpc.ts';
 import { isRead } from '../core/read-calls.ts';
 import {
   formatResult,

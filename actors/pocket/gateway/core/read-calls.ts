@@ -1,6 +1,6 @@
-import type { ParsedRequest } from '../../chain/json-rpc/json-rpc.ts';
-import { NamePatterns, words } from '../../chain/json-rpc/name-patterns.ts';
-import { parseTarget } from '../../chain/json-rpc/request-target.ts';
+import type { ParsedRequest } from '../../relay-wire/json-rpc.ts';
+import { NamePatterns, words } from '../../relay-wire/name-patterns.ts';
+import { parseTarget } from '../../relay-wire/request-target.ts';
 
 /**
  * Methods and paths that are known to change nothing. There is no `eth_get*` or `get*`: eth_getFilterChanges consumes events, and

@@ -1,6 +1,6 @@
-import type { RpcBody, RpcCall } from '../../chain/json-rpc/json-rpc.ts';
-import { decodeText, hasTooManyValues, isObject, type JsonObject, parseJson } from '../../chain/json-rpc/json-text.ts';
 import type { HttpResponse } from '../../chain/relays/relay.ts';
+import type { RpcBody, RpcCall } from '../../relay-wire/json-rpc.ts';
+import { decodeText, hasTooManyValues, isObject, type JsonObject, parseJson } from '../../relay-wire/json-text.ts';
 import { shortenList } from './long-list.ts';
 
 /** To a JSON-RPC call, these mean a wrong key, a wrong path or a spent quota at the servicer's backend. */

@@ -1,6 +1,6 @@
 import { hasCode } from '../../../../runtime/errors.ts';
 import { max, min } from '../../chain/encoding/bigint.ts';
-import { type JsonObject, parseJson, splitJson } from '../../chain/json-rpc/json-text.ts';
+import { type JsonObject, parseJson, splitJson } from '../../relay-wire/json-text.ts';
 import { type BlockId, formatBlockNumber, parseBlockId, parseBlockNumber } from '../core/rpc/block-number.ts';
 import { withoutMembers } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError } from '../errors.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import type { RpcCall } from '../../chain/json-rpc/json-rpc.ts';
-import { isObject } from '../../chain/json-rpc/json-text.ts';
+import type { RpcCall } from '../../relay-wire/json-rpc.ts';
+import { isObject } from '../../relay-wire/json-text.ts';
 import { parseBlockId } from '../core/rpc/block-number.ts';
 import { parseNamedBlock } from '../core/rpc/named-block.ts';
 import { formatResult, isPlainCall, joinResponses, mayHaveError, readResponses } from '../core/rpc/rpc-exchange.ts';

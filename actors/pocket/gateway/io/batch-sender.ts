@@ -3,13 +3,13 @@ import { ByteBudget } from '../../../../runtime/http/byte-budget.ts';
 import type { AddressGuard } from '../../../../runtime/http/connector.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { STREAM_METHOD } from '../../chain/relays/frames.ts';
 import {
   decodeHttpResponse,
   encodeHttpRequest,
   type HttpRequest,
   type HttpResponse,
 } from '../../chain/relays/relay.ts';
+import { STREAM_METHOD } from '../../relay-wire/frames.ts';
 import type { GatewayConfig } from '../config.ts';
 import { toClientResponse } from '../core/client-response.ts';
 import { priceWithin } from '../core/price-limit.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { max } from '../../chain/encoding/bigint.ts';
-import type { RpcBody } from '../../chain/json-rpc/json-rpc.ts';
+import type { RpcBody } from '../../relay-wire/json-rpc.ts';
 import type { Account } from '../accounts/account.ts';
 import { formatBlockNumber, medianHeight, parseBlockId, parseHeight } from '../core/rpc/block-number.ts';
 import { needsArchive } from '../core/rpc/named-block.ts';

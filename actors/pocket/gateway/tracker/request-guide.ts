@@ -1,8 +1,8 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { max, min } from '../../chain/encoding/bigint.ts';
-import { formatRpcResponse, type ParsedRequest, type RpcCall } from '../../chain/json-rpc/json-rpc.ts';
-import { decodeText, isObject, parseJson } from '../../chain/json-rpc/json-text.ts';
-import { words } from '../../chain/json-rpc/name-patterns.ts';
+import { formatRpcResponse, type ParsedRequest, type RpcCall } from '../../relay-wire/json-rpc.ts';
+import { decodeText, isObject, parseJson } from '../../relay-wire/json-text.ts';
+import { words } from '../../relay-wire/name-patterns.ts';
 import { formatBlockNumber } from '../core/rpc/block-number.ts';
 import { BACKEND_ERRORS, classifyError, isBackendError } from '../core/rpc/error-kind.ts';
 import { findNamedBlock } from '../core/rpc/named-block.ts';

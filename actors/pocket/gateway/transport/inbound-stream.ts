@@ -1,6 +1,7 @@
 import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
 import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
 import { verifyBatch } from '../../chain/relays/batch-signature.ts';
+import { encodeHttpRequest } from '../../chain/relays/relay.ts';
 import {
   FRAME,
   type Frame,
@@ -8,9 +9,8 @@ import {
   partCost,
   STREAM_METHOD,
   STREAM_WINDOW_BYTES,
-} from '../../chain/relays/frames.ts';
-import { encodeHttpRequest } from '../../chain/relays/relay.ts';
-import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../chain/relays/stream-intervals.ts';
+} from '../../relay-wire/frames.ts';
+import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../relay-wire/stream-intervals.ts';
 import { INVALID_ANSWER } from './failures.ts';
 import type { BodyPort } from './options.ts';
 import type { PendingRelay, RelayStream, StreamSink } from './pending-relay.ts';

@@ -14,6 +14,8 @@ import {
 import { RelayWorld } from '../../../../test/support/relays/relay-world.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { signBatch } from '../../chain/relays/batch-signature.ts';
+import { decodeRelayBatch, encodeHttpResponse, encodeRelayResult } from '../../chain/relays/relay.ts';
+import { encodeMetas } from '../../chain/relays/relay-leaves.ts';
 import {
   DRAINED_CLOSE_CODE,
   encodeAnswersFrame,
@@ -21,10 +23,8 @@ import {
   FORM,
   FRAME,
   PART_BYTES,
-} from '../../chain/relays/frames.ts';
-import { decodeRelayBatch, encodeHttpResponse, encodeRelayResult } from '../../chain/relays/relay.ts';
-import { encodeMetas } from '../../chain/relays/relay-leaves.ts';
-import { StreamIntervals } from '../../chain/relays/stream-intervals.ts';
+} from '../../relay-wire/frames.ts';
+import { StreamIntervals } from '../../relay-wire/stream-intervals.ts';
 import type { RelaySuccess } from './types.ts';
 
 const KEY = testKey(9);

@@ -4,6 +4,8 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { type ChannelEnd, FrameChannel, TICK_MS } from '../../../../runtime/http/frame-channel.ts';
 import { ensure } from '../../chain/encoding/canonical.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
+import { ANSWER, encodeRelayResult, MAX_RELAYS } from '../../chain/relays/relay.ts';
+import { sha256Each } from '../../chain/relays/relay-leaves.ts';
 import {
   DRAINED_CLOSE_CODE,
   decodeAnswers,
@@ -15,9 +17,7 @@ import {
   type FramedAnswer,
   PART_BYTES,
   type SignedAnswers,
-} from '../../chain/relays/frames.ts';
-import { ANSWER, encodeRelayResult, MAX_RELAYS } from '../../chain/relays/relay.ts';
-import { sha256Each } from '../../chain/relays/relay-leaves.ts';
+} from '../../relay-wire/frames.ts';
 import { failureOfCode, failureOfRefusal, INVALID_ANSWER } from './failures.ts';
 import { InboundAnswer } from './inbound-answer.ts';
 import { InboundStream } from './inbound-stream.ts';

@@ -4,9 +4,9 @@ import { setImmediate } from 'node:timers/promises';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
 import { until } from '../../../../test/support/command.ts';
-import { SharedTip } from '../../chain/blocks/shared-tip.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
 import type { ChainState } from '../core/chain-state.ts';
+import { SharedTip } from '../shared-tip.ts';
 import {
   advance,
   draft,

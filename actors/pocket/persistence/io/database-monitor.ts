@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import type { SharedTip } from '../../chain/blocks/shared-tip.ts';
 import type { ChainState } from '../core/chain-state.ts';
+import type { SharedTip } from '../shared-tip.ts';
 import type { Database } from './database.ts';
 import { requireServerSettings } from './migrate.ts';
 import type { Sql } from './pool.ts';

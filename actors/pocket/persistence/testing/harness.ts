@@ -7,6 +7,7 @@ import postgres from 'postgres';
 import { Registry } from 'prom-client';
 import type { Behaviour, Context, Envelope } from '../../../../runtime/actor/actor.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
+import { type EmbeddedDatabase, startEmbedded } from '../../../../runtime/postgres/embedded/embedded.ts';
 import { testContext } from '../../../../runtime/testing/context.ts';
 import { keptText } from '../../../../runtime/testing/kept-text.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
@@ -20,7 +21,6 @@ import {
   encodeHeader,
   type Header,
 } from '../../chain/blocks/block.ts';
-import { SharedTip } from '../../chain/blocks/shared-tip.ts';
 import { encodeQc, STEP_COMMIT, voteSignBytes } from '../../chain/consensus/consensus.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
@@ -31,8 +31,8 @@ import { POOL_DAO } from '../../chain/state/pools.ts';
 import { decodeTransaction, replayKey, signTransaction } from '../../chain/transactions/transaction.ts';
 import type { PersistenceStart } from '../config.ts';
 import persistence from '../index.ts';
-import { type EmbeddedDatabase, startEmbedded } from '../io/server/embedded.ts';
 import type { ActorKey, ChangeSet, PersistenceProtocol, ReceiptRow, Tip } from '../protocol.ts';
+import { SharedTip } from '../shared-tip.ts';
 import { packStage, type ReadRows, type RowsRead, readRows, type StageRows } from './rows.ts';
 
 export const silent = pino({ level: 'silent' });

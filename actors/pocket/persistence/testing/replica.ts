@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { startEmbedded } from '../../../../runtime/postgres/embedded/embedded.ts';
 import { findFreePort } from '../../../../runtime/testing/free-port.ts';
-import { startEmbedded } from '../io/server/embedded.ts';
 import { connect, silent, type TestServer, testServer } from './harness.ts';
 
 /** A primary and a streaming standby on 127.0.0.1. */

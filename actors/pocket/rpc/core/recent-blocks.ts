@@ -1,9 +1,9 @@
 import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import type { MessageOf } from '../../../../runtime/messaging/protocol.ts';
-import type { SharedTip } from '../../chain/blocks/shared-tip.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
+import type { SharedTip } from '../../persistence/shared-tip.ts';
 import { toJson } from './json.ts';
 
 type Committed = Pick<

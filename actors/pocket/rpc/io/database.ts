@@ -4,7 +4,7 @@ import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { Refusal } from '../../../../runtime/postgres/errors.ts';
 import { Pool } from '../../../../runtime/postgres/pool.ts';
 import type { StandbyStatus } from '../../api/routes/node.ts';
-import type { SharedTip } from '../../chain/blocks/shared-tip.ts';
+import type { SharedTip } from '../../persistence/shared-tip.ts';
 import { Limiter } from '../core/limiter.ts';
 import type { RpcMetrics } from '../metrics.ts';
 import { type ReadPool, type Sql, TYPES } from './pool.ts';

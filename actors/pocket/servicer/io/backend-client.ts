@@ -10,8 +10,8 @@ import { openSocket } from '../../../../runtime/http/connector.ts';
 import { decodeBody, decodeStream } from '../../../../runtime/http/content-coding.ts';
 import { createAgent } from '../../../../runtime/http/proxy/tunnel.ts';
 import { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
-import { filterRequestHeaders, normalizeHeaderName } from '../../chain/relays/http-policy.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
+import { filterRequestHeaders, normalizeHeaderName } from '../../relay-wire/http-policy.ts';
 import type { BackendConfig } from '../config.ts';
 import { RequestSlots } from './request-slots.ts';
 

@@ -4,8 +4,8 @@ import { findSecrets } from '../../../../runtime/http/upstream/backend-secrets.t
 import type { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
 import { Redactor } from '../../../../runtime/http/upstream/redactor.ts';
 import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/http/upstream/response-masks.ts';
-import { filterResponseHeaders } from '../../chain/relays/http-policy.ts';
 import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
+import { filterResponseHeaders } from '../../relay-wire/http-policy.ts';
 import type { BackendConfig } from '../config.ts';
 
 const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location', 'operation-location']);

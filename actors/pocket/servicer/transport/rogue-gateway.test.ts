@@ -12,6 +12,7 @@ import {
   signedBatchOf,
 } from '../../../../test/support/relays/relay-transport.ts';
 import { RelayWorld } from '../../../../test/support/relays/relay-world.ts';
+import { ANSWER, decodeRelayAnswers } from '../../chain/relays/relay.ts';
 import {
   decodeAnswers,
   encodeFrame,
@@ -20,9 +21,8 @@ import {
   PART_BYTES,
   RELAYS_PATH,
   SUBPROTOCOL,
-} from '../../chain/relays/frames.ts';
-import { ANSWER, decodeRelayAnswers } from '../../chain/relays/relay.ts';
-import { decodeStreamEnd } from '../../chain/relays/stream-intervals.ts';
+} from '../../relay-wire/frames.ts';
+import { decodeStreamEnd } from '../../relay-wire/stream-intervals.ts';
 
 const MIB = 2 ** 20;
 

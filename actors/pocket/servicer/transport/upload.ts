@@ -1,7 +1,7 @@
 import type { ByteBudget } from '../../../../runtime/http/byte-budget.ts';
 import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
 import { ensure } from '../../chain/encoding/canonical.ts';
-import { PART_BYTES } from '../../chain/relays/frames.ts';
+import { PART_BYTES } from '../../relay-wire/frames.ts';
 import { createServicerError } from '../core/served-session.ts';
 
 /** The same time as for the body of a POST request. */

@@ -1,5 +1,5 @@
-import type { RpcCall } from '../../../chain/json-rpc/json-rpc.ts';
-import { isObject, parseJson } from '../../../chain/json-rpc/json-text.ts';
+import type { RpcCall } from '../../../relay-wire/json-rpc.ts';
+import { isObject, parseJson } from '../../../relay-wire/json-text.ts';
 import { parseQuantity } from '../../core/rpc/block-number.ts';
 import { isShallow } from '../../core/rpc/json-depth.ts';
 import { findNamedBlock, parseNamedBlock, TRANSACTION_METHODS } from '../../core/rpc/named-block.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '../../../chain/json-rpc/json-text.ts';
+import { isObject } from '../../../relay-wire/json-text.ts';
 
 /** A block's place in the chain. */
 export interface BlockId {

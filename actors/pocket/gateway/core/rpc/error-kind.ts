@@ -1,4 +1,4 @@
-import { isObject } from '../../../chain/json-rpc/json-text.ts';
+import { isObject } from '../../../relay-wire/json-text.ts';
 
 /** Errors that describe the backend, by the reason that the gateway reports. Another backend may have a result. */
 export const BACKEND_ERRORS = {

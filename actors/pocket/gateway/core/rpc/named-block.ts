@@ -1,5 +1,5 @@
-import type { RpcBody, RpcCall } from '../../../chain/json-rpc/json-rpc.ts';
-import { isObject } from '../../../chain/json-rpc/json-text.ts';
+import type { RpcBody, RpcCall } from '../../../relay-wire/json-rpc.ts';
+import { isObject } from '../../../relay-wire/json-text.ts';
 import { parseBlockNumber, parseHash } from './block-number.ts';
 
 /** The block that an Ethereum call reads. `settled` is `safe` or `finalized`. */

@@ -1,6 +1,6 @@
-import type { ParsedRequest, RpcCall } from '../../../chain/json-rpc/json-rpc.ts';
-import { decodeText, isObject, type JsonObject, parseJson, splitJson } from '../../../chain/json-rpc/json-text.ts';
 import type { HttpResponse } from '../../../chain/relays/relay.ts';
+import type { ParsedRequest, RpcCall } from '../../../relay-wire/json-rpc.ts';
+import { decodeText, isObject, type JsonObject, parseJson, splitJson } from '../../../relay-wire/json-text.ts';
 
 /** Takes JSON-RPC requests and responses apart by call, and puts them together again. Results keep their source text. */
 

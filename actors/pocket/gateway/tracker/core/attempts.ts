@@ -1,4 +1,4 @@
-import type { RpcCall } from '../../../chain/json-rpc/json-rpc.ts';
+import type { RpcCall } from '../../../relay-wire/json-rpc.ts';
 import type { ErrorKind } from '../../core/rpc/error-kind.ts';
 import { findNamedBlock } from '../../core/rpc/named-block.ts';
 import type { BackendView } from './backend-view.ts';

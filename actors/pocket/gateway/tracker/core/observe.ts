@@ -1,5 +1,5 @@
-import type { RpcCall } from '../../../chain/json-rpc/json-rpc.ts';
-import { isObject } from '../../../chain/json-rpc/json-text.ts';
+import type { RpcCall } from '../../../relay-wire/json-rpc.ts';
+import { isObject } from '../../../relay-wire/json-text.ts';
 import { type BlockId, parseBlockId, parseHash, parseQuantity } from '../../core/rpc/block-number.ts';
 import { BLOCK_METHODS, findNamedBlock, TRANSACTION_METHODS } from '../../core/rpc/named-block.ts';
 import type { BackendView } from './backend-view.ts';

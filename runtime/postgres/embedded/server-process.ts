@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { hasCode } from '../../../../../runtime/errors.ts';
-import { isRunning } from '../../../../../runtime/files/process-identity.ts';
+import { hasCode } from '../../errors.ts';
+import { isRunning } from '../../files/process-identity.ts';
 
 /** True if `pid` is a PostgreSQL server on this data directory: process ids are reused, also after a reboot. */
 export function isServerOn(pid: number, data: string): boolean {

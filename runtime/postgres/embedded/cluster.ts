@@ -1,8 +1,8 @@
 import { existsSync, lstatSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { takeFileLock } from '../../../../../runtime/files/file-lock.ts';
+import { CodedError, toErrorRecord } from '../../errors.ts';
+import { takeFileLock } from '../../files/file-lock.ts';
 import { ensurePrivateDirectory, prepareStateDirectory } from './location.ts';
 import { runProgram } from './program.ts';
 import type { ServerContext } from './server.ts';

@@ -3,7 +3,7 @@ import { constants, existsSync, fstatSync, lstatSync, renameSync, rmSync, statSy
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError } from '../../errors.ts';
 import type { Binaries } from './binaries.ts';
 import type { ServerLocation } from './location.ts';
 import { type ProgramContext, readLastError, spawnProgram, waitForExit } from './program.ts';

@@ -14,8 +14,8 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { Logger } from 'pino';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../../../runtime/files/atomic-write.ts';
+import { CodedError } from '../../errors.ts';
+import { writeFileAtomically } from '../../files/atomic-write.ts';
 import { countAnchorLinks, createAnchor, isAnchored, ORPHANED_LINK_COUNT } from './anchor.ts';
 import type { Identity } from './program.ts';
 import { readSmallFile, removeDirectories, withHandle } from './untrusted-files.ts';

@@ -1,4 +1,4 @@
-/** As many rounds as chain/relays/http-policy.ts accepts. */
+/** As many rounds as http-policy.ts accepts. */
 const MAX_DECODING_ROUNDS = 4;
 
 /** What a server could read from the path and query of a request. */

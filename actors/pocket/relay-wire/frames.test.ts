@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { toErrorRecord } from '../../../runtime/errors.ts';
+import { MAX_RELAYS } from '../chain/relays/relay.ts';
 import {
   decodeAnswers,
   decodeFrame,
@@ -13,7 +14,6 @@ import {
   MAX_INLINE_BYTES,
   PART_BYTES,
 } from './frames.ts';
-import { MAX_RELAYS } from './relay.ts';
 import { decodeStreamEnd, encodeStreamEnd, StreamIntervals } from './stream-intervals.ts';
 
 const bytesOf = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });

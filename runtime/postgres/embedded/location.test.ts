@@ -14,8 +14,8 @@ import {
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { pino } from 'pino';
-import { hasCode } from '../../../../../runtime/errors.ts';
-import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
+import { hasCode } from '../../errors.ts';
+import { temporaryDirectory } from '../../testing/temporary-directory.ts';
 import { findOrphanedLocations, prepareLocation, recordLocation, removeLocation } from './location.ts';
 import { stopOrphanedServer } from './server.ts';
 

@@ -1,6 +1,6 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
+import { ANSWER, encodeRelayResult } from '../chain/relays/relay.ts';
 import { partCost } from './frames.ts';
-import { ANSWER, encodeRelayResult } from './relay.ts';
 
 /** An interval of a stream is sealed once its parts have cost this much credit, or this long after its first part. */
 export const INTERVAL_BYTES = 64 * 1024;

@@ -23,14 +23,14 @@ import { createInterface } from 'node:readline';
 import { after, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { hasCode } from '../../../../../runtime/errors.ts';
-import { isRunning } from '../../../../../runtime/files/process-identity.ts';
-import { until } from '../../../../../test/support/command.ts';
-import { connect, silent } from '../../testing/harness.ts';
+import { connect, silent } from '../../../actors/pocket/persistence/testing/harness.ts';
+import { until } from '../../../test/support/command.ts';
+import { hasCode } from '../../errors.ts';
+import { isRunning } from '../../files/process-identity.ts';
 import { startEmbedded } from './embedded.ts';
 
-const OWNER = fileURLToPath(new URL('../../testing/owner.js', import.meta.url));
-const DIST = fileURLToPath(new URL('../../../../../', import.meta.url));
+const OWNER = fileURLToPath(new URL('./testing/owner.js', import.meta.url));
+const DIST = fileURLToPath(new URL('../../../', import.meta.url));
 const isRoot = process.getuid?.() === 0;
 const NOBODY = { uid: 65_534, gid: 65_534 };
 
@@ -469,14 +469,11 @@ function copyProduct(): string {
 function copyCode(): string {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'potoroo-code-')));
   directories.push(directory);
-  const io = 'actors/pocket/persistence/io/server';
-  for (const path of [io, 'runtime']) {
-    cpSync(join(DIST, path), join(directory, 'dist', path), { recursive: true });
-  }
+  cpSync(join(DIST, 'runtime'), join(directory, 'dist', 'runtime'), { recursive: true });
   writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
   const script = readFileSync(OWNER, 'utf8')
     .replace(/^import \{ pino \}.*$/m, 'const pino = () => ({ debug() {}, info() {}, warn() {}, error() {} });')
-    .replace('../io/server/embedded.js', `./${io}/embedded.js`);
+    .replace('../embedded.js', './runtime/postgres/embedded/embedded.js');
   writeFileSync(join(directory, 'dist', 'owner.mjs'), script);
   return directory;
 }

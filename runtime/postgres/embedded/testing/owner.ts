@@ -1,6 +1,6 @@
 /** A process that owns an embedded server, for tests that kill it: `owner.js HOME STATE_DIRECTORY`. */
 import { pino } from 'pino';
-import { startEmbedded } from '../io/server/embedded.ts';
+import { startEmbedded } from '../embedded.ts';
 
 const [home, stateDirectory] = process.argv.slice(2);
 if (home === undefined || stateDirectory === undefined) throw new Error('owner.js HOME STATE_DIRECTORY');

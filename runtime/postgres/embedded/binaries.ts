@@ -14,8 +14,8 @@ import {
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import type { Logger } from 'pino';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { MIN_POSTGRES_VERSION } from '../../../../../runtime/postgres/session.ts';
+import { CodedError } from '../../errors.ts';
+import { MIN_POSTGRES_VERSION } from '../session.ts';
 import { prepareStateDirectory } from './location.ts';
 import type { Identity } from './program.ts';
 
