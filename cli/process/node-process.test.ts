@@ -6,13 +6,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { refusingPort } from '../../runtime/testing/refusing-port.ts';
 import { BIN, until } from '../../test/support/command.ts';
 import { editConfig } from '../../test/support/edit-config.ts';
 import { localnetLayout } from '../commands/localnet/files.ts';
 import { prepareNetwork } from '../commands/localnet/setup/network.ts';
 
-/** Port 1 of this machine refuses connections. */
-const NO_DATABASE = 'postgresql://nobody@127.0.0.1:1/none';
+const DOWN_PORT = await refusingPort();
+const NO_DATABASE = `postgresql://nobody@127.0.0.1:${DOWN_PORT}/none`;
 
 let directory: string;
 before(() => {
@@ -57,7 +58,7 @@ describe('the node process', () => {
     writeFileSync(home.config, readFileSync(home.config, 'utf8').replaceAll('/', '\\/'));
     chmodSync(home.config, 0o644);
     const { node, captured, waitForLog, ended } = startNode(home.home, {
-      https_proxy: 'socks5://user:hunter2@127.0.0.1:1',
+      https_proxy: `socks5://user:hunter2@127.0.0.1:${DOWN_PORT}`,
     });
     t.after(async () => {
       node.kill();
@@ -79,7 +80,7 @@ describe('the node process', () => {
     const { node, captured, waitForLog, ended } = startNode(home.home);
     await waitForLog(/node .*: rpc http/);
     renameSync(file, `${file}.1`);
-    const peers = ['/ip4/127.0.0.1/tcp/1'];
+    const peers = [`/ip4/127.0.0.1/tcp/${DOWN_PORT}`];
     editConfig(home, (config) => ({ ...config, log: { ...config.log, level: 'info' }, p2p: { ...config.p2p, peers } }));
     node.kill('SIGHUP');
     const lines = await until('blocks in the new file, and the new peer', () => {

@@ -8,6 +8,7 @@ import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import { seededRandom } from '../../runtime/random.ts';
+import { refusingPort } from '../../runtime/testing/refusing-port.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { type Outcome, potoroo, until } from '../support/command.ts';
@@ -38,10 +39,11 @@ before(async () => {
   seeds = node.accountSeeds;
   // Never finishes its headers. Its response is checked after the other tests.
   slowClient = exchange(node.entry.ports.rpc, 'POST /v1/query/height HTTP/1.1\r\nhost: x\r\n');
+  const port = await refusingPort();
   withoutDatabase = refusesToStart(
-    new BrokenHome(node, 'no_database', { database: { url: 'postgresql://me:secret@127.0.0.1:1/x' } }),
+    new BrokenHome(node, 'no_database', { database: { url: `postgresql://me:secret@127.0.0.1:${port}/x` } }),
     'DATABASE_UNREACHABLE',
-    /postgresql:\/\/me@127\.0\.0\.1:1\/x does not answer.*Start it, or correct database\.url/,
+    new RegExp(`postgresql://me@127\\.0\\.0\\.1:${port}/x does not answer.*Start it, or correct database\\.url`),
   );
   // The failure is reported where it is awaited.
   withoutDatabase.catch(() => undefined);
@@ -472,7 +474,7 @@ describe('an invalid command line', { timeout: 120_000 }, () => {
     failed(await send('--password-file', password), 'KEY_PASSWORD_WRONG', /password/i);
     failed(await send(), 'KEY_PASSWORD_MISSING', /password/i);
     failed(
-      await potoroo('query', 'height', '--node', 'http://127.0.0.1:1'),
+      await potoroo('query', 'height', '--node', `http://127.0.0.1:${await refusingPort()}`),
       'NODE_UNREACHABLE',
       /Check that the node is running/,
     );

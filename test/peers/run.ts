@@ -9,6 +9,7 @@ import { record } from '../../actors/byron/chain/cbor-writer.ts';
 import { addressOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../actors/byron/chain/testing/fixtures.ts';
 import { bytesOf, FIRST, type Grown, grow } from '../../actors/byron/storage/testing/chains.ts';
 import { startNode } from '../../actors/byron/testing/node.ts';
+import { findFreePort } from '../../runtime/testing/free-port.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { until } from '../support/command.ts';
 import { CACHE } from '../support/programs.ts';
@@ -69,7 +70,7 @@ async function asServer(program: string): Promise<void> {
   const withBlock = (one: Grown): string => `${line(one)} ${one.bytes[1]} ${toHex(one.bytes.subarray(2))}`;
   const story = join(directory, 'story');
   writeFileSync(story, [...chain.map(withBlock), line(chain[280]!), ...branch.map(withBlock)].join('\n'));
-  const port = 3_999;
+  const port = await findFreePort();
   const server = new RunningProcess([program, 'serve', `127.0.0.1:${port}`, String(MAGIC), story]);
   try {
     await server.waitForOutput(/^listening$/m);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
-import { findFreePort } from '../../../runtime/testing/free-port.ts';
+import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
 import { until } from '../../../test/support/command.ts';
 import { SharedTip } from '../persistence/shared-tip.ts';
 import {
@@ -175,7 +175,7 @@ test('a server with another chain is not used, even at the same height', async (
 });
 
 test('standbys that are down are skipped, and a query survives the loss of the last one', async (t) => {
-  const url = pair.standbyUrl.replace('@', `@127.0.0.1:${await findFreePort()},`);
+  const url = pair.standbyUrl.replace('@', `@127.0.0.1:${await refusingPort()},`);
   const { database, read, fallbacks } = await open(t, { url, state: 'unreachable' });
   await until('the second serves', () => database.standbys[1]?.state === 'serving');
   const height = await tipHeight();

@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
 import { type TestKey, testKey } from '../../../test/support/relays/relay-node.ts';
 import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
@@ -52,7 +53,7 @@ before(async () => {
       },
       '0098': { url, timeout_ms: 3_000, max_answer_bytes: 2_000, connections: 1, max_queue: 4, headers: {} },
       '0099': {
-        url: 'http://127.0.0.1:1',
+        url: `http://127.0.0.1:${await refusingPort()}`,
         timeout_ms: 300,
         max_answer_bytes: 2_000,
         connections: 1,

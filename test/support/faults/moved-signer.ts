@@ -1,6 +1,7 @@
 import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
+import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
 import { potoroo } from '../command.ts';
 import { editConfig } from '../edit-config.ts';
 import { RunningCommand } from '../running-command.ts';
@@ -45,7 +46,7 @@ export class MovedSigner {
     rmSync(node.validatorKey);
     const useSigner = (remote: string): void => editConfig(node, (config) => ({ ...config, signer: { remote } }));
     // Any address will do until the node's peer ID is known.
-    useSigner(`/ip4/127.0.0.1/tcp/1/p2p/${NOBODY}`);
+    useSigner(`/ip4/127.0.0.1/tcp/${await refusingPort()}/p2p/${NOBODY}`);
     const signer = new MovedSigner(home, (await statusIn(node)).peer_id);
     const [address, port] = await signer.process.waitForOutput(/\/ip4\/127\.0\.0\.1\/tcp\/(\d+)\/p2p\/12D3KooW\w+/);
     signer.#port = port!;

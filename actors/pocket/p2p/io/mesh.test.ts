@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import { joinByteList, LENGTH_BYTES } from '../../chain/encoding/byte-list.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { genesisValidators } from '../../chain/genesis/genesis.ts';
@@ -172,7 +173,7 @@ describe('a node whose signer restarts', () => {
     const first = await startNode(t, { index: 0 });
     // The first two addresses are bad: one has no listener, and the other belongs to a different peer.
     const other = '12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5';
-    const peers = ['/ip4/127.0.0.1/tcp/1', `/ip4/127.0.0.1/tcp/${first.port}/p2p/${other}`];
+    const peers = [`/ip4/127.0.0.1/tcp/${await refusingPort()}`, `/ip4/127.0.0.1/tcp/${first.port}/p2p/${other}`];
     peers.push(first.address.replace('/ip4/127.0.0.1', '/dns4/localhost'));
     const second = await startNode(t, { peers, signer: testSigner(seedOf(1), 'test', {}, 2) });
     await until(() => first.network.provenValidators === 1 && second.network.provenValidators === 1, 'the proof');

@@ -5,6 +5,7 @@ import { after, before, describe, it } from 'node:test';
 import { pino } from 'pino';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
+import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import { connect, silent, type TestServer, testServer } from '../testing/harness.ts';
 import { Database } from './database.ts';
 import { migrate } from './migrate.ts';
@@ -36,8 +37,9 @@ describe('database', () => {
   }
 
   it('names the unreachable database without revealing its password', async () => {
-    const error = await failing('postgresql://me:secret@127.0.0.1:1/chain', 'DATABASE_UNREACHABLE');
-    assert.match(error.message, /me@127\.0\.0\.1:1\/chain/);
+    const port = await refusingPort();
+    const error = await failing(`postgresql://me:secret@127.0.0.1:${port}/chain`, 'DATABASE_UNREACHABLE');
+    assert.ok(error.message.includes(`me@127.0.0.1:${port}/chain`), error.message);
     assert.doesNotMatch(JSON.stringify([error.message, error]), /secret/);
     await failing('postgresql://me@%2Fnowhere/chain', 'DATABASE_UNREACHABLE');
   });

@@ -7,6 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
+import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { openDatabase } from '../testing/earlier-rows.ts';
@@ -160,7 +161,7 @@ describe('a server over TCP that does not sync', () => {
     const urls = [
       `postgresql://potoroo@127.0.0.1:${port}/potoroo`,
       `postgresql://potoroo@127.0.0.1:${port}/potoroo?sslmode=disable&channel_binding=prefer&connect_timeout=9`,
-      `postgresql://%70otoroo@127.0.0.1:1,127.0.0.1:${port}/potoroo`,
+      `postgresql://%70otoroo@127.0.0.1:${await refusingPort()},127.0.0.1:${port}/potoroo`,
       `postgresql://potoroo@/potoroo?host=${socketDirectory}&port=${port}&sslmode=require`,
       `postgresql:///%70otoroo?user=potoroo&host=${encodeURIComponent(socketDirectory)}&port=${port}`,
     ];

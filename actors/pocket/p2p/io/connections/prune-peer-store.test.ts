@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
+import { refusingPort } from '../../../../../runtime/testing/refusing-port.ts';
 import { startUnknownPeer } from '../../../../../test/support/faults/unknown-peer.ts';
 import { until } from '../../testing/network.ts';
 import { prunePeerStore } from './prune-peer-store.ts';
@@ -11,7 +12,7 @@ it('prunes disconnected and unreachable peers, and keeps connected ones', async 
   try {
     const names = async () => (await own.peerStore.all()).map(({ id }) => id.toString()).sort();
     for (const peer of [guest, friend]) await peer.dial(own.getMultiaddrs());
-    await assert.rejects(own.dial(multiaddr(`/ip4/127.0.0.1/tcp/1/p2p/${absent.peerId}`)));
+    await assert.rejects(own.dial(multiaddr(`/ip4/127.0.0.1/tcp/${await refusingPort()}/p2p/${absent.peerId}`)));
     const everybody = [guest, friend, absent].map(({ peerId }) => peerId.toString()).sort();
     await until(async () => String(await names()) === String(everybody), 'all three');
     await guest.stop();
