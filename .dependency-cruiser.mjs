@@ -5,6 +5,7 @@ const LAYERS = [
   '^(bench|test)/',
   '^scripts/',
   '^cli/',
+  '^local-network/',
   '^operator/',
   '^web/',
   '^sdk/',

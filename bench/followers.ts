@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { encodeSyncRequest } from '../actors/pocket/chain/blocks/sync.ts';
 import { type Follower, SERVER, startFollowers } from '../actors/pocket/p2p/testing/followers.ts';
-import { percentile } from '../cli/commands/localnet/report.ts';
+import { percentile } from '../local-network/report.ts';
 import { describeMachine, machine, RESULTS, today, writeResult } from './support/measure.ts';
 
 /** An empty block of four validators, one with 200 transfers, and one with 4,000. */

@@ -10,7 +10,7 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { Journal } from '../actors/pocket/consensus/io/journal.ts';
 import { consensusMetrics } from '../actors/pocket/consensus/metrics.ts';
-import { percentile } from '../cli/commands/localnet/report.ts';
+import { percentile } from '../local-network/report.ts';
 import { seededRandom } from '../runtime/random.ts';
 import { modelKeys, rulesWith } from '../test/simulation/node/keys.ts';
 import { World } from '../test/simulation/world/world.ts';

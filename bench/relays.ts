@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { percentile } from '../cli/commands/localnet/report.ts';
+import { percentile } from '../local-network/report.ts';
 import { type Deployment, withDeployment } from './relays/deployment.ts';
 import { nowUs, type Period, type ProfileRow, summarizeProfiles } from './relays/profile.ts';
 import {

@@ -2,11 +2,12 @@
  * Measures the recovery time of every actor in a running network, from its crash until it is ready again, as timed by
  * the supervisor.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { findActor, waitUntilRunning } from '../cli/commands/actor/wait.ts';
-import { percentile } from '../cli/commands/localnet/report.ts';
-import { AdminClient } from '../cli/process/admin.ts';
+import { AdminClient, findActor } from '../actors/nodes/admin.ts';
+import { waitUntilRunning } from '../cli/commands/actor/wait.ts';
+import { percentile } from '../local-network/report.ts';
 import { FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, withNetwork, writeResult } from './support/measure.ts';

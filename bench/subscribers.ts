@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { WebSocket } from 'ws';
-import { sumMetric } from '../cli/commands/localnet/node-observer.ts';
+import { sumMetric } from '../local-network/node-observer.ts';
 import { formatIntervalCells, measureBlockIntervals } from './support/intervals.ts';
 import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './support/measure.ts';
 

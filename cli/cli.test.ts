@@ -10,10 +10,10 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import * as z from 'zod';
 import { hasCode } from '../runtime/errors.ts';
+import { acquireLock } from '../runtime/files/file-lock.ts';
 import { identityOf } from '../runtime/files/process-identity.ts';
 import { refusingPort } from '../runtime/testing/refusing-port.ts';
-import { NodeClient } from './client/node-client.ts';
-import { acquireLock } from './process/lock.ts';
+import { NodeClient } from '../sdk/node/node-client.ts';
 import { StopSignals } from './process/signals.ts';
 import { program } from './program.ts';
 

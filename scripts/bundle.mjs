@@ -14,7 +14,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 /** Entry points other than actors, by bundle name. */
 const ENTRIES = {
   main: 'cli/main.ts',
-  'load-worker': 'cli/load/load-worker.ts',
+  'load-worker': 'local-network/load/load-worker.ts',
   'pin-genesis-process': 'config/pin-genesis-process.ts',
   'verify-worker': 'wasm/ed25519/verify-worker.ts',
   'compiled-code': 'runtime/actor/compiled-code.ts',

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
-import { latestHeight } from '../../cli/client/block-hashes.ts';
-import { NodeClient } from '../../cli/client/node-client.ts';
-import { TransactionSource } from '../../cli/load/transactions.ts';
+import { TransactionSource } from '../../local-network/load/transactions.ts';
+import { latestHeight } from '../../sdk/node/block-hashes.ts';
+import { NodeClient } from '../../sdk/node/node-client.ts';
 import { until } from '../../test/support/command.ts';
 import { parseExposition } from '../support/exposition.ts';
 import { medianOf } from './median.ts';

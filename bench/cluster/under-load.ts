@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { latestHeight } from '../../cli/client/block-hashes.ts';
-import { NodeClient } from '../../cli/client/node-client.ts';
-import { LoadDriver } from '../../cli/load/driver.ts';
+import { LoadDriver } from '../../local-network/load/driver.ts';
+import { latestHeight } from '../../sdk/node/block-hashes.ts';
+import { NodeClient } from '../../sdk/node/node-client.ts';
 import { pssMb } from '../soak/resource-usage.ts';
 import { ProcessTable } from '../support/processes.ts';
 import type { Network } from './network.ts';

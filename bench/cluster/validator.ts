@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
-import type { NodeStatus } from '../../cli/commands/localnet/files.ts';
+import type { NodeStatus } from '../../local-network/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
 import { wipeHome } from '../../test/support/in-process-network.ts';

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import type { SignedTransaction } from '../../cli/load/transactions.ts';
+import type { SignedTransaction } from '../../local-network/load/transactions.ts';
 import { writeFileAtomically } from '../../runtime/files/atomic-write.ts';
 
 export const NETWORK_ID = 'localnet-00000000';

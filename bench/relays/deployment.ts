@@ -4,10 +4,10 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { MALLOC_SETTINGS } from '../../actors/nodes/malloc.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { BASE_TARGET, encodeTarget } from '../../actors/pocket/chain/relays/relay-mining.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
-import { MALLOC_SETTINGS } from '../../cli/process/malloc.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, until } from '../../test/support/command.ts';
 import { StandInNode, testKey } from '../../test/support/relays/relay-node.ts';

@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NodeStatus } from '../../cli/commands/localnet/files.ts';
-import { sumMetric } from '../../cli/commands/localnet/node-observer.ts';
+import type { NodeStatus } from '../../local-network/files.ts';
+import { sumMetric } from '../../local-network/node-observer.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type { LocalNetwork } from '../../test/support/local-network.ts';
 import { ProcessTable } from '../support/processes.ts';

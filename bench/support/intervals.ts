@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '../../cli/commands/localnet/report.ts';
+import { percentile } from '../../local-network/report.ts';
 import type { LocalNetwork } from '../../test/support/local-network.ts';
 
 /** Maximum heights per tx_hashes request. */

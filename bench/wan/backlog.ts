@@ -1,7 +1,7 @@
-import { NodeClient } from '../../cli/client/node-client.ts';
-import { BlockFollower } from '../../cli/load/block-follower.ts';
-import { type TransactionStats, TransactionTracker } from '../../cli/load/transaction-tracker.ts';
-import type { SignedTransaction } from '../../cli/load/transactions.ts';
+import { BlockFollower } from '../../local-network/load/block-follower.ts';
+import { type TransactionStats, TransactionTracker } from '../../local-network/load/transaction-tracker.ts';
+import type { SignedTransaction } from '../../local-network/load/transactions.ts';
+import { NodeClient } from '../../sdk/node/node-client.ts';
 import { until } from '../../test/support/command.ts';
 import { submit } from '../cluster/submit.ts';
 

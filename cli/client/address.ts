@@ -4,7 +4,7 @@ import {
   normalizeAddress,
 } from '../../actors/pocket/chain/encoding/address-text.ts';
 import { hasCode } from '../../runtime/errors.ts';
-import { withClient } from './node-client.ts';
+import { withClient } from '../../sdk/node/node-client.ts';
 import { localAddressPrefix, resolveNode, type TargetFlags } from './resolve-node.ts';
 
 /** Address arguments of the commands that use a node. Hex needs no request, and Bech32 must have the prefix of the node's network. */

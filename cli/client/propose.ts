@@ -3,8 +3,8 @@ import type { Message } from '../../actors/pocket/chain/transactions/messages.ts
 import { CodedError } from '../../runtime/errors.ts';
 import type { Group } from '../../sdk/client/queries/types.ts';
 import { propose } from '../../sdk/client/transactions/messages.ts';
+import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { note, usageError } from '../terminal/terminal.ts';
-import type { NodeClient } from './node-client.ts';
 import type { Sender } from './sender.ts';
 
 /** A group in the place of the account that signs a message. */

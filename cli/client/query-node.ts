@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { type NodeClient, withClient } from './node-client.ts';
+import { type NodeClient, withClient } from '../../sdk/node/node-client.ts';
 import { parseHeightArgument, resolveNodeUrl, type TargetFlags, withHeight, withNode } from './resolve-node.ts';
 
 export interface QueryFlags extends TargetFlags {

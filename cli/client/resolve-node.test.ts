@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
+import { localnetLayout, type NodeStatus, writeStatus } from '../../local-network/files.ts';
 import { hasCode } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { localnetLayout, type NodeStatus, writeStatus } from '../commands/localnet/files.ts';
 import { findKey, keysDirectory, resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './resolve-node.ts';
 
 describe('resolving the target node of a command', () => {

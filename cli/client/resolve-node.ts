@@ -12,14 +12,14 @@ import {
 import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { type KeyInfo, type LoadedKey, listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../config/load.ts';
+import { localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
 import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { httpUrl } from '../../runtime/http/listen.ts';
 import { HIDDEN } from '../../runtime/logging/secrets.ts';
-import { localnetLayout, type NodeStatus, readStatus } from '../commands/localnet/files.ts';
+import { splitUrls } from '../../sdk/node/node-client.ts';
 import { type Unlocked, unlockWithPassword } from '../terminal/password.ts';
 import { usageError } from '../terminal/terminal.ts';
-import { splitUrls } from './node-client.ts';
 
 /** The default RPC URL. */
 const DEFAULT_NODE = 'http://127.0.0.1:50832';

@@ -10,11 +10,11 @@ import { feeOf, numericParams, prepareTransaction, VALID_BLOCKS } from '../../sd
 import { waitUntilReady } from '../../sdk/client/transactions/readiness.ts';
 import { type SignedTransaction, signTransaction } from '../../sdk/client/transactions/sign.ts';
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
+import { NodeClient } from '../../sdk/node/node-client.ts';
 import { slashWarning } from '../commands/staking/slash-warning.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
-import { NodeClient } from './node-client.ts';
 import { groupMemoError, groupSender, proposalOutcome, toProposal } from './propose.ts';
 import {
   keyWithoutBech32,

@@ -1,23 +1,11 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { CodedError } from '../../runtime/errors.ts';
-import { lockHolder, takeFileLock } from '../../runtime/files/file-lock.ts';
+import { inUseError, lockHolder } from '../../runtime/files/file-lock.ts';
 import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 import { leaseHolder, takeLease } from '../../runtime/files/lease.ts';
 import { identityOf, isInSight, type ProcessIdentity } from '../../runtime/files/process-identity.ts';
 import { EXIT_FAILED, note, reportError } from '../terminal/terminal.ts';
-
-/**
- * Takes the lock at `path` for this process and returns the release function. The lock of a dead process is taken over.
- * @param what the name of the locked resource, for the error message
- * @throws HOME_IN_USE
- */
-export function acquireLock(path: string, what: string): () => void {
-  mkdirSync(dirname(path), { recursive: true });
-  const attempt = takeFileLock(path);
-  if (attempt.taken) return attempt.release;
-  throw inUse(what, path, attempt.holder, `process ${attempt.holder ?? 'unknown'}`);
-}
 
 /**
  * Locks a home, with its safety record and embedded database, and returns the release function. If
@@ -42,7 +30,7 @@ export async function lockHome({ home, lock }: HomeLayout): Promise<() => void> 
   });
   if (attempt.taken) return attempt.release;
   const { holder } = attempt;
-  throw inUse(
+  throw inUseError(
     `the node home ${home}`,
     lock,
     holder?.pid ?? null,
@@ -69,8 +57,4 @@ export function remoteHostName(holder: ProcessIdentity): string | null {
 /** Describes a process for a message. @param host the result of `remoteHostName` */
 export function formatProcess(pid: number, host: string | null): string {
   return host === null ? `process ${pid}` : `process ${pid} of another container, machine or boot (${host})`;
-}
-
-function inUse(what: string, path: string, pid: number | null, holder: string): CodedError {
-  return new CodedError('HOME_IN_USE', `${what} is in use by ${holder}: stop it first`, { path, pid });
 }

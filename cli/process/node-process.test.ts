@@ -5,12 +5,12 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { localnetLayout } from '../../local-network/files.ts';
+import { prepareNetwork } from '../../local-network/setup/network.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { refusingPort } from '../../runtime/testing/refusing-port.ts';
 import { BIN, until } from '../../test/support/command.ts';
 import { editConfig } from '../../test/support/edit-config.ts';
-import { localnetLayout } from '../commands/localnet/files.ts';
-import { prepareNetwork } from '../commands/localnet/setup/network.ts';
 
 const DOWN_PORT = await refusingPort();
 const NO_DATABASE = `postgresql://nobody@127.0.0.1:${DOWN_PORT}/none`;

@@ -1,15 +1,15 @@
 import type { Logger } from 'pino';
+import { type AdminTarget, serveAdmin } from '../../actors/nodes/admin.ts';
+import { tellParent } from '../../actors/nodes/parent.ts';
 import type { NodeConfig } from '../../config/schema.ts';
+import type { ControlServer } from '../../runtime/control-socket.ts';
 import { type CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
 import { openNodeLog } from '../log/node-log.ts';
 import { EXIT_OK, note, reportError } from '../terminal/terminal.ts';
-import { type AdminTarget, serveAdmin } from './admin.ts';
-import type { ControlServer } from './control-socket.ts';
 import { onHangup } from './hangup.ts';
 import { lockHome } from './lock.ts';
-import { tellParent } from './parent.ts';
 import { createReloader } from './reload.ts';
 import { type Endpoints, removeRunFiles, writeNodeFile } from './run-files.ts';
 import { killSelf, ShutdownTrigger, stopDeadline, stopTimeoutError } from './shutdown.ts';

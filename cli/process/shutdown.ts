@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
+import type { StopRequest } from '../../actors/nodes/parent.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import type { StopRequest } from './parent.ts';
 import { StopSignals } from './signals.ts';
 
 /** A slower shutdown is aborted, because the callers that wait for this process promise an exit within five seconds. */

@@ -6,7 +6,7 @@ import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { HttpClient } from '../../runtime/http/client.ts';
 import { parseAddressRule } from '../../runtime/http/ip-address.ts';
 import { buildRequest, MAX_ANSWER_BYTES, RELAY_TIMEOUT_MS, sendRelay } from '../../sdk/client/relay.ts';
-import { NodeClient } from '../client/node-client.ts';
+import { NodeClient } from '../../sdk/node/node-client.ts';
 import { signerOf } from '../client/sender.ts';
 import { parseServiceId } from '../commands/service/read-services.ts';
 import { usageError } from '../terminal/terminal.ts';

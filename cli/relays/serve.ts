@@ -1,11 +1,11 @@
 import { type RelayRole, startRelayRole } from '../../actors/nodes/relays.ts';
 import { loadConfig } from '../../config/load.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
+import { acquireLock } from '../../runtime/files/file-lock.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { openNodeLog } from '../log/node-log.ts';
 import { warnAboutEnvironment } from '../process/environment-warnings.ts';
 import { onHangup } from '../process/hangup.ts';
-import { acquireLock } from '../process/lock.ts';
 import { createReloader } from '../process/reload.ts';
 import { StopSignals } from '../process/signals.ts';
 import { EXIT_FAILED, EXIT_OK, reportError } from '../terminal/terminal.ts';

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { hasCode } from '../errors.ts';
+import { linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { CodedError, hasCode } from '../errors.ts';
 import { identityOf, isAlive, parseIdentity } from './process-identity.ts';
 
 /** The result of an attempt to take a lock. */
@@ -24,6 +25,22 @@ export function takeFileLock(path: string): LockAttempt {
   const text = JSON.stringify(identityOf(process.pid));
   if (createLock(path, text, isStale)) return { taken: true, release: () => removeLock(path, text) };
   return { taken: false, holder: lockHolder(path) };
+}
+
+/**
+ * Takes the lock at `path` for this process and returns the release function. The lock of a dead process is taken over.
+ * @param what the name of the locked resource, for the error message
+ * @throws HOME_IN_USE
+ */
+export function acquireLock(path: string, what: string): () => void {
+  mkdirSync(dirname(path), { recursive: true });
+  const attempt = takeFileLock(path);
+  if (attempt.taken) return attempt.release;
+  throw inUseError(what, path, attempt.holder, `process ${attempt.holder ?? 'unknown'}`);
+}
+
+export function inUseError(what: string, path: string, pid: number | null, holder: string): CodedError {
+  return new CodedError('HOME_IN_USE', `${what} is in use by ${holder}: stop it first`, { path, pid });
 }
 
 /** Creates the lock if it is absent or replaceable. Returns false if another holder keeps it. */

@@ -8,9 +8,10 @@ import { ROOT } from '../../test/support/pages.ts';
 import { FileSet, findLinks, readProse } from './testing/links.ts';
 
 /** Other directories of a checkout hold builds, homes and local networks. */
-const SOURCES = 'actors bench bin cli config deploy docs examples operator runtime scripts sdk test wasm web .ci'.split(
-  ' ',
-);
+const SOURCES =
+  'actors bench bin cli config deploy docs examples local-network operator runtime scripts sdk test wasm web .ci'.split(
+    ' ',
+  );
 const INSTALLED = /^(node_modules|dist|build|target)$/;
 const SOURCE_PATH = new RegExp(`\`((?:${SOURCES.join('|')})/[\\w./-]*)\``, 'g');
 const INDEX = 'docs/README.md';

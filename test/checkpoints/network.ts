@@ -16,10 +16,10 @@ import { testCheckpoint, testVote } from '../../actors/pocket/chain/ibc/testing/
 import { testHeader, testValidators } from '../../actors/pocket/chain/testing/fixtures.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { seedOf, testNode } from '../../actors/pocket/p2p/testing/network.ts';
-import { NodeClient } from '../../cli/client/node-client.ts';
-import { type NodeCommand, sendNodeCommand } from '../../cli/commands/localnet/control.ts';
-import { localnetLayout } from '../../cli/commands/localnet/files.ts';
+import { type NodeCommand, sendNodeCommand } from '../../local-network/control.ts';
+import { localnetLayout } from '../../local-network/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { NodeClient } from '../../sdk/node/node-client.ts';
 import { openSql } from '../support/checks/chain-audit.ts';
 import { potoroo } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';

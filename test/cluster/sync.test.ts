@@ -4,7 +4,7 @@ import { after, before, describe, it } from 'node:test';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { sumMetric } from '../../cli/commands/localnet/node-observer.ts';
+import { sumMetric } from '../../local-network/node-observer.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { eventually } from '../support/eventually.ts';
 import { LyingPeer } from '../support/faults/lying-peer.ts';

@@ -14,7 +14,7 @@ const FIXED_SEED = ['--seed', '1'];
 const pocket = (...paths: string[]): string[] => paths.map((path) => `actors/pocket/${path}`);
 const RELAYS = [...pocket('gateway/', 'servicer/', 'chain/relays/', 'relay-wire/'), 'test/relays/'];
 const STORAGE = pocket('persistence/', 'utility/journal/');
-const BYRON = ['actors/byron/', 'cli/commands/byron/'];
+const BYRON = ['actors/byron/', 'cli/commands/byron/', 'local-network/byron/'];
 const KUBERNETES = ['cli/commands/kubernetes/', 'test/kubernetes/'];
 const CONTROL_PLANE = [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')];
 const INSTALLATION = [

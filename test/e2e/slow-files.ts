@@ -43,7 +43,7 @@ export const SLOW_FILES: readonly string[] = [
   'cli/commands/db/reader.test.ts',
   'cli/commands/init/command.test.ts',
   'cli/commands/keys/command.test.ts',
-  'cli/commands/localnet/chaos/chaos.test.ts',
+  'local-network/chaos/chaos.test.ts',
   'cli/commands/localnet/localnet.test.ts',
   'cli/commands/signer/command.test.ts',
   'cli/commands/verify/command.test.ts',

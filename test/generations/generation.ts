@@ -1,4 +1,4 @@
-import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
+import { prepareNetwork } from '../../local-network/setup/network.ts';
 import type { DelayedLink } from './link.ts';
 import type { Member } from './member.ts';
 import type { Network } from './network.ts';

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { localnetLayout } from '../../cli/commands/localnet/files.ts';
+import { localnetLayout } from '../../local-network/files.ts';
 import { step } from '../support/step.ts';
 import { diagnose } from './diagnosis.ts';
 import { Network } from './network.ts';

@@ -1,11 +1,11 @@
 import type { BlockHashes } from '../../actors/pocket/api/routes/blocks.ts';
-import { allBlockHashes, latestHeight } from '../../cli/client/block-hashes.ts';
-import { NodeClient } from '../../cli/client/node-client.ts';
-import type { LocalNode } from '../../cli/commands/localnet/local-node.ts';
-import type { NodePorts } from '../../cli/commands/localnet/ports.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
+import type { LocalNode } from '../../local-network/local-node.ts';
+import type { NodePorts } from '../../local-network/ports.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import type { LocalSigner } from '../../sdk/client.ts';
+import { allBlockHashes, latestHeight } from '../../sdk/node/block-hashes.ts';
+import { NodeClient } from '../../sdk/node/node-client.ts';
 import { editConfig } from '../support/edit-config.ts';
 import type { DelayedLink } from './link.ts';
 

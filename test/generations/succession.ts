@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { AdminClient } from '../../cli/process/admin.ts';
+import { AdminClient } from '../../actors/nodes/admin.ts';
 import { step } from '../support/step.ts';
 import { type Generation, setPeers } from './generation.ts';
 import type { Member } from './member.ts';

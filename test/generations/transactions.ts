@@ -1,6 +1,6 @@
 import { listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
-import type { LoadDriver } from '../../cli/load/driver.ts';
-import { isSettled } from '../../cli/load/transaction-tracker.ts';
+import type { LoadDriver } from '../../local-network/load/driver.ts';
+import { isSettled } from '../../local-network/load/transaction-tracker.ts';
 import { Client, type LocalSigner, type Message, messages, signerFromKey } from '../../sdk/client.ts';
 import { loadOn } from '../support/checks/load.ts';
 import type { Generation } from './generation.ts';

@@ -4,9 +4,9 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../cli/commands/localnet/files.ts';
-import { prepareNetwork } from '../../cli/commands/localnet/setup/network.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
+import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../local-network/files.ts';
+import { prepareNetwork } from '../../local-network/setup/network.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';

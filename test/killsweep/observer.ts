@@ -3,9 +3,9 @@
  * message that they receive. It notifies its parent once they run, and exits on request or with its parent.
  */
 import { supervisionGroups } from '../../actors/nodes/pocket.ts';
-import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
 import { loadConfig } from '../../config/load.ts';
+import { localnetLayout, readStatus } from '../../local-network/files.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { CHAOS_ACTORS } from '../../cli/commands/localnet/chaos/plan.ts';
-import type { LocalnetReport } from '../../cli/commands/localnet/report.ts';
+import { CHAOS_ACTORS } from '../../local-network/chaos/plan.ts';
+import type { LocalnetReport } from '../../local-network/report.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { potorooWithin } from '../support/command.ts';
 

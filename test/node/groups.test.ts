@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
+import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { orNull } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { ibcLocalnetLayout, readStatus, SIDES } from '../../cli/commands/localnet/files.ts';
+import { ibcLocalnetLayout, readStatus, SIDES } from '../../local-network/files.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { PotorooNode } from '../ibc/support/potoroo-node.ts';
 import { LocalNetwork } from '../support/local-network.ts';

@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { MALLOC_SETTINGS } from '../../cli/process/malloc.ts';
+import { MALLOC_SETTINGS } from '../../actors/nodes/malloc.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { ROOT } from '../support/pages.ts';
 

@@ -20,7 +20,7 @@ import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
+import { localnetLayout, readStatus } from '../../local-network/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { FileSet } from '../../scripts/docs/testing/links.ts';

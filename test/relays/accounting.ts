@@ -8,9 +8,9 @@ import { type Earnings, earningsSchema, isSettled } from '../../actors/pocket/mi
 import { ClaimTrie } from '../../actors/pocket/miner/io/claim-trie.ts';
 import { RelayLog } from '../../actors/pocket/miner/io/relay-log.ts';
 import { parseLogName } from '../../actors/pocket/relay-wire/log-name.ts';
-import { NodeClient } from '../../cli/client/node-client.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { NodeClient } from '../../sdk/node/node-client.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { potoroo } from '../support/command.ts';
 import type { ServicerHome } from './deployment.ts';

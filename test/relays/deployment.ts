@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { createKey, type KeyInfo } from '../../actors/pocket/keys/keystore.ts';
-import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
+import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, potorooOrThrow, until } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';

@@ -12,7 +12,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { callOf, post } from '../../actors/pocket/gateway/testing/three-servicers.ts';
-import { chooseAdditionalPorts } from '../../cli/commands/localnet/ports.ts';
+import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { RelayWorld } from '../support/relays/relay-world.ts';
 import { anvil, CLIENTS, installJavaScriptClients } from './deployment.ts';

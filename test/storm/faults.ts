@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
-import type { Localnet } from '../../cli/commands/localnet/localnet.ts';
+import type { Localnet } from '../../local-network/localnet.ts';
 import { BIN, potoroo, until } from '../support/command.ts';
 import { KEPT_BLOCKS, type PlannedFault } from './plan.ts';
 

@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
-import { type LocalnetStatus, localnetLayout, type NodeStatus, readStatus } from '../../cli/commands/localnet/files.ts';
-import { exampleCall } from '../../cli/commands/localnet/setup/relays.ts';
+import { type LocalnetStatus, localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
+import { exampleCall } from '../../local-network/setup/relays.ts';
 import { type Poll, retryUntil } from './command.ts';
 import { RunningCommand } from './running-command.ts';
 

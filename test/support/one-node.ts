@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import type { NodeStatus } from '../../cli/commands/localnet/files.ts';
+import type { NodeStatus } from '../../local-network/files.ts';
 import { seedsIn } from './account-seeds.ts';
 import { LocalNetwork } from './local-network.ts';
 

@@ -7,8 +7,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { CHAOS_ACTORS } from '../../cli/commands/localnet/chaos/plan.ts';
-import { serveAdmin } from '../../cli/process/admin.ts';
+import { serveAdmin } from '../../actors/nodes/admin.ts';
+import { CHAOS_ACTORS } from '../../local-network/chaos/plan.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type { ActorStatus } from '../../runtime/supervision/child-spec.ts';
 

@@ -10,10 +10,10 @@ import { protocolVersion } from '../../actors/pocket/chain/governance/protocol-s
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { send, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { localnetLayout, readStatus } from '../../cli/commands/localnet/files.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { pinGenesis, readGenesis } from '../../config/genesis-file.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
+import { localnetLayout, readStatus } from '../../local-network/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type * as Sdk from '../../sdk/client.ts';
 import { BIN } from '../support/command.ts';

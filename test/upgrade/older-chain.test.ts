@@ -25,8 +25,8 @@ import { connect, type TestServer, testServer } from '../../actors/pocket/persis
 import { healthyPeers, startNode } from '../../actors/pocket/rpc/testing/node.ts';
 import { ledgerRules } from '../../actors/pocket/utility/core/rules.ts';
 import { NETWORK, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { NodeClient } from '../../cli/client/node-client.ts';
 import { type ActivationHeights, fetchActivationHeights } from '../../cli/commands/init/activation-heights.ts';
+import { NodeClient } from '../../sdk/node/node-client.ts';
 import { assertHistoriesAddUp, readViews, untilRowsFilled } from '../sql/views.ts';
 import { until } from '../support/command.ts';
 import { RealLedger } from '../support/real-ledger.ts';

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { type AdminTarget, serveAdmin } from '../../../actors/nodes/admin.ts';
+import type { ControlServer } from '../../../runtime/control-socket.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import type { ActorStatus, Fault } from '../../../runtime/supervision/child-spec.ts';
 import type { CrashReport } from '../../../runtime/supervision/crash-report.ts';
-import { type AdminTarget, serveAdmin } from '../../process/admin.ts';
-import type { ControlServer } from '../../process/control-socket.ts';
 
 const BIN = fileURLToPath(new URL('../../../../bin/potoroo', import.meta.url));
 

@@ -1,11 +1,12 @@
 import { Command, Option } from 'commander';
+import { AdminClient, findActor } from '../../../actors/nodes/admin.ts';
+import { formatDuration } from '../../../runtime/logging/duration.ts';
 import { FAULTS, type Fault } from '../../../runtime/supervision/child-spec.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
-import { AdminClient } from '../../process/admin.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
-import { formatActorList, formatActorTree, formatDuration, toActorJson } from './format-status.ts';
+import { formatActorList, formatActorTree, toActorJson } from './format-status.ts';
 import { deadLettersCommand, reportCommand } from './record-commands.ts';
-import { findActor, waitUntilRunning } from './wait.ts';
+import { waitUntilRunning } from './wait.ts';
 
 /** Covers the slowest recovery: a group that backs off, or a rebuild of the state trie. */
 const SERVING_LIMIT_MS = 120_000;

@@ -1,8 +1,9 @@
+import { formatDuration } from '../../../runtime/logging/duration.ts';
 import type { CrashReport } from '../../../runtime/supervision/crash-report.ts';
 import type { DeadLetter } from '../../../runtime/supervision/dead-letters.ts';
 import type { StoredEntry } from '../../../runtime/supervision/records.ts';
 import { formatColumns } from '../../terminal/columns.ts';
-import { formatDuration, formatMegabytes } from './format-status.ts';
+import { formatMegabytes } from './format-status.ts';
 
 /** A body can be a block of several megabytes. The file and `--json` have all of it. */
 const MAX_BODY_CHARACTERS = 4_000;

@@ -1,3 +1,4 @@
+import { formatDuration } from '../../../runtime/logging/duration.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 
@@ -56,16 +57,6 @@ function branch(actor: ActorStatus, isLast: boolean): string[] {
       (name, index) => `${below}${index === actor.dependents.length - 1 ? '└─' : '├─'} ${name} restarts with it`,
     ),
   ];
-}
-
-/** Formats a duration as three digits and a unit, or as a dash if it is unknown. */
-export function formatDuration(valueMs: number | null): string {
-  if (valueMs === null) return '-';
-  if (valueMs < 1_000) return `${Math.round(valueMs)} ms`;
-  const seconds = valueMs / 1_000;
-  if (seconds < 100) return `${seconds.toFixed(1)} s`;
-  if (seconds < 6_000) return `${Math.round(seconds / 60)} min`;
-  return seconds < 360_000 ? `${(seconds / 3_600).toFixed(1)} h` : `${(seconds / 86_400).toFixed(1)} d`;
 }
 
 export function formatMegabytes(bytes: number | null): string {

@@ -1,16 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { AdminClient } from '../../../actors/nodes/admin.ts';
+import { findActor } from '../../../actors/nodes/admin.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
-import type { AdminClient } from '../../process/admin.ts';
 
 const POLL_MS = 100;
-
-export function findActor(actors: readonly ActorStatus[], name: string): ActorStatus {
-  const found = actors.find((actor) => actor.name === name);
-  if (found !== undefined) return found;
-  const names = actors.map((actor) => actor.name).join(', ');
-  throw new CodedError('ACTOR_UNKNOWN', `there is no actor ${name}: the node has ${names}`, { name });
-}
 
 /**
  * Waits until a later incarnation of an actor is running.

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { readGenesisFile } from '../../../actors/byron/genesis-file.ts';
+import { defaultThreshold } from '../../../config/byron/signature-threshold.ts';
 import { requireNoHome } from '../../../config/home.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
@@ -11,7 +12,6 @@ import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson, programName } from '../../terminal/terminal.ts';
 import { collectPeer, type HostAndPort } from './addresses.ts';
 import { notEmpty } from './node-options.ts';
-import { defaultThreshold } from './signature-threshold.ts';
 
 interface InitFlags {
   readonly home: string;

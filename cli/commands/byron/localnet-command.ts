@@ -1,9 +1,9 @@
 import { Command } from 'commander';
+import { sendCommand } from '../../../local-network/byron/control.ts';
+import { localnetLayout } from '../../../local-network/files.ts';
 import { SCRIPT } from '../../script.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
-import { localnetLayout } from '../localnet/files.ts';
-import { sendCommand } from './localnet/control.ts';
 
 const MAX_NODES = 32;
 const MAX_PAYMENTS = 8;

@@ -5,7 +5,7 @@ import {
   type TreeBroadcasts,
 } from '../../../actors/pocket/api/routes/diagnostics.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
-import { withClient } from '../../client/node-client.ts';
+import { withClient } from '../../../sdk/node/node-client.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 
 const HEADER = [

@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { MAX_VALIDATORS } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { localnetLayout, readStatus } from '../../../local-network/files.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { resolveNodeUrl, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
-import { localnetLayout, readStatus } from '../localnet/files.ts';
 import { explainNone, fetchBroadcasts, formatBroadcasts } from './broadcasts.ts';
 import { chooseMessage, formatJoined, joinBroadcast, listMessages } from './join.ts';
 import { formatPlan, planExample } from './plan.ts';

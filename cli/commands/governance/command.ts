@@ -7,8 +7,8 @@ import { sessionStartFrom } from '../../../actors/pocket/chain/governance/condit
 import { normalizeParamValue } from '../../../actors/pocket/chain/governance/param-value.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, prefixFor, resolveAddress } from '../../client/address.ts';
-import type { NodeClient } from '../../client/node-client.ts';
 import { type SubmitFlags, submitMessage } from '../../client/submit.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { removeRateLimitCommand, setRateLimitCommand } from './rate-limit-commands.ts';

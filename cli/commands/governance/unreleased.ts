@@ -1,6 +1,6 @@
 import { getBlock } from '../../../actors/pocket/api/routes/blocks.ts';
 import { orNull } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../client/node-client.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 
 /** Time to notice a mistake, and to cancel it or release the software. */

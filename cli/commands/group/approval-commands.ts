@@ -12,9 +12,9 @@ import type { Proposal } from '../../../sdk/client/queries/types.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { randomNonce } from '../../../sdk/client/transactions/prepare.ts';
 import { signTransaction } from '../../../sdk/client/transactions/sign.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { resolveAddress } from '../../client/address.ts';
 import { memoAndFeeOf } from '../../client/memo-and-fee.ts';
-import type { NodeClient } from '../../client/node-client.ts';
 import { addressPrefixOption, localAddressPrefix, openKey } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
 import {

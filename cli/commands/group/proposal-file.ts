@@ -7,7 +7,7 @@ import { readText } from '../../../runtime/files/file.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
 import { toProposal } from '../../../sdk/client/queries/results.ts';
 import type { Proposal } from '../../../sdk/client/queries/types.ts';
-import type { NodeClient } from '../../client/node-client.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 
 /** Far above the largest proposal. */
 const MAX_FILE_BYTES = 2 ** 20;

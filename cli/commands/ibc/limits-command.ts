@@ -2,12 +2,12 @@ import { Command } from 'commander';
 import { listRateLimits } from '../../../actors/pocket/api/routes/ibc.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../client/node-client.ts';
+import { formatDuration } from '../../../runtime/logging/duration.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withNode } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
-import { formatDuration } from '../actor/format-status.ts';
 import { parseChannelId } from './options.ts';
 
 /** The most rate limits that a node returns at once. */

@@ -4,11 +4,11 @@ import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { clientStatus, expiryNs } from '../../../actors/pocket/ibc-relayer/core/client.ts';
 import type { ChannelSide } from '../../../actors/pocket/ibc-relayer/packet-job.ts';
 import { completeLinks, sidesOf } from '../../../actors/pocket/ibc-relayer/relayer.ts';
+import { formatDuration } from '../../../runtime/logging/duration.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withNode } from '../../client/resolve-node.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
-import { formatDuration } from '../actor/format-status.ts';
 import { withChains } from './link.ts';
 
 /** The most items of a list that a node returns. */

@@ -5,7 +5,7 @@ import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { NodeClient } from '../../client/node-client.ts';
+import { NodeClient } from '../../../sdk/node/node-client.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 /** A genesis file with a million accounts is about 100 MB. */

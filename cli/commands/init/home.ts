@@ -4,9 +4,9 @@ import type { DatabaseConfig } from '../../../actors/pocket/persistence/config.t
 import { createHome } from '../../../config/home.ts';
 import { parseConfig } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
+import { choosePorts, type NodePorts } from '../../../local-network/ports.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { usageError } from '../../terminal/terminal.ts';
-import { choosePorts, type NodePorts } from '../localnet/ports.ts';
 import type { ActivationHeights } from './activation-heights.ts';
 import { isLocalAddress, parsePeerAddress } from './peers.ts';
 import { ensureValidatorKey, type KeyProtection } from './validator-key.ts';

@@ -1,14 +1,14 @@
 import { randomInt } from 'node:crypto';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
+import { CHAOS_MODES, type ChaosMode } from '../../../local-network/chaos/plan.ts';
+import { type NodeCommand, sendNodeCommand } from '../../../local-network/control.ts';
+import { isIbcLocalnet, localnetLayout } from '../../../local-network/files.ts';
 import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
 import { SCRIPT } from '../../script.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
 import { protocolVersionOption } from '../init/network-params.ts';
-import { CHAOS_MODES, type ChaosMode } from './chaos/plan.ts';
-import { type NodeCommand, sendNodeCommand } from './control.ts';
-import { isIbcLocalnet, localnetLayout } from './files.ts';
 import { type ChaosChoice, runLocalnet } from './run.ts';
 
 /** Each validator has its own process, threads and database; more than this is no longer a local network. */

@@ -9,14 +9,14 @@ import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { loadConfig } from '../../../config/load.ts';
+import { createChaosPlan } from '../../../local-network/chaos/plan.ts';
+import { sendNodeCommand } from '../../../local-network/control.ts';
+import { type LocalnetStatus, localnetLayout, readStatus } from '../../../local-network/files.ts';
+import { prepareNetwork } from '../../../local-network/setup/network.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { until } from '../../../test/support/command.ts';
 import { editConfig } from '../../../test/support/edit-config.ts';
-import { createChaosPlan } from './chaos/plan.ts';
-import { sendNodeCommand } from './control.ts';
-import { type LocalnetStatus, localnetLayout, readStatus } from './files.ts';
-import { prepareNetwork } from './setup/network.ts';
 
 const RUNNER = fileURLToPath(new URL('../../../test/support/run-localnet.js', import.meta.url));
 

@@ -1,21 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readGenesis } from '../../../config/genesis-file.ts';
+import { Chaos } from '../../../local-network/chaos/chaos.ts';
+import type { ChaosMode } from '../../../local-network/chaos/plan.ts';
+import { type LocalnetLayout, localnetLayout } from '../../../local-network/files.ts';
+import { type Goal, goalOf, isEndless, type Limits, STEP_MS, untilGoal } from '../../../local-network/goal.ts';
+import { Load } from '../../../local-network/load/load.ts';
+import type { Localnet } from '../../../local-network/localnet.ts';
+import { withLocalnet } from '../../../local-network/open.ts';
+import { brokenGuarantees, buildReport, type LocalnetReport, type ReportParts } from '../../../local-network/report.ts';
+import type { NetworkOptions } from '../../../local-network/setup/network.ts';
+import { formatTopology, withRole } from '../../../local-network/setup/topology.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
-import { Load } from '../../load/load.ts';
 import { type InterruptSignal, watchInterrupt } from '../../process/signals.ts';
 import { EXIT_FAILED, EXIT_OK, printJson } from '../../terminal/terminal.ts';
-import { Chaos } from './chaos/chaos.ts';
-import type { ChaosMode } from './chaos/plan.ts';
 import { Screen } from './display/screen.ts';
-import { type LocalnetLayout, localnetLayout } from './files.ts';
-import { type Goal, goalOf, isEndless, type Limits, STEP_MS, untilGoal } from './goal.ts';
-import type { Localnet } from './localnet.ts';
-import { withLocalnet } from './open.ts';
-import { brokenGuarantees, buildReport, type LocalnetReport, type ReportParts } from './report.ts';
-import type { NetworkOptions } from './setup/network.ts';
-import { formatTopology, withRole } from './setup/topology.ts';
 
 export interface ChaosChoice {
   readonly mode: ChaosMode;

@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { AdminClient } from '../../../actors/nodes/admin.ts';
 import { looksLikeBech32, normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import {
@@ -7,7 +8,6 @@ import {
   type PeerChangeResult,
 } from '../../../actors/pocket/p2p/core/peer-control.ts';
 import { localAddressPrefix, resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
-import { AdminClient } from '../../process/admin.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { parsePeerAddress } from '../init/peers.ts';
 import { parseDuration } from './duration.ts';

@@ -6,7 +6,7 @@ import { type PricesJson, parsePricesJson } from '../../../actors/pocket/chain/s
 import { isServiceName, SERVICE_NAME_FIX } from '../../../actors/pocket/chain/state/service.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
-import type { NodeClient } from '../../client/node-client.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, usageError } from '../../terminal/terminal.ts';

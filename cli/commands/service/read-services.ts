@@ -5,7 +5,7 @@ import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
 import { type ServiceJson, serviceJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { defaultService } from '../../../actors/pocket/chain/state/service.ts';
 import { orNull } from '../../../runtime/errors.ts';
-import type { NodeClient } from '../../client/node-client.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 export const ID_HELP = 'service ID: four letters or digits';

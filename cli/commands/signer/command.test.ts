@@ -11,9 +11,9 @@ import { createKey } from '../../../actors/pocket/keys/keystore.ts';
 import { COMPLETE } from '../../../actors/pocket/signer/core/guard.ts';
 import type { RecordContent, RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
 import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
+import { localnetLayout } from '../../../local-network/files.ts';
+import { prepareNetwork } from '../../../local-network/setup/network.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
-import { localnetLayout } from '../localnet/files.ts';
-import { prepareNetwork } from '../localnet/setup/network.ts';
 
 const BIN = fileURLToPath(new URL('../../../../bin/potoroo', import.meta.url));
 

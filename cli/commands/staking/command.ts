@@ -16,8 +16,8 @@ import {
   unpause,
   unstake,
 } from '../../../sdk/client/transactions/messages.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
-import type { NodeClient } from '../../client/node-client.ts';
 import { hasDefaultHome } from '../../client/resolve-node.ts';
 import type { Sender } from '../../client/sender.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';

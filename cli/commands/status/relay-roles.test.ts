@@ -7,10 +7,10 @@ import { type TestContext, test } from 'node:test';
 import type { Role } from '../../../actors/pocket/api/routes/relay-status.ts';
 import { SECTIONS } from '../../../actors/pocket/relay-status/core/problems.ts';
 import { probeRelayRoles } from '../../../actors/pocket/relay-status/probe.ts';
+import { acquireLock } from '../../../runtime/files/file-lock.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { closeHttp, listenHttp, writeAddressFile } from '../../../runtime/http/listen.ts';
 import { ROOT } from '../../../test/support/pages.ts';
-import { acquireLock } from '../../process/lock.ts';
 import { probeNode } from './probe.ts';
 import { buildStatusReport, formatStatusReport } from './report.ts';
 

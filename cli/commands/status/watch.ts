@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { readEventStream } from '../../../actors/pocket/api/client/event-stream.ts';
 import { liveEvent, type NodeEvent } from '../../../actors/pocket/api/routes/events.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
-import { NodeClient } from '../../client/node-client.ts';
+import { NodeClient } from '../../../sdk/node/node-client.ts';
 import { type NodeProbe, probeNode, readNodeFile } from './probe.ts';
 
 /** Polling interval when no subscription is available. */

@@ -4,7 +4,7 @@ import { transactionTrace } from '../../../actors/pocket/chain/transactions/trac
 import { CodedError } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { type Span, traceOf } from '../../../runtime/tracing/span.ts';
-import { withClient } from '../../client/node-client.ts';
+import { withClient } from '../../../sdk/node/node-client.ts';
 import {
   notRunningError,
   parseHashArgument,

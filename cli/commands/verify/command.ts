@@ -5,7 +5,7 @@ import { type Proven, verifyStateProof } from '../../../actors/pocket/chain/stat
 import { keyText, stateValueJson } from '../../../actors/pocket/chain/state/proofs/state-proof-json.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { followAndVerify } from '../../../sdk/client/follow-validators.ts';
-import { withClient } from '../../client/node-client.ts';
+import { withClient } from '../../../sdk/node/node-client.ts';
 import { readProof, resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 

@@ -7,8 +7,8 @@ import type { CompleteLink } from '../../../actors/pocket/ibc-relayer/config.ts'
 import { Chains } from '../../../actors/pocket/ibc-relayer/io/chains.ts';
 import type { ChannelSide } from '../../../actors/pocket/ibc-relayer/packet-job.ts';
 import { sidesOf } from '../../../actors/pocket/ibc-relayer/relayer.ts';
-import { relayerProcess } from '../../../cli/commands/localnet/ibc/relayer.ts';
 import { loadIbcConfig, updateIbcConfig } from '../../../config/ibc.ts';
+import { relayerProcess } from '../../../local-network/ibc/relayer.ts';
 import { BIN } from '../../support/command.ts';
 import { cli } from './cli.ts';
 import type { User } from './users.ts';

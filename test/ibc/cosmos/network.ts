@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LoadedKey, loadKey } from '../../../actors/pocket/keys/keystore.ts';
-import { NodeClient } from '../../../cli/client/node-client.ts';
-import { type LocalnetLayout, localnetLayout } from '../../../cli/commands/localnet/files.ts';
-import type { Localnet } from '../../../cli/commands/localnet/localnet.ts';
-import { withLocalnet } from '../../../cli/commands/localnet/open.ts';
+import { type LocalnetLayout, localnetLayout } from '../../../local-network/files.ts';
+import type { Localnet } from '../../../local-network/localnet.ts';
+import { withLocalnet } from '../../../local-network/open.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import type { Actor } from '../../../sdk/client/queries/types.ts';
+import { NodeClient } from '../../../sdk/node/node-client.ts';
 import { BIN, until } from '../../support/command.ts';
 import { cli, WAIT_LIMIT_MS } from './cli.ts';
 

@@ -1,4 +1,5 @@
 /** `npm run test:e2e -- ibc-transfers -- [--transfers 1000] [--validators 4] [--seed S]`. See README.md. */
+
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -6,10 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { ibcLocalnetLayout, SIDES } from '../../../cli/commands/localnet/files.ts';
-import { type NetworkPair, withNetworkPair } from '../../../cli/commands/localnet/ibc/pair.ts';
-import { linkNetworks, writeRelayerConfig } from '../../../cli/commands/localnet/ibc/relayer.ts';
-import type { LocalNode } from '../../../cli/commands/localnet/local-node.ts';
+import { linkNetworks } from '../../../cli/commands/localnet/ibc/link.ts';
+import { ibcLocalnetLayout, SIDES } from '../../../local-network/files.ts';
+import { type NetworkPair, withNetworkPair } from '../../../local-network/ibc/pair.ts';
+import { writeRelayerConfig } from '../../../local-network/ibc/relayer.ts';
+import type { LocalNode } from '../../../local-network/local-node.ts';
 import { numbersFrom } from '../../killsweep/random.ts';
 import { BIN, potorooOrThrow } from '../../support/command.ts';
 import { step } from '../../support/step.ts';

@@ -1,4 +1,4 @@
-import { SIDES, type Side } from '../../../cli/commands/localnet/files.ts';
+import { SIDES, type Side } from '../../../local-network/files.ts';
 
 /** On each side. */
 export const USERS = 10;

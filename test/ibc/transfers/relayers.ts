@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type IbcLocalnetLayout, ibcLocalnetLayout, type Side } from '../../../cli/commands/localnet/files.ts';
-import type { NetworkPair } from '../../../cli/commands/localnet/ibc/pair.ts';
-import { relayerProcess } from '../../../cli/commands/localnet/ibc/relayer.ts';
-import type { LocalNode } from '../../../cli/commands/localnet/local-node.ts';
-import type { LocalnetHost } from '../../../cli/commands/localnet/localnet.ts';
 import { loadIbcConfig, updateIbcConfig } from '../../../config/ibc.ts';
+import { type IbcLocalnetLayout, ibcLocalnetLayout, type Side } from '../../../local-network/files.ts';
+import type { NetworkPair } from '../../../local-network/ibc/pair.ts';
+import { relayerProcess } from '../../../local-network/ibc/relayer.ts';
+import type { LocalNode } from '../../../local-network/local-node.ts';
+import type { LocalnetHost } from '../../../local-network/localnet.ts';
 
 /** Two relayers of the linked networks, with the default settings. Relayer n talks to node n of each side. */
 export function createRelayers(layout: IbcLocalnetLayout, networks: NetworkPair, host: LocalnetHost): LocalNode[] {

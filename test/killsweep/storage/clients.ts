@@ -4,9 +4,9 @@ import * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { signTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { latestHeight } from '../../../cli/client/block-hashes.ts';
-import { NodeClient } from '../../../cli/client/node-client.ts';
-import { type LoadAccount, loadAccounts } from '../../../cli/load/accounts.ts';
+import { type LoadAccount, loadAccounts } from '../../../local-network/load/accounts.ts';
+import { latestHeight } from '../../../sdk/node/block-hashes.ts';
+import { NodeClient } from '../../../sdk/node/node-client.ts';
 
 const CLIENTS = 2;
 /** Their record covers several disk sectors. */

@@ -2,7 +2,7 @@ import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ApiAccess, KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
-import { chooseAdditionalPorts } from '../../../cli/commands/localnet/ports.ts';
+import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
 import { until } from '../../support/command.ts';
 import { Child } from './child.ts';
 import { writeKubeconfig } from './kubeconfig.ts';

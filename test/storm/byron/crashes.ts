@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ByronLocalnet } from '../../../cli/commands/byron/localnet/network.ts';
+import type { ByronLocalnet } from '../../../local-network/byron/network.ts';
 import { seededRandom } from '../../../runtime/random.ts';
 import { filesByKind, truncateFile } from './files.ts';
 import { type Reporter, runNetwork } from './network.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { latestHeight } from '../../../cli/client/block-hashes.ts';
-import type { NodeClient } from '../../../cli/client/node-client.ts';
-import type { LocalnetLayout } from '../../../cli/commands/localnet/files.ts';
-import { verifyChain } from '../../../cli/commands/localnet/verify.ts';
-import { LoadDriver } from '../../../cli/load/driver.ts';
-import { isSettled } from '../../../cli/load/transaction-tracker.ts';
+import type { LocalnetLayout } from '../../../local-network/files.ts';
+import { LoadDriver } from '../../../local-network/load/driver.ts';
+import { isSettled } from '../../../local-network/load/transaction-tracker.ts';
+import { verifyChain } from '../../../local-network/verify.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { latestHeight } from '../../../sdk/node/block-hashes.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { until } from '../command.ts';
 
 /** A load driver for a local network that remembers every accepted transaction. */

@@ -1,15 +1,15 @@
 import { mkdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { slotStartMs } from '../../../../actors/byron/chain/slots.ts';
+import { serveControl } from '../../../../local-network/byron/control.ts';
+import { ByronLocalnet } from '../../../../local-network/byron/network.ts';
+import { type NetworkPlan, prepareNetwork } from '../../../../local-network/byron/prepare.ts';
+import { localnetLayout } from '../../../../local-network/files.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { acquireLock } from '../../../process/lock.ts';
+import { acquireLock } from '../../../../runtime/files/file-lock.ts';
 import { type InterruptSignal, watchInterrupt } from '../../../process/signals.ts';
 import { displayPath, EXIT_FAILED, EXIT_OK, printJson, programName } from '../../../terminal/terminal.ts';
 import { LiveTable } from '../../localnet/display/table.ts';
-import { localnetLayout } from '../../localnet/files.ts';
-import { serveControl } from './control.ts';
-import { ByronLocalnet } from './network.ts';
-import { type NetworkPlan, prepareNetwork } from './prepare.ts';
 import { ByronScreen } from './screen.ts';
 
 /** The fraction of a slot after which its block has reached all nodes. */

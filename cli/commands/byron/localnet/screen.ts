@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashKey } from '../../../../actors/byron/chain/hashes.ts';
 import { leaderAt } from '../../../../actors/byron/ledger/core/delegation.ts';
+import type { ByronLocalnet, LocalnetNode } from '../../../../local-network/byron/network.ts';
+import { sumMetric } from '../../../../local-network/node-observer.ts';
 import { homeLayout } from '../../../../runtime/files/home-layout.ts';
-import { NodeClient } from '../../../client/node-client.ts';
+import { NodeClient } from '../../../../sdk/node/node-client.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
 import type { LiveTable } from '../../localnet/display/table.ts';
-import { sumMetric } from '../../localnet/node-observer.ts';
-import type { ByronLocalnet, LocalnetNode } from './network.ts';
 
 const COLUMNS = ['node', 'state', 'slot', 'block', 'tip', 'made', 'peers', 'mempool', 'memory', 'restarts'];
 const WORDS = [1, 4];

@@ -1,15 +1,15 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Load } from '../../../load/load.ts';
+import type { ChaosStats } from '../../../../local-network/chaos/recorder.ts';
+import type { LocalnetLayout, LocalnetStatus } from '../../../../local-network/files.ts';
+import type { Load } from '../../../../local-network/load/load.ts';
+import type { Localnet } from '../../../../local-network/localnet.ts';
+import type { LocalnetReport } from '../../../../local-network/report.ts';
+import { exampleCall } from '../../../../local-network/setup/relays.ts';
+import { formatTopology, withRole } from '../../../../local-network/setup/topology.ts';
+import { formatDuration } from '../../../../runtime/logging/duration.ts';
 import { displayPath, programName } from '../../../terminal/terminal.ts';
-import { formatDuration } from '../../actor/format-status.ts';
-import type { ChaosStats } from '../chaos/recorder.ts';
-import type { LocalnetLayout, LocalnetStatus } from '../files.ts';
-import type { Localnet } from '../localnet.ts';
-import type { LocalnetReport } from '../report.ts';
-import { formatSamples } from '../setup/fisherman.ts';
-import { exampleCall, formatEarnings } from '../setup/relays.ts';
-import { formatTopology, withRole } from '../setup/topology.ts';
+import { formatEarnings, formatSamples } from './relay-lines.ts';
 import { formatSummary, formatTable, LiveTable } from './table.ts';
 import { ThroughputMeter } from './throughput.ts';
 

@@ -1,7 +1,7 @@
+import type { NodeView } from '../../../../local-network/node-observer.ts';
 import { printable } from '../../../../runtime/logging/printable.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
 import { terminalText } from '../../../terminal/terminal.ts';
-import type { NodeView } from '../node-observer.ts';
 
 const COLUMNS = ['node', 'state', 'height', 'round', 'peers', 'mempool', 'memory', 'restarts'] as const;
 

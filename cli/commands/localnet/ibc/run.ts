@@ -1,14 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CompleteLink } from '../../../../actors/pocket/ibc-relayer/config.ts';
+import { type IbcLocalnetLayout, ibcLocalnetLayout, SIDES } from '../../../../local-network/files.ts';
+import { goalOf, untilGoal } from '../../../../local-network/goal.ts';
+import { type NetworkPair, withNetworkPair } from '../../../../local-network/ibc/pair.ts';
+import { relayerProcess, writeRelayerConfig } from '../../../../local-network/ibc/relayer.ts';
+import type { LocalNode } from '../../../../local-network/local-node.ts';
 import { type InterruptSignal, watchInterrupt } from '../../../process/signals.ts';
 import { printJson, usageError } from '../../../terminal/terminal.ts';
 import { Screen } from '../display/screen.ts';
-import { type IbcLocalnetLayout, ibcLocalnetLayout, SIDES } from '../files.ts';
-import { goalOf, untilGoal } from '../goal.ts';
-import type { LocalNode } from '../local-node.ts';
 import { checkRun, type LocalnetOptions, printVerdict, reportInterrupted } from '../run.ts';
-import { type NetworkPair, withNetworkPair } from './pair.ts';
-import { linkNetworks, relayerProcess, writeRelayerConfig } from './relayer.ts';
+import { linkNetworks } from './link.ts';
 import { followPair, formatIntroduction } from './screen.ts';
 
 /** After Ctrl-C, the time for a handshake step to be committed and its ID saved. Otherwise the next start repeats the step. */

@@ -4,15 +4,15 @@ import { denomOf, NATIVE_DENOM, pathPrefix } from '../../../../actors/pocket/cha
 import { TRANSFER_PORT } from '../../../../actors/pocket/chain/ibc/paths.ts';
 import type { CompleteLink } from '../../../../actors/pocket/ibc-relayer/config.ts';
 import { listKeys } from '../../../../actors/pocket/keys/keystore.ts';
-import { NodeClient } from '../../../client/node-client.ts';
+import { type IbcLocalnetLayout, SIDES, type Side } from '../../../../local-network/files.ts';
+import { type NetworkPair, USERS } from '../../../../local-network/ibc/pair.ts';
+import type { LocalNode } from '../../../../local-network/local-node.ts';
+import { POLL_OPTIONS } from '../../../../local-network/node-observer.ts';
+import { NodeClient } from '../../../../sdk/node/node-client.ts';
 import { displayPath, programName, shellPath } from '../../../terminal/terminal.ts';
 import type { Screen } from '../display/screen.ts';
 import { formatSummary } from '../display/table.ts';
 import { ThroughputMeter } from '../display/throughput.ts';
-import { type IbcLocalnetLayout, SIDES, type Side } from '../files.ts';
-import type { LocalNode } from '../local-node.ts';
-import { POLL_OPTIONS } from '../node-observer.ts';
-import { type NetworkPair, USERS } from './pair.ts';
 
 /** The lines that are printed once the relayer runs. */
 export async function formatIntroduction(

@@ -1,0 +1,157 @@
+import { readFileSync } from 'node:fs';
+import * as z from 'zod';
+import { type ControlServer, sendControlRequest, serveControlSocket } from '../../runtime/control-socket.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { type ActorStatus, FAULTS, type Fault } from '../../runtime/supervision/child-spec.ts';
+import {
+  type PeerChange,
+  type PeerChangeResult,
+  type PeerList,
+  peerChangeResultSchema,
+  peerChangeSchema,
+  peerListSchema,
+} from '../pocket/p2p/core/peer-control.ts';
+
+/** Status and fault commands return immediately, unless the main thread is very busy. */
+const ANSWER_TIMEOUT_MS = 15_000;
+/** The timeout of a graceful restart. The slowest case is persistence waiting for a database that is starting. */
+const RESTART_TIMEOUT_MS = 180_000;
+
+const actor = z.string().min(1).max(64);
+const orderSchema = z.discriminatedUnion('action', [
+  z.strictObject({ action: z.literal('status') }),
+  z.strictObject({ action: z.literal('kill'), actor, by: z.enum(FAULTS) }),
+  z.strictObject({ action: z.literal('restart'), actor }),
+  z.strictObject({ action: z.literal('peers'), change: peerChangeSchema.optional() }),
+]);
+type AdminOrder = z.infer<typeof orderSchema>;
+
+const figure = z.number().nullable();
+const statusSchema: z.ZodType<ActorStatus> = z.object({
+  name: z.string(),
+  group: z.string(),
+  dependents: z.array(z.string()),
+  phase: z.enum(['starting', 'readying', 'running', 'waiting', 'resting', 'down', 'ended']),
+  up: z.boolean(),
+  incarnation: z.int(),
+  restarts: z.int(),
+  uptime_ms: figure,
+  recovery_ms: figure,
+  lastDeath: z
+    .object({
+      at_ms: z.number(),
+      code: z.string(),
+      message: z.string(),
+      selfInflicted: z.boolean(),
+      report: z.string().nullable(),
+    })
+    .nullable(),
+  silent_ms: figure,
+  cpu_s: figure,
+  heap_bytes: figure,
+  external_bytes: figure,
+  // Nodes that run an older version do not report these.
+  delay_ms: figure.default(null),
+  waiting: figure.default(null),
+});
+const statusesSchema = z.array(statusSchema);
+
+/** The running node that admin commands act on. */
+export interface AdminTarget {
+  /** In start order. */
+  status(): ActorStatus[];
+  /** Resolves when the kill is issued, not when the actor has restarted. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
+  kill(actor: string, by?: Fault): Promise<void>;
+  /** Resolves when the actor is running again. @throws ACTOR_UNKNOWN */
+  restart(actor: string): Promise<void>;
+  /** Only a Pocket node has this. */
+  readonly peers?: { list(): Promise<PeerList>; change(change: PeerChange): Promise<PeerChangeResult> };
+}
+
+/** Lets `potoroo actor` inspect, kill and restart the actors of a running node, and `potoroo peer` manage its peers. */
+export function serveAdmin(wanted: string, node: AdminTarget): Promise<ControlServer> {
+  const obey = async (order: AdminOrder): Promise<unknown> => {
+    if (order.action === 'status') return node.status();
+    if (order.action === 'kill') return node.kill(order.actor, order.by);
+    if (order.action === 'restart') return node.restart(order.actor);
+    if (node.peers === undefined)
+      throw new CodedError('ACTOR_UNKNOWN', 'this process has no p2p actor. Select a Pocket node');
+    return order.change === undefined ? node.peers.list() : node.peers.change(order.change);
+  };
+  return serveControlSocket({ wanted, schema: orderSchema, obey });
+}
+
+/** A client for the admin socket of the node in a home. Every call @throws NODE_NOT_RUNNING, ORDER_TIMEOUT */
+export class AdminClient {
+  readonly #home: string;
+
+  constructor(home: string) {
+    this.#home = home;
+  }
+
+  /** The actors in start order. */
+  status(): Promise<ActorStatus[]> {
+    return this.#ask({ action: 'status' }, statusesSchema);
+  }
+
+  peers(): Promise<PeerList> {
+    return this.#ask({ action: 'peers' }, peerListSchema);
+  }
+
+  /** @throws PEER_INVALID, PEER_UNKNOWN, PEER_BANNED, PEER_RULES_* */
+  changePeers(change: PeerChange): Promise<PeerChangeResult> {
+    return this.#ask({ action: 'peers', change }, peerChangeResultSchema);
+  }
+
+  /** Kills an actor, which is then restarted. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
+  async kill(actor: string, by: Fault): Promise<void> {
+    await this.#give({ action: 'kill', actor, by }, ANSWER_TIMEOUT_MS);
+  }
+
+  /** Resolves when the actor is running again. @throws ACTOR_UNKNOWN */
+  async restart(actor: string): Promise<void> {
+    await this.#give({ action: 'restart', actor }, RESTART_TIMEOUT_MS);
+  }
+
+  async #ask<T>(order: AdminOrder, schema: z.ZodType<T>): Promise<T> {
+    const answer = schema.safeParse(await this.#give(order, ANSWER_TIMEOUT_MS));
+    if (answer.success) return answer.data;
+    throw new CodedError(
+      'NODE_ANSWER',
+      `the node on ${this.#home} returned an unexpected response. Use the same version as the node`,
+    );
+  }
+
+  #give(order: AdminOrder, timeoutMs: number): Promise<unknown> {
+    return sendControlRequest(socketOf(this.#home), order, { timeoutMs, absent: () => notRunning(this.#home) });
+  }
+}
+
+/** @throws ACTOR_UNKNOWN */
+export function findActor(actors: readonly ActorStatus[], name: string): ActorStatus {
+  const found = actors.find((actor) => actor.name === name);
+  if (found !== undefined) return found;
+  const names = actors.map((actor) => actor.name).join(', ');
+  throw new CodedError('ACTOR_UNKNOWN', `there is no actor ${name}: the node has ${names}`, { name });
+}
+
+/** Part of node.json. */
+const nodeFileSchema = z.object({ admin_socket: z.string() });
+
+/** @throws NODE_NOT_RUNNING */
+function socketOf(home: string): string {
+  try {
+    return nodeFileSchema.parse(JSON.parse(readFileSync(homeLayout(home).nodeFile, 'utf8'))).admin_socket;
+  } catch {
+    throw notRunning(home);
+  }
+}
+
+function notRunning(home: string): CodedError {
+  return new CodedError(
+    'NODE_NOT_RUNNING',
+    `no node accepts admin commands in ${home}. Start it with \`potoroo start --home ${home}\`, or check its log`,
+    { home },
+  );
+}

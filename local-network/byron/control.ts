@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import * as z from 'zod';
+import { type ControlServer, sendControlRequest, serveControlSocket } from '../../runtime/control-socket.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import type { LocalnetLayout } from '../files.ts';
+import type { ByronLocalnet } from './network.ts';
+import { readStatus } from './status-file.ts';
+
+const ORDER_TIMEOUT_MS = 60_000;
+
+const number = z.int().min(1);
+const orderSchema = z.discriminatedUnion('action', [
+  z.strictObject({ action: z.enum(['stop', 'kill', 'start']), node: number }),
+  z.strictObject({
+    action: z.literal('pay'),
+    node: number,
+    from: number,
+    to: number,
+    lovelace: z.string().regex(/^\d{1,17}$/),
+  }),
+]);
+export type ByronControlCommand = z.infer<typeof orderSchema>;
+
+/** Serves the control socket, through which other commands manage the network. */
+export function serveControl({ directory }: LocalnetLayout, network: ByronLocalnet): Promise<ControlServer> {
+  const obey = async (order: ByronControlCommand): Promise<unknown> => {
+    const member = network.member(order.node);
+    if (order.action !== 'pay') return member.node[order.action]();
+    const { from, to, lovelace } = order;
+    return network.payInTurn({ from, to, lovelace: BigInt(lovelace) }, member);
+  };
+  return serveControlSocket({ wanted: join(directory, 'control.sock'), schema: orderSchema, obey });
+}
+
+/** Sends one command to the running network and resolves with its response. @throws LOCALNET_…, or the network's own error */
+export function sendCommand(layout: LocalnetLayout, order: ByronControlCommand): Promise<unknown> {
+  const { directory } = layout;
+  const absent = (): CodedError =>
+    new CodedError(
+      'LOCALNET_NOT_RUNNING',
+      `no Byron network is running in ${directory}: start it with \`potoroo byron localnet --dir ${directory}\``,
+      { directory },
+    );
+  const { control } = readStatus(layout);
+  if (control === null) throw absent();
+  return sendControlRequest(control, order, { timeoutMs: ORDER_TIMEOUT_MS, absent });
+}

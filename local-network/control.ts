@@ -1,0 +1,38 @@
+import { join } from 'node:path';
+import * as z from 'zod';
+import { type ControlServer, sendControlRequest, serveControlSocket } from '../runtime/control-socket.ts';
+import { CodedError } from '../runtime/errors.ts';
+import { type LocalnetLayout, readStatus } from './files.ts';
+
+/** The slowest command is a start with a new database. */
+const ORDER_TIMEOUT_MS = 120_000;
+
+const orderSchema = z.strictObject({ action: z.enum(['stop', 'kill', 'start']), node: z.int().min(1) });
+export type NodeCommand = z.infer<typeof orderSchema>;
+
+/** Serves the control socket, through which `potoroo localnet node` manages the running network. */
+export function serveControl(
+  layout: LocalnetLayout,
+  obey: (order: NodeCommand) => Promise<void>,
+): Promise<ControlServer> {
+  return serveControlSocket({ wanted: join(layout.directory, 'control.sock'), schema: orderSchema, obey });
+}
+
+/**
+ * Sends one command to the network that runs in the directory, and waits for it to complete.
+ * @throws LOCALNET_MISSING, LOCALNET_NOT_RUNNING, NODE_NUMBER, NODE_START_FAILED, ORDER_TIMEOUT, ORDER_UNANSWERED
+ */
+export async function sendNodeCommand(layout: LocalnetLayout, order: NodeCommand): Promise<void> {
+  const { control } = readStatus(layout);
+  const absent = (): CodedError => notRunning(layout);
+  if (control === null) throw absent();
+  await sendControlRequest(control, order, { timeoutMs: ORDER_TIMEOUT_MS, absent });
+}
+
+function notRunning(layout: LocalnetLayout): CodedError {
+  return new CodedError(
+    'LOCALNET_NOT_RUNNING',
+    `No local network is running in ${layout.directory}. Start it with \`potoroo localnet --dir ${layout.directory}\``,
+    { directory: layout.directory },
+  );
+}

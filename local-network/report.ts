@@ -1,0 +1,81 @@
+import type { ChaosStats } from './chaos/recorder.ts';
+import type { LoadStats } from './load/driver.ts';
+import type { ChainVerification } from './verify.ts';
+
+/** The `--json` output. Field names and order are stable. */
+export interface LocalnetReport {
+  readonly validators: number;
+  readonly height: number;
+  readonly state_hashes_equal: boolean;
+  readonly txs_submitted: number;
+  readonly txs_committed: number;
+  readonly lost_txs: number;
+  readonly tps: number;
+  readonly block_interval_ms: { readonly p50: number; readonly p99: number };
+  readonly commit_latency_ms: { readonly p50: number; readonly p99: number };
+  readonly actor_restarts: number;
+  readonly node_restarts: number;
+  readonly rss_mb: number;
+  /** Each is present only if the network has such nodes. */
+  readonly sentries?: number;
+  readonly full_nodes?: number;
+  /** Present only in a run with --chaos. */
+  readonly chaos?: ChaosStats;
+}
+
+export interface ReportParts {
+  readonly validators: number;
+  readonly sentries?: number;
+  readonly fullNodes?: number;
+  readonly verdict: ChainVerification;
+  readonly load: LoadStats;
+  readonly accepted: number;
+  readonly actorRestarts: number;
+  readonly nodeRestarts: number;
+  readonly rss_mb: number;
+  readonly chaos?: ChaosStats | undefined;
+}
+
+export function buildReport(parts: ReportParts): LocalnetReport {
+  const { verdict, load, accepted } = parts;
+  const activeSeconds = (load.lastCommitMs - load.firstSubmitMs) / 1_000;
+  return {
+    validators: parts.validators,
+    height: Math.max(0, verdict.height),
+    state_hashes_equal: verdict.equal,
+    txs_submitted: accepted,
+    txs_committed: verdict.committed,
+    lost_txs: accepted - verdict.committed,
+    tps: activeSeconds > 0 ? round(verdict.committed / activeSeconds) : 0,
+    block_interval_ms: { p50: percentile(verdict.intervalsMs, 50), p99: percentile(verdict.intervalsMs, 99) },
+    commit_latency_ms: { p50: round(load.latency_ms.p50), p99: round(load.latency_ms.p99) },
+    actor_restarts: parts.actorRestarts,
+    node_restarts: parts.nodeRestarts,
+    rss_mb: round(parts.rss_mb),
+    ...(parts.sentries ? { sentries: parts.sentries } : {}),
+    ...(parts.fullNodes ? { full_nodes: parts.fullNodes } : {}),
+    ...(parts.chaos === undefined ? {} : { chaos: parts.chaos }),
+  };
+}
+
+/** Describes each violated guarantee. Empty if all of them held. */
+export function brokenGuarantees(parts: ReportParts): string[] {
+  const { verdict, accepted } = parts;
+  const lost = accepted - verdict.committed;
+  return [
+    ...(verdict.equal ? [] : [`the chains differ: ${verdict.difference}`]),
+    ...(lost > 0 ? [`${lost} accepted transactions were not committed exactly once on every node`] : []),
+    ...(verdict.repeated > 0 ? [`${verdict.repeated} transactions were committed more than once`] : []),
+  ];
+}
+
+/** The nearest-rank percentile, or 0 if there are no values. */
+export function percentile(values: readonly number[], percent: number): number {
+  if (values.length === 0) return 0;
+  const sorted = [...values].sort((a, b) => a - b);
+  return sorted[Math.max(0, Math.ceil((percent / 100) * sorted.length) - 1)]!;
+}
+
+function round(value: number): number {
+  return Math.round(value * 10) / 10;
+}

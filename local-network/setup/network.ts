@@ -1,0 +1,366 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
+import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
+import { createKey } from '../../actors/pocket/keys/keystore.ts';
+import type { TreeMode } from '../../actors/pocket/p2p/protocol.ts';
+import { type DevnetPlan, devnetGenesis, findEntriesProblem, newDevnetKey } from '../../config/devnet.ts';
+import { createHome, writeConfig } from '../../config/home.ts';
+import { loadConfig, parseConfig, readConfigText } from '../../config/load.ts';
+import type { NodeConfigInput } from '../../config/schema.ts';
+import { CodedError } from '../../runtime/errors.ts';
+import { writeFileAtomically } from '../../runtime/files/atomic-write.ts';
+import { readText } from '../../runtime/files/file.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { parseJson } from '../../runtime/files/text.ts';
+import { loadNodeKey } from '../../runtime/libp2p/node-key.ts';
+import { withoutPassword } from '../../runtime/logging/secrets.ts';
+import { systemRandom } from '../../runtime/random.ts';
+import {
+  type LocalnetLayout,
+  type LocalnetStatus,
+  type LocalRelays,
+  type NodeStatus,
+  readStatus,
+  writeStatus,
+} from '../files.ts';
+import { loadAccounts } from '../load/accounts.ts';
+import { chooseAdditionalPorts, choosePorts, type NodePorts, reusePort } from '../ports.ts';
+import { scaledTimeouts, slowdownOf } from './crowding.ts';
+import { fishermanConfig, withSampled } from './fisherman.ts';
+import { type IbcSide, withIbc } from './ibc.ts';
+import {
+  planRelays,
+  RELAY_PORTS,
+  type RelayKeys,
+  relayConfig,
+  relayKeys,
+  stakedRelays,
+  writeRelayKeys,
+} from './relays.ts';
+import { peerConfig, planRoles, withRole } from './topology.ts';
+
+/** Enough for a few thousand pools and parameters. */
+const ENTRIES_BYTES_MAX = 16_000_000;
+/** The number of funded accounts for users. */
+const PLAY_ACCOUNTS = 4;
+
+export interface NetworkOptions {
+  /** Undefined keeps the existing count, or means 4 for a new network. */
+  readonly validators: number | undefined;
+  /** Undefined keeps the existing count, or means none for a new network. */
+  readonly fullNodes?: number | undefined;
+  /** True for a new network whose last validator is hidden behind sentries. */
+  readonly sentries?: boolean | undefined;
+  /** Undefined keeps the existing setting, or means embedded servers for a new network. */
+  readonly databaseUrl: string | undefined;
+  /** A file of genesis entries that override the defaults of a new network. */
+  readonly genesis?: string | undefined;
+  /** Undefined keeps the existing network, or means the latest version for a new one. */
+  readonly protocolVersion?: number | undefined;
+  /** Relay backends by service ID, in addition to the network's own API. */
+  readonly services?: Readonly<Record<string, string>> | undefined;
+  /** False for a new network without servicers and gateway. */
+  readonly relays?: boolean | undefined;
+  /** False for a new network without a fisherman. */
+  readonly fisherman?: boolean | undefined;
+  /** Ethereum services that the fisherman also samples. */
+  readonly sampled?: readonly string[] | undefined;
+  /** Undefined keeps each node's `p2p.tree`. */
+  readonly tree?: TreeMode | undefined;
+  /** True turns `database.sql_rows` on for the first node of a new network. */
+  readonly sqlRows?: boolean | undefined;
+  /** Present if the network is one of an IBC pair. */
+  readonly ibc?: IbcSide | undefined;
+}
+
+/**
+ * Opens the directory's network, creating it on first use, and assigns free ports.
+ * @throws LOCALNET_MISMATCH, LOCALNET_UNREADABLE, PORTS_EXHAUSTED, CONFIG_UNREADABLE, CONFIG_INVALID
+ */
+export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
+  const made = existsSync(layout.status) ? existing(layout, options) : await create(layout, options);
+  const relays = withSampled(made.relays, options.sampled);
+  const ports = await choosePorts(
+    made.nodes.length,
+    made.nodes.map((node) => node.ports),
+    options.ibc?.reservedPorts,
+  );
+  const status: LocalnetStatus = {
+    ...{ ...made, pid: null, control: null, nodes: made.nodes.map(atRest(ports)) },
+    ...(relays && { relays: await withGatewayPort(relays, ports) }),
+  };
+  const peers = await Promise.all(status.nodes.map(pinnedAddress));
+  for (const node of status.nodes) updateConfig(status, node, peerConfig(status.nodes, node, peers), options.tree);
+  writeStatus(layout, status);
+  return status;
+}
+
+/** Servicers keep the ports that they were staked with. The gateway's port may change. */
+async function withGatewayPort(relays: LocalRelays, ports: readonly NodePorts[]): Promise<LocalRelays> {
+  const { gateway } = relays;
+  return { ...relays, gateway: { ...gateway, port: await reusePort(gateway.port, ports) } };
+}
+
+function existing(layout: LocalnetLayout, options: NetworkOptions): LocalnetStatus {
+  const status = readStatus(layout);
+  const { validators, databaseUrl, genesis, services = {} } = options;
+  const differs = (option: string, is: unknown): CodedError =>
+    new CodedError(
+      'LOCALNET_MISMATCH',
+      `The network in ${layout.directory} was created with ${option} ${is === '' ? '""' : is}. Omit the option, or use another --dir.`,
+      { option, is },
+    );
+  if (validators !== undefined && validators !== status.validators) throw differs('--validators', status.validators);
+  const fullNodes = withRole(status.nodes, 'full-node').length;
+  if ((options.fullNodes ?? fullNodes) !== fullNodes) throw differs('--full-nodes', fullNodes);
+  if (options.sentries && withRole(status.nodes, 'sentry').length === 0) {
+    throw differs('public validators only, not with', '--sentries');
+  }
+  if (databaseUrl !== undefined && databaseUrl !== status.database_url) {
+    throw differs('--database-url', withoutPassword(status.database_url));
+  }
+  if (genesis !== undefined) throw differs('its own genesis, not with --genesis', genesis);
+  const began = status.governance === undefined ? 1 : RULES_SINCE.governance;
+  if ((options.protocolVersion ?? began) !== began) throw differs('--protocol-version', began);
+  const unknown = Object.keys(services).find((id) => status.relays?.services[id] === undefined);
+  if (unknown !== undefined) {
+    throw differs(`the services ${Object.keys(status.relays?.services ?? {}).join(', ') || 'none'}, not`, unknown);
+  }
+  if (options.relays === false && status.relays !== undefined)
+    throw differs('servicers and a gateway, not', '--no-relays');
+  if (options.fisherman === false && status.relays?.fisherman) throw differs('a fisherman, not', '--no-fisherman');
+  const relays = status.relays && { ...status.relays, services: { ...status.relays.services, ...services } };
+  // The directory may have been moved.
+  const nodes = status.nodes.map((node) => ({ ...node, ...endpointsOf(layout, node.number) }));
+  const governance = status.governance && { ...status.governance, owner: layout.ownerKey };
+  return { ...status, nodes, ...(relays && { relays }), ...(governance && { governance }) };
+}
+
+function endpointsOf(layout: LocalnetLayout, number: number): Pick<NodeStatus, 'home' | 'log'> {
+  const home = layout.home(number);
+  return { home, log: join(home, 'logs', 'node.log') };
+}
+
+function atRest(ports: readonly NodePorts[]) {
+  return (node: NodeStatus): NodeStatus => {
+    const { rpc, metrics, p2p } = ports[node.number - 1]!;
+    return {
+      ...node,
+      state: 'stopped',
+      pid: null,
+      ports: { rpc, metrics, p2p },
+      rpc_url: `http://127.0.0.1:${rpc}`,
+      metrics_url: `http://127.0.0.1:${metrics}`,
+      p2p_address: `/ip4/127.0.0.1/tcp/${p2p}`,
+    };
+  };
+}
+
+async function create(layout: LocalnetLayout, options: NetworkOptions): Promise<LocalnetStatus> {
+  const validators = options.validators ?? 4;
+  const entries = options.genesis === undefined ? NO_ENTRIES : readEntries(options.genesis);
+  removeUnfinished(layout);
+  mkdirSync(layout.directory, { recursive: true });
+  writeFileSync(layout.unfinished, '');
+  const roles = planRoles({ validators, sentries: options.sentries ?? false, fullNodes: options.fullNodes ?? 0 });
+  const ports = await choosePorts(roles.length, [], options.ibc?.reservedPorts);
+  const keys = roles.map(newDevnetKey);
+  // A random id keeps two local networks on one machine apart: nodes refuse peers of another network.
+  const networkId = `localnet-${randomBytes(4).toString('hex')}`;
+  const version = Number(entries.values.protocol_version ?? options.protocolVersion ?? LATEST_VERSION);
+  const hasFisherman = options.fisherman !== false && hasRule(version, 'reports');
+  const serving =
+    options.relays === false ? undefined : await planServing(validators, ports, hasFisherman, options.services);
+  const owner = hasRule(version, 'governance') ? await createOwner(layout) : undefined;
+  const status: LocalnetStatus = {
+    version: 1,
+    network_id: networkId,
+    validators,
+    database_url: options.databaseUrl ?? '',
+    pid: null,
+    control: null,
+    nodes: keys.map((key, index): NodeStatus => {
+      const node = { number: index + 1, address: key.address, state: 'stopped' as const, pid: null, psql_url: null };
+      const blank = { rpc_url: '', metrics_url: '', p2p_address: '', ports: ports[index]! };
+      const role = roles[index];
+      return { ...node, ...(role && { role }), ...blank, ...endpointsOf(layout, index + 1) };
+    }),
+    ...(serving && { relays: serving.relays }),
+    ...(owner && { governance: { owner: layout.ownerKey, address: owner } }),
+  };
+  const founders = keys.slice(0, validators).map(({ publicKey }, index) => {
+    // The genesis is public, so a hidden validator is staked with the address of a sentry.
+    const { p2p } = ports[roles[index] === 'hidden-validator' ? roles.indexOf('sentry') : index]!;
+    return { publicKey, serviceUrl: `127.0.0.1:${p2p}` };
+  });
+  const genesis = await writeGenesis(
+    layout,
+    networkId,
+    { validators: founders, serving, version, owner, ibc: options.ibc },
+    entries,
+  );
+  const slowdown = slowdownOf(options.ibc ? 2 * roles.length : roles.length);
+  for (const [index, key] of keys.entries()) {
+    const own = nodeConfig(status, status.nodes[index]!);
+    const database = { ...own.database, ...(options.sqlRows && index === 0 && { sql_rows: true }) };
+    const config = { ...own, database, ...scaledTimeouts(slowdown) };
+    const validatorKey = await encodeKeyFile(key.seed, { unencrypted: true });
+    createHome(layout.home(index + 1), { config, genesis, validatorKey });
+  }
+  if (serving) await writeRelayKeys(serving.keys, serving.relays, layout.home);
+  writeStatus(layout, status);
+  rmSync(layout.unfinished);
+  return status;
+}
+
+/** Writes the owner's key file and returns its address. */
+async function createOwner(layout: LocalnetLayout): Promise<string> {
+  const { seed, address } = newDevnetKey();
+  writeFileAtomically(layout.ownerKey, await encodeKeyFile(seed, { unencrypted: true }), 0o600);
+  return address;
+}
+
+/** The relay roles of a new network and their ports. */
+interface Serving {
+  readonly keys: RelayKeys;
+  readonly relays: LocalRelays;
+}
+
+async function planServing(
+  validators: number,
+  taken: readonly NodePorts[],
+  hasFisherman: boolean,
+  services = {},
+): Promise<Serving> {
+  const keys = relayKeys(hasFisherman);
+  const ports = await chooseAdditionalPorts(taken, RELAY_PORTS);
+  return { keys, relays: planRelays(keys, { validators, ports, services }) };
+}
+
+/** Extra genesis entries for a new network, and the file that they came from. */
+interface GenesisEntries {
+  readonly name: string;
+  readonly values: Readonly<Record<string, unknown>>;
+}
+const NO_ENTRIES: GenesisEntries = { name: 'genesis', values: {} };
+
+/** @throws FILE_UNUSABLE, LOCALNET_GENESIS */
+function readEntries(file: string): GenesisEntries {
+  const source = { name: file, code: 'LOCALNET_GENESIS', maxBytes: ENTRIES_BYTES_MAX };
+  const entries = parseJson(readText(source), source);
+  const problem = findEntriesProblem(entries);
+  if (problem !== null) {
+    const message = `${file} ${problem}. Example of a valid file: {"leader_election": "sortition"}`;
+    throw new CodedError('LOCALNET_GENESIS', message, { file });
+  }
+  return { name: file, values: entries as Record<string, unknown> };
+}
+
+/** Removes what an interrupted creation left behind. It never removes a network that has run. */
+function removeUnfinished(layout: LocalnetLayout): void {
+  if (!existsSync(layout.unfinished)) return;
+  for (const name of readdirSync(layout.directory)) {
+    const path = join(layout.directory, name);
+    if (/^node-\d+$/.test(name) || path === layout.accounts) rmSync(path, { recursive: true, force: true });
+  }
+}
+
+/** The participants in the genesis file. */
+interface Founders {
+  readonly validators: DevnetPlan['validators'];
+  readonly serving: Serving | undefined;
+  readonly version: number;
+  /** Undefined in protocol version 1, which has no governance. */
+  readonly owner: string | undefined;
+  readonly ibc: IbcSide | undefined;
+}
+
+async function writeGenesis(
+  layout: LocalnetLayout,
+  networkId: string,
+  { validators, serving, version, owner, ibc }: Founders,
+  entries: GenesisEntries,
+): Promise<string> {
+  const play = Array.from({ length: PLAY_ACCOUNTS }, newDevnetKey);
+  for (const [index, { seed }] of play.entries()) {
+    await createKey(layout.accounts, { seed, unencrypted: true, ...(ibc && index === 0 && { name: ibc.user }) });
+  }
+  const seed = randomBytes(32);
+  writeFileSync(layout.loadSeed, `${seed.toString('hex')}\n`, { mode: 0o600 });
+  const plan: DevnetPlan = {
+    chainId: networkId,
+    validators,
+    owner,
+    funded: [...play.map((key) => key.address), ...loadAccounts(seed).map((one) => toHex(one.address))],
+    relays: serving && stakedRelays(serving.keys, serving.relays),
+    version,
+    entries: entries.values,
+  };
+  return devnetGenesis(ibc ? withIbc(plan, ibc) : plan, entries.name);
+}
+
+/**
+ * Overwrites the settings that the network manages and keeps all others. For example, a node whose key was moved to a
+ * remote signer must not start signing locally again.
+ * @throws CONFIG_UNREADABLE, CONFIG_INVALID
+ */
+function updateConfig(
+  status: LocalnetStatus,
+  node: NodeStatus,
+  peers: NodeConfigInput['p2p'],
+  tree: TreeMode | undefined,
+): void {
+  const layout = homeLayout(node.home);
+  const own = nodeConfig(status, node);
+  const kept: NodeConfigInput = existsSync(layout.config) ? readConfig(layout.config) : own;
+  writeConfig(layout, {
+    ...kept,
+    database: { ...kept.database, ...own.database },
+    p2p: { ...kept.p2p, ...own.p2p, ...peers, ...(tree && { tree }) },
+    rpc: { ...kept.rpc, ...own.rpc },
+    telemetry: { ...kept.telemetry, ...own.telemetry },
+    ...(own.servicer && { servicer: { ...kept.servicer, ...own.servicer } }),
+    ...(own.gateway && { gateway: { ...kept.gateway, ...own.gateway } }),
+    ...fishermanConfig(status.relays, node.number, kept.fisherman),
+  });
+}
+
+/**
+ * A node's address with its peer id. Without the id, a node cannot tell that the peer has already dialled it, and every pair
+ * shakes hands twice.
+ */
+async function pinnedAddress({ home, p2p_address }: NodeStatus): Promise<string> {
+  if (!existsSync(homeLayout(home).config)) return p2p_address;
+  const { publicKey } = await loadNodeKey(loadConfig(home).p2p.key_file, systemRandom, 'p2p.key_file');
+  return `${p2p_address}/p2p/${publicKey}`;
+}
+
+/** Reads the configuration as written, without applying defaults. */
+function readConfig(path: string): NodeConfigInput {
+  const text = readConfigText(path);
+  parseConfig(text, path);
+  return JSON.parse(text) as NodeConfigInput;
+}
+
+/** The settings that the network manages in each node's configuration. */
+type NetworkEntries = Required<Pick<NodeConfigInput, 'version' | 'database' | 'p2p' | 'rpc' | 'telemetry'>> &
+  Pick<NodeConfigInput, 'servicer' | 'gateway'>;
+
+/** The configuration of a node, without its peers. */
+function nodeConfig(status: LocalnetStatus, { number, ports: own }: NodeStatus): NetworkEntries {
+  return {
+    version: 1,
+    database: {
+      url: status.database_url,
+      // On a shared server, every node of every network needs its own schema.
+      ...(status.database_url === '' ? {} : { schema: `${status.network_id.replace('-', '_')}_node_${number}` }),
+    },
+    p2p: { listen: [`/ip4/127.0.0.1/tcp/${own.p2p}`] },
+    rpc: { port: own.rpc },
+    telemetry: { port: own.metrics },
+    ...(status.relays && relayConfig(status.relays, number, `http://127.0.0.1:${own.rpc}`)),
+  };
+}

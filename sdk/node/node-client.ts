@@ -1,0 +1,70 @@
+import * as http from 'node:http';
+import * as https from 'node:https';
+import type { ConnectionOptions } from '../../actors/pocket/api/client/connection.ts';
+import { parseNodeUrl } from '../../actors/pocket/api/client/endpoint.ts';
+import type { Transport } from '../../actors/pocket/api/client/transport.ts';
+import { createAgent } from '../../runtime/http/proxy/tunnel.ts';
+import { QueryClient } from '../client/queries/query-client.ts';
+
+/**
+ * An idle connection is closed after this time, or one second before the server's keep-alive timeout, because a request
+ * sent at that moment would fail. Node honours the server's timeout only if the agent has a timeout.
+ */
+const IDLE_MS = 4_000;
+
+/**
+ * The client library's queries over Node's HTTP client, which loads faster than `fetch`, costs less for each request, and accepts
+ * every port. It honours HTTP(S)_PROXY, and verifies HTTPS certificates.
+ */
+export class NodeClient extends QueryClient {
+  protected override unreachableFix = 'Check that the node is running (potoroo start), and check --node or --home';
+  readonly #agents: readonly http.Agent[];
+
+  /** @param urls one URL, or several separated by commas */
+  constructor(urls: string, options: ConnectionOptions & { connections?: number } = {}) {
+    const list = splitUrls(urls);
+    const agentOptions = { keepAlive: true, timeout: IDLE_MS, maxSockets: options.connections ?? 4 };
+    const agents = new Map(list.map(parseNodeUrl).map((url) => [url.origin, createAgent(url, agentOptions)]));
+    super(list, { ...options, transport: transportOf(agents) });
+    this.#agents = [...agents.values()];
+  }
+
+  /** Closes the keep-alive connections. */
+  close(): void {
+    for (const agent of this.#agents) agent.destroy();
+  }
+}
+
+/** A comma inside a query or a password separates nothing. */
+export function splitUrls(text: string): string[] {
+  return text.split(/,\s*(?=[a-z]+:\/\/)/i);
+}
+
+/** Runs `use` with a client, and closes it. */
+export async function withClient<T>(
+  urls: string,
+  use: (client: NodeClient) => Promise<T>,
+  options?: ConnectionOptions,
+): Promise<T> {
+  const client = new NodeClient(urls, options);
+  try {
+    return await use(client);
+  } finally {
+    client.close();
+  }
+}
+
+/** @param agents by origin */
+function transportOf(agents: ReadonlyMap<string, http.Agent>): Transport {
+  return ({ url, method, headers, body, signal }) =>
+    new Promise((resolve, reject) => {
+      const target = new URL(url);
+      (target.protocol === 'https:' ? https : http)
+        .request(target, { method, headers, agent: agents.get(target.origin), signal })
+        .on('response', (incoming) =>
+          resolve({ status: incoming.statusCode ?? 0, headers: incoming.headers, body: incoming }),
+        )
+        .on('error', reject)
+        .end(body ?? undefined);
+    });
+}
