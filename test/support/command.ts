@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { type ExecFileOptions, execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { exponentialDelayMs } from '../../runtime/backoff.ts';
@@ -12,6 +12,7 @@ const MAX_POLL_MS = 100;
 const LIMIT_MS = 60_000;
 /** A node waits 25 s for its database before it gives up. */
 const COMMAND_LIMIT_MS = 45_000;
+const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 
 export type Poll<T> = () => T | false | undefined | Promise<T | false | undefined>;
 
@@ -48,28 +49,49 @@ export async function retryUntil<T>(what: string, poll: Poll<T>, limitMs = LIMIT
 }
 
 export interface Outcome {
+  /** Null if a signal killed the program. */
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs `potoroo` until it exits. The code is null if a signal killed it. */
+type RunOptions = ExecFileOptions & { readonly input?: string | undefined };
+
+/** Runs a program until it exits. */
+export function runProgram([program, ...args]: readonly string[], { input, ...given }: RunOptions = {}) {
+  const options = { maxBuffer: MAX_OUTPUT_BYTES, ...given, encoding: 'utf8' } as const;
+  return new Promise<Outcome>((resolve) => {
+    const child = execFile(program!, args, options, (_, stdout, stderr) =>
+      resolve({ code: child.exitCode, stdout, stderr }),
+    );
+    // A program that exits without reading its input is reported through its exit code.
+    child.stdin?.on('error', () => undefined).end(input);
+  });
+}
+
+/** Runs a program that must succeed, and returns its standard output. An error has all output in its message. */
+export async function outputOf(command: readonly string[], options?: RunOptions): Promise<string> {
+  const { code, stdout, stderr } = await runProgram(command, options);
+  if (code !== 0) throw new Error(`${command.join(' ')} exited with ${code}:\n${stdout}${stderr}`);
+  return stdout;
+}
+
+/** Runs `potoroo` until it exits. */
 export function potoroo(...parameters: string[]): Promise<Outcome> {
   return potorooWithin(COMMAND_LIMIT_MS, parameters);
 }
 
 /** Like `potoroo`, with another time limit. */
 export function potorooWithin(limitMs: number, parameters: readonly string[]): Promise<Outcome> {
-  return new Promise((resolve) => {
-    const child = execFile(process.execPath, [BIN, ...parameters], { timeout: limitMs }, (_error, stdout, stderr) =>
-      resolve({ code: child.exitCode, stdout, stderr }),
-    );
-    child.stdin?.end();
-  });
+  return runProgram([process.execPath, BIN, ...parameters], { timeout: limitMs });
 }
 
 /** Like `potoroo`, but throws if the command fails. */
 export async function potorooOrThrow(...parameters: string[]): Promise<void> {
-  const { code, stderr } = await potoroo(...parameters);
-  if (code !== 0) throw new Error(`potoroo ${parameters.join(' ')}: ${stderr}`);
+  await outputOf([process.execPath, BIN, ...parameters], { timeout: COMMAND_LIMIT_MS });
+}
+
+/** Runs a `potoroo` command that must succeed, and returns its JSON output. */
+export async function potorooJson(...parameters: string[]) {
+  return JSON.parse(await outputOf([process.execPath, BIN, ...parameters, '--json'], { timeout: COMMAND_LIMIT_MS }));
 }

@@ -1,7 +1,10 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { type NodeCommand, sendNodeCommand } from '../../local-network/control.ts';
 import { type LocalnetStatus, localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
 import { exampleCall } from '../../local-network/setup/relays.ts';
-import { type Poll, retryUntil } from './command.ts';
+import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
+import { type Poll, potorooJson, retryUntil } from './command.ts';
+import { fetchJson } from './http.ts';
 import { RunningCommand } from './running-command.ts';
 
 /** Generous, because one machine runs all the nodes. */
@@ -26,8 +29,13 @@ export class LocalNetwork extends RunningCommand {
 
   /** A new network with quick blocks, and these chain parameters in place of the local defaults. */
   static quickWithParams(directory: string, params: Record<string, string>, ...options: string[]): LocalNetwork {
+    return LocalNetwork.withGenesis(directory, { ...QUICK, params }, ...options);
+  }
+
+  /** A new network with these genesis entries in place of the local defaults. */
+  static withGenesis(directory: string, entries: object, ...options: string[]): LocalNetwork {
     const genesis = `${directory}.genesis.json`;
-    writeFileSync(genesis, JSON.stringify({ ...QUICK, params }));
+    writeFileSync(genesis, JSON.stringify(entries));
     const network = new LocalNetwork(directory, '--genesis', genesis, ...options);
     void network.exit.then(() => rmSync(genesis, { force: true }));
     return network;
@@ -44,6 +52,30 @@ export class LocalNetwork extends RunningCommand {
   /** @param number from 1 */
   node(number: number): NodeStatus {
     return this.nodes[number - 1]!;
+  }
+
+  home(number: number): HomeLayout {
+    return homeLayout(this.node(number).home);
+  }
+
+  /** The addresses of the funded accounts. */
+  get accounts(): string[] {
+    return readdirSync(localnetLayout(this.directory).accounts).map((name) => name.replace('.json', ''));
+  }
+
+  /** Runs a command on this network that must succeed, and returns its JSON output. */
+  json(...parameters: string[]) {
+    return potorooJson(...parameters, '--dir', this.directory);
+  }
+
+  /** Stops, kills or starts these nodes at once. */
+  async control(action: NodeCommand['action'], ...numbers: number[]): Promise<void> {
+    await Promise.all(numbers.map((node) => sendNodeCommand(localnetLayout(this.directory), { action, node })));
+  }
+
+  /** The response of a node's API, whatever its status. A request with a body is a POST. */
+  query<T>(number: number, path: string, body?: object): Promise<T> {
+    return fetchJson(this.node(number).rpc_url + path, body);
   }
 
   /** Like `retryUntil`, but gives up if the network exits, and reports its output. */
@@ -65,8 +97,7 @@ export class LocalNetwork extends RunningCommand {
   }
 
   async #askHeight(number: number): Promise<number> {
-    const response = await fetch(`${this.node(number).rpc_url}/v1/query/height`);
-    const { height } = (await response.json()) as { height?: number };
+    const { height } = await this.query<{ height?: number }>(number, '/v1/query/height');
     if (height === undefined) throw new Error(`node ${number} knows no height`);
     return height;
   }
@@ -85,5 +116,10 @@ export class LocalNetwork extends RunningCommand {
       const heights = await Promise.all(asked.map((number) => this.#askHeight(number)));
       return Math.min(...heights) >= goal;
     });
+  }
+
+  /** Resolves once these nodes, or all, are this many blocks above the first node's current height. */
+  async advances(blocks: number, numbers?: readonly number[]): Promise<void> {
+    await this.reaches((await this.height(1)) + blocks, numbers);
   }
 }

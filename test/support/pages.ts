@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { outputOf } from './command.ts';
 
 /** The checkout, from dist/test/support. */
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -20,31 +19,34 @@ export function pages(): string[] {
   return ['README.md', 'CONTRIBUTING.md', ...manual, ...below('deploy', /\.(service|yaml)$|Dockerfile$/)];
 }
 
+/** @param page a path relative to the root */
+export function readPage(page: string): string {
+  return readFileSync(join(ROOT, page), 'utf8');
+}
+
 /** The blocks of a page that a reader pastes into a shell. */
 export function shellBlocks(page: string): string[] {
-  const text = readFileSync(join(ROOT, page), 'utf8');
-  return [...text.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block]) => block!);
+  return [...readPage(page).matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block]) => block!);
 }
 
 /** A `PATH` on which `potoroo` is the command of this checkout. */
 export const PATH_WITH_POTOROO = `${join(ROOT, 'bin')}:${process.env.PATH}`;
 
 /** Runs commands in a directory, and returns their output. Variables last until the next call, as in one terminal. */
-export async function pasteIntoShell(directory: string, commands: string): Promise<string> {
+export function pasteIntoShell(directory: string, commands: string, variables = {}): Promise<string> {
   const names = [...commands.matchAll(/^(\w+)=/gm)].map(([, name]) => name);
   // A variable that precedes a command is not set afterwards.
   const save = names.map((name) => `declare -p ${name} >> .variables 2> /dev/null || true`);
   const script = ['set -eu; touch .variables; source ./.variables', commands, ...save].join('\n');
-  const options = { cwd: directory, env: { ...process.env, PATH: PATH_WITH_POTOROO }, timeout: PASTE_LIMIT_MS };
-  return (await promisify(execFile)('bash', ['-c', script], options)).stdout;
+  const env = { ...process.env, PATH: PATH_WITH_POTOROO, ...variables };
+  return outputOf(['bash', '-c', script], { cwd: directory, env, timeout: PASTE_LIMIT_MS });
 }
 
 /** The code blocks of one language, by the heading above them. */
 export function codeBlocks(page: string, language: string): Map<string, string> {
-  const text = readFileSync(join(ROOT, page), 'utf8');
   const blocks = new Map<string, string>();
   let heading = '';
-  for (const [, title, kind, code] of text.matchAll(/^#+ (.*?)$|^```(\w*)\n(.*?)^```$/gms)) {
+  for (const [, title, kind, code] of readPage(page).matchAll(/^#+ (.*?)$|^```(\w*)\n(.*?)^```$/gms)) {
     heading = title ?? heading;
     if (kind === language) blocks.set(heading, (blocks.get(heading) ?? '') + code);
   }
@@ -53,7 +55,7 @@ export function codeBlocks(page: string, language: string): Map<string, string> 
 
 /** The `potoroo` commands of a page, from code blocks and inline code. Continued lines are joined. */
 export function commandLines(page: string): string[] {
-  const text = readFileSync(join(ROOT, page), 'utf8').replaceAll(/\\\n\s*/g, '');
+  const text = readPage(page).replaceAll(/\\\n\s*/g, '');
   const isManual = page.endsWith('.md');
   const blocks = isManual
     ? [...text.matchAll(/^```(\w*)\n(.*?)^```$/gms)].flatMap(([, language, block]) =>

@@ -1,10 +1,8 @@
-import { execFile } from 'node:child_process';
 import { chownSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { findFreePort } from '../../runtime/testing/free-port.ts';
-import { until } from './command.ts';
+import { outputOf, until } from './command.ts';
 import { serverProcesses } from './database-processes.ts';
 import { codeBlocks } from './pages.ts';
 
@@ -93,6 +91,6 @@ export class ReplicationRecipe {
       PGPASSFILE: join(this.#directory, 'pgpass'),
     };
     const options = { ...IDENTITY, cwd: this.#directory, env, timeout: 120_000 };
-    return (await promisify(execFile)('sh', ['-ec', script, 'sh', ...parameters], options)).stdout.trim();
+    return (await outputOf(['sh', '-ec', script, 'sh', ...parameters], options)).trim();
   }
 }
