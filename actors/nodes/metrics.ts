@@ -1,17 +1,15 @@
-import { Gauge, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
+import { metricFactory } from '../../runtime/metric-factory.ts';
 
-export interface ProtocolMetrics {
-  readonly version: Gauge;
-  readonly upgradeNeeded: Gauge;
-}
+export type ProtocolMetrics = ReturnType<typeof protocolMetrics>;
 
 /** The metrics of a Pocket node's main thread. */
-export function protocolMetrics(registry: Registry): ProtocolMetrics {
-  const gauge = (name: string, help: string): Gauge => new Gauge({ name, help, registers: [registry] });
+export function protocolMetrics(registry: Registry) {
+  const { gauge } = metricFactory(registry, 'potoroo');
   return {
-    version: gauge('potoroo_protocol_version', 'Protocol version of the latest block'),
+    version: gauge('protocol_version', 'Protocol version of the latest block'),
     upgradeNeeded: gauge(
-      'potoroo_upgrade_needed_height',
+      'upgrade_needed_height',
       'First height that needs a protocol version or feature that this software lacks; 0 if none is scheduled',
     ),
   };

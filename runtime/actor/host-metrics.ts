@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
-import { Gauge, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
 import { LANES, type Lane } from '../messaging/protocol.ts';
-import { Counter, Histogram } from '../plain-metrics.ts';
+import { metricFactory, plainMetricFactory } from '../metric-factory.ts';
 import type { LoopDelay } from './loop-delay.ts';
 
 /** The metrics that the runtime collects for one actor. Telemetry adds the label `actor`. */
@@ -18,33 +18,22 @@ const HOP_BUCKETS_S = [0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0
 
 /** Registers the runtime's metrics of one actor. */
 export function hostMetrics(registry: Registry, depth: (lane: Lane) => number): HostMetrics {
-  const hop = new Histogram({
-    name: 'potoroo_actor_hop_seconds',
-    help: 'Time from when another actor sends a message until its handler starts, by sender',
-    labelNames: ['from'] as const,
-    buckets: HOP_BUCKETS_S,
-    registers: [registry],
-  });
-  const handled = new Counter({
-    name: 'potoroo_actor_messages_total',
-    help: 'Messages handled, by lane',
-    labelNames: ['lane'] as const,
-    registers: [registry],
-  });
-  const dropped = new Counter({
-    name: 'potoroo_actor_messages_dropped_total',
-    help: 'Undelivered messages, by lane and reason: the receiver was down, its window and queue were full, the request had expired, or the frame belonged to an earlier incarnation',
-    labelNames: ['lane', 'reason'] as const,
-    registers: [registry],
-  });
-  new Gauge({
-    name: 'potoroo_actor_mailbox_depth',
-    help: 'Messages waiting for their handler, by lane',
-    labelNames: ['lane'] as const,
-    registers: [registry],
-    collect() {
-      for (const lane of LANES) this.set({ lane }, depth(lane));
-    },
+  const { collected, counter, histogram } = plainMetricFactory(registry, 'potoroo_actor');
+  const hop = histogram(
+    'hop_seconds',
+    'Time from when another actor sends a message until its handler starts, by sender',
+    HOP_BUCKETS_S,
+    'from',
+  );
+  const handled = counter('messages', 'Messages handled, by lane', 'lane');
+  const dropped = counter(
+    'messages_dropped',
+    'Undelivered messages, by lane and reason: the receiver was down, its window and queue were full, the request had expired, or the frame belonged to an earlier incarnation',
+    'lane',
+    'reason',
+  );
+  collected('mailbox_depth', 'Messages waiting for their handler, by lane', ['lane'], (gauge) => {
+    for (const lane of LANES) gauge.set({ lane }, depth(lane));
   });
   return {
     hop: (from, seconds) => hop.observe({ from }, seconds),
@@ -72,35 +61,31 @@ export function threadCpuSeconds(): number {
 
 /** Registers the resource metrics of a thread: CPU time, event loop delay and the memory of its isolate. */
 export function threadMetrics(registry: Registry, delay: LoopDelay): void {
-  new Gauge({
-    name: 'potoroo_thread_event_loop_lag_seconds',
-    help: 'Event loop delay since the last scrape, by quantile. A high p99 delays votes',
-    labelNames: ['quantile'] as const,
-    registers: [registry],
-    collect() {
+  const { collected, observed } = metricFactory(registry, 'potoroo_thread');
+  collected(
+    'event_loop_lag_seconds',
+    'Event loop delay since the last scrape, by quantile. A high p99 delays votes',
+    ['quantile'],
+    (gauge) => {
       const delays = delay.takePercentiles(LAG_PERCENTILES);
       for (const [at, percentile] of LAG_PERCENTILES.entries())
-        this.set({ quantile: String(percentile / 100) }, delays[at]!);
+        gauge.set({ quantile: String(percentile / 100) }, delays[at]!);
     },
-  });
-  new Gauge({
-    name: 'potoroo_thread_cpu_seconds',
-    help: 'CPU time of the thread since it started, excluding garbage collection and I/O on helper threads',
-    registers: [registry],
-    collect() {
-      this.set(threadCpuSeconds());
-    },
-  });
-  new Gauge({
-    name: 'potoroo_thread_memory_bytes',
-    help: 'Memory of the thread: V8 heap in use, heap limit, and ArrayBuffers outside the heap',
-    labelNames: ['kind'] as const,
-    registers: [registry],
-    collect() {
+  );
+  observed(
+    'cpu_seconds',
+    'CPU time of the thread since it started, excluding garbage collection and I/O on helper threads',
+    threadCpuSeconds,
+  );
+  collected(
+    'memory_bytes',
+    'Memory of the thread: V8 heap in use, heap limit, and ArrayBuffers outside the heap',
+    ['kind'],
+    (gauge) => {
       const heap = getHeapStatistics();
-      this.set({ kind: 'heap_used' }, heap.used_heap_size);
-      this.set({ kind: 'heap_limit' }, heap.heap_size_limit);
-      this.set({ kind: 'external' }, heap.external_memory);
+      gauge.set({ kind: 'heap_used' }, heap.used_heap_size);
+      gauge.set({ kind: 'heap_limit' }, heap.heap_size_limit);
+      gauge.set({ kind: 'external' }, heap.external_memory);
     },
-  });
+  );
 }

@@ -1,9 +1,8 @@
 import { Registry } from 'prom-client';
 import { findModules, GENERATED, markdownTable } from './modules.ts';
 
-/** An exported function or class `…Metrics(registry, …)` that creates a module's metrics. */
+/** An exported function `…Metrics(registry, …)` that creates a module's metrics. */
 type Factory = (registry: Registry, rest: unknown) => unknown;
-type FactoryClass = new (registry: Registry, rest: unknown) => unknown;
 
 /** A placeholder for a factory's other arguments, which are used only when a metric is read. */
 const ANYTHING: unknown = new Proxy(() => 0, { get: () => () => 0 });
@@ -14,9 +13,7 @@ export async function metricsReference(built: string): Promise<string> {
   for (const { folder, exports } of await findModules(built, /metrics\.js$/)) {
     const registry = new Registry();
     for (const [name, factory] of Object.entries(exports)) {
-      if (!name.endsWith('Metrics') || typeof factory !== 'function') continue;
-      if (/^class\b/.test(factory.toString())) new (factory as FactoryClass)(registry, ANYTHING);
-      else (factory as Factory)(registry, ANYTHING);
+      if (name.endsWith('Metrics') && typeof factory === 'function') (factory as Factory)(registry, ANYTHING);
     }
     const rows = registry.getMetricsAsArray().map((metric) => {
       const { name, help, type, labelNames } = metric as unknown as Described;

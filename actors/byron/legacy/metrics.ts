@@ -1,32 +1,26 @@
-import { Counter, Gauge, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
+import { metricFactory } from '../../../runtime/metric-factory.ts';
 
 export type LegacyMetrics = ReturnType<typeof legacyMetrics>;
 
 /** The metrics of the proxy's legacy side. `direction` is `in` or `out`. */
 export function legacyMetrics(registry: Registry) {
-  const registers = [registry];
-  const counter = <Label extends string>(name: string, label: Label, help: string): Counter<Label> =>
-    new Counter({ name: `potoroo_byron_legacy_${name}_total`, help, labelNames: [label], registers });
+  const { counter, gauge } = metricFactory(registry, 'potoroo_byron_legacy');
   const metrics = {
-    connections: new Gauge({
-      name: 'potoroo_byron_legacy_connections',
-      help: 'Established connections with old nodes: those that they dialled (in) and those that the proxy dialled (out)',
-      labelNames: ['direction'] as const,
-      registers,
-    }),
-    subscriptions: new Gauge({
-      name: 'potoroo_byron_legacy_subscriptions',
-      help: 'Subscriptions of old nodes to the announcements of the proxy',
-      registers,
-    }),
-    bytes: counter('bytes', 'direction', 'Bytes exchanged with old nodes'),
-    blocks: counter('blocks', 'direction', 'New blocks fetched from old nodes, and blocks sent to them'),
-    announcements: counter('announcements', 'direction', 'Tip announcements received from old nodes and sent to them'),
-    transactions: counter('transactions', 'direction', 'Transactions accepted from old nodes and sent to them'),
+    connections: gauge(
+      'connections',
+      'Established connections with old nodes: those that they dialled (in) and those that the proxy dialled (out)',
+      'direction',
+    ),
+    subscriptions: gauge('subscriptions', 'Subscriptions of old nodes to the announcements of the proxy'),
+    bytes: counter('bytes', 'Bytes exchanged with old nodes', 'direction'),
+    blocks: counter('blocks', 'New blocks fetched from old nodes, and blocks sent to them', 'direction'),
+    announcements: counter('announcements', 'Tip announcements received from old nodes and sent to them', 'direction'),
+    transactions: counter('transactions', 'Transactions accepted from old nodes and sent to them', 'direction'),
     ended: counter(
       'ended',
-      'reason',
       'Closed or refused connections with old nodes, by error code. A rise in PEER_PROTOCOL or PEER_CHAIN indicates a faulty or hostile peer',
+      'reason',
     ),
   };
   for (const direction of ['in', 'out']) {

@@ -1,11 +1,12 @@
-import { Counter, Gauge, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
+import { metricFactory } from '../../../runtime/metric-factory.ts';
 import { MetricAliases } from '../metric-aliases.ts';
 
 export type StorageMetrics = ReturnType<typeof storageMetrics>;
 
 /** The `cardano_` metrics use the names of cardano-node. */
 export function storageMetrics(registry: Registry) {
-  const registers = [registry];
+  const { counter, gauge } = metricFactory(registry, 'potoroo_byron');
   const cardano = new MetricAliases(registry);
   const chain = (name: string, help: string) => cardano.gauge(help, `cardano_node_ChainDB_metrics_${name}`, name);
   const startSeconds = (): number => Math.round(Date.now() / 1_000 - process.uptime());
@@ -26,16 +27,7 @@ export function storageMetrics(registry: Registry) {
       'txsProcessedNum_int',
       'txsProcessedNum_counter',
     ),
-    branchBlocks: new Gauge({
-      name: 'potoroo_byron_branch_blocks',
-      help: 'Blocks in the VolatileDB, on all forks',
-      registers,
-    }),
-    refused: new Counter({
-      name: 'potoroo_byron_refused_total',
-      help: 'Rejected blocks, headers and transactions, by error code',
-      labelNames: ['code'] as const,
-      registers,
-    }),
+    branchBlocks: gauge('branch_blocks', 'Blocks in the VolatileDB, on all forks'),
+    refused: counter('refused', 'Rejected blocks, headers and transactions, by error code', 'code'),
   };
 }

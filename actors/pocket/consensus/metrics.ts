@@ -1,67 +1,20 @@
-import { Gauge, type Registry } from 'prom-client';
-import { Counter, Histogram } from '../../../runtime/plain-metrics.ts';
+import type { Registry } from 'prom-client';
+import { plainMetricFactory } from '../../../runtime/metric-factory.ts';
 import type { SyncStatus } from './protocol.ts';
 
 /** A phase can take anything from a millisecond to the longest timeout. */
 const PHASE_SECONDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 60];
 
 /** The metrics of consensus. */
-export interface ConsensusMetrics {
-  readonly height: Gauge;
-  readonly round: Gauge;
-  readonly step: Gauge;
-  readonly syncing: Gauge;
-  readonly syncPhase: Gauge<'state'>;
-  readonly syncBlocks: Counter<'peer'>;
-  readonly syncRequests: Counter<'peer' | 'outcome'>;
-  readonly snapshots: Counter<'stage'>;
-  readonly validators: Gauge;
-  readonly views: Counter<'cause'>;
-  readonly timeouts: Counter;
-  readonly phase_seconds: Histogram<'phase'>;
-  readonly blocks: Counter<'how'>;
-  readonly received: Counter;
-  readonly sent: Counter<'how'>;
-  readonly dropped: Counter<'reason'>;
-  readonly unsent: Counter;
-  readonly rejected: Counter<'reason' | 'proposer'>;
-  readonly clockOffsetSeconds: Gauge;
-  readonly clockWrong: Gauge;
-  readonly equivocations: Counter;
-  readonly ownKey: Counter;
-  readonly signs: Gauge;
-  readonly refusals: Counter<'code'>;
-  readonly failures: Counter<'ask' | 'code'>;
-  readonly badPeers: Counter<'reason'>;
-  readonly staleRecords: Counter;
-  readonly journal: JournalMetrics;
-}
-
-interface JournalMetrics {
-  readonly active: Gauge;
-  readonly bytes: Gauge;
-  readonly records: Counter;
-  readonly replayed: Counter;
-  readonly tornBytes: Counter;
-  readonly discarded: Counter<'reason'>;
-  readonly failures: Counter;
-}
+export type ConsensusMetrics = ReturnType<typeof consensusMetrics>;
 
 /** @param sync returns the current sync status, if known. It is called at every scrape. */
-export function consensusMetrics(registry: Registry, sync: () => SyncStatus | null = () => null): ConsensusMetrics {
-  const registers = [registry];
-  const gauge = (name: string, help: string) => new Gauge({ name: `potoroo_consensus_${name}`, help, registers });
-  const counter = <L extends string = never>(name: string, help: string, ...labelNames: L[]) =>
-    new Counter<L>({ name: `potoroo_consensus_${name}_total`, help, labelNames, registers });
+export function consensusMetrics(registry: Registry, sync: () => SyncStatus | null = () => null) {
+  const { collected, counter, gauge, histogram } = plainMetricFactory(registry, 'potoroo_consensus');
   const syncGauge = (name: string, help: string, of: (status: SyncStatus) => number) =>
-    new Gauge({
-      name: `potoroo_consensus_${name}`,
-      help,
-      registers,
-      collect() {
-        const status = sync();
-        if (status) this.set(of(status));
-      },
+    collected(name, help, [], (gauge) => {
+      const status = sync();
+      if (status) gauge.set(of(status));
     });
   syncGauge('sync_target_height', 'Highest height known to be decided', ({ target }) => Number(target));
   syncGauge('sync_blocks_per_second', 'Recent rate of committed blocks per second', (sync) => sync.rate_blocks_per_s);
@@ -70,12 +23,11 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
     round: gauge('round', 'Current round. A value above 0 means that a leader failed or messages were late'),
     step: gauge('step', 'Current step: 1 NEWROUND, 2 PREPARE, 3 PRECOMMIT, 4 COMMIT, 5 DECIDE'),
     syncing: gauge('syncing', '1 while the node is fetching blocks to catch up'),
-    syncPhase: new Gauge({
-      name: 'potoroo_consensus_sync_state',
-      help: '1 for the current sync state: unsynced, sync_mode, pacemaker (synced validator) or synced (synced full node)',
-      labelNames: ['state'],
-      registers,
-    }),
+    syncPhase: gauge(
+      'sync_state',
+      '1 for the current sync state: unsynced, sync_mode, pacemaker (synced validator) or synced (synced full node)',
+      'state',
+    ),
     syncBlocks: counter(
       'sync_blocks_fetched',
       'Blocks fetched during sync, by peer address. Peers after the first 100 are labelled other',
@@ -98,13 +50,12 @@ export function consensusMetrics(registry: Registry, sync: () => SyncStatus | nu
       'cause',
     ),
     timeouts: counter('timeouts', 'Views that timed out because the leader was offline, slow or unreachable'),
-    phase_seconds: new Histogram({
-      name: 'potoroo_consensus_phase_seconds',
-      help: 'Duration of each consensus step (newround includes the block interval), and of the sign, propose, execute and commit_db requests within them',
-      labelNames: ['phase'],
-      buckets: PHASE_SECONDS,
-      registers,
-    }),
+    phase_seconds: histogram(
+      'phase_seconds',
+      'Duration of each consensus step (newround includes the block interval), and of the sign, propose, execute and commit_db requests within them',
+      PHASE_SECONDS,
+      'phase',
+    ),
     blocks: counter('blocks', 'Blocks committed, by source: vote or sync', 'how'),
     received: counter('messages_received', 'Consensus messages received from other validators'),
     sent: counter('messages_sent', 'Consensus messages passed to p2p, by method: send or broadcast', 'how'),

@@ -1,46 +1,35 @@
-import { Counter, Gauge, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
+import { metricFactory } from '../../../runtime/metric-factory.ts';
 
 export function fishermanMetrics(registry: Registry) {
-  const registers = [registry];
+  const { collected, counter, gauge } = metricFactory(registry, 'potoroo_fisherman');
   let lowKeys: ReadonlySet<string> = new Set();
-  new Gauge({
-    name: 'potoroo_fisherman_low_balance',
-    help: '1 for each key whose balance pays for fewer than 100 reports and their proofs.',
-    labelNames: ['address'] as const,
-    registers,
-    collect() {
-      this.reset();
-      for (const address of lowKeys) this.set({ address }, 1);
+  collected(
+    'low_balance',
+    '1 for each key whose balance pays for fewer than 100 reports and their proofs.',
+    ['address'],
+    (gauge) => {
+      gauge.reset();
+      for (const address of lowKeys) gauge.set({ address }, 1);
     },
-  });
+  );
   return {
     watch(balances: { readonly lowKeys: ReadonlySet<string> }): void {
       lowKeys = balances.lowKeys;
     },
-    samples: new Counter({
-      name: 'potoroo_fisherman_samples_total',
-      help: 'Samples by result: correct, wrong, unanswered, or discarded (neither for nor against the servicer).',
-      labelNames: ['service', 'result'] as const,
-      registers,
-    }),
-    sessions: new Gauge({
-      name: 'potoroo_fisherman_sessions',
-      help: 'Current sessions by state: sampled, no_gateway, no_sampler or one_servicer.',
-      labelNames: ['state'] as const,
-      registers,
-    }),
-    reports: new Counter({
-      name: 'potoroo_fisherman_reports_total',
-      help: 'Finished reports by state: paid, missed or fined.',
-      labelNames: ['state'] as const,
-      registers,
-    }),
-    refused: new Counter({
-      name: 'potoroo_fisherman_transactions_refused_total',
-      help: 'Reports and proofs that the node rejected, by result code. The fisherman retries them.',
-      labelNames: ['code'] as const,
-      registers,
-    }),
+    samples: counter(
+      'samples',
+      'Samples by result: correct, wrong, unanswered, or discarded (neither for nor against the servicer).',
+      'service',
+      'result',
+    ),
+    sessions: gauge('sessions', 'Current sessions by state: sampled, no_gateway, no_sampler or one_servicer.', 'state'),
+    reports: counter('reports', 'Finished reports by state: paid, missed or fined.', 'state'),
+    refused: counter(
+      'transactions_refused',
+      'Reports and proofs that the node rejected, by result code. The fisherman retries them.',
+      'code',
+    ),
   };
 }
 export type FishermanMetrics = ReturnType<typeof fishermanMetrics>;

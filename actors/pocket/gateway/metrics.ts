@@ -1,28 +1,19 @@
-import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import type { Gauge, Registry } from 'prom-client';
+import { metricFactory } from '../../../runtime/metric-factory.ts';
 import { accountMetrics } from './accounts/metrics.ts';
 import type { ReadinessReport } from './core/readiness-report.ts';
 import { STATES } from './core/reputation.ts';
 
 export function gatewayMetrics(registry: Registry) {
-  const registers = [registry];
+  const { counter, gauge, histogram, observed } = metricFactory(registry, 'potoroo_gateway');
   let countFilters = (): number => 0;
   let transport = { bufferedBytes: 0 };
-  new Gauge({
-    name: 'potoroo_gateway_buffered_bytes',
-    help: 'Bytes in transit to and from servicers. They count towards gateway.max_buffered_bytes.',
-    registers,
-    collect() {
-      this.set(transport.bufferedBytes);
-    },
-  });
-  new Gauge({
-    name: 'potoroo_gateway_filters',
-    help: 'Ethereum filters that clients have installed.',
-    registers,
-    collect() {
-      this.set(countFilters());
-    },
-  });
+  observed(
+    'buffered_bytes',
+    'Bytes in transit to and from servicers. They count towards gateway.max_buffered_bytes.',
+    () => transport.bufferedBytes,
+  );
+  observed('filters', 'Ethereum filters that clients have installed.', () => countFilters());
   return {
     watchFilters(count: () => number): void {
       countFilters = count;
@@ -32,108 +23,79 @@ export function gatewayMetrics(registry: Registry) {
     },
     watchAccounts: accountMetrics(registry),
     watchReadiness: readinessGauges(registry),
-    requests: new Counter({
-      name: 'potoroo_gateway_requests_total',
-      help: 'Client requests, by service and response status.',
-      labelNames: ['service', 'status'] as const,
-      registers,
-    }),
-    duration: new Histogram({
-      name: 'potoroo_gateway_request_duration_seconds',
-      help: 'Duration of client requests including retries, by service.',
-      labelNames: ['service'] as const,
-      buckets: [0.002, 0.01, 0.05, 0.2, 1, 5, 30],
-      registers,
-    }),
-    failures: new Counter({
-      name: 'potoroo_gateway_failed_tries_total',
-      help: 'Failed attempts to relay a request to a servicer, by reason.',
-      labelNames: ['reason'] as const,
-      registers,
-    }),
-    errors: new Counter({
-      name: 'potoroo_gateway_errors_total',
-      help: 'Client requests that ended with an error of the gateway itself, by error code.',
-      labelNames: ['code'] as const,
-      registers,
-    }),
-    units: new Counter({
-      name: 'potoroo_gateway_compute_units_total',
-      help: 'Compute units of the relays that servicers answered, by service. Retries, hedges, probes, filters, WebSockets and streams are included.',
-      labelNames: ['service'] as const,
-      registers,
-    }),
-    probes: new Counter({
-      name: 'potoroo_gateway_probes_total',
-      help: 'Paid probes, by service and check: height, archival, chain_id or audit.',
-      labelNames: ['service', 'check'] as const,
-      registers,
-    }),
-    cacheRequests: new Counter({
-      name: 'potoroo_gateway_cache_requests_total',
-      help: 'Requests by service and relay-cache header: hit, coalesced, miss, partial or bypass.',
-      labelNames: ['service', 'status'] as const,
-      registers,
-    }),
-    cacheConflicts: new Counter({
-      name: 'potoroo_gateway_cache_conflicts_total',
-      help: 'Answers about final blocks that contradicted the cached answer, by service.',
-      labelNames: ['service'] as const,
-      registers,
-    }),
-    cacheBytes: new Gauge({ name: 'potoroo_gateway_cache_bytes', help: 'Memory of the cached answers.', registers }),
-    logSplits: new Counter({
-      name: 'potoroo_gateway_log_splits_total',
-      help: "Clients' eth_getLogs calls that were fetched in parts, by result: complete or abandoned.",
-      labelNames: ['result'] as const,
-      registers,
-    }),
-    fallbacks: new Counter({
-      name: 'potoroo_gateway_fallbacks_total',
-      help: 'Requests sent to a fallback URL, by service and result: answered or failed.',
-      labelNames: ['service', 'result'] as const,
-      registers,
-    }),
-    localRateChecks: new Counter({
-      name: 'potoroo_gateway_local_rate_checks_total',
-      help: 'Rate limit checks that this gateway made by itself because Valkey was unavailable.',
-      registers,
-    }),
-    hedges: new Counter({
-      name: 'potoroo_gateway_hedges_total',
-      help: 'Reads that were also sent to a second servicer, by service and by whether that one won or lost.',
-      labelNames: ['service', 'result'] as const,
-      registers,
-    }),
-    sockets: new Gauge({ name: 'potoroo_gateway_websockets', help: 'Open WebSockets of clients.', registers }),
-    socketMessages: new Counter({
-      name: 'potoroo_gateway_websocket_messages_total',
-      help: 'Messages from WebSocket clients, by kind: managed (subscribe and unsubscribe), stateless or tunnel.',
-      labelNames: ['kind'] as const,
-      registers,
-    }),
-    subscriptions: new Gauge({
-      name: 'potoroo_gateway_subscriptions',
-      help: 'Active Ethereum subscriptions.',
-      registers,
-    }),
-    subscriptionEvents: new Counter({
-      name: 'potoroo_gateway_subscription_events_total',
-      help: 'Events delivered to Ethereum subscriptions.',
-      registers,
-    }),
-    subscriptionMoves: new Counter({
-      name: 'potoroo_gateway_subscription_moves_total',
-      help: 'Times that subscriptions moved to another backend socket, by cause: session, failure or silence.',
-      labelNames: ['cause'] as const,
-      registers,
-    }),
+    requests: counter('requests', 'Client requests, by service and response status.', 'service', 'status'),
+    duration: histogram(
+      'request_duration_seconds',
+      'Duration of client requests including retries, by service.',
+      [0.002, 0.01, 0.05, 0.2, 1, 5, 30],
+      'service',
+    ),
+    failures: counter('failed_tries', 'Failed attempts to relay a request to a servicer, by reason.', 'reason'),
+    errors: counter('errors', 'Client requests that ended with an error of the gateway itself, by error code.', 'code'),
+    units: counter(
+      'compute_units',
+      'Compute units of the relays that servicers answered, by service. Retries, hedges, probes, filters, WebSockets and streams are included.',
+      'service',
+    ),
+    probes: counter(
+      'probes',
+      'Paid probes, by service and check: height, archival, chain_id or audit.',
+      'service',
+      'check',
+    ),
+    cacheRequests: counter(
+      'cache_requests',
+      'Requests by service and relay-cache header: hit, coalesced, miss, partial or bypass.',
+      'service',
+      'status',
+    ),
+    cacheConflicts: counter(
+      'cache_conflicts',
+      'Answers about final blocks that contradicted the cached answer, by service.',
+      'service',
+    ),
+    cacheBytes: gauge('cache_bytes', 'Memory of the cached answers.'),
+    logSplits: counter(
+      'log_splits',
+      "Clients' eth_getLogs calls that were fetched in parts, by result: complete or abandoned.",
+      'result',
+    ),
+    fallbacks: counter(
+      'fallbacks',
+      'Requests sent to a fallback URL, by service and result: answered or failed.',
+      'service',
+      'result',
+    ),
+    localRateChecks: counter(
+      'local_rate_checks',
+      'Rate limit checks that this gateway made by itself because Valkey was unavailable.',
+    ),
+    hedges: counter(
+      'hedges',
+      'Reads that were also sent to a second servicer, by service and by whether that one won or lost.',
+      'service',
+      'result',
+    ),
+    sockets: gauge('websockets', 'Open WebSockets of clients.'),
+    socketMessages: counter(
+      'websocket_messages',
+      'Messages from WebSocket clients, by kind: managed (subscribe and unsubscribe), stateless or tunnel.',
+      'kind',
+    ),
+    subscriptions: gauge('subscriptions', 'Active Ethereum subscriptions.'),
+    subscriptionEvents: counter('subscription_events', 'Events delivered to Ethereum subscriptions.'),
+    subscriptionMoves: counter(
+      'subscription_moves',
+      'Times that subscriptions moved to another backend socket, by cause: session, failure or silence.',
+      'cause',
+    ),
   };
 }
 export type GatewayMetrics = ReturnType<typeof gatewayMetrics>;
 
 /** Returns the function that connects the gauges to their source. */
 function readinessGauges(registry: Registry): (source: () => Promise<ReadinessReport>) => void {
+  const { collected } = metricFactory(registry, 'potoroo_gateway');
   let report: (() => Promise<ReadinessReport>) | undefined;
   const define = (
     name: string,
@@ -141,19 +103,13 @@ function readinessGauges(registry: Registry): (source: () => Promise<ReadinessRe
     labelNames: string[],
     fill: (gauge: Gauge, report: ReadinessReport) => void,
   ): Gauge =>
-    new Gauge({
-      name,
-      help,
-      labelNames,
-      registers: [registry],
-      async collect() {
-        const current = await report?.();
-        this.reset();
-        if (current !== undefined) fill(this, current);
-      },
+    collected(name, help, labelNames, async (gauge) => {
+      const current = await report?.();
+      gauge.reset();
+      if (current !== undefined) fill(gauge, current);
     });
   define(
-    'potoroo_gateway_service_ready',
+    'service_ready',
     '1 if a servicer or a fallback URL can serve the service.',
     ['service'],
     (gauge, { services }) => {
@@ -161,7 +117,7 @@ function readinessGauges(registry: Registry): (source: () => Promise<ReadinessRe
     },
   );
   define(
-    'potoroo_gateway_servicers',
+    'servicers',
     'Servicers in the current session, by service and state: healthy, slow, failing, behind, ahead or wrong_chain.',
     ['service', 'state'],
     (gauge, { services }) => {
@@ -172,7 +128,7 @@ function readinessGauges(registry: Registry): (source: () => Promise<ReadinessRe
     },
   );
   define(
-    'potoroo_gateway_applications',
+    'applications',
     'Configured applications, by state: unknown, staked, unstaked, not_delegated, paused or unstaking.',
     ['state'],
     (gauge, { applications }) => {

@@ -1,5 +1,5 @@
-import { Gauge, type Registry } from 'prom-client';
-import { Counter, Histogram } from '../../../runtime/plain-metrics.ts';
+import type { Registry } from 'prom-client';
+import { plainMetricFactory } from '../../../runtime/metric-factory.ts';
 
 const SECONDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 5, 20];
 
@@ -7,13 +7,8 @@ const SECONDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 5, 20]
 export type PersistenceMetrics = ReturnType<typeof persistenceMetrics>;
 
 export function persistenceMetrics(registry: Registry) {
-  const registers = [registry];
-  const seconds = (name: string, help: string): Histogram =>
-    new Histogram({ name: `potoroo_persistence_${name}_seconds`, help, buckets: SECONDS, registers });
-  const gauge = (name: string, help: string): Gauge =>
-    new Gauge({ name: `potoroo_persistence_${name}`, help, registers });
-  const counter = (name: string, help: string): Counter =>
-    new Counter({ name: `potoroo_persistence_${name}_total`, help, registers });
+  const { counter, gauge, histogram } = plainMetricFactory(registry, 'potoroo_persistence');
+  const seconds = (name: string, help: string) => histogram(`${name}_seconds`, help, SECONDS);
   return {
     commitSeconds: seconds(
       'commit',
@@ -48,18 +43,12 @@ export function persistenceMetrics(registry: Registry) {
       'evicted_blocks',
       'Staged blocks evicted to make room. They are executed again if they are decided',
     ),
-    cacheLookups: new Counter({
-      name: 'potoroo_persistence_cache_lookups_total',
-      help: 'Balance lookups. All balances are in memory, so the result is always hit',
-      labelNames: ['result'],
-      registers,
-    }),
-    trieLeaves: new Gauge({
-      name: 'potoroo_persistence_trie_leaves',
-      help: 'Leaves of each state trie at the tip. Memory use grows with them',
-      labelNames: ['tree'],
-      registers,
-    }),
+    cacheLookups: counter(
+      'cache_lookups',
+      'Balance lookups. All balances are in memory, so the result is always hit',
+      'result',
+    ),
+    trieLeaves: gauge('trie_leaves', 'Leaves of each state trie at the tip. Memory use grows with them', 'tree'),
     stateBytes: gauge('state_bytes', 'Size of the state, as the protocol counts it'),
     maxStateBytes: gauge('max_state_bytes', 'The parameter max_state_bytes; 0 before protocol version 4'),
     stateBytePrice: gauge('state_byte_price', 'uPOKT that a message pays for each byte that it adds to the state'),
@@ -82,18 +71,16 @@ export function persistenceMetrics(registry: Registry) {
     ),
     restoreSeconds: gauge('restore_seconds', 'Time taken by the last snapshot restore; 0 if none'),
     databaseBytes: gauge('database_bytes', "Size of the chain's tables and indexes, without the write-ahead log"),
-    diskFreeBytes: new Gauge({
-      name: 'potoroo_persistence_disk_free_bytes',
-      help: 'Free disk space by volume: home, or database (embedded server only)',
-      labelNames: ['volume'],
-      registers,
-    }),
-    diskBytes: new Gauge({
-      name: 'potoroo_persistence_disk_size_bytes',
-      help: 'Total disk space by volume: home, or database (embedded server only)',
-      labelNames: ['volume'],
-      registers,
-    }),
+    diskFreeBytes: gauge(
+      'disk_free_bytes',
+      'Free disk space by volume: home, or database (embedded server only)',
+      'volume',
+    ),
+    diskBytes: gauge(
+      'disk_size_bytes',
+      'Total disk space by volume: home, or database (embedded server only)',
+      'volume',
+    ),
     earliestHeight: gauge(
       'earliest_height',
       'Height of the first stored block. Above 0 after pruning or a snapshot restore',

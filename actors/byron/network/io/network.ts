@@ -13,7 +13,7 @@ import type { NetworkStart } from '../config.ts';
 import { InFlightBlocks } from '../core/in-flight-blocks.ts';
 import { KnownTransactions } from '../core/known-transactions.ts';
 import { PeerEncodings } from '../core/peer-encodings.ts';
-import { NetworkMetrics } from '../metrics.ts';
+import { networkMetrics } from '../metrics.ts';
 import type { ByronPeer } from '../protocol.ts';
 import type { NetworkContext } from './context.ts';
 import { LocalServer } from './local-server.ts';
@@ -46,7 +46,7 @@ export class Network {
     const config = start.network;
     const genesis = readGenesis(start.genesis);
     const storage = new StorageClient(environment.storage, clock, random);
-    const metrics = new NetworkMetrics(environment.metrics, {
+    const metrics = networkMetrics(environment.metrics, {
       peers: (phase) => peers.count(phase),
       inbound: () => peers.inbound,
       outbound: () => peers.outbound,

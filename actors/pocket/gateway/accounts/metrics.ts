@@ -1,4 +1,5 @@
-import { Counter, Gauge, type Registry } from 'prom-client';
+import { Counter, type Registry } from 'prom-client';
+import { metricFactory } from '../../../../runtime/metric-factory.ts';
 import type { Account } from './account.ts';
 import { COUNTERS, type UsageCounter } from './core/usage.ts';
 
@@ -12,41 +13,42 @@ const HELP: Readonly<Record<UsageCounter, string>> = {
 
 /** Only accounts that have been used have series. Returns the function that connects the metrics to their source. */
 export function accountMetrics(registry: Registry): (source: () => readonly Account[]) => void {
+  const { collected } = metricFactory(registry, 'potoroo_gateway_account');
   let accounts = (): readonly Account[] => [];
-  const common = { labelNames: ['account', 'application'], registers: [registry] };
+  const labelNames = ['account', 'application'];
   const labelsOf = ({ meter: { total } }: Account) => ({ account: total.account, application: total.application });
   for (const counter of COUNTERS) {
     new Counter({
-      ...common,
       name: `potoroo_gateway_account_${counter}_total`,
       help: HELP[counter],
+      labelNames,
+      registers: [registry],
       collect() {
         this.reset();
         for (const one of accounts()) this.inc(labelsOf(one), one.meter.total[counter]);
       },
     });
   }
-  new Gauge({
-    ...common,
-    name: 'potoroo_gateway_account_budget_left',
-    help: 'Compute units that are left in the current period, by account that has a budget.',
-    collect() {
-      this.reset();
-      for (const one of accounts()) if (one.client.budget !== null) this.set(labelsOf(one), one.unitsLeft);
+  collected(
+    'budget_left',
+    'Compute units that are left in the current period, by account that has a budget.',
+    labelNames,
+    (gauge) => {
+      gauge.reset();
+      for (const one of accounts()) if (one.client.budget !== null) gauge.set(labelsOf(one), one.unitsLeft);
     },
-  });
-  new Gauge({
-    ...common,
-    name: 'potoroo_gateway_account_open',
-    help: 'What each account holds, by resource: in_flight, sockets, streams or filters.',
-    labelNames: [...common.labelNames, 'resource'],
-    collect() {
-      this.reset();
+  );
+  collected(
+    'open',
+    'What each account holds, by resource: in_flight, sockets, streams or filters.',
+    [...labelNames, 'resource'],
+    (gauge) => {
+      gauge.reset();
       for (const one of accounts()) {
-        for (const [resource, count] of Object.entries(one.held)) this.set({ ...labelsOf(one), resource }, count);
+        for (const [resource, count] of Object.entries(one.held)) gauge.set({ ...labelsOf(one), resource }, count);
       }
     },
-  });
+  );
   return (source) => {
     accounts = source;
   };

@@ -42,7 +42,7 @@ import { GossipStarter } from './gossip/gossip-starter.ts';
 import { setDirectPeer } from './gossip/gossipsub-limits.ts';
 import { gossipTopic, ibcGossipTopic } from './gossip/topics.ts';
 import { type Host, startHost } from './libp2p-host.ts';
-import { P2pMetrics } from './metrics.ts';
+import { type P2pMetrics, p2pMetrics } from './metrics.ts';
 import { PeerAdmin } from './peer-admin.ts';
 import { SENTRY_PROTOCOL } from './sentries/sentry-link.ts';
 import { Announcer, BLOCKS_PROTOCOL, TIPS_PROTOCOL } from './sync/announcer.ts';
@@ -140,7 +140,7 @@ export class Network implements ConsensusSender {
       isOwnSentry: (peerId) => this.#isOwnSentry(peerId),
     });
     this.#redialler = new Redialler(clock, () => this.#redial());
-    this.#metrics = new P2pMetrics(options.metrics, {
+    this.#metrics = p2pMetrics(options.metrics, {
       peers: () => this.#sessions.size,
       connections: () => this.connections,
       followers: () => this.#announcer.followers,
