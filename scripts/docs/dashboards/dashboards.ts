@@ -1,4 +1,4 @@
-import { type Dashboard, gauge, p99, panel, rate } from './panels.ts';
+import { type Dashboard, gauge, increase, named, p99, panel, query, rate, sum } from './panels.ts';
 import { RELAYS_DASHBOARD } from './relays.ts';
 
 /** The dashboards, by file name in deploy/grafana. */
@@ -9,27 +9,19 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
       Chain: [
         panel('Height', 'none', 'All nodes should overlap. A flat line is an isolated node.', [
           gauge('potoroo_persistence_height'),
-          '{{instance}}',
         ]),
         panel('Blocks per second', 'short', 'By source: vote, or sync for missed blocks.', [
           rate('potoroo_consensus_blocks_total', 'how'),
-          '{{instance}} {{how}}',
         ]),
         panel('Transactions per second', 'short', 'In proposed or executed blocks.', [
           rate('potoroo_utility_block_transactions_sum'),
-          '{{instance}}',
         ]),
-        panel('Round', 'none', 'Above 0: a leader failed, or messages were late.', [
-          gauge('potoroo_consensus_round'),
-          '{{instance}}',
-        ]),
+        panel('Round', 'none', 'Above 0: a leader failed, or messages were late.', [gauge('potoroo_consensus_round')]),
         panel('Block phases, p99', 's', 'sign, propose, execute and commit_db are included in the other phases.', [
           p99('potoroo_consensus_phase_seconds', 'phase'),
-          '{{instance}} {{phase}}',
         ]),
         panel('View timeouts', 'short', 'Per second. The leader was down, slow or unreachable.', [
           rate('potoroo_consensus_timeouts_total'),
-          '{{instance}}',
         ]),
       ],
       Validator: [
@@ -37,45 +29,39 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           'Validator status',
           'none',
           'The current status of each validator: not_staked, active, paused or unstaking.',
-          ['potoroo_validator_status{instance=~"$node"} == 1', '{{instance}} {{status}}'],
+          [query('potoroo_validator_status{instance=~"$node"} == 1', 'status')],
         ),
         panel(
           'Missed blocks in a row',
           'none',
           'At validator_maximum_missed_blocks the validator is slashed and paused.',
-          [gauge('potoroo_validator_missed_blocks'), '{{instance}}'],
+          [gauge('potoroo_validator_missed_blocks')],
         ),
         panel('Stake (uPOKT)', 'none', 'A drop is a slash. Below validator_minimum_stake the validator is unstaked.', [
           gauge('potoroo_validator_stake_upokt'),
-          '{{instance}}',
         ]),
       ],
       Peers: [
         panel('Connected peers', 'none', 'A node without peers receives no blocks.', [
           gauge('potoroo_p2p_peers_connected'),
-          '{{instance}}',
         ]),
         panel(
           'Connected validators',
           'none',
           'A commit needs more than two thirds of the validators, this node included.',
-          [gauge('potoroo_consensus_connected_validators'), '{{instance}}'],
+          [gauge('potoroo_consensus_connected_validators')],
         ),
-        panel('Traffic', 'Bps', 'Payload by protocol.', [
-          rate('potoroo_p2p_bytes_total', 'protocol', 'direction'),
-          '{{instance}} {{protocol}} {{direction}}',
-        ]),
+        panel('Traffic', 'Bps', 'Payload by protocol.', [rate('potoroo_p2p_bytes_total', 'protocol', 'direction')]),
         panel('Dropped messages', 'short', 'Per second, by type. A peer was slow, or none was connected.', [
           rate('potoroo_p2p_dropped_total', 'what'),
-          '{{instance}} {{what}}',
         ]),
         panel('Protocol violations', 'short', 'Per second, by reason. Indicates a faulty or hostile peer.', [
           rate('potoroo_p2p_violations_total', 'reason'),
-          '{{instance}} {{reason}}',
         ]),
         panel('Blocks behind', 'none', 'Committed blocks that this node has not fetched yet.', [
-          'clamp_min(max by (instance) (potoroo_consensus_sync_target_height{instance=~"$node"}) - max by (instance) (potoroo_persistence_height{instance=~"$node"}), 0)',
-          '{{instance}}',
+          query(
+            'clamp_min(max by (instance) (potoroo_consensus_sync_target_height{instance=~"$node"}) - max by (instance) (potoroo_persistence_height{instance=~"$node"}), 0)',
+          ),
         ]),
       ],
       'Broadcast tree': [
@@ -83,31 +69,28 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           'Copies received',
           'short',
           'Per second. neighbour and author are repairs. Empty while messages go directly.',
-          [rate('potoroo_p2p_tree_bodies_total', 'source'), '{{instance}} {{source}}'],
+          [rate('potoroo_p2p_tree_bodies_total', 'source')],
         ),
         panel(
           'Copies per message',
           'none',
           'The redundancy. Far above 1: links are slower than the repair timers assume.',
-          [`${rate('potoroo_p2p_tree_bodies_total')} / ${rate('potoroo_p2p_tree_seconds_count')}`, '{{instance}}'],
+          [query(`${rate('potoroo_p2p_tree_bodies_total').expr} / ${rate('potoroo_p2p_tree_seconds_count').expr}`)],
         ),
         panel(
           'Delivery time, p99',
           's',
           'From the announcement to the first copy. It must stay below the view timeout.',
-          [p99('potoroo_p2p_tree_seconds'), '{{instance}}'],
+          [p99('potoroo_p2p_tree_seconds')],
         ),
         panel('Repair requests', 'short', 'Per second. Validators above this node are dead, silent or slow.', [
           rate('potoroo_p2p_tree_requests_total'),
-          '{{instance}}',
         ]),
         panel('Copies sent', 'short', 'Per second, to children and for repairs.', [
           rate('potoroo_p2p_tree_copies_sent_total'),
-          '{{instance}}',
         ]),
         panel('Certificates by reference', 'short', 'Per second. fetched and dropped mean that this node lags.', [
           rate('potoroo_p2p_certificate_references_total', 'outcome'),
-          '{{instance}} {{outcome}}',
         ]),
       ],
     },
@@ -117,57 +100,37 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
     rows: {
       Actors: [
         panel('Restarts', 'none', 'In the last ten minutes, by error code.', [
-          'sum by (instance, actor, reason) (increase(potoroo_actor_restarts_total{instance=~"$node"}[10m]))',
-          '{{instance}} {{actor}} {{reason}}',
+          increase('potoroo_actor_restarts_total', '10m', 'actor', 'reason'),
         ]),
         panel('Mailbox depth', 'none', 'A deep mailbox means that the actor cannot keep up.', [
-          'sum by (instance, actor) (potoroo_actor_mailbox_depth{instance=~"$node"})',
-          '{{instance}} {{actor}}',
+          sum('potoroo_actor_mailbox_depth{instance=~"$node"}', 'actor'),
         ]),
         panel('Event loop lag, p99', 's', 'Lag in consensus or signer delays votes.', [
-          'potoroo_thread_event_loop_lag_seconds{instance=~"$node", quantile="0.99"}',
-          '{{instance}} {{actor}}',
+          query('potoroo_thread_event_loop_lag_seconds{instance=~"$node", quantile="0.99"}', 'actor'),
         ]),
         panel('CPU cores', 'short', 'CPU usage per thread.', [
-          'rate(potoroo_thread_cpu_seconds{instance=~"$node"}[$__rate_interval])',
-          '{{instance}} {{actor}}',
+          query('rate(potoroo_thread_cpu_seconds{instance=~"$node"}[$__rate_interval])', 'actor'),
         ]),
         panel('Thread memory', 'bytes', 'Heap in use and external memory.', [
-          'sum by (instance, actor) (potoroo_thread_memory_bytes{instance=~"$node", kind!="heap_limit"})',
-          '{{instance}} {{actor}}',
+          sum('potoroo_thread_memory_bytes{instance=~"$node", kind!="heap_limit"}', 'actor'),
         ]),
         panel('Actor message latency, p99', 's', 'From sending a message to the start of its handler.', [
           p99('potoroo_actor_hop_seconds', 'actor'),
-          '{{instance}} {{actor}}',
         ]),
       ],
       Process: [
         panel('Resident memory', 'bytes', 'All threads, without the database.', [
           gauge('process_resident_memory_bytes'),
-          '{{instance}}',
         ]),
-        panel('Open files', 'none', 'A rise over several hours indicates a leak.', [
-          gauge('process_open_fds'),
-          '{{instance}}',
-        ]),
+        panel('Open files', 'none', 'A rise over several hours indicates a leak.', [gauge('process_open_fds')]),
         panel('Transactions in the mempool', 'none', 'Grows when transactions arrive faster than they are committed.', [
           gauge('potoroo_mempool_transactions'),
-          '{{instance}}',
         ]),
       ],
       API: [
-        panel('Requests', 'reqps', 'By status.', [
-          rate('potoroo_rpc_requests_total', 'status'),
-          '{{instance}} {{status}}',
-        ]),
-        panel('Request duration, p99', 's', 'By route.', [
-          p99('potoroo_rpc_request_duration_seconds', 'route'),
-          '{{instance}} {{route}}',
-        ]),
-        panel('Subscribers', 'none', 'Clients connected to /v1/subscribe.', [
-          gauge('potoroo_rpc_subscribers'),
-          '{{instance}}',
-        ]),
+        panel('Requests', 'reqps', 'By status.', [rate('potoroo_rpc_requests_total', 'status')]),
+        panel('Request duration, p99', 's', 'By route.', [p99('potoroo_rpc_request_duration_seconds', 'route')]),
+        panel('Subscribers', 'none', 'Clients connected to /v1/subscribe.', [gauge('potoroo_rpc_subscribers')]),
       ],
     },
   },
@@ -177,87 +140,64 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
       'Block latency': [
         panel('Commit, p99', 's', 'One database transaction per block, including the disk flush.', [
           p99('potoroo_persistence_commit_seconds'),
-          '{{instance}}',
         ]),
         panel('Stage, p99', 's', 'Hashing and persisting the state of a proposal. Every vote waits for this.', [
           p99('potoroo_persistence_stage_seconds'),
-          '{{instance}}',
         ]),
-        panel('Hashing, p99', 's', 'The part of stage that needs no disk.', [
-          p99('potoroo_persistence_hash_seconds'),
-          '{{instance}}',
-        ]),
-        panel('Balance reads, p99', 's', '', [p99('potoroo_persistence_read_seconds'), '{{instance}}']),
+        panel('Hashing, p99', 's', 'The part of stage that needs no disk.', [p99('potoroo_persistence_hash_seconds')]),
+        panel('Balance reads, p99', 's', '', [p99('potoroo_persistence_read_seconds')]),
         panel('Journal, p99', 's', 'Time to persist an accepted transaction before the response is sent.', [
           p99('potoroo_persistence_journal_seconds'),
-          '{{instance}}',
         ]),
         panel('Database retries', 'short', 'Per second, after a lost connection. Indicates an unstable server.', [
           rate('potoroo_persistence_retries_total'),
-          '{{instance}}',
         ]),
       ],
       State: [
         panel('Pending journaled transactions', 'none', 'Accepted by this node and not yet committed.', [
           gauge('potoroo_persistence_journal_transactions'),
-          '{{instance}}',
         ]),
         panel(
           'Replay window',
           'none',
           'Committed transactions that have not expired. Each takes about 60 bytes of memory.',
-          [gauge('potoroo_persistence_replay_keys'), '{{instance}}'],
+          [gauge('potoroo_persistence_replay_keys')],
         ),
-        panel(
-          'State size',
-          'bytes',
-          'Growth has a price above half of the limit.',
-          [gauge('potoroo_persistence_state_bytes'), '{{instance}}'],
-          [gauge('potoroo_persistence_max_state_bytes'), '{{instance}} limit'],
-        ),
+        panel('State size', 'bytes', 'Growth has a price above half of the limit.', [
+          gauge('potoroo_persistence_state_bytes'),
+          named('limit', gauge('potoroo_persistence_max_state_bytes')),
+        ]),
         panel('Price of state growth', 'none', 'uPOKT for each byte that a message adds.', [
           gauge('potoroo_persistence_state_byte_price'),
-          '{{instance}}',
         ]),
         panel('State trie leaves', 'none', 'Determines how much memory the chain state uses.', [
-          gauge('potoroo_persistence_trie_leaves'),
-          '{{instance}} {{tree}}',
+          gauge('potoroo_persistence_trie_leaves', 'tree'),
         ]),
       ],
       Disk: [
         panel('Database size', 'bytes', 'Tables and indexes. Levels off with database.retention.', [
           gauge('potoroo_persistence_database_bytes'),
-          '{{instance}}',
         ]),
         panel('Free disk space', 'bytes', 'Of the home, and of the embedded database.', [
-          gauge('potoroo_persistence_disk_free_bytes'),
-          '{{instance}} {{volume}}',
+          gauge('potoroo_persistence_disk_free_bytes', 'volume'),
         ]),
         panel('First stored block', 'none', 'Rises as the node prunes. 0 on an archive node.', [
           gauge('potoroo_persistence_earliest_height'),
-          '{{instance}}',
         ]),
       ],
       Queries: [
         panel('API query duration, p99', 's', 'By query, including the wait for a connection.', [
           p99('potoroo_rpc_query_duration_seconds', 'query'),
-          '{{instance}} {{query}}',
         ]),
-        panel('Failed queries', 'short', 'Per second, by code.', [
-          rate('potoroo_rpc_query_errors_total', 'code'),
-          '{{instance}} {{code}}',
-        ]),
+        panel('Failed queries', 'short', 'Per second, by code.', [rate('potoroo_rpc_query_errors_total', 'code')]),
         panel('Standby lag', 'short', 'Blocks that each host of database.read_url lacks.', [
-          gauge('potoroo_rpc_standby_lag_blocks'),
-          '{{instance}} {{standby}}',
+          gauge('potoroo_rpc_standby_lag_blocks', 'standby'),
         ]),
         panel('Queries that standbys did not answer', 'short', 'Per second, by reason. The primary answers them.', [
           rate('potoroo_rpc_standby_fallbacks_total', 'reason'),
-          '{{instance}} {{reason}}',
         ]),
         panel('Failed snapshots', 'short', 'Affects peers that are far behind, not this node.', [
           rate('potoroo_persistence_snapshot_failures_total'),
-          '{{instance}}',
         ]),
       ],
     },

@@ -27,6 +27,7 @@ export interface Dashboard {
   readonly rows: Readonly<Record<string, readonly (Panel | SqlPanel)[]>>;
 }
 
+const NODES = '{instance=~"$node"}';
 const WIDTH = 24;
 const COLUMNS = 3;
 const HEIGHT = 8;
@@ -36,22 +37,42 @@ const SOURCE = { type: 'prometheus', uid: '${source}' };
 const SQL_SOURCE = { type: 'grafana-postgresql-datasource', uid: '${database}' };
 
 /** A panel of one or more lines over time. */
-export function panel(title: string, unit: string, help: string, ...queries: [expr: string, legend: string][]): Panel {
-  return { title, unit, help, queries: queries.map(([expr, legend]) => ({ expr, legend })) };
+export function panel(title: string, unit: string, help: string, queries: readonly Query[]): Panel {
+  return { title, unit, help, queries };
+}
+
+/** A query whose series are named by their node and these labels. */
+export function query(expr: string, ...labels: string[]): Query {
+  return { expr, legend: ['instance', ...labels].map((label) => `{{${label}}}`).join(' ') };
+}
+
+/** Adds a word to the names of a query's series. */
+export function named(word: string, { expr, legend }: Query): Query {
+  return { expr, legend: `${legend} ${word}` };
 }
 
 /** The 99th percentile of a histogram, grouped by these labels. */
-export function p99(metric: string, ...by: string[]): string {
-  return `histogram_quantile(0.99, sum by (${['le', 'instance', ...by].join(', ')}) (rate(${metric}_bucket{instance=~"$node"}[$__rate_interval])))`;
+export function p99(metric: string, ...by: string[]): Query {
+  const buckets = `rate(${metric}_bucket${NODES}[$__rate_interval])`;
+  return query(`histogram_quantile(0.99, sum by (${['le', 'instance', ...by].join(', ')}) (${buckets}))`, ...by);
 }
 
 /** The per-second rate of a counter, grouped by these labels. */
-export function rate(metric: string, ...by: string[]): string {
-  return `sum by (${['instance', ...by].join(', ')}) (rate(${metric}{instance=~"$node"}[$__rate_interval]))`;
+export function rate(metric: string, ...by: string[]): Query {
+  return sum(`rate(${metric}${NODES}[$__rate_interval])`, ...by);
 }
 
-export function gauge(metric: string): string {
-  return `${metric}{instance=~"$node"}`;
+/** The increase of a counter within a period such as `1h`, grouped by these labels. */
+export function increase(metric: string, period: string, ...by: string[]): Query {
+  return sum(`increase(${metric}${NODES}[${period}])`, ...by);
+}
+
+export function sum(expr: string, ...by: string[]): Query {
+  return query(`sum by (${['instance', ...by].join(', ')}) (${expr})`, ...by);
+}
+
+export function gauge(metric: string, ...labels: string[]): Query {
+  return query(`${metric}${NODES}`, ...labels);
 }
 
 /** The file that Grafana imports. @param uid must stay stable, because links refer to it */
