@@ -1,10 +1,9 @@
-import { toHex } from '../../../wasm/bytes.ts';
+import { base58 } from '@scure/base';
 import { crc32 } from '../../../wasm/hash/hash.ts';
 import type { CborReader } from './cbor-reader.ts';
 import { blob, embedded, head, join, record, uint } from './cbor-writer.ts';
 import { ROOT_BYTES } from './hashes.ts';
 
-const ALPHABET = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
 const TEXT_MAX = 512;
 const DERIVATION = 1;
 const MAGIC = 2;
@@ -88,24 +87,12 @@ export function magicAttributes(magic: number | undefined): Uint8Array {
   return magic === undefined ? head(5, 0) : join(head(5, 1), uint(MAGIC), blob(uint(magic)));
 }
 
-/** Formats an address in base58. */
-export function toBase58(bytes: Uint8Array): string {
-  let text = '';
-  for (let value = BigInt(`0x${toHex(bytes)}`); value > 0n; value /= 58n) text = ALPHABET[Number(value % 58n)] + text;
-  return ALPHABET[0]!.repeat(bytes.findIndex((byte) => byte !== 0)) + text;
-}
-
 /** Decodes base58. Returns `undefined` for invalid text. */
 export function fromBase58(text: string): Uint8Array | undefined {
   if (text.length > TEXT_MAX) return undefined;
-  let value = 0n;
-  for (const letter of text) {
-    const digit = ALPHABET.indexOf(letter);
-    if (digit < 0) return undefined;
-    value = value * 58n + BigInt(digit);
+  try {
+    return base58.decode(text);
+  } catch {
+    return undefined;
   }
-  const hex = value.toString(16);
-  const zeros = /^1*/.exec(text)?.[0].length ?? 0;
-  const digits = value === 0n ? '' : hex.padStart(hex.length + (hex.length % 2), '0');
-  return new Uint8Array(Buffer.from('00'.repeat(zeros) + digits, 'hex'));
 }

@@ -1,5 +1,5 @@
+import { base58 } from '@scure/base';
 import { toHex } from '../../../wasm/bytes.ts';
-import { toBase58 } from './address.ts';
 import { blob, record, uint } from './cbor-writer.ts';
 import { hashKey } from './hashes.ts';
 import { certificateMessage } from './signing.ts';
@@ -59,7 +59,7 @@ export function makeGenesis(plan: GenesisPlan): string {
       plan.redeemable.map(({ key, lovelace }) => [Buffer.from(key).toString('base64url'), lovelace.toString()]),
     ),
     nonAvvmBalances: Object.fromEntries(
-      plan.balances.map(({ address, lovelace }) => [toBase58(address), lovelace.toString()]),
+      plan.balances.map(({ address, lovelace }) => [base58.encode(address), lovelace.toString()]),
     ),
   });
 }
