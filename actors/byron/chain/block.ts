@@ -13,10 +13,9 @@ import {
   type Version,
   type Vote,
 } from './governance.ts';
-import { HASH_BYTES, KEY_BYTES, ROOT_BYTES } from './hashes.ts';
+import { digest, HASH_BYTES, KEY_BYTES, ROOT_BYTES, SIGNATURE_BYTES } from './hashes.ts';
 import { readTransaction, type Transaction } from './transaction.ts';
 
-const SIGNATURE_BYTES = 64;
 /** The tag of a delegate signature, the only type that occurs on the chain. */
 const DELEGATED = 2;
 const BOUNDARY_HEAD = Uint8Array.of(0x82, 0);
@@ -128,6 +127,16 @@ function readAnyHeader(reader: CborReader, isBoundary: boolean): Header {
 /** The bytes that the block hash covers. */
 export function headerHashInput(isBoundary: boolean, header: Uint8Array): Uint8Array {
   return join(isBoundary ? BOUNDARY_HEAD : MAIN_HEAD, header);
+}
+
+/** The hash of a block. */
+export function hashOfHeader({ isBoundary, bytes }: Header): Uint8Array {
+  return digest(headerHashInput(isBoundary, bytes));
+}
+
+/** @param slots slots per epoch */
+export function slotOfHeader({ epoch, slotInEpoch }: Header, slots: bigint): bigint {
+  return epoch * slots + BigInt(slotInEpoch);
 }
 
 /** Decodes a stored block: [kind, block], kind 0 for boundary and 1 for main. @throws CodedError BYRON_MALFORMED */

@@ -5,7 +5,9 @@ import { addressHashes, digest, digests, KEY_BYTES } from './hashes.ts';
 
 const LEAF = Uint8Array.of(0);
 const BRANCH = Uint8Array.of(1);
-const EMPTY_ROOT = fromHex('0e5751c026e543b2e8ab2eb06099daa1d1e5df47778f7787faab45cdf12fe3a8');
+const EMPTY_ROOT = Uint8Array.from(
+  Buffer.from('0e5751c026e543b2e8ab2eb06099daa1d1e5df47778f7787faab45cdf12fe3a8', 'hex'),
+);
 const SET = 258n;
 const EMPTY_MAP = Uint8Array.of(0xa0);
 const CERTIFICATES_ONLY = 3;
@@ -21,11 +23,6 @@ function combine(leaves: readonly Uint8Array[]): Uint8Array {
   if (leaves.length === 1) return leaves[0] as Uint8Array;
   const left = 2 ** (Math.ceil(Math.log2(leaves.length)) - 1);
   return digest(join(BRANCH, combine(leaves.slice(0, left)), combine(leaves.slice(left))));
-}
-
-/** All witness lists of a block as one list. */
-export function encodeWitnessList(lists: readonly Uint8Array[]): Uint8Array {
-  return join(Uint8Array.of(0x9f), ...lists, Uint8Array.of(0xff));
 }
 
 /** The hashed parts of an SSC payload. */
@@ -66,8 +63,4 @@ export function readSscKind(reader: CborReader): { kind: number; hasFirst: boole
   const hasFirst = kind !== CERTIFICATES_ONLY;
   if (length !== (hasFirst ? 3 : 2)) throw reader.fault('an SSC payload or proof', start);
   return { kind, hasFirst };
-}
-
-function fromHex(text: string): Uint8Array {
-  return new Uint8Array(Buffer.from(text, 'hex'));
 }

@@ -34,6 +34,10 @@ export function text(value: string): Uint8Array {
   return join(head(3, bytes.length), bytes);
 }
 
+export function flag(value: boolean): Uint8Array {
+  return Uint8Array.of(value ? 0xf5 : 0xf4);
+}
+
 /** An array of definite length. */
 export function record(...elements: readonly Uint8Array[]): Uint8Array {
   return join(head(4, elements.length), ...elements);

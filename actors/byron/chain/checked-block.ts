@@ -3,7 +3,8 @@ import { verifyAll, verifyBatch } from '../../../wasm/ed25519/ed25519.ts';
 import { verifyPlain } from '../../../wasm/ed25519/plain.ts';
 import type { SignedMessage } from '../../../wasm/ed25519/verify-format.ts';
 import { type Block, headerHashInput, type MainBlock } from './block.ts';
-import { encodeWitnessList, merkleRoot } from './body-proof.ts';
+import { merkleRoot } from './body-proof.ts';
+import { list } from './cbor-writer.ts';
 import { digests } from './hashes.ts';
 import { signedByDelegate, signedByIssuer, signedByProposer, signedByVoter, signedByWitness } from './signing.ts';
 
@@ -20,7 +21,7 @@ export interface CheckedBlock {
   readonly unsigned: ReadonlySet<object>;
 }
 
-const NO_WITNESSES = encodeWitnessList([]);
+const NO_WITNESSES = list();
 /** Never equal to a hash. */
 const NONE = new Uint8Array();
 
@@ -102,8 +103,7 @@ function planOf(block: Block, batch: HashBatch): Plan {
   const { transactions, proposal, proof, lottery } = block;
   for (const { bytes } of transactions) batch.add(bytes);
   if (proposal !== undefined) batch.add(proposal.bytes);
-  const witnesses =
-    transactions.length === 0 ? NO_WITNESSES : encodeWitnessList(transactions.map((one) => one.witnessBytes));
+  const witnesses = transactions.length === 0 ? NO_WITNESSES : list(...transactions.map((one) => one.witnessBytes));
   const isSameKind = lottery.kind === proof.lottery.kind;
   const claims = [
     claim('SSC shares', lottery.certificates, isSameKind ? proof.lottery.certificates : NONE),

@@ -2,16 +2,24 @@ import * as z from 'zod';
 import { CodedError } from '../../../runtime/errors.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { verify } from '../../../wasm/ed25519/ed25519.ts';
-import { encodeAddress, fromBase58, magicAttributes, REDEEM_KEY, readAddress } from './address.ts';
+import { encodeAddress, fromBase58, magicAttributes, readAddress, REDEEM_KEY } from './address.ts';
 import { CborReader } from './cbor-reader.ts';
 import type { Certificate } from './governance.ts';
-import { addressHashes, addressRootInput, digest, digests, ED25519_BYTES, hashKey, KEY_BYTES } from './hashes.ts';
+import {
+  addressHashes,
+  addressRootInput,
+  digest,
+  digests,
+  ED25519_BYTES,
+  hashKey,
+  KEY_BYTES,
+  SIGNATURE_BYTES,
+} from './hashes.ts';
 import type { Parameters } from './parameters.ts';
 import { signedByIssuer } from './signing.ts';
 import { LOVELACE_MAX } from './transaction.ts';
 
 export const MAIN_MAGIC = 764_824_073;
-const SIGNATURE_BYTES = 64;
 
 const number = z.union([z.string().regex(/^\d{1,20}$/), z.int().nonnegative()]).transform(BigInt);
 const magic = z.int().min(0).max(0xffff_ffff);

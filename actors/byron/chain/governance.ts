@@ -1,9 +1,7 @@
 import { toHex } from '../../../wasm/bytes.ts';
 import type { CborReader } from './cbor-reader.ts';
-import { HASH_BYTES, KEY_BYTES } from './hashes.ts';
+import { HASH_BYTES, KEY_BYTES, SIGNATURE_BYTES } from './hashes.ts';
 import { type Parameters, readChanges } from './parameters.ts';
-
-const SIGNATURE_BYTES = 64;
 
 /** Major, minor, alternative. */
 export type Version = readonly [number, number, number];

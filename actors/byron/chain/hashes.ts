@@ -10,6 +10,7 @@ export const ROOT_BYTES = 28;
 /** An Ed25519 key and its chain code. */
 export const KEY_BYTES = 64;
 export const ED25519_BYTES = 32;
+export const SIGNATURE_BYTES = 64;
 
 /** The longest message that the kernel hashes. */
 const KERNEL_MESSAGE_BYTES = 1 << 20;

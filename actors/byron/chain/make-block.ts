@@ -1,5 +1,5 @@
-import { encodeWitnessList, merkleRoot } from './body-proof.ts';
-import { blob, head, join, list, record, uint } from './cbor-writer.ts';
+import { merkleRoot } from './body-proof.ts';
+import { blob, head, join, list, record, text, uint } from './cbor-writer.ts';
 import type { Version } from './governance.ts';
 import { digest } from './hashes.ts';
 import { blockMessage } from './signing.ts';
@@ -8,7 +8,6 @@ const EMPTY_MAP = head(5, 0);
 /** SSC is never run, so blocks carry an empty payload. */
 const EMPTY_LOTTERY = record(uint(3), join(head(6, 258), head(4, 0)));
 const LOTTERY_PROOF = record(uint(3), blob(digest(EMPTY_MAP)));
-const TEXT = new TextEncoder();
 
 export interface ForgedBlock {
   /** A block in its stored form, or a transaction without its witnesses. */
@@ -48,21 +47,20 @@ export function makeBlock(parts: BlockParts, sign: (message: Uint8Array) => Uint
   const certificates = list(...parts.certificates);
   const update = record(proposal === undefined ? record() : record(proposal), list(...parts.votes));
   const root = merkleRoot(transactions.map(({ bytes }) => bytes));
-  const witnesses = digest(encodeWitnessList(transactions.map((one) => one.witnesses)));
+  const witnesses = digest(list(...transactions.map((one) => one.witnesses)));
   const proof = record(
     record(uint(transactions.length), blob(root), blob(witnesses)),
     LOTTERY_PROOF,
     blob(digest(certificates)),
     blob(digest(update)),
   );
-  const name = TEXT.encode(application.name);
   const signedParts = [
     join(blob(parts.previous), proof),
     record(uint(slot / slots), uint(slot % slots)),
     record(uint(parts.number)),
     record(
       record(...version.map(uint)),
-      record(join(head(3, name.length), name), uint(application.version)),
+      record(text(application.name), uint(application.version)),
       EMPTY_MAP,
       blob(digest(record(EMPTY_MAP))),
     ),

@@ -1,10 +1,9 @@
 import { type Address, readAddress, readAttributes, totalBytes } from './address.ts';
 import type { CborReader } from './cbor-reader.ts';
-import { ED25519_BYTES, HASH_BYTES, KEY_BYTES } from './hashes.ts';
+import { ED25519_BYTES, HASH_BYTES, KEY_BYTES, SIGNATURE_BYTES } from './hashes.ts';
 
 /** An upper bound on the lovelace supply. */
 export const LOVELACE_MAX = 45_000_000_000_000_000n;
-const SIGNATURE_BYTES = 64;
 const INDEX_MAX = 0xffff;
 
 interface Input {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Behaviour, Envelope } from '../../../runtime/actor/actor.ts';
 import type { Protocol } from '../../../runtime/messaging/protocol.ts';
@@ -14,13 +14,12 @@ import { readGenesis } from '../chain/genesis.ts';
 import { hashKey } from '../chain/hashes.ts';
 import { addressOf, delegateOf, genesisText, K, MAKERS, pay, RICH, RICH_INPUT } from '../chain/testing/fixtures.ts';
 import storageActor from '../storage/index.ts';
-import type { StorageProtocol } from '../storage/protocol.ts';
+import { ORIGIN, type StorageProtocol } from '../storage/protocol.ts';
 import forgeActor from './index.ts';
 import { formatKeyFile } from './io/keys.ts';
 
 const genesis = genesisText();
 const { startTimeSeconds, certificates } = readGenesis(genesis);
-const ORIGIN = { slot: 0n, hash: new Uint8Array() };
 const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: Number.POSITIVE_INFINITY };
 const MAKER = delegateOf(3);
 /** The first slot of this producer. Genesis keys take turns in the order of their hashes. */

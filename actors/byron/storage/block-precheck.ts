@@ -2,15 +2,22 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { LruMap } from '../../../wasm/lru.ts';
-import { type Block, decodeBlock, decodeHeader, type Header, headerOf } from '../chain/block.ts';
-import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
+import {
+  type Block,
+  decodeBlock,
+  decodeHeader,
+  hashOfHeader,
+  type Header,
+  headerOf,
+  slotOfHeader,
+} from '../chain/block.ts';
+import { checkBlocks, type CheckedBlock } from '../chain/checked-block.ts';
 import { hashKey, latin1 } from '../chain/hashes.ts';
 import { slotAt, slotStartMs } from '../chain/slots.ts';
 import { type Tip, validateEnvelope } from '../ledger/core/header-envelope.ts';
 import { checkBlockIntegrity } from '../ledger/core/ledger.ts';
 import { baseOf, type ChainState, endOf, tipOf } from './chain-state.ts';
 import { isPreferred } from './core/block-tree.ts';
-import { hashOfHeader, slotOfHeader } from './core/stored-block.ts';
 import type { Point, Rejection, TaggedHeader } from './protocol.ts';
 
 /** Allowed clock skew. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { systemClock } from '../../../runtime/clock.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../../wasm/bytes.ts';
@@ -11,11 +11,10 @@ import { addressOf, boundaryBlock, delegateOf, K, pay, RICH, signer } from '../c
 import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
 import { HashIndex } from './hash-index.ts';
-import type { Point, TaggedHeader } from './protocol.ts';
+import { ORIGIN, type Point, type TaggedHeader } from './protocol.ts';
 import { ChainReader } from './reader.ts';
-import { boundary, bytesOf, FIRST, type Grown, genesis, grow, lineOf, openChain } from './testing/chains.ts';
+import { boundary, bytesOf, FIRST, genesis, grow, type Grown, lineOf, openChain } from './testing/chains.ts';
 
-const ORIGIN: Point = { slot: 0n, hash: new Uint8Array() };
 const pointOf = ({ slot, hash }: Grown): Point => ({ slot, hash });
 const namesOf = (points: readonly { hash: Uint8Array }[]): string[] => points.map(({ hash }) => toHex(hash));
 

@@ -6,6 +6,9 @@ export interface Point {
   /** Empty at the origin, before the first block. */
   hash: Uint8Array;
 }
+
+/** Before the first block. */
+export const ORIGIN: Point = { slot: 0n, hash: new Uint8Array() };
 export interface Tip {
   point: Point;
   /** 0 at the origin. */

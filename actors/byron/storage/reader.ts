@@ -6,12 +6,10 @@ import type { VolatileBlock } from './core/block-tree.ts';
 import { hashOf } from './core/stored-block.ts';
 import { HEADER_OFFSET } from './io/chunk.ts';
 import type { ImmutableLocation } from './io/immutable-db.ts';
-import type { Point, StoredBlock, StoredHeader, Tip } from './protocol.ts';
+import { ORIGIN, type Point, type StoredBlock, type StoredHeader, type Tip } from './protocol.ts';
 
 /** A response ends with the block that exceeds this size. */
 const ANSWER_BYTES = 2_000_000;
-
-const ORIGIN: Point = { slot: 0n, hash: new Uint8Array() };
 
 /** A block that can be read. */
 type Found = { readonly final: ImmutableLocation } | { readonly recent: VolatileBlock };
@@ -119,7 +117,7 @@ export class ChainReader {
   }
 
   /** The blocks between two points, inclusive, or `undefined` if the second does not descend from the first. */
-  #run(from: Point, to: Point): Generator<Found> | undefined {
+  #run(from: Point, to: Point): IterableIterator<Found> | undefined {
     const { branches, immutable } = this.#blocks;
     let stop = immutable.find(to.slot, to.hash);
     const path: Found[] = [];
@@ -129,7 +127,7 @@ export class ChainReader {
       let name = latin1(to.hash);
       for (let recent = branches.get(name); recent !== undefined && name !== base; recent = branches.get(name)) {
         path.unshift({ recent });
-        if (name === first) return replay(path);
+        if (name === first) return path.values();
         name = recent.previous;
       }
       if (name !== base) return undefined;
@@ -190,8 +188,4 @@ function gather<T>(run: Iterable<Found>, limit: number, read: (found: Found) => 
     bytes += size;
   }
   return gathered;
-}
-
-function* replay(path: readonly Found[]): Generator<Found> {
-  yield* path;
 }

@@ -13,7 +13,8 @@ import { readGenesis } from '../chain/genesis.ts';
 import { genesisText, K } from '../chain/testing/fixtures.ts';
 import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
-import { bytesOf, FIRST, type Grown, genesis, grow, openChain } from './testing/chains.ts';
+import { ORIGIN } from './protocol.ts';
+import { bytesOf, FIRST, genesis, grow, type Grown, openChain } from './testing/chains.ts';
 
 const WRITER = fileURLToPath(new URL('testing/writer-process.js', import.meta.url));
 const TORN_BYTES = 10;
@@ -31,7 +32,7 @@ async function fetchMissing(chain: ChainDb, line: readonly Grown[]): Promise<num
     const { isBoundary, bytes: header } = headerOf(bytes);
     return { kind: isBoundary ? 0 : 1, header };
   });
-  const { wanted, refused } = chain.precheck.wanted({ slot: 0n, hash: new Uint8Array() }, headers);
+  const { wanted, refused } = chain.precheck.wanted(ORIGIN, headers);
   assert.equal(refused, null);
   const missing = line.filter((_, i) => wanted[i]);
   await chain.add(bytesOf(missing));

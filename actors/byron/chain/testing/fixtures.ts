@@ -1,11 +1,10 @@
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
-import { encodeAddress, magicAttributes, VERIFICATION_KEY } from '../address.ts';
-import { blob, head, join, record, uint } from '../cbor-writer.ts';
+import { blob, head, join, record, text, uint } from '../cbor-writer.ts';
 import type { Version } from '../governance.ts';
-import { addressHashes, addressRootInput, digest } from '../hashes.ts';
+import { digest } from '../hashes.ts';
 import { type ForgedBlock, makeBlock, makeBoundaryBlock, type SignedTransaction } from '../make-block.ts';
 import { type GenesisDelegation, makeCertificate, makeGenesis } from '../make-genesis.ts';
-import { makeTransaction } from '../make-transaction.ts';
+import { addressOfKey, makeTransaction } from '../make-transaction.ts';
 
 export type { ForgedBlock } from '../make-block.ts';
 
@@ -33,9 +32,8 @@ export const delegateOf = (maker: number): Signer => signer(maker + 101);
 /** Owns the genesis UTxO. */
 export const RICH = signer(200);
 
-export function addressOf({ key }: Signer, attributes = magicAttributes(MAGIC)): Uint8Array {
-  const [root] = addressHashes([addressRootInput(VERIFICATION_KEY, key, attributes)]) as [Uint8Array];
-  return encodeAddress(root, attributes, VERIFICATION_KEY);
+export function addressOf({ key }: Signer): Uint8Array {
+  return addressOfKey(key, MAGIC);
 }
 
 export function certificate(maker: number, delegate: Signer, epoch: bigint): Uint8Array {
@@ -114,15 +112,13 @@ export function mainBlock(draft: Draft): ForgedBlock {
   return makeBlock(parts, signed);
 }
 
-const TEXT = new TextEncoder();
-
 /** Proposes a protocol version with a different transaction size limit, and version 1 of an application. */
 export function proposal(proposer: Signer, version: Version, maxTxSize: bigint): ForgedBlock {
   const changes = Array.from({ length: 14 }, (_, i) => (i === 4 ? record(uint(maxTxSize)) : record()));
   const fields = [
     record(...version.map(uint)),
     record(...changes),
-    record(join(head(3, 4), TEXT.encode('test')), uint(1)),
+    record(text('test'), uint(1)),
     EMPTY_MAP,
     EMPTY_MAP,
   ];

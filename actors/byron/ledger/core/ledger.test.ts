@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CodedError } from '../../../../runtime/errors.ts';
-import { magicAttributes } from '../../chain/address.ts';
 import { decodeBlock } from '../../chain/block.ts';
 import { checkBlocks } from '../../chain/checked-block.ts';
 import { readGenesis } from '../../chain/genesis.ts';
+import { addressOfKey } from '../../chain/make-transaction.ts';
 import {
   addressOf,
   boundaryBlock,
@@ -101,8 +101,8 @@ test('an invalid transaction is rejected with the rule that it breaks', () => {
   refuses('BYRON_TX_WITNESS', { signers: [RICH, RICH] });
   refuses('BYRON_TX_BALANCE', to(addressOf(POOR), RICH_INPUT.lovelace + 1n));
   refuses('BYRON_TX_FEE', {}, 155_381n);
-  refuses('BYRON_TX_MAGIC', to(addressOf(POOR, magicAttributes(MAGIC + 1)), 1n));
-  refuses('BYRON_TX_MAGIC', to(addressOf(POOR, magicAttributes(undefined)), 1n));
+  refuses('BYRON_TX_MAGIC', to(addressOfKey(POOR.key, MAGIC + 1), 1n));
+  refuses('BYRON_TX_MAGIC', to(addressOfKey(POOR.key, undefined), 1n));
   refuses('BYRON_SIZE', { outputs: Array.from({ length: 90 }, () => ({ address: addressOf(POOR), lovelace: 1n })) });
   const good = pay(payment());
   const foreign = pay(payment({}, FEE + 1n));

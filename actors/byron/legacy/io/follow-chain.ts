@@ -1,8 +1,8 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../../../wasm/bytes.ts';
-import { type Header, headerHashInput } from '../../chain/block.ts';
-import { digest } from '../../chain/hashes.ts';
+import { hashOfHeader, type Header } from '../../chain/block.ts';
 import { protocolViolation } from '../../peering/peer-errors.ts';
+import { ORIGIN } from '../../storage/protocol.ts';
 import { blockMessage, getBlocksMessage, getHeadersMessage, headersMessage, streamMessage } from '../core/messages.ts';
 import type { Connection, Conversation } from './connection.ts';
 import type { LegacyContext } from './context.ts';
@@ -49,7 +49,7 @@ export class ChainFollower {
       const { points } = await this.#context.storage.ask('checkpoints', {});
       // The origin is not a checkpoint in this protocol.
       const checkpoints = points.map(({ hash }) => (hash.length === 0 ? first : hash));
-      const to = hashOf(tip);
+      const to = hashOfHeader(tip);
       const count = (await this.#stream(checkpoints, to)) ?? (await this.#fetchRanges(checkpoints, to));
       if (count === 0 && (await this.isAhead(tip)))
         throw new CodedError(
@@ -61,8 +61,7 @@ export class ChainFollower {
 
   /** The hash of the first stored block. */
   async #firstBlock(): Promise<Uint8Array | undefined> {
-    const after = { slot: 0n, hash: new Uint8Array() };
-    return (await this.#context.storage.ask('headersAfter', { after, limit: 1 })).headers[0]?.point.hash;
+    return (await this.#context.storage.ask('headersAfter', { after: ORIGIN, limit: 1 })).headers[0]?.point.hash;
   }
 
   /** The connection stays open if the peer lacks the block, because the new network may still deliver it. */
@@ -98,10 +97,10 @@ export class ChainFollower {
       const headers = await this.#connection.converse('getHeaders', (one) => requestHeaders(one, from, to));
       const [newest, oldest] = [headers?.[0], headers?.at(-1)];
       if (!headers || !newest || !oldest) return total;
-      const count = await this.#fetchRange(hashOf(oldest), hashOf(newest), headers.length);
+      const count = await this.#fetchRange(hashOfHeader(oldest), hashOfHeader(newest), headers.length);
       total += count;
       if (count < headers.length || newest.number >= this.peerNumber) return total;
-      from = [hashOf(newest)];
+      from = [hashOfHeader(newest)];
     }
   }
 
@@ -155,8 +154,4 @@ async function requestHeaders(
 ): Promise<Header[]> {
   conversation.send(getHeadersMessage, { checkpoints, to });
   return (await conversation.receive(headersMessage)) ?? [];
-}
-
-function hashOf({ isBoundary, bytes }: Header): Uint8Array {
-  return digest(headerHashInput(isBoundary, bytes));
 }

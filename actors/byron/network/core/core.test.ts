@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toHex } from '../../../../wasm/bytes.ts';
 import { reachOf } from '../../peering/address.ts';
-import type { Point } from '../../storage/protocol.ts';
+import { ORIGIN, type Point } from '../../storage/protocol.ts';
 import { Candidate } from './candidate.ts';
 import { splitIntoRanges } from './fetch-ranges.ts';
 import type { OfferedHeader } from './header.ts';
@@ -15,7 +15,6 @@ import {
   readAcceptedVersion,
   type VersionData,
 } from './protocols/handshake.ts';
-import { ORIGIN } from './protocols/point.ts';
 import { answerQuery } from './state-queries.ts';
 import { readTopology } from './topology.ts';
 

@@ -1,6 +1,5 @@
 import { equalBytes } from '../../../../wasm/bytes.ts';
-import { decodeHeader, type Header, headerHashInput, headerOf } from '../../chain/block.ts';
-import { digest } from '../../chain/hashes.ts';
+import { decodeHeader, hashOfHeader, type Header, headerOf, slotOfHeader } from '../../chain/block.ts';
 import type { Point, TaggedHeader } from '../../storage/protocol.ts';
 import { readHeader } from './protocols/chain-sync.ts';
 
@@ -22,9 +21,9 @@ export function readOfferedHeader(content: Uint8Array, k: number): OfferedHeader
   return { ...offered, ...positionOf(decodeHeader(offered.kind, offered.header), k) };
 }
 
-export function positionOf({ isBoundary, bytes, epoch, slotInEpoch, number }: Header, k: number): ChainPosition {
-  const slot = epoch * BigInt(10 * k) + BigInt(slotInEpoch);
-  return { point: { slot, hash: digest(headerHashInput(isBoundary, bytes)) }, blockNumber: number };
+export function positionOf(header: Header, k: number): ChainPosition {
+  const point = { slot: slotOfHeader(header, BigInt(10 * k)), hash: hashOfHeader(header) };
+  return { point, blockNumber: header.number };
 }
 
 /** True if the stored block, [kind, block], has this header. */

@@ -1,5 +1,5 @@
-import type { Point } from '../../storage/protocol.ts';
-import { isSamePoint, ORIGIN } from './protocols/point.ts';
+import { ORIGIN, type Point } from '../../storage/protocol.ts';
+import { isSamePoint } from './protocols/point.ts';
 
 /** More than the maximum rollback of any Byron network. */
 const REMEMBERED = 2_200;

@@ -17,11 +17,11 @@ import {
   RICH_INPUT,
   voteFor,
 } from '../../chain/testing/fixtures.ts';
-import type { Point } from '../../storage/protocol.ts';
+import { ORIGIN, type Point } from '../../storage/protocol.ts';
 import { bytesOf, FIRST, grow } from '../../storage/testing/chains.ts';
 import { startNode, type TestNode } from '../../testing/node.ts';
 import type { TraceName } from '../../traces.ts';
-import { encodePoint, ORIGIN } from '../core/protocols/point.ts';
+import { encodePoint } from '../core/protocols/point.ts';
 import { stateQuery } from '../core/protocols/state-query.ts';
 import { decodeId } from '../core/protocols/transaction-encoding.ts';
 import { txSubmission } from '../core/protocols/tx-submission.ts';

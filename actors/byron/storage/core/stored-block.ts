@@ -1,15 +1,6 @@
-import { type Header, headerHashInput } from '../../chain/block.ts';
-import { digest, latin1 } from '../../chain/hashes.ts';
+import { type Header, slotOfHeader } from '../../chain/block.ts';
+import { latin1 } from '../../chain/hashes.ts';
 import type { BlockLocation, VolatileBlock } from './block-tree.ts';
-
-/** The hash of a block. */
-export function hashOfHeader({ isBoundary, bytes }: Header): Uint8Array {
-  return digest(headerHashInput(isBoundary, bytes));
-}
-
-export function slotOfHeader({ epoch, slotInEpoch }: Header, slots: bigint): bigint {
-  return epoch * slots + BigInt(slotInEpoch);
-}
 
 /** Derives a stored block's position from its header. @param slots slots per epoch */
 export function toVolatileBlock(

@@ -1,8 +1,7 @@
 import { equalBytes } from '../../../../wasm/bytes.ts';
 import { crc32 } from '../../../../wasm/hash/hash.ts';
-import { decodeHeader } from '../../chain/block.ts';
+import { decodeHeader, hashOfHeader, slotOfHeader } from '../../chain/block.ts';
 import { ChunkIndex, type IndexedBlock } from '../core/chunk-index.ts';
-import { hashOfHeader, slotOfHeader } from '../core/stored-block.ts';
 import { AppendOnlyFile } from './disk.ts';
 import { readStoredBlocks } from './volatile-db.ts';
 

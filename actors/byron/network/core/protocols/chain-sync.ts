@@ -6,9 +6,9 @@ import type { Point, StoredBlock, StoredHeader, TaggedHeader, Tip } from '../../
 import { DONE, FOREVER, type MiniProtocol, type State } from '../mini-protocol.ts';
 import { encodePoint, encodeTip, readList, readPoint, readTip } from './point.ts';
 
-/** The era index. Byron is the only era on this chain. */
 /** The peer's chain will not change, so there is no hurry to dial it again. */
 const LATER_ERA_BACKOFF_MS = 600_000;
+/** The era index. Byron is the only era on this chain. */
 const BYRON = 0;
 const HEADER_BYTES_MAX = 65_535;
 

@@ -1,5 +1,5 @@
 import { CborReader } from '../../../chain/cbor-reader.ts';
-import { head, join, record, text, uint } from '../../../chain/cbor-writer.ts';
+import { flag, head, join, record, text, uint } from '../../../chain/cbor-writer.ts';
 import { DONE, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 
@@ -211,8 +211,4 @@ function readRefusal(reader: CborReader): Refusal {
   if (tag === 0 && length === 2) return { reason: 'versions', versions: readList(reader, () => reader.small()) };
   if (tag > 2 || length !== 3) throw reader.fault('a refusal reason', start);
   return { reason: tag === 1 ? 'undecodable' : 'refused', version: reader.small(), text: reader.text() };
-}
-
-function flag(value: boolean): Uint8Array {
-  return Uint8Array.of(value ? 0xf5 : 0xf4);
 }

@@ -1,10 +1,7 @@
 import { equalBytes, toHex } from '../../../../../wasm/bytes.ts';
 import type { CborReader } from '../../../chain/cbor-reader.ts';
 import { blob, record, uint } from '../../../chain/cbor-writer.ts';
-import type { Point, Tip } from '../../../storage/protocol.ts';
-
-/** Before the first block. */
-export const ORIGIN: Point = { slot: 0n, hash: new Uint8Array() };
+import { ORIGIN, type Point, type Tip } from '../../../storage/protocol.ts';
 
 export function isOrigin({ hash }: Point): boolean {
   return hash.length === 0;

@@ -1,5 +1,5 @@
 import type { CborReader } from '../../../chain/cbor-reader.ts';
-import { record, uint } from '../../../chain/cbor-writer.ts';
+import { flag, record, uint } from '../../../chain/cbor-writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 
 /** Mempool capacity and usage, in bytes and transactions. */
@@ -48,7 +48,7 @@ export const txMonitor: MiniProtocol<TxMonitorMessage> = {
       case 'has':
         return record(uint(7), message.id);
       case 'hasIt':
-        return record(uint(8), Uint8Array.of(message.has ? 0xf5 : 0xf4));
+        return record(uint(8), flag(message.has));
       case 'sizesAre': {
         const { capacity, bytes, count } = message.sizes;
         return record(uint(10), record(uint(capacity), uint(bytes), uint(count)));

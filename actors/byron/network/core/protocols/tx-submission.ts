@@ -1,5 +1,5 @@
 import type { CborReader } from '../../../chain/cbor-reader.ts';
-import { list, record, uint } from '../../../chain/cbor-writer.ts';
+import { flag, list, record, uint } from '../../../chain/cbor-writer.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
 import { readList } from './point.ts';
 
@@ -47,10 +47,8 @@ export const txSubmission: MiniProtocol<TxSubmissionMessage> = {
   encode(message) {
     switch (message.type) {
       case 'waitForIds':
-      case 'askForIds': {
-        const isBlocking = Uint8Array.of(message.type === 'waitForIds' ? 0xf5 : 0xf4);
-        return record(uint(0), isBlocking, uint(message.acknowledged), uint(message.wanted));
-      }
+      case 'askForIds':
+        return record(uint(0), flag(message.type === 'waitForIds'), uint(message.acknowledged), uint(message.wanted));
       case 'ids':
         return record(uint(1), list(...message.ids.map(({ id, size }) => record(id, uint(size)))));
       case 'request':

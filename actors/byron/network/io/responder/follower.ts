@@ -1,6 +1,5 @@
 import type { StorageClient } from '../../../peering/storage-client.ts';
-import type { Point, Tip } from '../../../storage/protocol.ts';
-import { ORIGIN } from '../../core/protocols/point.ts';
+import { ORIGIN, type Point, type Tip } from '../../../storage/protocol.ts';
 
 /** The next item for a follower. */
 export interface Entry {
