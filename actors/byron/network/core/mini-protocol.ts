@@ -1,4 +1,4 @@
-import type { CborReader } from '../../chain/cbor-reader.ts';
+import { CborReader } from '../../chain/cbor-reader.ts';
 import { protocolViolation } from '../../peering/peer-errors.ts';
 
 /** The client is the initiator of a mini-protocol, and the server is the responder. */
@@ -27,7 +27,18 @@ export interface MiniProtocol<M extends Message> {
   /** Ingress queue limit. Exceeding it is a protocol violation. */
   readonly queueBytes: number;
   encode(message: M): Uint8Array;
-  decode(reader: CborReader): M;
+  /** Reads the fields after the tag of a message, an array of `length` elements. Returns undefined if it is unknown. */
+  decode(reader: CborReader, tag: number, length: number): M | undefined;
+}
+
+/** @throws BYRON_MALFORMED */
+export function decodeMessage<M extends Message>(protocol: MiniProtocol<M>, bytes: Uint8Array): M {
+  const reader = new CborReader(bytes);
+  const length = reader.array();
+  const message = protocol.decode(reader, reader.small(), length);
+  if (message === undefined) throw reader.fault(`a ${protocol.name} message`, 0);
+  reader.end();
+  return message;
 }
 
 /** The terminal state. The mini-protocol may then restart on the same connection. */

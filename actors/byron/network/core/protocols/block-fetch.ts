@@ -1,4 +1,3 @@
-import type { CborReader } from '../../../chain/cbor-reader.ts';
 import { record, uint } from '../../../chain/cbor-writer.ts';
 import type { Point } from '../../../storage/protocol.ts';
 import { DONE, FOREVER, type MiniProtocol } from '../mini-protocol.ts';
@@ -52,16 +51,13 @@ export const blockFetch: MiniProtocol<BlockFetchMessage> = {
         return record(uint(5));
     }
   },
-  decode(reader: CborReader) {
-    const start = reader.at;
-    const length = reader.array();
-    const tag = reader.small();
+  decode(reader, tag, length) {
     if (length === 3 && tag === 0) return { type: 'range', from: readPoint(reader), to: readPoint(reader) };
     if (length === 1 && tag === 1) return { type: 'done' };
     if (length === 1 && tag === 2) return { type: 'start' };
     if (length === 1 && tag === 3) return { type: 'none' };
     if (length === 2 && tag === 4) return { type: 'block', bytes: readBlock(reader) };
     if (length === 1 && tag === 5) return { type: 'end' };
-    throw reader.fault('a block-fetch message', start);
+    return undefined;
   },
 };

@@ -65,10 +65,7 @@ const codec = {
         return record(uint(7));
     }
   },
-  decode(reader: CborReader): ChainSyncMessage {
-    const start = reader.at;
-    const length = reader.array();
-    const tag = reader.small();
+  decode(reader: CborReader, tag: number, length: number): ChainSyncMessage | undefined {
     if (length === 1 && tag === 0) return { type: 'next' };
     if (length === 1 && tag === 1) return { type: 'await' };
     if (length === 3 && tag === 2) return { type: 'forward', content: reader.value(), tip: readTip(reader) };
@@ -77,7 +74,7 @@ const codec = {
     if (length === 3 && tag === 5) return { type: 'found', point: readPoint(reader), tip: readTip(reader) };
     if (length === 2 && tag === 6) return { type: 'notFound', tip: readTip(reader) };
     if (length === 1 && tag === 7) return { type: 'done' };
-    throw reader.fault('a chain-sync message', start);
+    return undefined;
   },
 };
 

@@ -67,15 +67,12 @@ export const handshake: MiniProtocol<HandshakeMessage> = {
         return record(uint(3), encodeTable(message.table));
     }
   },
-  decode(reader) {
-    const start = reader.at;
-    const length = reader.array();
-    const tag = reader.small();
+  decode(reader, tag, length) {
     if (tag === 0 && length === 2) return { type: 'propose', table: readTable(reader) };
     if (tag === 1 && length === 3) return { type: 'accept', version: reader.small(), data: reader.value() };
     if (tag === 2 && length === 2) return { type: 'refuse', ...readRefusal(reader) };
     if (tag === 3 && length === 2) return { type: 'versions', table: readTable(reader) };
-    throw reader.fault('a handshake message', start);
+    return undefined;
   },
 };
 

@@ -18,12 +18,9 @@ export const keepAlive: MiniProtocol<KeepAliveMessage> = {
     if (message.type === 'done') return record(uint(2));
     return record(uint(message.type === 'ping' ? 0 : 1), uint(message.cookie));
   },
-  decode(reader) {
-    const start = reader.at;
-    const length = reader.array();
-    const tag = reader.small();
+  decode(reader, tag, length) {
     if (length === 2 && tag < 2) return { type: tag === 0 ? 'ping' : 'pong', cookie: reader.small(0xffff) };
     if (length === 1 && tag === 2) return { type: 'done' };
-    throw reader.fault('a keep-alive message', start);
+    return undefined;
   },
 };

@@ -31,14 +31,11 @@ export const localSubmission: MiniProtocol<LocalSubmissionMessage> = {
         return record(uint(3));
     }
   },
-  decode(reader) {
-    const start = reader.at;
-    const length = reader.array();
-    const tag = reader.small();
+  decode(reader, tag, length) {
     if (length === 2 && tag === 0) return { type: 'submit', item: reader.value() };
     if (length === 1 && tag === 1) return { type: 'accepted' };
     if (length === 2 && tag === 2) return { type: 'rejected', reason: reader.value() };
     if (length === 1 && tag === 3) return { type: 'done' };
-    throw reader.fault('a local tx-submission message', start);
+    return undefined;
   },
 };

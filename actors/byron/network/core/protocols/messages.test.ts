@@ -3,8 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { toHex } from '../../../../../wasm/bytes.ts';
-import { CborReader } from '../../../chain/cbor-reader.ts';
-import { type Message, type MiniProtocol, ProtocolStateMachine } from '../mini-protocol.ts';
+import { decodeMessage, type Message, type MiniProtocol, ProtocolStateMachine } from '../mini-protocol.ts';
 import { blockFetch } from './block-fetch.ts';
 import { chainSync, localChainSync } from './chain-sync.ts';
 import { handshake } from './handshake.ts';
@@ -26,24 +25,17 @@ const { messages } = JSON.parse(gunzipSync(readFileSync(VECTORS)).toString()) as
 };
 const bytesOf = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'));
 
-function decode(protocol: MiniProtocol<Message>, bytes: Uint8Array): Message {
-  const reader = new CborReader(bytes);
-  const message = protocol.decode(reader);
-  reader.end();
-  return message;
-}
-
 test('messages from third-party implementations decode and re-encode to the same bytes', () => {
   const types = new Set<string>();
   for (const { number, message: name, cbor } of messages) {
     const protocol = protocols.find((one) => one.number === number);
     assert(protocol, name);
-    const message = decode(protocol, bytesOf(cbor));
+    const message = decodeMessage(protocol, bytesOf(cbor));
     types.add(`${number} ${message.type}`);
     if (name.includes('non-conforming')) continue;
     const written = protocol.encode(message);
     // CBOR has two forms of lists. Both are decoded, and one is encoded.
-    if (name === 'MsgSharePeers one IPv4') assert.deepEqual(decode(protocol, written), message);
+    if (name === 'MsgSharePeers one IPv4') assert.deepEqual(decodeMessage(protocol, written), message);
     else assert.equal(toHex(written), cbor, name);
   }
   assert(types.size >= 45, `${types.size} kinds of messages`);

@@ -31,14 +31,11 @@ export const peerSharing: MiniProtocol<PeerSharingMessage> = {
         return record(uint(2));
     }
   },
-  decode(reader) {
-    const start = reader.at;
-    const length = reader.array();
-    const tag = reader.small();
+  decode(reader, tag, length) {
     if (length === 2 && tag === 0) return { type: 'ask', count: reader.small(255) };
     if (length === 2 && tag === 1) return { type: 'peers', peers: readList(reader, () => readAddress(reader)) };
     if (length === 1 && tag === 2) return { type: 'done' };
-    throw reader.fault('a peer-sharing message', start);
+    return undefined;
   },
 };
 

@@ -47,10 +47,7 @@ export const stateQuery: MiniProtocol<StateQueryMessage> = {
         return record(uint(7));
     }
   },
-  decode(reader) {
-    const start = reader.at;
-    const length = reader.array();
-    const tag = reader.small();
+  decode(reader, tag, length) {
     if (length === 1) {
       const plain = WITHOUT_FIELDS[tag];
       if (plain !== undefined) return plain;
@@ -61,7 +58,7 @@ export const stateQuery: MiniProtocol<StateQueryMessage> = {
       if (tag === 3) return { type: 'query', content: reader.value() };
       if (tag === 4) return { type: 'result', content: reader.value() };
     }
-    throw reader.fault('a local state-query message', start);
+    return undefined;
   },
 };
 

@@ -57,10 +57,7 @@ export const txMonitor: MiniProtocol<TxMonitorMessage> = {
         return record(uint(PLAIN.indexOf(message.type)));
     }
   },
-  decode(reader: CborReader) {
-    const start = reader.at;
-    const length = reader.array();
-    const tag = reader.small();
+  decode(reader, tag, length) {
     if (length === 1) {
       if (tag === 6) return { type: 'transaction', content: undefined };
       const type = PLAIN[tag];
@@ -72,7 +69,7 @@ export const txMonitor: MiniProtocol<TxMonitorMessage> = {
       if (tag === 8) return { type: 'hasIt', has: reader.flag() };
       if (tag === 10) return { type: 'sizesAre', sizes: readSizes(reader) };
     }
-    throw reader.fault('a local tx-monitor message', start);
+    return undefined;
   },
 };
 

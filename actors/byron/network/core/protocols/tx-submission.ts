@@ -61,17 +61,14 @@ export const txSubmission: MiniProtocol<TxSubmissionMessage> = {
         return record(uint(6));
     }
   },
-  decode(reader) {
-    const start = reader.at;
-    const length = reader.array();
-    const tag = reader.small();
+  decode(reader, tag, length) {
     if (length === 4 && tag === 0) return readRequest(reader);
     if (length === 2 && tag === 1) return { type: 'ids', ids: readList(reader, () => readOffered(reader)) };
     if (length === 2 && tag === 2) return { type: 'request', ids: readList(reader, () => reader.value()) };
     if (length === 2 && tag === 3) return { type: 'items', items: readList(reader, () => reader.value()) };
     if (length === 1 && tag === 4) return { type: 'done' };
     if (length === 1 && tag === 6) return { type: 'init' };
-    throw reader.fault('a tx-submission message', start);
+    return undefined;
   },
 };
 

@@ -1,9 +1,15 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { CborReader } from '../../../chain/cbor-reader.ts';
 import { MessageSplitter } from '../../../peering/message-splitter.ts';
 import { protocolViolation } from '../../../peering/peer-errors.ts';
-import { FOREVER, type Message, type MiniProtocol, ProtocolStateMachine, type Role } from '../../core/mini-protocol.ts';
+import {
+  decodeMessage,
+  FOREVER,
+  type Message,
+  type MiniProtocol,
+  ProtocolStateMachine,
+  type Role,
+} from '../../core/mini-protocol.ts';
 
 /** One mini-protocol instance on a connection. It enforces agency and the protocol's limits. */
 export class Channel<M extends Message> {
@@ -55,9 +61,7 @@ export class Channel<M extends Message> {
       if (this.#ended) throw this.#ended;
       const bytes = this.#splitter.next(awaited.maxBytes);
       if (bytes) {
-        const reader = new CborReader(bytes);
-        const message = this.#protocol.decode(reader);
-        reader.end();
+        const message = decodeMessage(this.#protocol, bytes);
         this.#conversation.received(message.type);
         return message;
       }
