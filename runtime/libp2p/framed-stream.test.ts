@@ -50,36 +50,30 @@ function framed(clock = new VirtualClock(0)) {
     broken: (offence) => received.push(offence),
     closed: () => received.push('closed'),
   });
-  return { stream, heard: received, framed, clock };
+  return { stream, received, framed, clock };
 }
-
-const pass = async (clock: VirtualClock, durationMs: number): Promise<void> => {
-  const end = clock.now() + durationMs;
-  for (let due = clock.next(); due !== undefined && due <= end; due = clock.next()) clock.step();
-  clock.moveTo(end);
-};
 
 describe('a framed stream', () => {
   it('times out on a frame that trickles in, and only then', async () => {
-    const { stream, heard: received, clock } = framed();
+    const { stream, received, clock } = framed();
     const frame = encodeFrame(1, new Uint8Array(500));
     for (let at = 0; at < 500; at += 100) {
       stream.receive(frame.subarray(at, at + 100));
-      await pass(clock, 3_000);
+      await clock.advance(3_000);
     }
     stream.receive(frame.subarray(500));
     assert.deepEqual(received, ['frame 1']);
-    await pass(clock, 100_000);
+    await clock.advance(100_000);
     for (let at = 0; at < 30 && stream.status === 'open'; at++) {
       stream.receive(frame.subarray(at, at + 1));
-      await pass(clock, 1_000);
+      await clock.advance(1_000);
     }
     assert.deepEqual(received, ['frame 1', 'closed', 'frame_timeout']);
     assert.equal(stream.status, 'aborted');
   });
 
   it('writes a large frame with backpressure', async () => {
-    const { stream, heard: received, framed: writer } = framed();
+    const { stream, received, framed: writer } = framed();
     writer.write(new Uint8Array(5 * 65_536 + 10));
     assert.equal(stream.sent.length, 3);
     assert.equal(writer.writable, false);
@@ -96,7 +90,7 @@ describe('a framed stream', () => {
   });
 
   it('is reset without throwing when its owner cannot handle a frame', () => {
-    const { stream, heard: received } = framed();
+    const { stream, received } = framed();
     stream.receive(encodeFrame(99, new Uint8Array(1)));
     assert.deepEqual(received, ['frame 99', 'closed', 'frame_malformed']);
     stream.receive(encodeFrame(1, new Uint8Array(1)));

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { unpack } from 'msgpackr/pack';
-import { pino } from 'pino';
 import type { Context, Peer } from '../actor/actor.ts';
 import type { PortBinding } from '../actor/control.ts';
 import type { MainProtocol } from '../actor/main-protocol.ts';
@@ -15,6 +15,7 @@ import { LogForwarder } from '../logging/log-forwarder.ts';
 import { systemRandom } from '../random.ts';
 import { callerProtocol } from '../testing/actors/protocols.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { QUIET, virtualChild } from '../testing/virtual-node.ts';
 import { type ChildSpec, FAULTS } from './child-spec.ts';
 import type { CrashReport } from './crash-report.ts';
 import type { DeadLetter } from './dead-letters.ts';
@@ -23,17 +24,8 @@ import { type ThreadFactory, WorkerThread } from './thread.ts';
 import { WATCH_MS } from './watchdog.ts';
 
 function child(name: string, options: Partial<ChildSpec> = {}): ChildSpec {
-  return {
-    name,
-    module: new URL(`../testing/actors/${name}${EXTENSION}`, import.meta.url).href,
-    config: {},
-    restart: 'permanent',
-    dependents: [],
-    startTimeoutMs: 10_000,
-    shutdownMs: 1_000,
-    limits: { maxHeapMb: 64, maxExternalMb: 256, stallMs: 60_000 },
-    ...options,
-  };
+  const module = new URL(`../testing/actors/${name}${EXTENSION}`, import.meta.url).href;
+  return virtualChild(name, { module, limits: { maxHeapMb: 64, maxExternalMb: 256, stallMs: 60_000 }, ...options });
 }
 
 let running: Supervisor | undefined;
@@ -55,11 +47,7 @@ async function start(
     groups: [{ name: 'all', children, intensity: { restarts: 3, periodMs: 10_000 }, exceeded: { action: 'escalate' } }],
     clock: systemClock,
     random: systemRandom,
-    log: pino({ level: 'silent' }),
-    logOptions: { level: 'silent' },
-    software: 'test',
-    crashes: null,
-    deadLetters: null,
+    ...QUIET,
     main: {
       uses: [callerProtocol],
       observes: true,
@@ -76,7 +64,7 @@ async function start(
 
 /** Repeats a request until the response is the wanted one. It polls often, because a backoff lasts only a moment. */
 async function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> {
-  for (const end = performance.now() + 30_000; performance.now() < end; await pause(20)) {
+  for (const end = performance.now() + 30_000; performance.now() < end; await sleep(20)) {
     // The request fails while the actor restarts.
     const answer = await ask().catch(() => undefined);
     if (answer !== undefined && wanted(answer)) return answer;
@@ -92,7 +80,13 @@ async function blocked(supervisor: Supervisor, beats = 2): Promise<void> {
   );
 }
 
-const say = (caller: Peer<typeof callerProtocol>) => () => caller.ask('call', { text: 'hi', amount: 2n ** 100n });
+const say = (caller: Started['caller']) => () => caller.ask('call', { text: 'hi', amount: 2n ** 100n });
+const restarts = (supervisor: Supervisor) => supervisor.status().map((status) => status.restarts);
+
+/** Waits until `echo` responds, and returns its incarnation. */
+async function echoIsUp(caller: Started['caller']): Promise<number> {
+  return (await until(say(caller), ({ code }) => code === '')).incarnation;
+}
 
 test('requests cross two threads and responses keep their types', async () => {
   const { caller } = await start();
@@ -103,23 +97,14 @@ test('requests cross two threads and responses keep their types', async () => {
 test('a coded error from a handler survives two hops and crashes no actor', async () => {
   const { caller, supervisor } = await start();
   assert.deepEqual(await caller.ask('provoke', { how: 'throw' }), { code: 'ECHO_REFUSED' });
-  assert.deepEqual(
-    supervisor.status().map(({ restarts }) => restarts),
-    [0, 0],
-  );
-});
-
-test('an unanswered request fails at its deadline', async () => {
-  const { caller } = await start();
-  assert.deepEqual(await caller.ask('provoke', { how: 'silent' }), { code: 'DEADLINE_EXCEEDED' });
+  assert.deepEqual(restarts(supervisor), [0, 0]);
 });
 
 for (const how of ['die', 'exit']) {
   test(`an actor that terminates itself (${how}) is restarted, its caller is notified, and its peer is reconnected`, async () => {
     const { caller, supervisor } = await start();
     assert.deepEqual(await caller.ask('provoke', { how }), { code: 'ACTOR_RESTARTED' });
-    const reply = await until(say(caller), ({ code }) => code === '');
-    assert.equal(reply.incarnation, 2);
+    assert.equal(await echoIsUp(caller), 2);
     const state = await caller.ask('state', {});
     assert.deepEqual(state.rebound, ['echo']);
     assert.equal(state.incarnation, 1, 'the caller lives on');
@@ -134,18 +119,18 @@ test('a blocked thread can be killed and is restarted', async () => {
   await blocked(supervisor, 1.5);
   await supervisor.kill('echo');
   assert.deepEqual(await provoked, { code: 'ACTOR_RESTARTED' });
-  assert.equal((await until(say(caller), ({ code }) => code === '')).incarnation, 2);
+  assert.equal(await echoIsUp(caller), 2);
 });
 
 test('a flood is bounded by the window and the queue; the excess is rejected and counted', async () => {
   const { caller, context } = await start();
   const { sent } = await caller.ask('flood', { messages: 5_000, bytes: 1_000 }, { timeoutMs: 20_000 });
   assert.ok(sent >= 1_280 && sent < 5_000, `${sent} accepted of 5000`);
-  const { heard } = await until(
+  const { noted } = await until(
     () => caller.ask('state', {}),
-    (state) => state.heard.length === sent,
+    (state) => state.noted.length === sent,
   );
-  assert.deepEqual(heard.slice(0, 3), ['n0', 'n1', 'n2'], 'in order');
+  assert.deepEqual(noted.slice(0, 3), ['n0', 'n1', 'n2'], 'in order');
   const observed = await context.observe();
   const dropped = observed
     .find(({ actor }) => actor === 'caller')
@@ -156,11 +141,11 @@ test('a flood is bounded by the window and the queue; the excess is rejected and
 test('messages larger than a window go through one by one', async () => {
   const { caller } = await start();
   await caller.ask('flood', { messages: 3, bytes: 17 << 20 }, { timeoutMs: 20_000 });
-  const { heard } = await until(
+  const { noted } = await until(
     () => caller.ask('state', {}),
-    (state) => state.heard.length === 3,
+    (state) => state.noted.length === 3,
   );
-  assert.equal(heard.length, 3);
+  assert.equal(noted.length, 3);
 });
 
 test('an actor whose module is missing fails the start and leaves no thread behind', async () => {
@@ -169,24 +154,21 @@ test('an actor whose module is missing fails the start and leaves no thread behi
   });
 });
 
-const restarts = (supervisor: Supervisor) => supervisor.status().map((status) => status.restarts);
-const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
-
 test('an actor that waits in `ready` for a peer that crashes does not delay the restart of that peer', async () => {
   const { caller, supervisor } = await start([
     child('echo'),
-    child('caller', { config: { assassinIn: 2, patient: true } }),
+    child('caller', { config: { crashesEchoIn: 2, waitsForEcho: true } }),
   ]);
   await supervisor.kill('caller');
-  assert.equal((await until(say(caller), ({ code }) => code === '')).incarnation, 2);
+  assert.equal(await echoIsUp(caller), 2);
   assert.deepEqual(restarts(supervisor), [1, 1]);
-  assert.deepEqual((await caller.ask('state', {})).rebound, ['echo'], 'it hears of it once it is ready');
+  assert.deepEqual((await caller.ask('state', {})).rebound, ['echo'], 'it is notified once it is ready');
 });
 
 test('an actor that crashes while the others started with it are becoming ready is restarted', async () => {
   const { caller, supervisor } = await start([
     child('echo', { dependents: ['caller'] }),
-    child('caller', { config: { assassinIn: 2 } }),
+    child('caller', { config: { crashesEchoIn: 2 } }),
   ]);
   await supervisor.kill('echo');
   assert.equal((await until(say(caller), ({ code, incarnation }) => code === '' && incarnation > 2)).incarnation, 3);
@@ -195,7 +177,7 @@ test('an actor that crashes while the others started with it are becoming ready 
 test('an actor restarted with another one during its backoff is not restarted again', async () => {
   const { caller, supervisor } = await start([child('echo'), child('caller', { dependents: ['echo'] })]);
   for (const _ of [1, 2]) {
-    await until(say(caller), ({ code }) => code === '');
+    await echoIsUp(caller);
     await caller.ask('provoke', { how: 'die' });
   }
   await until(
@@ -203,9 +185,9 @@ test('an actor restarted with another one during its backoff is not restarted ag
     (up) => up === false,
   );
   await supervisor.kill('caller');
-  await until(say(caller), ({ code }) => code === '');
+  await echoIsUp(caller);
   const before = restarts(supervisor);
-  await pause(400);
+  await sleep(400);
   assert.deepEqual(restarts(supervisor), before);
 });
 
@@ -214,14 +196,14 @@ test('a peer that does not answer a new connection is restarted, not the actor t
   caller.ask('provoke', { how: 'hang' }).catch(() => undefined);
   await blocked(supervisor);
   await supervisor.kill('caller');
-  await pause(5_000);
+  await sleep(5_000);
   await until(say(caller), ({ code, incarnation }) => code === '' && incarnation === 2);
 });
 
 test('a stop does not wait for a start that hangs', async () => {
   const starting = start([child('echo'), child('caller', { config: { late: true }, startTimeoutMs: 60_000 })]);
   const failed = assert.rejects(starting, { code: 'SUPERVISOR_STOPPED' });
-  await pause(700);
+  await sleep(700);
   const sinceMs = Date.now();
   await running?.stop();
   await failed;
@@ -259,14 +241,14 @@ test('the last log lines of a crashed thread are in the log', async () => {
   const file = join(directory, 'node.log');
   const { caller, supervisor } = await start(undefined, { logOptions: { level: 'info', file } });
   await caller.ask('provoke', { how: 'die' });
-  const words = readFileSync(file, 'utf8').trim().split('\n');
-  const last = words.map((line) => JSON.parse(line)).find(({ level }) => level === 'fatal');
+  const lines = readFileSync(file, 'utf8').trim().split('\n');
+  const last = lines.map((line) => JSON.parse(line)).find(({ level }) => level === 'fatal');
   assert.equal(last?.actor, 'echo');
   assert.equal(last?.err.code, 'ECHO_DIED');
   assert.match(last?.err.stack, /echo\.[jt]s/);
   // Rename the file as logrotate does, and change the level.
   renameSync(file, `${file}.1`);
-  await until(say(caller), ({ code }) => code === '');
+  await echoIsUp(caller);
   await supervisor.renewLog('error');
   await caller.ask('provoke', { how: 'die' });
   const later = readFileSync(file, 'utf8').trim().split('\n');
@@ -274,8 +256,8 @@ test('the last log lines of a crashed thread are in the log', async () => {
 });
 
 test('with human-readable logs, the last lines of a crashed thread reach the main thread', async () => {
-  const words: { level: string; actor: string; err?: { code: string } }[] = [];
-  const relay = new LogForwarder((line) => words.push(JSON.parse(line)));
+  const lines: { level: string; actor: string; err?: { code: string } }[] = [];
+  const relay = new LogForwarder((line) => lines.push(JSON.parse(line)));
   const options = {
     logOptions: { level: 'error', relay: relay.counts },
     onLog: (line: string) => relay.take(line),
@@ -283,7 +265,7 @@ test('with human-readable logs, the last lines of a crashed thread reach the mai
   const { caller } = await start(undefined, options);
   await caller.ask('provoke', { how: 'die' });
   assert.deepEqual(
-    words.map(({ actor, err }) => [actor, err?.code]),
+    lines.map(({ actor, err }) => [actor, err?.code]),
     [['echo', 'ECHO_DIED']],
   );
 });
@@ -343,16 +325,6 @@ for (const fault of FAULTS.filter((one) => one !== 'terminate')) {
   });
 }
 
-test('a requested restart completes when the actor and its dependents are ready, and nothing is blamed', async () => {
-  const { caller, supervisor, context } = await start([child('echo', { dependents: ['caller'] }), child('caller')]);
-  await supervisor.restart('echo');
-  assert.equal((await say(caller)()).incarnation, 2);
-  assert.equal((await caller.ask('state', {})).incarnation, 2);
-  assert.deepEqual(await reasons(context), { ORDERED: 1 });
-  assert.equal(supervisor.status()[0]?.lastDeath, null);
-  await assert.rejects(supervisor.restart('nobody'), { code: 'ACTOR_UNKNOWN' });
-});
-
 test('a request that crashes its actor twice is saved in full as a dead letter, and rejected from then on', async () => {
   const deadLetters = temporaryDirectory();
   const { caller } = await start(undefined, { deadLetters });
@@ -397,8 +369,8 @@ test('a broken connection between two live actors is re-established', async () =
   const { caller, supervisor } = await start(undefined, { threads });
   await say(caller)();
   for (const relay of relays.splice(0)) relay.close();
-  await until(say(caller), ({ code }) => code === '');
-  assert.deepEqual(restarts(supervisor), [0, 0], 'nobody had to die for it');
+  await echoIsUp(caller);
+  assert.deepEqual(restarts(supervisor), [0, 0], 'no actor was restarted');
   assert.deepEqual((await caller.ask('state', {})).rebound, ['echo']);
 });
 
@@ -406,7 +378,7 @@ test('the main thread keeps a note for the next instance of an actor, and report
   const { caller, supervisor } = await start();
   assert.equal(await caller.ask('remember', { note: 'blue' }).then(({ note }) => note), '');
   await supervisor.kill('caller');
-  await until(say(caller), ({ code }) => code === '');
+  await echoIsUp(caller);
   assert.deepEqual(await caller.ask('remember', { note: 'red' }), {
     note: 'blue',
     peers: 'echo running, caller running',

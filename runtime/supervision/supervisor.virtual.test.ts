@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { CodedError } from '../errors.ts';
-import { type Script, type StepOutcome, VirtualNode, virtualChild, virtualGroup } from '../testing/virtual-node.ts';
+import { type Script, type StepOutcome, virtualChild, virtualGroup, VirtualNode } from '../testing/virtual-node.ts';
 import type { ChildSpec, RestartPolicy } from './child-spec.ts';
 
 /** The supervisor in virtual time: real decisions, simulated threads. */
@@ -10,6 +10,11 @@ import type { ChildSpec, RestartPolicy } from './child-spec.ts';
 const NAMES = ['a', 'b', 'c', 'd'];
 const four = (options: Record<string, Partial<ChildSpec>> = {}): ChildSpec[] =>
   NAMES.map((name) => virtualChild(name, options[name]));
+
+const ALL_RUNNING = NAMES.map(() => 'running');
+const phases = (node: VirtualNode) => NAMES.map((name) => node.phase(name));
+const incarnations = (node: VirtualNode) => NAMES.map((name) => node.incarnation(name));
+const living = (node: VirtualNode) => NAMES.flatMap((name) => node.living(name));
 
 async function started(node: VirtualNode): Promise<VirtualNode> {
   await node.settled(node.supervisor.start());
@@ -25,7 +30,9 @@ const scripts =
 test('actors start and become ready in order, and stop in reverse order', async () => {
   const node = new VirtualNode([virtualGroup(four())]);
   // The first actor starts first even if it is the slowest to load.
-  node.script = scripts({ 'a 1': { load: { ends: 'well', afterMs: 500 }, start: { ends: 'well', afterMs: 100 } } });
+  node.script = scripts({
+    'a 1': { load: { ends: 'success', afterMs: 500 }, start: { ends: 'success', afterMs: 100 } },
+  });
   await started(node);
   assert.deepEqual(node.order('start'), NAMES);
   assert.deepEqual(node.order('ready'), NAMES);
@@ -40,13 +47,13 @@ test('an actor that crashes once ready, before the others are, fails the start o
       virtualGroup([virtualChild('a')], { name: 'first', exceeded }),
       virtualGroup([virtualChild('b')], { name: 'second' }),
     ]);
-    node.script = scripts({ 'b 1': { ready: { ends: 'well', afterMs: 500 } } });
+    node.script = scripts({ 'b 1': { ready: { ends: 'success', afterMs: 500 } } });
     const start = node.supervisor.start().then(
-      () => 'well',
+      () => 'success',
       (error: CodedError) => error.code,
     );
-    node.clock.after(250, () => node.thread('a')!.fall('TEST'));
-    assert.equal(await node.settled(start), action === 'cool-down' ? 'well' : 'TEST');
+    node.clock.after(250, () => node.thread('a')!.crash('TEST'));
+    assert.equal(await node.settled(start), action === 'cool-down' ? 'success' : 'TEST');
     if (action === 'escalate') continue;
     await node.advance(1_000);
     assert.deepEqual([node.phase('a'), node.incarnation('a'), node.incarnation('b')], ['running', 2, 1]);
@@ -66,10 +73,10 @@ test('an on-demand actor has no thread until it is activated, is supervised whil
   node.supervisor.setActive('b', true);
   node.supervisor.setActive('b', true);
   assert.deepEqual(await listed(), ['a running 2', 'b running 1']);
-  node.thread('b')!.fall('TEST');
+  node.thread('b')!.crash('TEST');
   assert.deepEqual(await listed(), ['a running 2', 'b running 2']);
   // It is deactivated while its restart is pending.
-  node.thread('b')!.fall('TEST');
+  node.thread('b')!.crash('TEST');
   node.supervisor.setActive('b', false);
   assert.deepEqual(await listed(), ['a running 2']);
   assert.equal(node.thread('b'), undefined);
@@ -92,7 +99,7 @@ for (const [restart, how, again] of policies) {
   test(`${restart}: after ${how} it is ${again ? '' : 'not '}restarted`, async () => {
     const node = await started(new VirtualNode([virtualGroup([virtualChild('a', { restart }), virtualChild('b')])]));
     if (how === 'kill') await node.supervisor.kill('a');
-    else node.thread('a')!.fall('TEST', how === 'orderly');
+    else node.thread('a')!.crash('TEST', how === 'orderly');
     await node.advance(10_000);
     assert.equal(node.phase('a'), again ? 'running' : 'ended');
     assert.equal(node.incarnation('a'), again ? 2 : 1);
@@ -105,7 +112,7 @@ test('crashes are counted by elapsed time, regardless of changes to the system c
   const node = await started(new VirtualNode([group]));
   const { restarts, periodMs } = group.intensity;
   for (let death = 0; death < 2 * restarts + 2; death++) {
-    node.thread('a')!.fall('TEST');
+    node.thread('a')!.crash('TEST');
     node.clock.adjust(-2 * periodMs);
     await node.advance(periodMs + 1);
   }
@@ -117,8 +124,7 @@ test('crashes are counted by elapsed time, regardless of changes to the system c
 test('an actor that has ended is not restarted with others, only on request', async () => {
   const children = [virtualChild('a'), virtualChild('b', { restart: 'temporary' })];
   const node = await started(new VirtualNode([virtualGroup([{ ...children[0]!, dependents: ['b'] }, children[1]!])]));
-  node.thread('b')!.fall('TEST');
-  await node.advance(1_000);
+  await node.crash('b', 1_000);
   await node.supervisor.kill('a');
   await node.advance(1_000);
   assert.equal(node.phase('b'), 'ended');
@@ -131,8 +137,7 @@ test('direct and transitive dependents are restarted in order; the others keep r
     new VirtualNode([virtualGroup(four({ a: { dependents: ['c'] }, c: { dependents: ['d'] } }))]),
   );
   const since = node.events.length;
-  node.thread('a')!.fall('TEST');
-  await node.advance(1_000);
+  await node.crash('a', 1_000);
   assert.deepEqual(node.order('stop', since), ['d', 'c'], 'in reverse');
   assert.deepEqual(node.order('start', since), ['a', 'c', 'd']);
   assert.equal(node.incarnation('b'), 1);
@@ -144,15 +149,14 @@ test('the first crash restarts immediately, later ones with exponential backoff 
   const waits: number[] = [];
   for (let death = 1; death <= 9; death++) {
     const diedMs = node.clock.now();
-    node.thread('a')!.fall('TEST');
-    await node.advance(20_000);
+    await node.crash('a', 20_000);
     waits.push(node.events.findLast(({ what }) => what === 'spawn')!.atMs - diedMs);
   }
   const full = [0, 100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000];
   waits.forEach((waitMs, index) => {
     assert.ok(waitMs <= full[index]! && waitMs >= full[index]! / 2, `death ${index + 1} waited ${waitMs} ms`);
   });
-  assert.ok(new Set(waits.slice(-2)).size === 2 || waits.at(-1)! < 5_000, 'chance had its part');
+  assert.ok(new Set(waits.slice(-2)).size === 2 || waits.at(-1)! < 5_000, 'the delays are jittered');
 });
 
 test('crashes up to the limit are tolerated; one more stops the node with the reason', async () => {
@@ -160,7 +164,7 @@ test('crashes up to the limit are tolerated; one more stops the node with the re
   for (let death = 1; death <= 4; death++) {
     assert.equal(node.failure, null);
     assert.equal(node.phase('a'), 'running');
-    node.thread('a')!.fall(`TEST_${death}`);
+    node.thread('a')!.crash(`TEST_${death}`);
     await node.advance(1_000);
   }
   assert.equal(node.failure?.code, 'INTENSITY_EXCEEDED');
@@ -169,10 +173,7 @@ test('crashes up to the limit are tolerated; one more stops the node with the re
 
 test('crashes further apart than the period are not summed, nor are requested kills', async () => {
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a')])]));
-  for (let death = 1; death <= 12; death++) {
-    node.thread('a')!.fall('TEST');
-    await node.advance(21_000);
-  }
+  await node.crash('a', 21_000, 12);
   for (let kill = 1; kill <= 12; kill++) {
     await node.supervisor.kill('a');
     await node.advance(100);
@@ -182,28 +183,22 @@ test('crashes further apart than the period are not summed, nor are requested ki
 });
 
 test('a group restarts after its cooldown; the others are unaffected', async () => {
-  const rest = virtualGroup([virtualChild('c'), virtualChild('d')], {
+  const side = virtualGroup([virtualChild('c'), virtualChild('d')], {
     name: 'side',
     exceeded: { action: 'cool-down', cooldownMs: 30_000 },
   });
-  const node = await started(new VirtualNode([virtualGroup([virtualChild('a', { dependents: ['d'] })]), rest]));
-  for (let death = 1; death <= 4; death++) {
-    node.thread('c')!.fall('TEST');
-    await node.advance(1_000);
-  }
+  const node = await started(new VirtualNode([virtualGroup([virtualChild('a', { dependents: ['d'] })]), side]));
+  await node.crash('c', 1_000, 4);
   assert.deepEqual([node.phase('c'), node.phase('d')], ['resting', 'resting']);
   await node.supervisor.kill('a');
   await node.advance(10_000);
   assert.equal(node.phase('a'), 'running');
-  assert.equal(node.phase('d'), 'resting', 'its rest is not cut short by what it depends on');
+  assert.equal(node.phase('d'), 'resting', 'a restart of its dependency does not end its cooldown');
   await node.advance(30_000);
   assert.deepEqual([node.phase('c'), node.phase('d')], ['running', 'running']);
   assert.equal(node.failure, null);
-  for (let death = 1; death <= 3; death++) {
-    node.thread('c')!.fall('TEST');
-    await node.advance(1_000);
-  }
-  assert.equal(node.phase('c'), 'running', 'the account was cleared');
+  await node.crash('c', 1_000, 3);
+  assert.equal(node.phase('c'), 'running', 'the crash count was reset');
 });
 
 test('a group that cannot be started does not keep another one down', async () => {
@@ -239,24 +234,17 @@ for (const ends of ['error', 'death', 'never'] as const) {
       node.script = scripts({ 'c 1': { [step]: { ends } } });
       const code = { error: 'TEST_ERROR', death: 'TEST_DEATH', never: 'CONTROL_TIMEOUT' }[ends];
       await assert.rejects(node.settled(node.supervisor.start()), { code });
-      assert.deepEqual(
-        NAMES.flatMap((name) => node.living(name)),
-        [],
-      );
+      assert.deepEqual(living(node), []);
       await node.advance(60_000);
-      assert.equal(Math.max(...NAMES.map((name) => node.incarnation(name))), 1);
+      assert.equal(Math.max(...incarnations(node)), 1);
     });
 
     test(`a replacement whose ${step} ends with ${ends} is replaced in turn, with its dependents`, async () => {
       const node = new VirtualNode([virtualGroup(four({ b: { dependents: ['c'] } }))]);
       node.script = scripts({ 'b 2': { [step]: { ends, afterMs: 200 } } });
       await started(node);
-      node.thread('b')!.fall('TEST');
-      await node.advance(30_000);
-      assert.deepEqual(
-        NAMES.map((name) => node.phase(name)),
-        ['running', 'running', 'running', 'running'],
-      );
+      await node.crash('b', 30_000);
+      assert.deepEqual(phases(node), ALL_RUNNING);
       assert.equal(node.incarnation('b'), 3);
       assert.ok(node.incarnation('c') >= 2);
       assert.deepEqual([node.incarnation('a'), node.incarnation('d')], [1, 1]);
@@ -268,40 +256,28 @@ test('an actor that crashes while it or others are stopping is not restarted', a
   const node = new VirtualNode([virtualGroup(four())]);
   node.script = scripts({
     'd 1': { stop: { ends: 'death', afterMs: 300 } },
-    'c 1': { stop: { ends: 'well', afterMs: 500 } },
+    'c 1': { stop: { ends: 'success', afterMs: 500 } },
   });
   await started(node);
   const stopping = node.supervisor.stop();
   await node.advance(400);
-  node.thread('a')!.fall('TEST');
+  node.thread('a')!.crash('TEST');
   await node.settled(stopping);
   await node.advance(60_000);
-  assert.deepEqual(
-    NAMES.flatMap((name) => node.living(name)),
-    [],
-  );
-  assert.equal(Math.max(...NAMES.map((name) => node.incarnation(name))), 1);
+  assert.deepEqual(living(node), []);
+  assert.equal(Math.max(...incarnations(node)), 1);
   assert.equal(node.failure, null);
 });
 
 test('an actor that crashes while its dependents are restarting is restarted with them', async () => {
   const node = new VirtualNode([virtualGroup(four({ a: { dependents: ['b', 'c'] } }))]);
-  node.script = scripts({ 'b 2': { start: { ends: 'well', afterMs: 1_000 } } });
+  node.script = scripts({ 'b 2': { start: { ends: 'success', afterMs: 1_000 } } });
   await started(node);
-  node.thread('a')!.fall('TEST');
-  await node.advance(500);
+  await node.crash('a', 500);
   assert.equal(node.phase('b'), 'starting');
-  node.thread('a')!.fall('TEST');
-  await node.advance(30_000);
-  assert.deepEqual(
-    NAMES.map((name) => [node.phase(name), node.incarnation(name)]),
-    [
-      ['running', 3],
-      ['running', 3],
-      ['running', 3],
-      ['running', 1],
-    ],
-  );
+  await node.crash('a', 30_000);
+  assert.deepEqual(phases(node), ALL_RUNNING);
+  assert.deepEqual(incarnations(node), [3, 3, 3, 1]);
 });
 
 test('a stalled event loop is detected', async () => {
@@ -319,23 +295,17 @@ test('an actor that crashes while it is being connected does not leave the other
   const node = new VirtualNode([virtualGroup(four({ a: { dependents: ['b'] } }))], { b: ['d'] });
   node.script = scripts({ 'b 2': { bind: { ends: 'death', afterMs: 300 } }, 'a 2': { endsMs: 400 } });
   await started(node);
-  node.thread('a')!.fall('TEST');
-  await node.advance(20_000);
-  assert.deepEqual(
-    NAMES.map((name) => node.phase(name)),
-    ['running', 'running', 'running', 'running'],
-  );
+  await node.crash('a', 20_000);
+  assert.deepEqual(phases(node), ALL_RUNNING);
   assert.deepEqual(node.doubles, []);
 });
 
 test('a stuck actor is not restarted before it has terminated, even if another one fails to start meanwhile', async () => {
   const node = await started(new VirtualNode([virtualGroup(four())], { b: ['a'], c: ['b'] }));
   node.script = scripts({ 'a 2': { endsMs: 2_000 }, 'b 2': { bind: { ends: 'never' } } });
-  node.thread('a')!.fall('TEST');
-  await node.advance(0);
+  await node.crash('a', 0);
   node.thread('a')!.hang();
-  node.thread('b')!.fall('TEST');
-  await node.advance(60_000);
+  await node.crash('b', 60_000);
   assert.deepEqual(node.doubles, []);
   assert.deepEqual([node.phase('a'), node.phase('b')], ['running', 'running']);
 });
@@ -343,19 +313,13 @@ test('a stuck actor is not restarted before it has terminated, even if another o
 test('a cooldown that was ended on request does not cut the next one short', async () => {
   const group = virtualGroup([virtualChild('a')], { exceeded: { action: 'cool-down', cooldownMs: 30_000 } });
   const node = await started(new VirtualNode([group]));
-  const exhaust = async (): Promise<void> => {
-    for (let death = 1; death <= 4; death++) {
-      node.thread('a')!.fall('TEST');
-      await node.advance(500);
-    }
-  };
-  await exhaust();
+  await node.crash('a', 500, 4);
   await node.settled(node.supervisor.restart('a'));
   await node.advance(10_000);
-  await exhaust();
+  await node.crash('a', 500, 4);
   assert.equal(node.phase('a'), 'resting');
   await node.advance(20_000);
-  assert.equal(node.phase('a'), 'resting', 'the first rest would be over by now');
+  assert.equal(node.phase('a'), 'resting', 'the first cooldown would be over by now');
   await node.advance(15_000);
   assert.equal(node.phase('a'), 'running');
 });
@@ -369,34 +333,36 @@ test('a restart request reports an actor that does not come back', async () => {
 test('downtime is measured from the crash, however many restarts fail in between', async () => {
   const node = await started(new VirtualNode([virtualGroup([virtualChild('a')])]));
   node.script = scripts({ 'a 2': { ready: { ends: 'error', afterMs: 2_000 } } });
-  node.thread('a')!.fall('TEST');
-  await node.advance(10_000);
+  await node.crash('a', 10_000);
   const { recovery_ms } = node.supervisor.status()[0]!;
   assert.ok(recovery_ms! >= 2_000 && recovery_ms! <= 2_200, `${recovery_ms} ms`);
 });
 
-test('a requested restart includes the dependents and resolves when all are ready', async () => {
+test('a requested restart includes the dependents and resolves when all are ready, and nothing is blamed', async () => {
   const node = new VirtualNode([virtualGroup(four({ b: { dependents: ['d'] } }))]);
-  node.script = scripts({ 'b 2': { ready: { ends: 'well', afterMs: 700 } } });
+  node.script = scripts({ 'b 2': { ready: { ends: 'success', afterMs: 700 } } });
   await started(node);
   const fromMs = node.clock.now();
   await node.settled(node.supervisor.restart('b'));
   assert.ok(node.clock.now() - fromMs >= 700);
   assert.deepEqual([node.phase('b'), node.phase('d')], ['running', 'running']);
   assert.deepEqual([node.incarnation('b'), node.incarnation('d')], [2, 2]);
+  assert.equal(node.supervisor.status()[1]?.lastDeath, null);
+  assert.match(await node.metrics.metrics(), /^potoroo_actor_restarts_total\{actor="b",reason="ORDERED"\} 1$/m);
+  await assert.rejects(node.supervisor.restart('nobody'), { code: 'ACTOR_UNKNOWN' });
 });
 
 type Act =
-  | { readonly act: 'fall' | 'leave' | 'hang' | 'kill' | 'restart'; readonly name: string }
+  | { readonly act: 'crash' | 'leave' | 'hang' | 'kill' | 'restart'; readonly name: string }
   | { readonly act: 'wait'; readonly durationMs: number };
 
 const name = fc.constantFrom(...NAMES);
 const act: fc.Arbitrary<Act> = fc.oneof(
-  fc.record({ act: fc.constantFrom('fall', 'leave', 'hang', 'kill', 'restart') as fc.Arbitrary<'fall'>, name }),
+  fc.record({ act: fc.constantFrom('crash', 'leave', 'hang', 'kill', 'restart') as fc.Arbitrary<'crash'>, name }),
   fc.record({ act: fc.constant('wait' as const), durationMs: fc.nat(3_000) }),
 );
 const outcome: fc.Arbitrary<StepOutcome> = fc.record({
-  ends: fc.constantFrom('well', 'well', 'well', 'well', 'error', 'death', 'never'),
+  ends: fc.constantFrom('success', 'success', 'success', 'success', 'error', 'death', 'never'),
   afterMs: fc.nat(800),
 });
 const script: fc.Arbitrary<Script> = fc.record({
@@ -426,12 +392,12 @@ test('in any scenario: one instance at a time, dependents are never older, and a
       fc.array(script, { maxLength: 12 }),
       dependents,
       fc.bigInt(),
-      async (acts, misfortunes, hangOn, seed) => {
-        const children = NAMES.map((one) => virtualChild(one, { dependents: hangOn[one]! }));
+      async (acts, faults, dependentsOf, seed) => {
+        const children = NAMES.map((one) => virtualChild(one, { dependents: dependentsOf[one]! }));
         const intensity = { restarts: 1_000, periodMs: 60_000 };
         const node = new VirtualNode([virtualGroup(children, { intensity })], USES, seed & 0xffffn);
         await started(node);
-        const pending = [...misfortunes];
+        const pending = [...faults];
         node.script = () => pending.pop() ?? {};
         for (const one of acts) await perform(node, one);
         await node.advance(120_000);
@@ -449,10 +415,7 @@ test('in any scenario: one instance at a time, dependents are never older, and a
           }
         }
         await node.settled(node.supervisor.stop());
-        assert.deepEqual(
-          NAMES.flatMap((one) => node.living(one)),
-          [],
-        );
+        assert.deepEqual(living(node), []);
       },
     ),
     { numRuns: 150 },
@@ -462,8 +425,8 @@ test('in any scenario: one instance at a time, dependents are never older, and a
 async function perform(node: VirtualNode, one: Act): Promise<void> {
   if (one.act === 'wait') return node.advance(one.durationMs);
   const thread = node.thread(one.name);
-  if (one.act === 'fall') thread?.fall('TEST');
-  else if (one.act === 'leave') thread?.fall('TEST', true);
+  if (one.act === 'crash') thread?.crash('TEST');
+  else if (one.act === 'leave') thread?.crash('TEST', true);
   else if (one.act === 'hang') thread?.hang();
   // Later steps may overlap with these. Killing an actor that is down fails.
   else if (one.act === 'kill') node.supervisor.kill(one.name).catch(() => undefined);

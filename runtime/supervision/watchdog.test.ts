@@ -29,59 +29,39 @@ function watch(
   return null;
 }
 
+const steady = (nowMs: number): number => nowMs;
+/** The heartbeats pause at 1 s, and resume at this time. */
+const pausedUntil = (endMs: number) => (nowMs: number) => (nowMs < endMs ? Math.min(nowMs, 1_000) : nowMs);
+
 test('a thread that sends heartbeats is left alone, even if they are late', () => {
-  assert.equal(
-    watch((nowMs) => nowMs),
-    null,
-  );
-  assert.equal(
-    watch((nowMs) => Math.floor(nowMs / 4_500)),
-    null,
-  );
+  const late = (nowMs: number): number => Math.floor(nowMs / 4_500);
+  assert.equal(watch(steady), null);
+  assert.equal(watch(late), null);
 });
 
 test('a thread that stops sending heartbeats is stalled after its timeout', () => {
-  assert.deepEqual(
-    watch((nowMs) => Math.min(nowMs, 2_000)),
-    ['ACTOR_STALLED', 7_000],
-  );
-  assert.deepEqual(
-    watch(() => 0),
-    ['ACTOR_STALLED', 5_000],
-    'also if it never beat',
-  );
+  const stopsAt = (lastMs: number) => (nowMs: number) => Math.min(nowMs, lastMs);
+  assert.deepEqual(watch(stopsAt(2_000)), ['ACTOR_STALLED', 7_000]);
+  assert.deepEqual(watch(stopsAt(0)), ['ACTOR_STALLED', 5_000], 'also if it never beat');
 });
 
 test('no thread is blamed when the process was suspended for a minute', () => {
   // Both sleep from 1 s to 61 s. The next heartbeat comes half a second after the watchdog's check.
   const checks = [0, 250, 500, 750, 1_000, 61_000, 61_250, 61_500, 61_750];
-  assert.equal(
-    watch((nowMs) => (nowMs < 61_500 ? Math.min(nowMs, 1_000) : nowMs), { checks }),
-    null,
-  );
+  assert.equal(watch(pausedUntil(61_500), { checks }), null);
 });
 
 test('no thread is blamed when the process was suspended for less than a minute', () => {
   // Suspended from 1 s to 5.9 s. The watchdog resumes before the thread.
-  const checks = [0, 500, 1_000, 5_900, 6_400];
-  assert.equal(
-    watch((nowMs) => (nowMs < 6_400 ? Math.min(nowMs, 1_000) : nowMs), { checks }),
-    null,
-  );
+  assert.equal(watch(pausedUntil(6_400), { checks: [0, 500, 1_000, 5_900, 6_400] }), null);
 });
 
 test('buffers above the limit are detected at the second check', () => {
-  assert.equal(
-    watch((nowMs) => nowMs, { externalMb: 100 }),
-    null,
-  );
-  assert.deepEqual(
-    watch((nowMs) => nowMs, { externalMb: 101 }),
-    ['ACTOR_OUT_OF_MEMORY', WATCH_MS],
-  );
+  assert.equal(watch(steady, { externalMb: 100 }), null);
+  assert.deepEqual(watch(steady, { externalMb: 101 }), ['ACTOR_OUT_OF_MEMORY', WATCH_MS]);
 });
 
 test('memory that an actor has reserved comes on top of its limit', () => {
-  const verdictAt = (externalMb: number) => watch((nowMs) => nowMs, { externalMb, reservedMb: 400 })?.[0];
-  assert.deepEqual([verdictAt(500), verdictAt(501)], [undefined, 'ACTOR_OUT_OF_MEMORY']);
+  assert.equal(watch(steady, { externalMb: 500, reservedMb: 400 }), null);
+  assert.equal(watch(steady, { externalMb: 501, reservedMb: 400 })?.[0], 'ACTOR_OUT_OF_MEMORY');
 });

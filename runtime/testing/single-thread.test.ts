@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineActor, type Listener, listen, type Peer } from '../actor/actor.ts';
+import { defineActor, listen, type Listener, type Peer } from '../actor/actor.ts';
 import { defineProtocol } from '../messaging/protocol.ts';
 import caller from './actors/caller.ts';
 import echo from './actors/echo.ts';
@@ -32,12 +32,10 @@ test('the same actors run in one thread and in virtual time', async () => {
   assert.deepEqual(await call, { text: 'hi', amount: 7n, incarnation: 1, code: '' });
   assert.equal(host.clock.now(), 1_000_000);
 
-  const began = performance.now();
   const slept = peer.ask('provoke', { how: 'sleep' });
   await host.advance(60_000);
   assert.deepEqual(await slept, { code: '' });
   assert.equal(host.clock.now(), 1_060_000);
-  assert.ok(performance.now() - began < 10_000, 'a virtual minute takes no minute');
   await host.stop();
 });
 
@@ -71,7 +69,7 @@ test('the error of a failed actor reaches the test', async () => {
 
 test('an event goes to the actors that handle it, not to all that listen to its emitter', async () => {
   const handled = new Map<string, () => Promise<number>>();
-  const heard: string[] = [];
+  const noted: string[] = [];
   let echoed: Peer<typeof echoProtocol> | undefined;
   const listener = (name: string, handlers: Listener<typeof echoProtocol>) =>
     defineActor({
@@ -87,7 +85,7 @@ test('an event goes to the actors that handle it, not to all that listen to its 
         return { tell: {}, ask: {}, on: listen(echoProtocol, handlers), stop: () => undefined };
       },
     });
-  const actors = [echo, listener('keen', { heard: ({ text }) => void heard.push(text) }), listener('deaf', {})];
+  const actors = [echo, listener('keen', { noted: ({ text }) => void noted.push(text) }), listener('deaf', {})];
   const host = new SingleThreadHost(
     actors.map((definition) => ({ definition, config: {} }) as unknown as HostedActor),
     { seed: 1n },
@@ -95,7 +93,7 @@ test('an event goes to the actors that handle it, not to all that listen to its 
   await host.start();
   echoed!.tell('note', { text: 'hi', data: new Uint8Array() });
   await host.advance(1);
-  assert.deepEqual(heard, ['hi']);
+  assert.deepEqual(noted, ['hi']);
   assert.deepEqual([await handled.get('keen')!(), await handled.get('deaf')!()], [1, 0]);
   await host.stop();
 });

@@ -73,13 +73,7 @@ export class SingleThreadHost {
 
   /** Advances virtual time by `durationMs`. @throws the error of an actor that failed */
   async advance(durationMs: number): Promise<void> {
-    const end = this.clock.now() + durationMs;
-    await this.#drain();
-    for (let due = this.clock.next(); due !== undefined && due <= end; due = this.clock.next()) {
-      this.clock.step();
-      await this.#drain();
-    }
-    this.clock.moveTo(end);
+    await this.clock.advance(durationMs, () => this.#drain());
     this.#rethrow();
   }
 

@@ -56,6 +56,17 @@ export class VirtualClock implements Clock {
     return true;
   }
 
+  /** Advances time and runs the timers that become due. @param settle awaited before the first and after each one */
+  async advance(durationMs: number, settle?: () => Promise<void>): Promise<void> {
+    const endMs = this.#nowMs + durationMs;
+    await settle?.();
+    for (let dueMs = this.next(); dueMs !== undefined && dueMs <= endMs; dueMs = this.next()) {
+      this.step();
+      await settle?.();
+    }
+    this.moveTo(endMs);
+  }
+
   /** Moves time without running timers; only forward and not past the next one. */
   moveTo(timeMs: number): void {
     const limit = this.next() ?? Number.POSITIVE_INFINITY;

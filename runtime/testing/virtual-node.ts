@@ -1,4 +1,5 @@
 import { pino } from 'pino';
+import type { Registry } from 'prom-client';
 import type { DeclaredActor, PortBinding } from '../actor/control.ts';
 import { createRecorderMemory, FlightRecorder } from '../actor/flight-recorder.ts';
 import { CodedError } from '../errors.ts';
@@ -27,11 +28,11 @@ export interface Script {
 
 /** The outcome of a step, after a delay: success, an error, the death of the thread, or a hang. */
 export interface StepOutcome {
-  readonly ends: 'well' | 'error' | 'death' | 'never';
+  readonly ends: 'success' | 'error' | 'death' | 'never';
   readonly afterMs?: number;
 }
 
-const SUCCESS: StepOutcome = { ends: 'well' };
+const SUCCESS: StepOutcome = { ends: 'success' };
 
 /** A lifecycle event, such as `start p2p` or `end consensus`. */
 export interface LifecycleEvent {
@@ -93,7 +94,7 @@ class VirtualThread implements ActorThread {
   }
 
   async inject(): Promise<void> {
-    this.fall('FAULT_INJECTED');
+    this.crash('FAULT_INJECTED');
   }
 
   async renewLog(): Promise<void> {}
@@ -114,8 +115,8 @@ class VirtualThread implements ActorThread {
   }
 
   /** Ends the thread with an error, or normally. */
-  fall(code: string, orderly = false): void {
-    this.#end(new CodedError(code, 'as the test wants it'), orderly);
+  crash(code: string, orderly = false): void {
+    this.#end(new CodedError(code, 'injected by the test'), orderly);
   }
 
   /** Blocks its event loop. */
@@ -139,7 +140,7 @@ class VirtualThread implements ActorThread {
         clock.after(outcome.afterMs ?? 0, () => {
           if (!this.#isAlive) return;
           this.#note(what);
-          if (outcome.ends === 'death') this.fall('TEST_DEATH');
+          if (outcome.ends === 'death') this.crash('TEST_DEATH');
           else if (outcome.ends === 'error') reject(new CodedError('TEST_ERROR', `${name} cannot ${what}`));
           else resolve();
         });
@@ -166,6 +167,15 @@ class VirtualThread implements ActorThread {
   }
 }
 
+/** The options of a supervisor that logs and stores nothing. */
+export const QUIET = {
+  log: pino({ level: 'silent' }),
+  logOptions: { level: 'silent' },
+  software: 'test',
+  crashes: null,
+  deadLetters: null,
+} as const;
+
 /** A supervisor with simulated actors and virtual time. */
 export class VirtualNode {
   readonly clock = new VirtualClock(1_000_000);
@@ -177,6 +187,8 @@ export class VirtualNode {
   failure: CodedError | null = null;
   /** The behaviour of each incarnation. Tests set it. */
   script: (name: string, incarnation: number) => Script = () => ({});
+  /** The metrics of the main thread, once the supervisor has started. */
+  metrics!: Registry;
   readonly #threads = new Map<string, VirtualThread[]>();
   readonly #uses: Readonly<Record<string, readonly string[]>>;
 
@@ -188,11 +200,14 @@ export class VirtualNode {
       groups,
       clock: this.clock,
       random: seededRandom(seed),
-      log: pino({ level: 'silent' }),
-      logOptions: { level: 'silent' },
-      software: 'test',
-      crashes: null,
-      deadLetters: null,
+      ...QUIET,
+      main: {
+        uses: [],
+        observes: false,
+        started: ({ metrics }) => {
+          this.metrics = metrics;
+        },
+      },
       threads,
     });
     void this.supervisor.failed.then((reason) => {
@@ -235,14 +250,16 @@ export class VirtualNode {
   }
 
   /** Advances virtual time and runs everything that becomes due. */
-  async advance(durationMs: number): Promise<void> {
-    const endMs = this.clock.monotonicMs() + durationMs;
-    await settle();
-    for (let due = this.clock.next(); due !== undefined && due <= endMs; due = this.clock.next()) {
-      this.clock.step();
-      await settle();
+  advance(durationMs: number): Promise<void> {
+    return this.clock.advance(durationMs, settle);
+  }
+
+  /** Crashes an actor, and then advances virtual time. */
+  async crash(name: string, thenMs: number, times = 1): Promise<void> {
+    for (let crash = 0; crash < times; crash++) {
+      this.thread(name)!.crash('TEST');
+      await this.advance(thenMs);
     }
-    this.clock.moveTo(endMs);
   }
 
   /**

@@ -4,9 +4,9 @@ import { toErrorRecord } from '../../errors.ts';
 import { callerProtocol, echoProtocol } from './protocols.ts';
 
 interface CallerConfig {
-  /** The incarnation that crashes `echo` while becoming ready itself. With `patient`, it then waits for `echo`. */
-  readonly assassinIn?: number;
-  readonly patient?: boolean;
+  /** The incarnation that crashes `echo` while becoming ready itself. */
+  readonly crashesEchoIn?: number;
+  readonly waitsForEcho?: boolean;
   /** Never becomes ready. */
   readonly late?: boolean;
 }
@@ -19,7 +19,7 @@ export default defineActor<typeof callerProtocol, CallerConfig>({
   start(context) {
     const echo = context.peer(echoProtocol);
     const main = context.peer(mainProtocol);
-    const heard: string[] = [];
+    const noted: string[] = [];
     const rebound: string[] = [];
     return {
       tell: {},
@@ -56,20 +56,20 @@ export default defineActor<typeof callerProtocol, CallerConfig>({
             peers: actors.map(({ name, phase }) => `${name} ${phase}`).join(', '),
           };
         },
-        state: () => ({ incarnation: context.incarnation, heard, rebound }),
+        state: () => ({ incarnation: context.incarnation, noted, rebound }),
       },
       parallel: { control: 16 },
       on: listen(echoProtocol, {
-        heard({ text }) {
-          if (heard.length < 10_000) heard.push(text);
+        noted({ text }) {
+          if (noted.length < 10_000) noted.push(text);
         },
       }),
       async ready() {
-        const { assassinIn, patient, late } = context.config;
+        const { crashesEchoIn, waitsForEcho, late } = context.config;
         if (late) await new Promise(() => undefined);
-        if (context.incarnation !== assassinIn) return;
+        if (context.incarnation !== crashesEchoIn) return;
         await echo.ask('misbehave', { how: 'die' }).catch(() => undefined);
-        for (let isBack = !patient; !isBack; ) {
+        for (let isBack = !waitsForEcho; !isBack; ) {
           isBack = await echo.ask('say', { text: '', amount: 0n }).then(
             () => true,
             () => false,

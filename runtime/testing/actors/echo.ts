@@ -18,26 +18,18 @@ export default defineActor<typeof echoProtocol, object>({
   uses: [],
   listens: [],
   start(context) {
-    const texts: string[] = [];
     const hoarded: Uint8Array[] = [];
-    let bytes = 0;
     return {
       tell: {
-        note({ text, data }) {
-          if (texts.length < 10_000) texts.push(text);
-          bytes += data.byteLength;
-          context.emit('heard', { text });
-        },
+        note: ({ text }) => context.emit('noted', { text }),
       },
       ask: {
         say: ({ text, amount }) => ({ text, amount, incarnation: context.incarnation }),
-        notes: () => ({ texts, bytes }),
         misbehave({ how }) {
           if (how === 'throw') throw new CodedError('ECHO_REFUSED', 'as asked', { how });
           // A request that causes two crashes is quarantined. A suffix makes it count as a different request.
           if (how.startsWith('die')) context.fail(new CodedError('ECHO_DIED', 'as asked'));
           if (how === 'exit') process.exit(7);
-          if (how === 'leave') process.exit(0);
           if (how === 'trap') trap();
           if (how === 'heap') for (const hoard: object[] = []; ; ) hoard.push({ bytes: new Array(100).fill(how) });
           if (how === 'buffers') for (let i = 0; i < 8; i++) hoarded.push(new Uint8Array(64 << 20));

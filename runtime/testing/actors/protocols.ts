@@ -11,14 +11,13 @@ export const echoProtocol = defineProtocol('echo', {
       ['text', 'amount', 'incarnation'],
     ),
     /**
-     * `throw` fails the request, and `die…` throws outside of it. `exit` and `leave` end the thread with code 7 and 0.
+     * `throw` fails the request, and `die…` throws outside of it. `exit` ends the thread with code 7.
      * `trap` traps in a kernel. `heap` and `buffers` consume memory. `hang` blocks the thread, and `syscall` blocks it
      * so that it cannot be terminated. `sleep` responds after 300 ms.
      */
     misbehave: request<{ how: string }, { how: string }>('bulk', 2_000, ['how'], ['how']),
-    notes: request<object, { texts: string[]; bytes: number }>('control', 2_000, [], ['texts', 'bytes']),
   },
-  emit: { heard: message<{ text: string }>('control', ['text']) },
+  emit: { noted: message<{ text: string }>('control', ['text']) },
 });
 
 export const callerProtocol = defineProtocol('caller', {
@@ -36,11 +35,11 @@ export const callerProtocol = defineProtocol('caller', {
     ),
     /** Stores a note for the next incarnation. Returns the previous note and the actors that are up. */
     remember: request<{ note: string }, { note: string; peers: string }>('control', 5_000, ['note'], ['note', 'peers']),
-    state: request<object, { incarnation: number; heard: string[]; rebound: string[] }>(
+    state: request<object, { incarnation: number; noted: string[]; rebound: string[] }>(
       'control',
       5_000,
       [],
-      ['incarnation', 'heard', 'rebound'],
+      ['incarnation', 'noted', 'rebound'],
     ),
   },
 });

@@ -5,8 +5,8 @@ import type { Protocol } from '../../messaging/protocol.ts';
  * Handlers for the requests that a test does not expect a stub actor to receive. Each reports the unexpected request.
  */
 export function unasked<P extends Protocol>({ name, ask }: P): Behaviour<P>['ask'] {
-  const refused = (question: string) => (): never => {
-    throw new Error(`${name} was not expected to be asked "${question}"`);
+  const refused = (request: string) => (): never => {
+    throw new Error(`${name} was not expected to be asked "${request}"`);
   };
   return Object.fromEntries(Object.keys(ask).map((one) => [one, refused(one)])) as unknown as Behaviour<P>['ask'];
 }
