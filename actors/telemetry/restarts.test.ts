@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { Counter } from 'prom-client';
@@ -8,6 +7,7 @@ import { defineActor } from '../../runtime/actor/actor.ts';
 import { mainProtocol } from '../../runtime/actor/main-protocol.ts';
 import { defineProtocol } from '../../runtime/messaging/protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../runtime/testing/single-thread.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { telemetryConfigSchema } from './config.ts';
 import definition from './index.ts';
 
@@ -47,17 +47,14 @@ const worker = defineActor({
 });
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'telemetry-lives-'));
+  directory = temporaryDirectory();
   kept = null;
   const config = telemetryConfigSchema.parse({ port: 0, cache_ms: 0, address_file: join(directory, 'url') });
   const actors = [main, worker, definition].map((one) => ({ definition: one, config })) as unknown as HostedActor[];
   host = new SingleThreadHost(actors, { seed: 1n });
   await host.start();
 });
-afterEach(async () => {
-  await host.stop();
-  rmSync(directory, { recursive: true });
-});
+afterEach(() => host.stop());
 
 /** Value of a series in what a scraper gets, while virtual time goes on. */
 async function scrape(series: string): Promise<number> {

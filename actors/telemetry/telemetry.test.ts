@@ -1,31 +1,25 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, test } from 'node:test';
-import { pino } from 'pino';
+import { afterEach, test } from 'node:test';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { Behaviour, Context, Observation, Peer } from '../../runtime/actor/actor.ts';
+import type { Behaviour, Observation, Peer } from '../../runtime/actor/actor.ts';
 import type { MainProtocol } from '../../runtime/actor/main-protocol.ts';
-import { systemClock } from '../../runtime/clock.ts';
 import type { CodedError } from '../../runtime/errors.ts';
-import { systemRandom } from '../../runtime/random.ts';
+import { testContext } from '../../runtime/testing/context.ts';
+import { listenOnFreePort } from '../../runtime/testing/free-port.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { type TelemetryConfig, telemetryConfigSchema } from './config.ts';
 import { formatExposition } from './core/exposition.ts';
 import definition from './index.ts';
 import type { TelemetryProtocol } from './protocol.ts';
 
 let running: Behaviour<TelemetryProtocol> | undefined;
-let directory = '';
-beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'telemetry-'));
-});
 afterEach(async () => {
   await running?.stop();
   running = undefined;
-  rmSync(directory, { recursive: true });
 });
 
 interface Started {
@@ -48,31 +42,20 @@ async function start(
   observe: (own: Observation) => Promise<Observation[]>,
   config: Partial<TelemetryConfig> = {},
 ): Promise<Started> {
-  const own = new Registry();
-  const addressFile = join(directory, 'telemetry.url');
-  const context: Context<TelemetryProtocol, TelemetryConfig> = {
-    name: 'telemetry',
-    incarnation: 1,
-    config: {
-      ...telemetryConfigSchema.parse({ port: 0, cache_ms: 0, collect_timeout_ms: 100 }),
-      address_file: addressFile,
-      ...config,
-    },
-    clock: systemClock,
-    random: systemRandom,
-    log: pino({ level: 'silent' }),
-    metrics: own,
+  const addressFile = join(temporaryDirectory(), 'telemetry.url');
+  const defaults = telemetryConfigSchema.parse({ port: 0, cache_ms: 0, collect_timeout_ms: 100 });
+  const context = testContext('telemetry', { ...defaults, address_file: addressFile, ...config });
+  const own = context.metrics;
+  running = await definition.start({
+    ...context,
     peer: () => FORGETFUL_MAIN as Peer<never>,
-    emit: () => {},
     observe: async () => observe({ actor: 'telemetry', incarnation: 1, metrics: await own.getMetricsAsJSON() }),
-    fail: (error) => {
-      throw error;
-    },
-  };
-  running = await definition.start(context);
+  });
   await running.ready?.();
   return { url: readFileSync(addressFile, 'utf8').trim(), own };
 }
+
+const scrape = async (url: string): Promise<string> => (await fetch(`${url}/metrics`)).text();
 
 async function observation(actor: string, fill: (registry: Registry) => void): Promise<Observation> {
   const registry = new Registry();
@@ -133,7 +116,7 @@ test('the readiness probe asks the main thread, and the liveness probe asks nobo
 
 test('a scrape includes actor, process and collection metrics', async () => {
   const { url } = await start(async (own) => [own, await observation('consensus', height(3))]);
-  await fetch(`${url}/metrics`).then((response) => response.text());
+  await scrape(url);
   const response = await fetch(`${url}/metrics`);
   assert.equal(response.headers.get('content-type'), 'text/plain; version=0.0.4; charset=utf-8');
   const text = await response.text();
@@ -149,7 +132,7 @@ test('an unresponsive actor is counted, and the others stay visible', async () =
   const { url, own } = await start(async () => here);
   await fetch(`${url}/metrics`);
   here = here.slice(0, 1);
-  const text = await fetch(`${url}/metrics`).then((response) => response.text());
+  const text = await scrape(url);
   assert.match(text, /actor="consensus"/);
   assert.doesNotMatch(text, /actor="rpc"/);
   const counted = await own.metrics();
@@ -164,7 +147,7 @@ test('process metrics are still exported when an observation hangs or fails', as
   assert.equal(late.status, 200);
   assert.match(await late.text(), /process_resident_memory_bytes/);
   observe = () => Promise.reject(new Error('down'));
-  assert.match(await fetch(`${url}/metrics`).then((response) => response.text()), /process_resident_memory_bytes/);
+  assert.match(await scrape(url), /process_resident_memory_bytes/);
 });
 
 test('scrapes within the cache period share one collection', async () => {
@@ -176,7 +159,7 @@ test('scrapes within the cache period share one collection', async () => {
     },
     { cache_ms: 60_000 },
   );
-  await Promise.all(Array.from({ length: 20 }, () => fetch(`${url}/metrics`).then((response) => response.text())));
+  await Promise.all(Array.from({ length: 20 }, () => scrape(url)));
   assert.equal(collections, 1);
 });
 
@@ -202,8 +185,7 @@ test('rejected clients that never close their connections do not lock out a scra
 
 test('the error for a busy port names the port and the configuration key', async () => {
   const other = createServer();
-  await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
-  const { port } = other.address() as { port: number };
+  const port = await listenOnFreePort(other);
   await assert.rejects(
     start(async () => [], { port }),
     (error: CodedError) => error.code === 'PORT_BUSY' && error.message.includes('telemetry.port'),

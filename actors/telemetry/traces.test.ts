@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { createServer, type IncomingMessage } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../runtime/clock.ts';
+import { listenOnFreePort } from '../../runtime/testing/free-port.ts';
 import type { Recorded, Span } from '../../runtime/tracing/span.ts';
 import { createOtlpExporter } from './io/traces/otlp.ts';
 import { Traces } from './io/traces/traces.ts';
@@ -24,24 +25,16 @@ const SPAN: Span = {
   about: { height: 7, in: `${'cd'.repeat(16)}-3333333333333333` },
 };
 
-test('spans are exported in OpenTelemetry format, and a failing collector loses only those spans', async () => {
+test('spans are exported in OpenTelemetry format, and a failing collector loses only those spans', async (t) => {
   const bodies: string[] = [];
-  const server = createServer((request: IncomingMessage, response) => {
-    let text = '';
-    request.on('data', (chunk) => {
-      text += chunk;
-    });
-    request.on('end', () => {
-      bodies.push(`${request.url} ${text}`);
-      // Anything but 200 that is not to be repeated.
-      response.writeHead(bodies.length === 1 ? 200 : 400).end('{}');
-      server.emit('answered');
-    });
+  const server = createServer(async (request, response) => {
+    bodies.push(`${request.url} ${await text(request)}`);
+    // The exporter does not retry after a 400.
+    response.writeHead(bodies.length === 1 ? 200 : 400).end('{}');
+    server.emit('answered');
   });
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
+  const port = await listenOnFreePort(server);
   const metrics = traceMetrics(new Registry());
-  const { port } = server.address() as AddressInfo;
   let recorded: Recorded = { spans: [SPAN], dropped: 0 };
   const traces = new Traces({
     clock: systemClock,
@@ -50,29 +43,28 @@ test('spans are exported in OpenTelemetry format, and a failing collector loses 
     tracer: { note: () => undefined, collect: async () => recorded },
     exporter: createOtlpExporter(`http://127.0.0.1:${port}/`, 'me'),
   });
-  try {
-    await once(server, 'answered');
-    const [path, json] = [bodies[0]!.split(' ', 1)[0], JSON.parse(bodies[0]!.slice(bodies[0]!.indexOf(' ')))];
-    assert.equal(path, '/v1/traces');
-    const { resource, scopeSpans } = json.resourceSpans[0];
-    assert.ok(resource.attributes.some(({ key }: { key: string }) => key === 'service.name'));
-    const [span] = scopeSpans[0].spans;
-    assert.deepEqual(
-      [span.traceId, span.spanId, span.parentSpanId, span.name, span.startTimeUnixNano, span.endTimeUnixNano],
-      [TRACE, SPAN.id, SPAN.parent, 'utility proposed', '1700000000000500000', '1700000000002500000'],
-    );
-    assert.deepEqual([span.links[0].spanId, span.status.message], ['3333333333333333', 'OOPS']);
-    assert.deepEqual(traces.spansOf(TRACE)[0], SPAN);
-    recorded = { spans: [SPAN], dropped: 3 };
-    await once(server, 'answered');
-    while ((await metrics.lost.get()).values.length < 2) await new Promise(setImmediate);
-    const lost = (await metrics.lost.get()).values.map(({ labels, value }) => [labels.reason, value]);
-    assert.deepEqual(lost, [
-      ['thread_full', 3],
-      ['collector', 1],
-    ]);
-  } finally {
+  t.after(() => {
     traces.stop();
     server.close();
-  }
+  });
+  await once(server, 'answered');
+  const [path, json] = [bodies[0]!.split(' ', 1)[0], JSON.parse(bodies[0]!.slice(bodies[0]!.indexOf(' ')))];
+  assert.equal(path, '/v1/traces');
+  const { resource, scopeSpans } = json.resourceSpans[0];
+  assert.ok(resource.attributes.some(({ key }: { key: string }) => key === 'service.name'));
+  const [span] = scopeSpans[0].spans;
+  assert.deepEqual(
+    [span.traceId, span.spanId, span.parentSpanId, span.name, span.startTimeUnixNano, span.endTimeUnixNano],
+    [TRACE, SPAN.id, SPAN.parent, 'utility proposed', '1700000000000500000', '1700000000002500000'],
+  );
+  assert.deepEqual([span.links[0].spanId, span.status.message], ['3333333333333333', 'OOPS']);
+  assert.deepEqual(traces.spansOf(TRACE)[0], SPAN);
+  recorded = { spans: [SPAN], dropped: 3 };
+  await once(server, 'answered');
+  while ((await metrics.lost.get()).values.length < 2) await new Promise(setImmediate);
+  const lost = (await metrics.lost.get()).values.map(({ labels, value }) => [labels.reason, value]);
+  assert.deepEqual(lost, [
+    ['thread_full', 3],
+    ['collector', 1],
+  ]);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { type TestContext, test } from 'node:test';
+import { createServer, type Socket } from 'node:net';
+import { test, type TestContext } from 'node:test';
+import { listenOnFreePort } from '../testing/free-port.ts';
 import { HttpClient } from './client.ts';
 import type { AddressGuard } from './connector.ts';
 
@@ -12,13 +12,12 @@ async function serve(t: TestContext, reply: string): Promise<{ port: number; soc
   const sockets: Socket[] = [];
   const server = createServer((socket) => {
     sockets.push(socket.on('error', () => undefined).on('data', () => socket.write(reply)));
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
+  });
   t.after(() => {
     server.close();
     for (const socket of sockets) socket.destroy();
   });
-  return { port: (server.address() as AddressInfo).port, sockets };
+  return { port: await listenOnFreePort(server), sockets };
 }
 
 function clientOf(t: TestContext, url: string, guard?: AddressGuard) {

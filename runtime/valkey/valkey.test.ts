@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { createCertificate } from '../../test/support/certificate.ts';
 import { until } from '../../test/support/command.ts';
 import { recordLog } from '../../test/support/recorded-log.ts';
 import { findFreePort } from '../testing/free-port.ts';
+import { refusingPort } from '../testing/refusing-port.ts';
 import { SharedRateLimiter } from './rate-limiter.ts';
 import { NO_VALKEY, ValkeyServer } from './testing/server.ts';
 import { parseValkeyUrl } from './url.ts';
@@ -65,17 +66,9 @@ test('processes share a rate limit, and report a full or dead server until it re
 test('TLS and a password come from the URL, and a failure is logged with its cause', { skip: NO_VALKEY }, async (t) => {
   const { certFile, keyFile } = createCertificate(t);
   const port = await findFreePort();
-  const tls = [
-    '--tls-port',
-    `${port}`,
-    '--tls-cert-file',
-    certFile,
-    '--tls-key-file',
-    keyFile,
-    '--tls-auth-clients',
-    'no',
-  ];
-  const server = await ValkeyServer.start(...tls, '--requirepass', 'p@ss-word');
+  const tls = ['--tls-port', `${port}`, '--tls-auth-clients', 'no'];
+  const files = ['--tls-cert-file', certFile, '--tls-key-file', keyFile];
+  const server = await ValkeyServer.start(...tls, ...files, '--requirepass', 'p@ss-word');
   t.after(() => server.stop());
   const working = await open(t, `valkeys://:p%40ss-word@127.0.0.1:${port}/1?ca_file=${certFile}`);
   assert.equal(await working.take(1), 0);
@@ -96,9 +89,7 @@ test('a cluster is found through any listed node that is up, and holds keys on a
 }, async (t) => {
   const servers = await ValkeyServer.startCluster();
   t.after(() => Promise.all(servers.map((server) => server.stop())));
-  const stopped = await ValkeyServer.start();
-  await stopped.stop();
-  const { take } = await open(t, `${stopped.url},127.0.0.1:${servers[1]!.port}`);
+  const { take } = await open(t, `valkey://127.0.0.1:${await refusingPort()},127.0.0.1:${servers[1]!.port}`);
   const names = Array.from({ length: 20 }, (_, i) => `key-${i}`);
   for (const name of names) assert.deepEqual([await take(5, name), (await take(1, name)) > 0], [0, true]);
   for (const server of servers) assert.ok(Number(await server.command('dbsize')) > 0);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
-import { type TestContext, test } from 'node:test';
+import { connect, createServer } from 'node:net';
+import { test, type TestContext } from 'node:test';
 import fc from 'fast-check';
+import { listenOnFreePort } from '../../../runtime/testing/free-port.ts';
 import { until } from '../../../test/support/command.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { headerHashInput, headerOf } from '../chain/block.ts';
@@ -23,7 +23,7 @@ import {
   streamMessage,
 } from './core/messages.ts';
 import type { Connection, Conversation } from './io/connection.ts';
-import { OldNode, type OldNodeOptions, offerTransaction, subscribe } from './testing/old-node.ts';
+import { offerTransaction, OldNode, type OldNodeOptions, subscribe } from './testing/old-node.ts';
 import { mutated, RECORDING } from './testing/samples.ts';
 
 /** Three epochs, so that blocks lie in finished chunks, in the open chunk and in the volatile part (k = 50). */
@@ -250,9 +250,8 @@ test('an invalid block ends the connection, the blocks before it are kept, and t
 
 test('a peer of another network, with an unrelated chain, or of another protocol is disconnected', async (t) => {
   const other = createServer((socket) => socket.on('error', () => undefined).end('HTTP/1.1 400 Bad Request\r\n\r\n'));
-  await once(other.listen(0, '127.0.0.1'), 'listening');
   t.after(() => void other.close());
-  const peers = [{ host: '127.0.0.1', port: (other.address() as AddressInfo).port }];
+  const peers = [{ host: '127.0.0.1', port: await listenOnFreePort(other) }];
   await ends(await start(t, { legacy: { peers } }), 'PEER_REFUSED', 2);
   const proxy = await startFollowing(t, oldNode(t, CHAIN.slice(10)), { blocks: bytesOf(CHAIN.slice(0, 3)) });
   await ends(proxy, 'PEER_CHAIN');

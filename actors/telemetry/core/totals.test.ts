@@ -11,8 +11,8 @@ import { Totals } from './totals.ts';
 const packr = new Packr({ useRecords: false });
 const LIMIT_BYTES = 1 << 20;
 
-/** One life of an actor. */
-class Life {
+/** The metrics of one incarnation of an actor. */
+class Incarnation {
   readonly registry = new Registry();
   readonly counter = new Counter({ name: 'c', help: 'C', labelNames: ['a', 'b'], registers: [this.registry] });
   readonly histogram = new Histogram({
@@ -39,9 +39,9 @@ type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
 /** A node of three actors, one of them telemetry, and what its scraper has seen. */
 class Model {
-  readonly #lives = new Map<string, Life>(ACTORS.map((name) => [name, new Life()]));
+  readonly #current = new Map<string, Incarnation>(ACTORS.map((name) => [name, new Incarnation()]));
   readonly #incarnations = new Map<string, number>(ACTORS.map((name) => [name, 1]));
-  /** By actor and label: what its former lives had counted when they were last seen, and what the present one had. */
+  /** By actor and label: the last scraped counts of its earlier incarnations, and of the current one. */
   readonly #former = new Map<string, number>();
   readonly #seen = new Map<string, number>();
   readonly #exposed = new Map<string, number>();
@@ -56,7 +56,7 @@ class Model {
   }
 
   #count(name: string, x: string, amount: number): void {
-    const { counter, histogram, summary, gauge } = this.#lives.get(name)!;
+    const { counter, histogram, summary, gauge } = this.#current.get(name)!;
     // The first to use a label decides on the order of names.
     counter.inc(amount % 2 === 0 ? { a: x, b: 'b' } : { b: 'b', a: x }, amount);
     histogram.observe({ x }, amount);
@@ -65,7 +65,7 @@ class Model {
   }
 
   #die(name: string): void {
-    this.#lives.set(name, new Life());
+    this.#current.set(name, new Incarnation());
     this.#incarnations.set(name, this.#incarnations.get(name)! + 1);
     for (const x of ['1', '2', '3']) {
       const key = `${name}${x}`;
@@ -75,16 +75,16 @@ class Model {
     if (name === 'telemetry') this.#forget();
   }
 
-  /** Telemetry begins anew, with its note and nothing else. */
+  /** Telemetry restarts with only its checkpoint. */
   #forget(): void {
     this.#totals = this.#note ? new Totals(checkpointSchema.parse(packr.unpack(this.#note))) : new Totals();
   }
 
   async #scrape(missing: readonly string[]): Promise<void> {
     const observations: Observation[] = [];
-    for (const [name, life] of this.#lives) {
+    for (const [name, current] of this.#current) {
       if (missing.includes(name)) continue;
-      const metrics = await life.registry.getMetricsAsJSON();
+      const metrics = await current.registry.getMetricsAsJSON();
       observations.push({ actor: name, incarnation: this.#incarnations.get(name)!, metrics });
     }
     const shown = samples(formatExposition(this.#totals.add(observations)).text);
@@ -99,7 +99,7 @@ class Model {
 
   /** Nothing seen is lost or counted twice. */
   async #compare(name: string, shown: ReadonlyMap<string, number>): Promise<void> {
-    const { values } = await this.#lives.get(name)!.counter.get();
+    const { values } = await this.#current.get(name)!.counter.get();
     for (const x of ['1', '2', '3']) {
       const key = `${name}${x}`;
       const present = values.find((value) => value.labels.a === x);

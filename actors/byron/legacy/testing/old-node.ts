@@ -1,7 +1,7 @@
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { listenOnFreePort } from '../../../../runtime/testing/free-port.ts';
 import { equalBytes } from '../../../../wasm/bytes.ts';
 import { type Header, headerOf } from '../../chain/block.ts';
 import { type ForgedBlock, MAGIC } from '../../chain/testing/fixtures.ts';
@@ -43,9 +43,8 @@ export class OldNode {
   }
 
   /** Returns the port. */
-  async listen(): Promise<number> {
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
-    return (this.#server.address() as AddressInfo).port;
+  listen(): Promise<number> {
+    return listenOnFreePort(this.#server);
   }
 
   dial(port: number): Promise<Connection> {

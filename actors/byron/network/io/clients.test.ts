@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
 import { systemClock } from '../../../../runtime/clock.ts';
+import { listenOnFreePort } from '../../../../runtime/testing/free-port.ts';
 import { until } from '../../../../test/support/command.ts';
 import { toHex } from '../../../../wasm/bytes.ts';
 import { record } from '../../chain/cbor-writer.ts';
@@ -104,8 +104,7 @@ test('a peer that closes the connection on an offer is offered the other encodin
     const connection = connectionOn(socket);
     connection.run(serve(connection));
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const node = await startNode({ peers: [(server.address() as AddressInfo).port], blocks: [FIRST.bytes] });
+  const node = await startNode({ peers: [await listenOnFreePort(server)], blocks: [FIRST.bytes] });
   t.after(() => node.stop().finally(() => server.close()));
   await submitTransfer(node);
   await until('three offers', async () => offered.length >= 3);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { type TestContext, test } from 'node:test';
+import { connect, createServer, type Socket } from 'node:net';
+import { test, type TestContext } from 'node:test';
 import { hasCode } from '../../../../../runtime/errors.ts';
+import { listenOnFreePort } from '../../../../../runtime/testing/free-port.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import { encodeFrame } from '../../core/frame.ts';
 import { handshake } from '../../core/protocols/handshake.ts';
@@ -13,8 +14,7 @@ import { initiateHandshake } from './handshake.ts';
 /** A connection on a virtual clock, and the raw socket of its peer. */
 async function connectPair(t: TestContext): Promise<{ connection: Connection; peer: Socket; clock: VirtualClock }> {
   const server = createServer();
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const peer = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => undefined);
+  const peer = connect(await listenOnFreePort(server), '127.0.0.1').on('error', () => undefined);
   const [socket] = await once(server, 'connection');
   server.close();
   t.after(() => peer.destroy());
