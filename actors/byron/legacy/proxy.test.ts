@@ -4,13 +4,13 @@ import { test, type TestContext } from 'node:test';
 import fc from 'fast-check';
 import { listenOnFreePort } from '../../../runtime/testing/free-port.ts';
 import { until } from '../../../test/support/command.ts';
-import { equalBytes, toHex } from '../../../wasm/bytes.ts';
+import { toHex } from '../../../wasm/bytes.ts';
 import { headerHashInput, headerOf } from '../chain/block.ts';
-import { join, record } from '../chain/cbor-writer.ts';
+import { join } from '../chain/cbor-writer.ts';
 import { digest } from '../chain/hashes.ts';
-import { addressOf, type ForgedBlock, pay, RICH, RICH_INPUT } from '../chain/testing/fixtures.ts';
+import { type ForgedBlock, transferItem } from '../chain/testing/fixtures.ts';
 import { boundary, bytesOf, FIRST, grow } from '../storage/testing/chains.ts';
-import { startNode, type TestNode, type TestNodeOptions } from '../testing/node.ts';
+import { reaches, startNodeFor, type TestNode, type TestNodeOptions } from '../testing/node.ts';
 import { u32 } from './core/frames.ts';
 import { CONNECT_REQUEST } from './core/handshake.ts';
 import {
@@ -36,12 +36,6 @@ const ENDED = 'potoroo_byron_legacy_ended_total';
 const hashAt = (index: number): Uint8Array => CHAIN[index]!.hash;
 const hexOf = (blocks: readonly ForgedBlock[]): string[] => bytesOf(blocks).map(toHex);
 
-async function start(t: TestContext, options: Partial<TestNodeOptions>): Promise<TestNode> {
-  const node = await startNode(options);
-  t.after(() => node.stop());
-  return node;
-}
-
 function oldNode(t: TestContext, chain: readonly ForgedBlock[] = [], options: OldNodeOptions = {}): OldNode {
   const old = new OldNode(chain, options);
   t.after(() => old.stop());
@@ -50,11 +44,7 @@ function oldNode(t: TestContext, chain: readonly ForgedBlock[] = [], options: Ol
 
 async function startFollowing(t: TestContext, old: OldNode, options: Partial<TestNodeOptions> = {}): Promise<TestNode> {
   const peers = [{ host: '127.0.0.1', port: await old.listen() }];
-  return start(t, { ...options, legacy: { ...options.legacy, peers } });
-}
-
-function reaches(node: TestNode, { hash }: ForgedBlock): Promise<boolean> {
-  return until('the tip', async () => equalBytes((await node.storage.ask('tips', {})).tip.point.hash, hash));
+  return startNodeFor(t, { ...options, legacy: { ...options.legacy, peers } });
 }
 
 function ends(node: TestNode, reason: string, count = 1): Promise<boolean> {
@@ -86,7 +76,7 @@ function headersOf(blocks: readonly ForgedBlock[]): string[] {
 test('blocks go from an old node through an empty proxy to a new node, also after a fork and a lost connection', async (t) => {
   const old = oldNode(t, CHAIN);
   const proxy = await startFollowing(t, old);
-  const node = await start(t, { peers: [proxy.port] });
+  const node = await startNodeFor(t, { peers: [proxy.port] });
   await reaches(node, TIP);
   old.disconnect();
   const fork = grow(CHAIN.at(-11)!, 12, 3);
@@ -100,7 +90,7 @@ test('blocks go from an old node through an empty proxy to a new node, also afte
 test('a stalled peer and duplicate blocks from two others do not hold the proxy up', async (t) => {
   const olds = [oldNode(t, CHAIN, { stallsAfter: 10 }), oldNode(t, CHAIN), oldNode(t, CHAIN)];
   const peers = await Promise.all(olds.map(async (old) => ({ host: '127.0.0.1', port: await old.listen() })));
-  const proxy = await start(t, { legacy: { peers } });
+  const proxy = await startNodeFor(t, { legacy: { peers } });
   await reaches(proxy, TIP);
   assert.equal(await proxy.counted(ENDED, {}), 0);
 });
@@ -123,15 +113,15 @@ test('the first block of an unknown network is fetched by the configured hash', 
 });
 
 test('an old node that dials the proxy is followed when it announces a block', async (t) => {
-  const proxy = await start(t, { blocks: bytesOf(CHAIN.slice(0, 3)), legacy: {} });
+  const proxy = await startNodeFor(t, { blocks: bytesOf(CHAIN.slice(0, 3)), legacy: {} });
   const connection = await oldNode(t, CHAIN.slice(0, 9)).dial(proxy.legacyPort);
   await connection.converse('announce', async (one) => one.send(headersMessage, [headerOf(CHAIN[8]!.bytes)]));
   await reaches(proxy, CHAIN[8]!);
 });
 
 test('blocks of the new network are served to old nodes', async (t) => {
-  const node = await start(t, { blocks: bytesOf(CHAIN) });
-  const proxy = await start(t, { peers: [node.port], legacy: {} });
+  const node = await startNodeFor(t, { blocks: bytesOf(CHAIN) });
+  const proxy = await startNodeFor(t, { peers: [node.port], legacy: {} });
   await reaches(proxy, TIP);
   const old = oldNode(t);
   const connection = await old.dial(proxy.legacyPort);
@@ -207,25 +197,20 @@ test('the tip is announced to subscribers and configured peers, but a boundary b
 });
 
 test('transactions cross both ways, and are not offered back', async (t) => {
-  const spend = (transaction: Uint8Array, lovelace: bigint) => {
-    const outputs = [{ address: addressOf(RICH), lovelace }];
-    const { bytes, witnesses } = pay({ inputs: [{ transaction, index: 0 }], outputs, signers: [RICH] });
-    return { id: digest(bytes), bytes: record(bytes, witnesses) };
-  };
-  const first = spend(RICH_INPUT.transaction, 900_000_000n);
-  const second = spend(first.id, 800_000_000n);
+  const first = transferItem(900_000_000n);
+  const second = transferItem(800_000_000n, first.id);
   const old = oldNode(t, [FIRST]);
   const proxy = await startFollowing(t, old, { blocks: [FIRST.bytes] });
-  const node = await start(t, { blocks: [FIRST.bytes], peers: [proxy.port] });
+  const node = await startNodeFor(t, { blocks: [FIRST.bytes], peers: [proxy.port] });
   const connection = await until('a connection', () => old.connections[0]);
   await until('a subscription', async () => (await proxy.counted('potoroo_byron_legacy_connections', {})) > 0);
 
-  const unfunded = spend(UNKNOWN, 1n);
+  const unfunded = transferItem(1n, UNKNOWN);
   assert.equal(await offerTransaction(connection, unfunded.id, unfunded.bytes), 'rejected');
   assert.equal(await offerTransaction(connection, first.id, first.bytes), 'accepted');
   assert.equal(await offerTransaction(connection, first.id, first.bytes), 'declined');
   await until('old to new', async () => (await node.storage.ask('mempool', {})).count === 1);
-  await node.storage.ask('submit', { items: [{ kind: 0, bytes: second.bytes }], wait: false });
+  await node.storage.ask('submit', { items: [second], wait: false });
   await until('new to old', () => old.transactions.length > 0);
   assert.deepEqual(old.transactions.map(toHex), [toHex(second.bytes)]);
 
@@ -252,7 +237,7 @@ test('a peer of another network, with an unrelated chain, or of another protocol
   const other = createServer((socket) => socket.on('error', () => undefined).end('HTTP/1.1 400 Bad Request\r\n\r\n'));
   t.after(() => void other.close());
   const peers = [{ host: '127.0.0.1', port: await listenOnFreePort(other) }];
-  await ends(await start(t, { legacy: { peers } }), 'PEER_REFUSED', 2);
+  await ends(await startNodeFor(t, { legacy: { peers } }), 'PEER_REFUSED', 2);
   const proxy = await startFollowing(t, oldNode(t, CHAIN.slice(10)), { blocks: bytesOf(CHAIN.slice(0, 3)) });
   await ends(proxy, 'PEER_CHAIN');
   await assert.rejects(requestHeaders(await oldNode(t, [], { magic: 2 }).dial(proxy.legacyPort), []));
@@ -260,7 +245,7 @@ test('a peer of another network, with an unrelated chain, or of another protocol
 });
 
 test('bad bytes and excess connections affect no other connection', async (t) => {
-  const proxy = await start(t, { blocks: bytesOf(CHAIN.slice(0, 3)), legacy: { maxConnections: 8 } });
+  const proxy = await startNodeFor(t, { blocks: bytesOf(CHAIN.slice(0, 3)), legacy: { maxConnections: 8 } });
   const good = await oldNode(t).dial(proxy.legacyPort);
   const inputs = [u32(6), join(u32(1_024), u32(2 ** 31)), join(u32(1), u32(1_024)), join(u32(0), u32(3))];
   for (const [i, bytes] of inputs.entries()) {
@@ -276,7 +261,7 @@ test('bad bytes and excess connections affect no other connection', async (t) =>
 });
 
 test('a running proxy survives mutated and truncated conversations, and releases their connections', async (t) => {
-  const proxy = await start(t, { blocks: bytesOf(CHAIN.slice(0, 3)), legacy: {} });
+  const proxy = await startNodeFor(t, { blocks: bytesOf(CHAIN.slice(0, 3)), legacy: {} });
   const good = await oldNode(t).dial(proxy.legacyPort);
   const numRuns = 200;
   const property = fc.asyncProperty(mutated(join(CONNECT_REQUEST, RECORDING)), async (bytes) => {

@@ -4,26 +4,18 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { littleEndian, signWithTorsion, Y8 } from '../../../wasm/testing/ed25519-cases.ts';
-import { headerOf } from '../chain/block.ts';
 import { latin1 } from '../chain/hashes.ts';
 import { slotStartMs } from '../chain/slots.ts';
 import { addressOf, boundaryBlock, delegateOf, K, pay, RICH, signer } from '../chain/testing/fixtures.ts';
 import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
 import { HashIndex } from './hash-index.ts';
-import { ORIGIN, type Point, type TaggedHeader } from './protocol.ts';
+import { ORIGIN, type Point } from './protocol.ts';
 import { ChainReader } from './reader.ts';
-import { boundary, bytesOf, FIRST, genesis, grow, type Grown, lineOf, openChain } from './testing/chains.ts';
+import { boundary, bytesOf, FIRST, genesis, grow, type Grown, headersOf, lineOf, openChain } from './testing/chains.ts';
 
 const pointOf = ({ slot, hash }: Grown): Point => ({ slot, hash });
 const namesOf = (points: readonly { hash: Uint8Array }[]): string[] => points.map(({ hash }) => toHex(hash));
-
-function headersOf(blocks: readonly Grown[]): TaggedHeader[] {
-  return blocks.map(({ bytes }) => {
-    const { isBoundary, bytes: header } = headerOf(bytes);
-    return { kind: isBoundary ? 0 : 1, header };
-  });
-}
 
 function assertTip(chain: ChainDb, expected: Grown): void {
   assert.equal(toHex(chain.tip?.hash ?? new Uint8Array()), toHex(expected.hash));

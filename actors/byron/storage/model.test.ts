@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, statSync, truncateSync } from 'node:fs';
+import { statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
@@ -8,9 +8,19 @@ import { toHex } from '../../../wasm/bytes.ts';
 import { addressOf, K, pay, RICH, RICH_INPUT } from '../chain/testing/fixtures.ts';
 import { Ledger } from '../ledger/core/ledger.ts';
 import { replay } from '../ledger/core/replay.ts';
-import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
-import { boundary, bytesOf, FIRST, type Grown, genesis, grow, lineOf, openChain } from './testing/chains.ts';
+import {
+  boundary,
+  bytesOf,
+  filesOf,
+  FIRST,
+  genesis,
+  grow,
+  type Grown,
+  lineOf,
+  openChain,
+  stateOf,
+} from './testing/chains.ts';
 
 const FEE = 200_000n;
 
@@ -98,14 +108,9 @@ class Wallets {
   }
 }
 
-function stateOf({ genesis: of, state }: Pick<Ledger, 'genesis' | 'state'>): unknown {
-  return JSON.parse(saveState({ genesis: of, state }), (key, value) => (key === 'outputs' ? [...value].sort() : value));
-}
-
 function tear(directory: string, choice: number): void {
-  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' });
-  const files = names.map((name) => join(directory, name)).filter((path) => statSync(path).isFile());
-  const path = files[choice % files.length] as string;
+  const files = filesOf(directory);
+  const path = join(directory, files[choice % files.length] as string);
   truncateSync(path, Math.max(0, statSync(path).size - 10));
 }
 
@@ -135,7 +140,7 @@ async function run(directory: string, events: readonly Event[]): Promise<void> {
   }
   const ledger = new Ledger(genesis);
   replay(ledger, bytesOf(model.line));
-  assert.deepEqual(stateOf({ genesis, state: chain.state }), stateOf(ledger));
+  assert.deepEqual(stateOf(chain), stateOf(ledger));
   await chain.close();
 }
 

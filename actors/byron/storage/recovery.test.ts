@@ -1,48 +1,29 @@
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, rmSync, statSync, symlinkSync, truncateSync } from 'node:fs';
+import { rmSync, statSync, symlinkSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { pino } from 'pino';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../../wasm/bytes.ts';
-import { headerOf } from '../chain/block.ts';
 import { readGenesis } from '../chain/genesis.ts';
 import { genesisText, K } from '../chain/testing/fixtures.ts';
-import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
 import { ORIGIN } from './protocol.ts';
-import { bytesOf, FIRST, genesis, grow, type Grown, openChain } from './testing/chains.ts';
+import { bytesOf, filesOf, FIRST, genesis, grow, type Grown, headersOf, openChain, stateOf } from './testing/chains.ts';
 
 const WRITER = fileURLToPath(new URL('testing/writer-process.js', import.meta.url));
 const TORN_BYTES = 10;
 
-/** The parts of a chain that must survive. */
-function summaryOf(chain: ChainDb): unknown {
-  return JSON.parse(saveState({ genesis, state: chain.state }), (key, value) =>
-    key === 'outputs' ? [...value].sort() : value,
-  );
-}
-
 /** Adds the missing blocks as a peer would, and returns their number. */
 async function fetchMissing(chain: ChainDb, line: readonly Grown[]): Promise<number> {
-  const headers = line.map(({ bytes }) => {
-    const { isBoundary, bytes: header } = headerOf(bytes);
-    return { kind: isBoundary ? 0 : 1, header };
-  });
-  const { wanted, refused } = chain.precheck.wanted(ORIGIN, headers);
+  const { wanted, refused } = chain.precheck.wanted(ORIGIN, headersOf(line));
   assert.equal(refused, null);
   const missing = line.filter((_, i) => wanted[i]);
   await chain.add(bytesOf(missing));
   return missing.length;
-}
-
-function filesOf(directory: string): string[] {
-  return readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    statSync(join(directory, name)).isFile(),
-  );
 }
 
 test('the chain recovers from any truncated file, reports it, and refetches at most one block', async () => {
@@ -51,7 +32,7 @@ test('the chain recovers from any truncated file, reports it, and refetches at m
   const line = [FIRST, ...grow(FIRST, 25 * K)];
   const first = await openChain(directory);
   await first.add(bytesOf(line));
-  const expected = summaryOf(first);
+  const expected = stateOf(first);
   await first.close();
   const names = filesOf(directory);
   for (const part of ['00000.chunk', '00001.primary', '00002.secondary', 'protocolMagicId', 'blocks-'])
@@ -76,7 +57,7 @@ test('the chain recovers from any truncated file, reports it, and refetches at m
       );
       const fetched = await fetchMissing(chain, line);
       assert(fetched <= 1, `${name}: ${fetched} blocks`);
-      assert.deepEqual(summaryOf(chain), expected, name);
+      assert.deepEqual(stateOf(chain), expected, name);
       await chain.close();
     }
 });

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TestContext } from 'node:test';
 import { type Logger, pino } from 'pino';
 import { type ActorDefinition, defineActor, type Peer } from '../../../runtime/actor/actor.ts';
 import { declaredPeers } from '../../../runtime/actor/control.ts';
@@ -9,6 +10,8 @@ import { type Clock, systemClock } from '../../../runtime/clock.ts';
 import { defineProtocol, type Protocol } from '../../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { bindPair } from '../../../runtime/testing/single-thread.ts';
+import { until } from '../../../test/support/command.ts';
+import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { genesisText } from '../chain/testing/fixtures.ts';
 import type { LegacyConfig } from '../legacy/config.ts';
 import legacy from '../legacy/index.ts';
@@ -110,6 +113,18 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
       rmSync(directory, { recursive: true, force: true });
     },
   };
+}
+
+/** Starts a node that stops when the test ends. */
+export async function startNodeFor(t: TestContext, options: Partial<TestNodeOptions> = {}): Promise<TestNode> {
+  const node = await startNode(options);
+  t.after(() => node.stop());
+  return node;
+}
+
+/** Waits until this block is the node's tip. */
+export async function reaches({ storage }: TestNode, { hash }: { hash: Uint8Array }): Promise<void> {
+  await until(`the tip ${toHex(hash)}`, async () => equalBytes((await storage.ask('tips', {})).tip.point.hash, hash));
 }
 
 /** A real actor's timers end with its thread. Here they would keep the test process alive. */

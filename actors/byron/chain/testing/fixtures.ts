@@ -73,6 +73,13 @@ export function pay({ inputs, outputs, signers }: Payment): SignedTransaction {
   return makeTransaction({ inputs, outputs, spenders }, MAGIC);
 }
 
+/** A mempool item that pays RICH from the first output of a transaction, by default the genesis UTxO. */
+export function transferItem(lovelace: bigint, transaction = RICH_INPUT.transaction) {
+  const outputs = [{ address: addressOf(RICH), lovelace }];
+  const { bytes, witnesses, hash } = pay({ inputs: [{ transaction, index: 0 }], outputs, signers: [RICH] });
+  return { kind: 0, bytes: record(bytes, witnesses), id: hash };
+}
+
 export function boundaryBlock(previous: Uint8Array, epoch: bigint, number: bigint): ForgedBlock {
   return makeBoundaryBlock(MAGIC, previous, epoch, number);
 }

@@ -16,7 +16,6 @@ import {
   type VersionData,
 } from './protocols/handshake.ts';
 import { answerQuery } from './state-queries.ts';
-import { readTopology } from './topology.ts';
 
 const bytesOf = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'));
 const at = (slot: number): Point => ({ slot: BigInt(slot), hash: new Uint8Array(32).fill(slot) });
@@ -95,28 +94,6 @@ test('ranges are bounded in blocks and bytes, and contain each block once', () =
   const large = [header(1, 3_000_000), header(2, 1_500_000), header(3, 400_000), header(4, 400_000)];
   assert.deepEqual(splitIntoRanges(large, 2_160).map(slots), [[1], [2, 3], [4]]);
   assert.deepEqual(splitIntoRanges([], 2_160), []);
-});
-
-test('legacy and current topology files are parsed, and invalid ones are rejected with the error location', () => {
-  const old = '{"Producers": [{"addr": "127.0.0.1", "port": 3001, "valency": 2}]}';
-  const accessPoints = [{ address: '127.0.0.1', port: 3001 }];
-  assert.deepEqual(readTopology(old).local, [{ accessPoints, hot: 2, warm: 2, advertise: false }]);
-  const today = readTopology(
-    JSON.stringify({
-      localRoots: [{ accessPoints, advertise: true, hotValency: 1, warmValency: 3 }],
-      publicRoots: [{ accessPoints: [{ address: 'relay.example.org', port: 3001 }], advertise: false }],
-      bootstrapPeers: null,
-      useLedgerAfterSlot: -1,
-    }),
-  );
-  assert.deepEqual(today.local, [{ accessPoints, hot: 1, warm: 3, advertise: true }]);
-  assert.deepEqual(today.public, [{ address: 'relay.example.org', port: 3001 }]);
-  const wrong = '{"localRoots": [{"accessPoints": [{"address": "127.0.0.1", "port": 70000}]}]}';
-  assert.throws(() => readTopology(wrong), {
-    code: 'TOPOLOGY_INVALID',
-    message: /localRoots\.0\.accessPoints\.0\.port/,
-  });
-  assert.throws(() => readTopology('{'), { code: 'TOPOLOGY_INVALID' });
 });
 
 test('addresses are classified by reachability', () => {

@@ -5,21 +5,10 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { listenOnFreePort } from '../../../../runtime/testing/free-port.ts';
 import { until } from '../../../../test/support/command.ts';
 import { toHex } from '../../../../wasm/bytes.ts';
-import { record } from '../../chain/cbor-writer.ts';
-import {
-  addressOf,
-  delegateOf,
-  K,
-  MAGIC,
-  pay,
-  proposal,
-  RICH,
-  RICH_INPUT,
-  voteFor,
-} from '../../chain/testing/fixtures.ts';
+import { delegateOf, K, MAGIC, proposal, transferItem, voteFor } from '../../chain/testing/fixtures.ts';
 import { ORIGIN, type Point } from '../../storage/protocol.ts';
 import { bytesOf, FIRST, grow } from '../../storage/testing/chains.ts';
-import { startNode, type TestNode } from '../../testing/node.ts';
+import { startNodeFor, type TestNode } from '../../testing/node.ts';
 import type { TraceName } from '../../traces.ts';
 import { encodePoint } from '../core/protocols/point.ts';
 import { stateQuery } from '../core/protocols/state-query.ts';
@@ -34,11 +23,8 @@ const UPDATE_STATE = '82008200820000';
 
 const connectionOn = (socket: Socket): Connection => new Connection(socket, systemClock, { moved: () => undefined });
 
-async function submitTransfer({ storage }: TestNode): Promise<void> {
-  const outputs = [{ address: addressOf(RICH), lovelace: 1_000_000n }];
-  const { bytes, witnesses } = pay({ inputs: [RICH_INPUT], outputs, signers: [RICH] });
-  await storage.ask('submit', { items: [{ kind: 0, bytes: record(bytes, witnesses) }], wait: true });
-}
+const submitTransfer = ({ storage }: TestNode) =>
+  storage.ask('submit', { items: [transferItem(1_000_000n)], wait: true });
 
 test('a client can query the state after each of the last k blocks', async (t) => {
   const update = proposal(delegateOf(0), [0, 1, 0], 8192n);
@@ -47,8 +33,7 @@ test('a client can query the state after each of the last k blocks', async (t) =
   chain.push(...grow(chain.at(-1)!, 1, 0, { proposal: update.bytes }));
   chain.push(...grow(chain.at(-1)!, 1, 0, { votes }));
   const [fork] = grow(chain.at(-3)!, 1, 5);
-  const node = await startNode({ blocks: bytesOf([...chain, fork!]) });
-  t.after(() => node.stop());
+  const node = await startNodeFor(t, { blocks: bytesOf([...chain, fork!]) });
   const connection = connectionOn(connect(node.socket));
   await initiateHandshake(connection, 'client', OFFER);
   const channel = connection.open(stateQuery, 'client');
@@ -104,8 +89,8 @@ test('a peer that closes the connection on an offer is offered the other encodin
     const connection = connectionOn(socket);
     connection.run(serve(connection));
   });
-  const node = await startNode({ peers: [await listenOnFreePort(server)], blocks: [FIRST.bytes] });
-  t.after(() => node.stop().finally(() => server.close()));
+  const node = await startNodeFor(t, { peers: [await listenOnFreePort(server)], blocks: [FIRST.bytes] });
+  t.after(() => void server.close());
   await submitTransfer(node);
   await until('three offers', async () => offered.length >= 3);
   assert.deepEqual(offered.slice(0, 3), ['kind', 'embedded', 'embedded']);
@@ -120,9 +105,8 @@ test('only the traces that are switched on are logged', async (t) => {
     'ChainSync.Client',
     'TxSubmission.TxInbound',
   ];
-  const a = await startNode({ blocks: bytesOf([FIRST, ...grow(FIRST, 2)]), traces: serving });
-  const b = await startNode({ peers: [a.port], traces: fetching });
-  t.after(() => Promise.all([a.stop(), b.stop()]));
+  const a = await startNodeFor(t, { blocks: bytesOf([FIRST, ...grow(FIRST, 2)]), traces: serving });
+  const b = await startNodeFor(t, { peers: [a.port], traces: fetching });
   const traced = ({ logged }: TestNode) => [...new Set(logged.flatMap(({ trace }) => trace ?? []))].sort();
   await until('the chain', async () => (await b.storage.ask('tips', {})).tip.blockNumber === 2n);
   await submitTransfer(a);

@@ -1,34 +1,14 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { after, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { until } from '../../../../test/support/command.ts';
-import { toHex } from '../../../../wasm/bytes.ts';
-import { record } from '../../chain/cbor-writer.ts';
-import { addressOf, delegateOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../chain/testing/fixtures.ts';
+import { genesisText, MAGIC, transferItem } from '../../chain/testing/fixtures.ts';
 import { bytesOf, FIRST, grow } from '../../storage/testing/chains.ts';
-import { startNode, type TestNode, type TestNodeOptions } from '../../testing/node.ts';
+import { reaches, startNode, startNodeFor, type TestNode } from '../../testing/node.ts';
 import { encodeFrame } from '../core/frame.ts';
 
-const nodes = new Set<TestNode>();
-after(() => Promise.all([...nodes].map(stop)));
-
-async function node(options: Partial<TestNodeOptions> = {}): Promise<TestNode> {
-  const started = await startNode(options);
-  nodes.add(started);
-  return started;
-}
-
-async function stop(node: TestNode): Promise<void> {
-  nodes.delete(node);
-  await node.stop();
-}
-
 const add = ({ storage }: TestNode, blocks: readonly Uint8Array[]) => storage.ask('add', { blocks: [...blocks] });
-const hasTip =
-  (one: TestNode, { hash }: { hash: Uint8Array }) =>
-  async () =>
-    toHex((await one.storage.ask('tips', {})).tip.point.hash) === toHex(hash);
 const hotPeers = async ({ network }: TestNode): Promise<number> =>
   (await network.ask('peers', {})).peers.filter(({ phase }) => phase === 'hot').length;
 const blocksOf = (one: TestNode, direction: string) => one.counted('potoroo_byron_network_blocks_total', { direction });
@@ -38,58 +18,55 @@ describe('Byron network nodes', () => {
   const chain = [FIRST, ...grow(FIRST, 300)];
   const blocks = bytesOf(chain);
 
-  it('fetch a chain, follow it, and switch to a longer one', async () => {
-    const a = await node({ blocks: blocks.slice(0, 281) });
-    const b = await node({ peers: [a.port] });
-    await until('the chain', hasTip(b, chain[280]!));
+  it('fetch a chain, follow it, and switch to a longer one', async (t) => {
+    const a = await startNodeFor(t, { blocks: blocks.slice(0, 281) });
+    const b = await startNodeFor(t, { peers: [a.port] });
+    await reaches(b, chain[280]!);
     await add(a, blocks.slice(281, 282));
-    await until('the next block', hasTip(b, chain[281]!));
+    await reaches(b, chain[281]!);
     const branch = grow(chain[260]!, 30, 1);
     await add(a, bytesOf(branch));
-    await until('the other branch', hasTip(b, branch.at(-1)!));
+    await reaches(b, branch.at(-1)!);
   });
 
-  it('request each block once, even if all peers have it', async () => {
-    const servers = await Promise.all([1, 2, 3].map(() => node({ blocks })));
-    const client = await node({ peers: servers.map(({ port }) => port) });
-    await until('the chain', hasTip(client, chain.at(-1)!));
+  it('request each block once, even if all peers have it', async (t) => {
+    const servers = await Promise.all([1, 2, 3].map(() => startNodeFor(t, { blocks })));
+    const client = await startNodeFor(t, { peers: servers.map(({ port }) => port) });
+    await reaches(client, chain.at(-1)!);
     await until('all peers', async () => (await hotPeers(client)) === 3);
     const sent = await Promise.all(servers.map((server) => blocksOf(server, 'out')));
     assert.equal(sent[0]! + sent[1]! + sent[2]!, blocks.length);
   });
 
-  it('reconnect to a restarted peer, and fetch blocks from inbound peers', async () => {
-    const a = await node({ blocks: blocks.slice(0, 11) });
-    const b = await node({ peers: [a.port], blocks: blocks.slice(0, 21) });
-    await until('the blocks of b at a', hasTip(a, chain[20]!));
-    await stop(a);
-    await node({ port: a.port, blocks: blocks.slice(0, 31) });
-    await until('the blocks of a at b', hasTip(b, chain[30]!));
+  it('reconnect to a restarted peer, and fetch blocks from inbound peers', async (t) => {
+    const a = await startNode({ blocks: blocks.slice(0, 11) });
+    const b = await startNodeFor(t, { peers: [a.port], blocks: blocks.slice(0, 21) });
+    await reaches(a, chain[20]!).finally(() => a.stop());
+    await startNodeFor(t, { port: a.port, blocks: blocks.slice(0, 31) });
+    await reaches(b, chain[30]!);
   });
 
-  it('accept a peer that built its own fork, and let it catch up', async () => {
-    const a = await node({ blocks });
+  it('accept a peer that built its own fork, and let it catch up', async (t) => {
+    const a = await startNodeFor(t, { blocks });
     const alone = [...blocks.slice(0, 51), ...bytesOf(grow(chain[50]!, 2, 1))];
-    const b = await node({ peers: [a.port], blocks: alone });
-    await until('the chain of a', hasTip(b, chain.at(-1)!));
+    const b = await startNodeFor(t, { peers: [a.port], blocks: alone });
+    await reaches(b, chain.at(-1)!);
     await until('both follow each other', async () => (await hotPeers(a)) === 1 && (await hotPeers(b)) === 1);
     const [next] = grow(chain.at(-1)!, 1);
     await add(b, [next!.bytes]);
-    await until('the next block of b at a', hasTip(a, next!));
+    await reaches(a, next!);
     assert.equal((await endsOf(a, 'PEER_CHAIN')) + (await endsOf(b, 'PEER_CHAIN')), 0);
   });
 
-  it('forward a transaction once per connection', async () => {
-    const [a, c] = [await node({ blocks: blocks.slice(0, 2) }), await node({ blocks: blocks.slice(0, 2) })];
-    const b = await node({ peers: [a.port, c.port], blocks: blocks.slice(0, 2) });
+  it('forward a transaction once per connection', async (t) => {
+    const a = await startNodeFor(t, { blocks: blocks.slice(0, 2) });
+    const c = await startNodeFor(t, { blocks: blocks.slice(0, 2) });
+    const b = await startNodeFor(t, { peers: [a.port, c.port], blocks: blocks.slice(0, 2) });
     await until(
       'all connections',
       async () => (await hotPeers(b)) === 2 && (await hotPeers(a)) + (await hotPeers(c)) === 2,
     );
-    const outputs = [{ address: addressOf(delegateOf(1)), lovelace: 1_000_000n }];
-    const { bytes, witnesses } = pay({ inputs: [RICH_INPUT], outputs, signers: [RICH] });
-    const items = [{ kind: 0, bytes: record(bytes, witnesses) }];
-    const { verdicts } = await a.storage.ask('submit', { items, wait: true });
+    const { verdicts } = await a.storage.ask('submit', { items: [transferItem(1_000_000n)], wait: true });
     assert.equal(verdicts[0]!.message, '');
     await until('the transaction', async () => (await c.storage.ask('mempool', {})).count === 1);
     const received = [a, b, c].map((one) =>
@@ -98,30 +75,33 @@ describe('Byron network nodes', () => {
     assert.deepEqual(await Promise.all(received), [0, 1, 1]);
   });
 
-  it('reject peers from a different network', async () => {
-    const a = await node();
-    const b = await node({ peers: [a.port], genesis: genesisText(MAGIC + 1) });
+  it('reject peers from a different network', async (t) => {
+    const a = await startNodeFor(t);
+    const b = await startNodeFor(t, { peers: [a.port], genesis: genesisText(MAGIC + 1) });
     await until(
       'the refusal',
       async () => (await endsOf(a, 'PEER_REFUSED')) > 0 && (await endsOf(b, 'PEER_REFUSED')) > 0,
     );
   });
 
-  it('keep running whatever arrives on their ports', async () => {
-    const a = await node({ blocks: blocks.slice(0, 51) });
+  it('keep running whatever arrives on their ports', async (t) => {
+    const a = await startNodeFor(t, { blocks: blocks.slice(0, 51) });
     const handshake = (...payload: readonly number[]): Uint8Array =>
       encodeFrame({ protocol: 0, from: 'initiator', payload: Uint8Array.from(payload) }, 0);
     const garbage = [
-      ...[new Uint8Array(100).fill(0xff), new Uint8Array(8), handshake(0x1f), handshake(0x81, 0x07)],
+      new Uint8Array(100).fill(0xff),
+      new Uint8Array(8),
+      handshake(0x1f),
+      handshake(0x81, 0x07),
       encodeFrame({ protocol: 0, from: 'responder', payload: Uint8Array.of(0x81, 0x00) }, 0),
-      ...[encodeFrame({ protocol: 2, from: 'initiator', payload: new Uint8Array(60_000) }, 0)],
+      encodeFrame({ protocol: 2, from: 'initiator', payload: new Uint8Array(60_000) }, 0),
     ];
     for (const bytes of garbage) {
       const socket = connect(a.port, '127.0.0.1', () => socket.end(bytes));
       socket.on('error', () => undefined);
       await once(socket, 'close');
     }
-    const b = await node({ peers: [a.port] });
-    await until('the chain', hasTip(b, chain[50]!));
+    const b = await startNodeFor(t, { peers: [a.port] });
+    await reaches(b, chain[50]!);
   });
 });

@@ -1,5 +1,8 @@
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { pino } from 'pino';
 import { systemClock } from '../../../../runtime/clock.ts';
+import { headerOf } from '../../chain/block.ts';
 import { readGenesis } from '../../chain/genesis.ts';
 import {
   boundaryBlock,
@@ -9,7 +12,10 @@ import {
   K,
   mainBlock,
 } from '../../chain/testing/fixtures.ts';
+import type { Ledger } from '../../ledger/core/ledger.ts';
+import { saveState } from '../../ledger/core/state-json.ts';
 import { ChainDb, type ChainDbOptions } from '../chain-db.ts';
+import type { TaggedHeader } from '../protocol.ts';
 
 export const genesis = readGenesis(genesisText());
 const SLOTS = BigInt(10 * K);
@@ -51,6 +57,24 @@ export function lineOf(end: Grown): Grown[] {
 
 export function bytesOf(blocks: readonly ForgedBlock[]): Uint8Array[] {
   return blocks.map(({ bytes }) => bytes);
+}
+
+export function headersOf(blocks: readonly ForgedBlock[]): TaggedHeader[] {
+  return blocks.map(({ bytes }) => {
+    const { isBoundary, bytes: header } = headerOf(bytes);
+    return { kind: isBoundary ? 0 : 1, header };
+  });
+}
+
+/** The ledger state, in a form that does not depend on the order of its outputs. */
+export function stateOf({ state }: Pick<Ledger, 'state'>): unknown {
+  return JSON.parse(saveState({ genesis, state }), (key, value) => (key === 'outputs' ? [...value].sort() : value));
+}
+
+/** The files of a database, relative to its directory. */
+export function filesOf(directory: string): string[] {
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+  return names.filter((name) => statSync(join(directory, name)).isFile());
 }
 
 export function openChain(directory: string, options: Partial<ChainDbOptions> = {}): Promise<ChainDb> {

@@ -15,8 +15,16 @@ import { txMonitor } from './tx-monitor.ts';
 import { txSubmission } from './tx-submission.ts';
 
 const protocols = [
-  ...[handshake, chainSync, blockFetch, txSubmission, keepAlive, peerSharing],
-  ...[localChainSync, localSubmission, stateQuery, txMonitor],
+  handshake,
+  chainSync,
+  blockFetch,
+  txSubmission,
+  keepAlive,
+  peerSharing,
+  localChainSync,
+  localSubmission,
+  stateQuery,
+  txMonitor,
 ] as unknown as readonly MiniProtocol<Message>[];
 
 const VECTORS = new URL('../../../../../../test/vectors/byron-wire.json.gz', import.meta.url);
