@@ -6,11 +6,11 @@ import { cachedDataVersionTag } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import fc from 'fast-check';
 import { hasCode, isTrap } from '../runtime/errors.ts';
+import { toHex } from './bytes.ts';
 import { HashKernel } from './hash/kernel.ts';
 import { sha256Batch } from './hash/sha256-batch.ts';
 import { readModule, sharedAs, shareKernels, vectorBuild } from './kernel.ts';
 
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const expected = (message: Uint8Array): string => createHash('sha256').update(message).digest('hex');
 
 function hashAll(messages: Uint8Array[], length: number): string[] {
@@ -19,7 +19,7 @@ function hashAll(messages: Uint8Array[], length: number): string[] {
     messages.length,
     length,
     (i, buffer, offset) => buffer.set(messages[i] as Uint8Array, offset),
-    (_, buffer, offset) => void digests.push(hex(buffer.subarray(offset, offset + 32))),
+    (_, buffer, offset) => void digests.push(toHex(buffer.subarray(offset, offset + 32))),
   );
   return digests;
 }
@@ -48,8 +48,8 @@ test('batches larger than the memory of the kernel', () => {
 
 for (const build of ['plain', vectorBuild()] as const) {
   const kernel = new HashKernel(build);
-  const { input, offsets, output } = kernel;
-  const digest = (i: number): string => hex(output.subarray(32 * i, 32 * i + 32));
+  const { input, output } = kernel;
+  const digest = (i: number): string => toHex(output.subarray(32 * i, 32 * i + 32));
 
   test(`${build}: messages of one length, with a stride`, () => {
     const messages = fc
@@ -64,26 +64,6 @@ for (const build of ['plain', vectorBuild()] as const) {
           input.set(message, i * (length + gap));
         });
         kernel.hashEqual(messages.length, length, length + gap);
-        assert.deepEqual(
-          messages.map((_, i) => digest(i)),
-          messages.map(expected),
-        );
-      }),
-      { numRuns: 300 },
-    );
-  });
-
-  test(`${build}: messages of different lengths`, () => {
-    fc.assert(
-      fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 12 }), (messages) => {
-        let end = 0;
-        messages.forEach((message, i) => {
-          input.set(message, end);
-          offsets[i] = end;
-          end += message.length;
-        });
-        offsets[messages.length] = end;
-        kernel.hashMixed(messages.length);
         assert.deepEqual(
           messages.map((_, i) => digest(i)),
           messages.map(expected),

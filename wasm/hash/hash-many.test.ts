@@ -3,12 +3,12 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { blake2b } from '@noble/hashes/blake2.js';
 import fc from 'fast-check';
+import { toHex } from '../bytes.ts';
 import { vectorBuild } from '../kernel.ts';
 import { packRelays, relayDifficulty } from '../relay/difficulty.ts';
 import { hashMany } from './hash-many.ts';
 import { type Algorithm, HashKernel } from './kernel.ts';
 
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 
 const ORACLES: Record<Algorithm, (message: Uint8Array) => Uint8Array> = {
@@ -57,13 +57,13 @@ for (const build of ['plain', vectorBuild()] as const) {
     test(`${build}: ${algorithm} gives the published digests`, () => {
       const messages = Object.keys(PUBLISHED[algorithm]);
       const digests = hashMany(algorithm, messages.map(text), kernel);
-      assert.equal(hex(digests), Object.values(PUBLISHED[algorithm]).join(''));
+      assert.equal(toHex(digests), Object.values(PUBLISHED[algorithm]).join(''));
     });
 
     test(`${build}: ${algorithm} of every length up to three blocks, and of random batches`, () => {
       const check = (messages: Uint8Array[]): void => {
-        const expected = messages.map((message) => hex(ORACLES[algorithm](message))).join('');
-        assert.equal(hex(hashMany(algorithm, messages, kernel)), expected);
+        const expected = messages.map((message) => toHex(ORACLES[algorithm](message))).join('');
+        assert.equal(toHex(hashMany(algorithm, messages, kernel)), expected);
       };
       check(
         Array.from({ length: 410 }, (_, length) => Uint8Array.from({ length }, (_, i) => (i * 31 + length) & 0xff)),
@@ -74,11 +74,17 @@ for (const build of ['plain', vectorBuild()] as const) {
 
   test(`${build}: batches beyond the memory of the kernel`, () => {
     const many = Array.from({ length: 9_001 }, (_, i) => text(`message ${i}`));
-    assert.equal(hex(hashMany('sha256', many, kernel)), many.map((message) => hex(ORACLES.sha256(message))).join(''));
+    assert.equal(
+      toHex(hashMany('sha256', many, kernel)),
+      many.map((message) => toHex(ORACLES.sha256(message))).join(''),
+    );
     const large = [new Uint8Array(1 << 20).fill(1), new Uint8Array(5), new Uint8Array(1 << 20).fill(2)];
-    assert.equal(hex(hashMany('sha256', large, kernel)), large.map((message) => hex(ORACLES.sha256(message))).join(''));
+    assert.equal(
+      toHex(hashMany('sha256', large, kernel)),
+      large.map((message) => toHex(ORACLES.sha256(message))).join(''),
+    );
     const tooLarge = [new Uint8Array((1 << 20) + 1)];
-    assert.equal(hex(hashMany('sha256', tooLarge, kernel)), hex(ORACLES.sha256(tooLarge[0]!)));
+    assert.equal(toHex(hashMany('sha256', tooLarge, kernel)), toHex(ORACLES.sha256(tooLarge[0]!)));
     assert.throws(() => hashMany('blake2b-256', tooLarge, kernel), { code: 'KERNEL_MESSAGE_TOO_LONG' });
     assert.equal(hashMany('sha256', [], kernel).length, 0);
   });
@@ -90,7 +96,7 @@ for (const build of ['plain', vectorBuild()] as const) {
       fc.property(fc.array(relay, { maxLength: 30 }), target, (relays, target) => {
         const { digests, bitmap } = relayDifficulty(packRelays(relays), target, kernel);
         const expected = relays.map(ORACLES.sha256);
-        assert.equal(hex(digests), expected.map(hex).join(''));
+        assert.equal(toHex(digests), expected.map(toHex).join(''));
         const below = relays.map((_, i) => ((bitmap[i >> 3] as number) >> (i & 7)) & 1);
         assert.deepEqual(
           below,
@@ -106,9 +112,9 @@ for (const build of ['plain', vectorBuild()] as const) {
     assert.deepEqual(relayDifficulty(packRelays([relay]), ORACLES.sha256(relay), kernel).bitmap, Uint8Array.of(0));
     const relays = Array.from({ length: 10_001 }, (_, i) => new Uint8Array(300).fill(i));
     const { bitmap } = relayDifficulty(packRelays(relays), new Uint8Array(32).fill(255), kernel);
-    assert.equal(hex(bitmap), `${'ff'.repeat(1250)}01`);
+    assert.equal(toHex(bitmap), `${'ff'.repeat(1250)}01`);
     const large = packRelays([new Uint8Array(1 << 20), ...relays.slice(0, 9), new Uint8Array(1 << 20)]);
-    assert.equal(hex(relayDifficulty(large, new Uint8Array(32).fill(255), kernel).bitmap), 'ff07');
+    assert.equal(toHex(relayDifficulty(large, new Uint8Array(32).fill(255), kernel).bitmap), 'ff07');
     const tooLarge = packRelays([relay, new Uint8Array((1 << 20) + 1)]);
     assert.throws(() => relayDifficulty(tooLarge, new Uint8Array(32), kernel), { code: 'KERNEL_MESSAGE_TOO_LONG' });
     assert.throws(() => relayDifficulty(packRelays(relays), new Uint8Array(31), kernel), { code: 'TARGET_INVALID' });

@@ -3,11 +3,11 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { hasCode, KERNEL_TRAP } from '../../runtime/errors.ts';
+import { toHex } from '../bytes.ts';
 import { vectorBuild } from '../kernel.ts';
 import { PlainTrie } from '../testing/plain-trie.ts';
 import { type EntrySource, SparseMerkleTrie, type TrieEntry, TrieKernel, type TrieOptions } from './trie.ts';
 
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 const random = (seed: string): Uint8Array => Uint8Array.from(createHash('sha256').update(seed).digest());
 
@@ -63,7 +63,7 @@ interface Pair {
 }
 
 function assertSame({ trie, plain }: Pair, entries: readonly TrieEntry[]): void {
-  assert.equal(hex(trie.root), hex(plain.root));
+  assert.equal(toHex(trie.root), toHex(plain.root));
   assert.equal(trie.size, plain.size);
   for (const { key } of entries) {
     assert.equal(trie.has(key), plain.has(key));
@@ -149,7 +149,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
       const expected = PlainTrie.empty(options).update(entries);
       const kernel = kernelOf(options);
       const trie = SparseMerkleTrie.empty(kernel).update(entries);
-      assert.equal(hex(trie.root), hex(expected.root));
+      assert.equal(toHex(trie.root), toHex(expected.root));
       const packed = SparseMerkleTrie.empty(kernel).advancePacked({
         count: entries.length,
         keys: Buffer.concat(entries.map(({ key }) => key)),
@@ -158,11 +158,11 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
         valueBytes: 32,
         weights: BigUint64Array.from(entries, ({ weight }) => weight),
       });
-      assert.equal(hex(packed.root), hex(expected.root));
+      assert.equal(toHex(packed.root), toHex(expected.root));
       const half = entries.filter((_, i) => i % 2 === 0).map(({ key }) => ({ key, value: null }));
-      const halved = hex(expected.update(half).root);
-      assert.equal(hex(trie.update(half).root), halved);
-      assert.equal(hex(packed.advance(half).root), halved, 'in place');
+      const halved = toHex(expected.update(half).root);
+      assert.equal(toHex(trie.update(half).root), halved);
+      assert.equal(toHex(packed.advance(half).root), halved, 'in place');
     }
   });
 
@@ -184,7 +184,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
         .sort((a, b) => Buffer.compare(a.path, b.path));
       const middle = leaves.length >> 1;
       const imported = SparseMerkleTrie.empty(kernel).import(leaves.slice(0, middle)).import(leaves.slice(middle));
-      assert.equal(hex(imported.root), hex(trie.root));
+      assert.equal(toHex(imported.root), toHex(trie.root));
       assert.equal(imported.size, trie.size);
     }
     const empty = SparseMerkleTrie.empty(kernelOf({}));
@@ -212,7 +212,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
       },
     };
     const expected = before.update(keys.map((key, i) => ({ key, value: i % 70 === 0 ? null : valueAt(i) })));
-    assert.equal(hex(before.update(source).root), hex(expected.root));
+    assert.equal(toHex(before.update(source).root), toHex(expected.root));
     assert.throws(() => SparseMerkleTrie.empty(kernelOf({ sum: true })).update(source), {
       code: 'TRIE_OPTIONS_INVALID',
     });
@@ -240,14 +240,14 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
       assert.ok(trie.size >= 1000, `${trie.size} leaves`);
       assert.ok(kernel.usage.bytes <= 2_000_000);
       assert.ok(trie.has(random('0 0')));
-      const before = hex(trie.root);
+      const before = toHex(trie.root);
       assert.throws(
         () => trie.update(Array.from({ length: 50_000 }, (_, i) => ({ key: random(`${i}`), value: null }))),
         {
           code: 'TRIE_MEMORY_FULL',
         },
       );
-      assert.equal(hex(trie.root), before);
+      assert.equal(toHex(trie.root), before);
       // Memory that another trie frees is reused.
       other.release();
       const smaller = trie.advance(Array.from({ length: 500 }, (_, j) => ({ key: random(`0 ${j}`), value: null })));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { hasCode } from '../../runtime/errors.ts';
+import { toHex } from '../bytes.ts';
 import { sha256 } from '../hash/hash.ts';
 import { vectorBuild } from '../kernel.ts';
 import {
@@ -13,7 +14,6 @@ import {
   type TrieOptions,
 } from './trie.ts';
 
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 
 /** Names of the state tries of the Pocket V1 state hash. */
@@ -49,21 +49,13 @@ function definedRoot(options: TrieOptions, leaves: Model[], depth = 0): Uint8Arr
     const body = options.valueHasher === 'none' ? value : sha256(value);
     return definedDigest(options, [Uint8Array.of(0), path, body], [weight, 1n]);
   }
-  const bit = ({ path }: Model): number => (path[depth >> 3]! >> (7 - (depth % 8))) & 1;
-  const left = definedRoot(
-    options,
-    leaves.filter((leaf) => bit(leaf) === 0),
-    depth + 1,
-  );
-  const right = definedRoot(
-    options,
-    leaves.filter((leaf) => bit(leaf) === 1),
-    depth + 1,
-  );
+  const side = (bit: number): Model[] => leaves.filter(({ path }) => bitAt(path, depth) === bit);
+  const [left, right] = [definedRoot(options, side(0), depth + 1), definedRoot(options, side(1), depth + 1)];
   const totals = options.sum ? [40, 32].map((end) => total(left, 72 - end) + total(right, 72 - end)) : [];
   return definedDigest(options, [Uint8Array.of(1), left, right], totals);
 }
 
+const bitAt = (path: Uint8Array, depth: number): number => (path[depth >> 3]! >> (7 - (depth % 8))) & 1;
 const total = (digest: Uint8Array, at: number): bigint => Buffer.from(digest).readBigUInt64BE(at);
 
 function definedDigest(options: TrieOptions, parts: Uint8Array[], totals: bigint[]): Uint8Array {
@@ -76,16 +68,15 @@ function definedDigest(options: TrieOptions, parts: Uint8Array[], totals: bigint
 function applyToModel(model: Map<string, Model>, entries: readonly TrieEntry[], pathBytes: number): void {
   for (const { key, value, weight = 0n } of entries) {
     const path = key.slice(0, pathBytes);
-    if (value === null) model.delete(hex(path));
-    else model.set(hex(path), { path, value, weight });
+    if (value === null) model.delete(toHex(path));
+    else model.set(toHex(path), { path, value, weight });
   }
 }
 
 function definedClosest(leaves: Model[], path: Uint8Array): Model {
   let candidates = leaves;
   for (let depth = 0; candidates.length > 1; depth++) {
-    const bit = (p: Uint8Array): number => (p[depth >> 3]! >> (7 - (depth % 8))) & 1;
-    const own = candidates.filter((leaf) => bit(leaf.path) === bit(path));
+    const own = candidates.filter((leaf) => bitAt(leaf.path, depth) === bitAt(path, depth));
     if (own.length > 0) candidates = own;
   }
   return candidates[0]!;
@@ -95,7 +86,7 @@ function forgeryPasses(trie: SparseMerkleTrie, arena: TrieKernel, path: Uint8Arr
   const honest = trie.proveClosest(victim);
   const differing: number[] = [];
   for (let i = 0; i < honest.depth; i++) {
-    if (((path[i >> 3]! ^ victim[i >> 3]!) >> (7 - (i % 8))) & 1) differing.push(i);
+    if (bitAt(path, i) !== bitAt(victim, i)) differing.push(i);
   }
   const forgeries: ClosestProof[] = [
     { ...honest, path, flippedBits: differing },
@@ -118,9 +109,9 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
   test(`${build}: the published state hashes`, () => {
     const empty = SparseMerkleTrie.empty(arena());
     const fooBar = empty.update([{ key: text('foo'), value: text('bar') }]);
-    assert.equal(hex(fooBar.root), 'ace64ee83ecf596655deac72c646a30ae7bd71635992cd4c1a5a10350fcc1c52');
+    assert.equal(toHex(fooBar.root), 'ace64ee83ecf596655deac72c646a30ae7bd71635992cd4c1a5a10350fcc1c52');
     const stateHash = (trie: SparseMerkleTrie): string =>
-      hex(empty.update(STATE_TRIES.map((name) => ({ key: text(name), value: trie.root }))).root);
+      toHex(empty.update(STATE_TRIES.map((name) => ({ key: text(name), value: trie.root }))).root);
     assert.equal(stateHash(empty), '302f2956c084cc3e0e760cf1b8c2da5de79c45fa542f68a660a5fc494b486972');
     assert.equal(stateHash(fooBar), '7d5712ea1507915c40e295845fa58773baa405b24b87e9d99761125d826ff915');
   });
@@ -132,13 +123,13 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
         const history: { trie: SparseMerkleTrie; root: string }[] = [];
         let trie = SparseMerkleTrie.empty(arena(options));
         for (const batch of batches) {
-          history.push({ trie, root: hex(trie.root) });
+          history.push({ trie, root: toHex(trie.root) });
           trie = trie.update(batch);
           applyToModel(model, batch, options.pathHasher);
-          assert.equal(hex(trie.root), hex(definedRoot(options, [...model.values()])));
+          assert.equal(toHex(trie.root), toHex(definedRoot(options, [...model.values()])));
           assert.equal(trie.size, model.size);
         }
-        for (const past of history) assert.equal(hex(past.trie.root), past.root);
+        for (const past of history) assert.equal(toHex(past.trie.root), past.root);
       }),
       { numRuns: 300 },
     );
@@ -154,7 +145,7 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
           const model = new Map<string, Model>();
           applyToModel(model, entries, options.pathHasher);
           const trie = SparseMerkleTrie.empty(arena(options)).update(entries);
-          const leaf = model.get(hex(key.slice(0, options.pathHasher)));
+          const leaf = model.get(toHex(key.slice(0, options.pathHasher)));
           const proof = trie.prove(key);
           const present = { key, value: leaf?.value ?? text('x'), weight: leaf?.weight ?? 1n };
           const absent = { key, value: null };
@@ -200,10 +191,10 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
           const proof = trie.proveClosest(path);
           assert.equal(SparseMerkleTrie.verifyClosest(trie.root, proof, arena(options)), true);
           if (model.size === 0) return;
-          assert.equal(hex(proof.closestPath), hex(definedClosest([...model.values()], path).path));
+          assert.equal(toHex(proof.closestPath), toHex(definedClosest([...model.values()], path).path));
           // Proofs of all other leaves, disguised as the closest in the two ways that the published verifier accepts.
           for (const other of model.values()) {
-            if (hex(other.path) === hex(proof.closestPath)) continue;
+            if (toHex(other.path) === toHex(proof.closestPath)) continue;
             assert.equal(forgeryPasses(trie, arena(options), path, other.path), false);
           }
         },
@@ -271,11 +262,11 @@ for (const build of new Set(['plain', vectorBuild()] as const)) {
     const value = text('value');
     const options: TrieOptions = { valueHasher: 'none' };
     const trie = SparseMerkleTrie.empty(arena(options)).update([{ key, value }]);
-    const root = hex(trie.root);
+    const root = toHex(trie.root);
     value.fill(0);
     trie.root.fill(0);
     trie.proveClosest(new Uint8Array(32)).closestValueHash?.fill(0);
-    assert.equal(hex(trie.root), root);
+    assert.equal(toHex(trie.root), root);
     assert.equal(
       SparseMerkleTrie.verify(trie.root, { key, value: text('value') }, trie.prove(key), arena(options)),
       true,
