@@ -1,6 +1,7 @@
 /**
- * Makes postgres.js send `bytea` parameters in binary, and request `bytea` results in binary once a statement is prepared.
- * It has no option for that, and hex costs several copies of every page on both sides. Callers see the same values.
+ * Makes postgres.js send `bytea` parameters in binary, and request `bytea` results in binary once a statement is
+ * prepared. It has no option for that, and hex costs several copies of every page on both sides. Callers see the same
+ * values.
  */
 import { readFileSync } from 'node:fs';
 

@@ -1,8 +1,8 @@
 /**
  * Builds the parts that are out of date. Without arguments it builds both.
  *
- * - `product` is what users install: kernels (wasm/build), bundles (dist/threads), client library (dist/client), web page
- *   (dist/page), type declarations (dist/types), licence notices and the SBOM.
+ * - `product` is what users install: kernels (wasm/build), bundles (dist/threads), client library (dist/client), web
+ *   page (dist/page), type declarations (dist/types), licence notices and the SBOM.
  * - `tests` compiles every source file into dist, for tests, benchmarks and the generated docs.
  */
 import { spawn } from 'node:child_process';
@@ -35,7 +35,9 @@ In a checkout, run: npm ci --include=dev
 npm omits these packages when it installs from Git with --global. Build the package first, then install it:
   npm install --global "./$(npm pack --silent git+URL)"`;
 
-/** Replaces the generated protobuf types in the libraries' declarations, because users do not have @bufbuild/protobuf. */
+/**
+ * Replaces the generated protobuf types in the libraries' declarations, because users do not have @bufbuild/protobuf.
+ */
 const IBC_MESSAGE_TYPE = `/** One of ibc-go's messages, with the fields of its .proto file in camel case. */
 export type IbcMessage = { readonly $typeName: string; readonly [field: string]: unknown };
 `;
@@ -60,7 +62,8 @@ const BUILD = {
     await declared;
     writeFileSync(join(types, 'actors/pocket/chain/ibc/messages.d.ts'), IBC_MESSAGE_TYPE);
     keepDeclarationsOf(['sdk/client.d.ts', 'sdk/light-client.d.ts'].map((file) => join(types, file)));
-    // With `node16`, TypeScript would refuse ES module declarations in a CommonJS project, although Node.js can require the libraries.
+    // With `node16`, TypeScript would refuse ES module declarations in a CommonJS project, although Node.js can require
+    // the libraries.
     writeFileSync(join(types, 'package.json'), '{ "type": "commonjs" }\n');
   },
   async tests() {
@@ -75,7 +78,10 @@ const BUILD = {
   },
 };
 
-/** The native compiler is six times faster. The `typescript` package is installed only because dependency-cruiser needs its API. */
+/**
+ * The native compiler is six times faster. The `typescript` package is installed only because dependency-cruiser needs
+ * its API.
+ */
 async function compile(project) {
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
   const [code] = await once(spawn(process.execPath, [tsc, '-p', project], { cwd: root, stdio: 'inherit' }), 'exit');

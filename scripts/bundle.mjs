@@ -1,6 +1,7 @@
 /**
- * Bundles the command, each actor, the other threads and the light client into dist/threads/, with the packages that they
- * import. Loading hundreds of modules would double an actor's restart time, and users get exactly the tested package versions.
+ * Bundles the command, each actor, the other threads and the light client into dist/threads/, with the packages that
+ * they import. Loading hundreds of modules would double an actor's restart time, and users get exactly the tested
+ * package versions.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -62,7 +63,7 @@ function actors() {
   return readdirSync(join(root, 'actors'), { recursive: true })
     .filter((file) => /^([^/]+\/){1,2}index\.ts$/.test(file))
     .map(dirname)
-    .map((folder) => [basename(folder), `actors/${folder}`]);
+    .map((directory) => [basename(directory), `actors/${directory}`]);
 }
 
 /** Plugin for generated entry points named `written:NAME`. @param textOf returns the source text for a name */
@@ -87,25 +88,25 @@ serveActor(() => import('./${path}/index.ts'), keepCode);`,
  * locate files relative to themselves (wasm/build, verify-worker), so those paths stay valid.
  */
 export async function bundleThreads(dist) {
-  const folder = join(dist, 'threads');
+  const directory = join(dist, 'threads');
   // File names contain content hashes, so old files would accumulate.
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   return Promise.all([
-    bundle({ ...PARTS, outdir: folder, entryPoints: ENTRIES }),
-    ...actors().map(([name, path]) => bundleActor(folder, name, path)),
+    bundle({ ...PARTS, outdir: directory, entryPoints: ENTRIES }),
+    ...actors().map(([name, path]) => bundleActor(directory, name, path)),
   ]);
 }
 
 /** Writes an actor's script and the module that its thread starts from. */
-async function bundleActor(folder, name, path) {
-  const made = await bundle({ ...SCRIPT, outdir: folder, entryPoints: { [name]: `written:${path}` } });
+async function bundleActor(directory, name, path) {
+  const made = await bundle({ ...SCRIPT, outdir: directory, entryPoints: { [name]: `written:${path}` } });
   const script = Object.keys(made.outputs).find((file) => file.endsWith('.cjs'));
   const [call] = DYNAMIC_IMPORT.exec(readFileSync(join(root, script), 'latin1')) ?? [];
   if (call !== undefined) throw new Error(`${script} calls import(), which a cached script cannot do: ${call.trim()}`);
   const module = `import { runCompiled } from './compiled-code.js';
 runCompiled(new URL('./${basename(script)}', import.meta.url));
 `;
-  writeFileSync(join(folder, `${name}.js`), module);
+  writeFileSync(join(directory, `${name}.js`), module);
   return made;
 }
 

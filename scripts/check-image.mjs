@@ -1,7 +1,8 @@
 /**
- * Runs the instructions of deploy/docker/Dockerfile without a container engine, on a copy of the build context, and starts a
- * node from the result as the image's user. Each stage is a temporary directory, to which the absolute paths of the
- * instructions are redirected. The Node.js of this machine stands in for the base image. Like a Docker build, it needs root.
+ * Runs the instructions of deploy/docker/Dockerfile without a container engine, on a copy of the build context, and
+ * starts a node from the result as the image's user. Each stage is a temporary directory, to which the absolute paths
+ * of the instructions are redirected. The Node.js of this machine stands in for the base image. Like a Docker build, it
+ * needs root.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';

@@ -2,13 +2,13 @@
 import { cruise } from 'dependency-cruiser';
 import extractTSConfig from 'dependency-cruiser/config-utl/extract-ts-config';
 import configuration from '../.dependency-cruiser.mjs';
-import { FOLDERS } from './sources.mjs';
+import { DIRECTORIES } from './sources.mjs';
 
 /** Fewer than this means that the cruiser did not understand the sources. */
 const LEAST_MODULES = 80;
 
 const { output } = await cruise(
-  [...FOLDERS, 'operator/main.ts'],
+  [...DIRECTORIES, 'operator/main.ts'],
   { ...configuration.options, ruleSet: { forbidden: configuration.forbidden }, validate: true },
   undefined,
   { tsConfig: extractTSConfig('tsconfig.json') },

@@ -1,6 +1,7 @@
 /**
- * Checks that the lock files pin every package. An entry without `integrity` is installed unverified, and npm omits the field
- * when it writes the file over an older install. `resolved` URLs are refused, because each user has their own registry.
+ * Checks that the lock files pin every package. An entry without `integrity` is installed unverified, and npm omits the
+ * field when it writes the file over an older install. `resolved` URLs are refused, because each user has their own
+ * registry.
  */
 import { readFileSync } from 'node:fs';
 

@@ -1,6 +1,6 @@
 /**
- * Builds the client library into dist/client/, for `potoroo/client` and the package `potoroo-client`. It imports nothing
- * from outside that directory.
+ * Builds the client library into dist/client/, for `potoroo/client` and the package `potoroo-client`. It imports
+ * nothing from outside that directory.
  *
  * A user's bundler cannot tell that a schema or a codec is free of side effects, so it can only leave out whole files.
  * Each of our modules therefore gets its own file, and package.json declares that none has side effects.

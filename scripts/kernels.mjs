@@ -24,16 +24,18 @@ const KERNELS = {
 const files = Object.entries(KERNELS).flatMap(([kernel, builds]) => builds.map((build) => ({ kernel, build })));
 const fileOf = ({ kernel, build }) => `${kernel}.${build}.wasm`;
 
-/** Compiles in this process, because starting the compiler takes longer than compiling a kernel. @throws compiler errors */
+/**
+ * Compiles in this process, because starting the compiler takes longer than compiling a kernel. @throws compiler errors
+ */
 async function compile({ kernel, build }) {
   const { default: asc } = await import('assemblyscript/asc');
   const parameters = [`wasm/assembly/${kernel}.ts`, '--config', 'asconfig.json', '--target', build, '--baseDir', root];
   const outFile = join('wasm', 'build', fileOf({ kernel, build }));
   const { error, stderr } = await asc.main([...parameters, '--outFile', outFile]);
-  const said = stderr.toString();
-  if (error) throw new Error(`${said}${kernel}, ${build}: ${error.message}`);
+  const messages = stderr.toString();
+  if (error) throw new Error(`${messages}${kernel}, ${build}: ${error.message}`);
   // Print warnings only. The compiler also emits a harmless note about its last optimisation pass.
-  if (said.includes('WARNING')) process.stderr.write(said);
+  if (messages.includes('WARNING')) process.stderr.write(messages);
 }
 
 /** Compiles the kernels that are older than their sources. @throws compiler errors */

@@ -1,6 +1,6 @@
 /**
- * Replaces the main files of some packages with only the exports that we use. Otherwise every thread would load fifty locales,
- * proxy agents and more at start-up. Importing a name that is not listed here fails the build.
+ * Replaces the main files of some packages with only the exports that we use. Otherwise every thread would load fifty
+ * locales, proxy agents and more at start-up. Importing a name that is not listed here fails the build.
  */
 const NEEDED = [
   [/[\\/]zod[\\/]v4[\\/]locales[\\/]index\.js$/, { en: './en.js' }],

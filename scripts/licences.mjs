@@ -18,7 +18,9 @@ function noticeFiles(root, directory) {
     .map((entry) => readFileSync(join(root, directory, entry.name), 'utf8'));
 }
 
-/** Code that a package copied from elsewhere carries its notice in a comment, or in a licence file of a subdirectory. */
+/**
+ * Code that a package copied from elsewhere carries its notice in a comment, or in a licence file of a subdirectory.
+ */
 function embeddedNotices(root, directory, files) {
   const subdirectories = new Set();
   for (const file of files) {

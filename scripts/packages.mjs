@@ -1,15 +1,18 @@
 /**
- * Bundles the packages that compiled sources import into dist/node_modules, where Node resolves them first. Tests start hundreds of
- * processes and threads, and each would otherwise spend half of its time loading up to 700 modules.
+ * Bundles the packages that compiled sources import into dist/node_modules, where Node resolves them first. Tests start
+ * hundreds of processes and threads, and each would otherwise spend half of its time loading up to 700 modules.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { BYTEA_EDITS, binaryBytea } from './binary-bytea.mjs';
+import { binaryBytea, BYTEA_EDITS } from './binary-bytea.mjs';
 import { PARTS, writtenEntries } from './bundle.mjs';
 
-/** Built-in modules, browser-only packages, packages that load their own files, and packages that esbuild resolves differently. */
+/**
+ * Built-in modules, browser-only packages, packages that load their own files, and packages that esbuild resolves
+ * differently.
+ */
 const UNBUNDLED = /^(node:|potoroo[/-]|buffer\/$|piscina$|playwright-core$|jsonc-parser$)/;
 
 /** An import of a package, as the compiler emits it. */
@@ -25,21 +28,21 @@ const SETUP = {
 
 /** Writes dist/node_modules/ unless it is up to date. */
 export async function bundlePackages(root, dist) {
-  const folder = join(dist, 'node_modules');
+  const directory = join(dist, 'node_modules');
   const modules = importedBy(dist);
   const lock = readFileSync(join(root, 'package-lock.json'));
   const made = createHash('sha256')
     .update(lock)
     .update(JSON.stringify([modules, SETUP, BYTEA_EDITS]))
     .digest('hex');
-  const record = join(folder, 'made-of');
+  const record = join(directory, 'made-of');
   if (existsSync(record) && readFileSync(record, 'utf8') === made) return;
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   const names = new Map(await Promise.all(modules.map(async (module) => [module, Object.keys(await import(module))])));
   await build({
     ...PARTS,
     entryPoints: Object.fromEntries(modules.map((module) => [fileOf(module), `written:${module}`])),
-    outdir: folder,
+    outdir: directory,
     outExtension: { '.js': '.mjs' },
     chunkNames: 'chunks/[hash]',
     // Resolve the same files as Node does.
@@ -55,7 +58,10 @@ export async function bundlePackages(root, dist) {
   for (const name of new Set(modules.map(packageOf))) {
     const parts = modules.filter((module) => packageOf(module) === name);
     const exports = parts.map((part) => [`.${part.slice(name.length)}`, `.${fileOf(part).slice(name.length)}.mjs`]);
-    writeFileSync(join(folder, name, 'package.json'), JSON.stringify({ name, exports: Object.fromEntries(exports) }));
+    writeFileSync(
+      join(directory, name, 'package.json'),
+      JSON.stringify({ name, exports: Object.fromEntries(exports) }),
+    );
   }
   writeFileSync(record, made);
 }

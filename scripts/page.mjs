@@ -1,6 +1,6 @@
 /**
- * Bundles the web page into dist/page/: index.html, and assets with content hashes in their names. Each file also gets a
- * gzipped copy, so that the node does not have to compress it.
+ * Bundles the web page into dist/page/: index.html, and assets with content hashes in their names. Each file also gets
+ * a gzipped copy, so that the node does not have to compress it.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

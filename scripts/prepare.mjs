@@ -1,6 +1,7 @@
 /**
  * Runs before `npm start`, `npm test` and `npm pack`. Installs missing packages and passes its arguments to
- * scripts/build.mjs, so that a fresh clone needs no extra command. It imports no packages, because none may be installed yet.
+ * scripts/build.mjs, so that a fresh clone needs no extra command. It imports no packages, because none may be
+ * installed yet.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';

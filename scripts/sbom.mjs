@@ -1,4 +1,7 @@
-/** Builds the CycloneDX software bill of materials. `npm audit` cannot see bundled packages; a scanner that reads this file can. */
+/**
+ * Builds the CycloneDX software bill of materials. `npm audit` cannot see bundled packages; a scanner that reads this
+ * file can.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -24,7 +27,8 @@ function component(directory, { name, version, license, integrity, optional }, i
 }
 
 /**
- * Lists the bundled packages and those that npm installs beside Potoroo. There is no timestamp, so the file is reproducible.
+ * Lists the bundled packages and those that npm installs beside Potoroo. There is no timestamp, so the file is
+ * reproducible.
  * @param bundled the result of `bundledPackages`
  */
 export function sbom(root, bundled) {

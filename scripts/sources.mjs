@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 const project = JSON.parse(readFileSync(new URL('../tsconfig.json', import.meta.url), 'utf8'));
 
 /** The source directories, from tsconfig.json. */
-export const FOLDERS = project.include;
+export const DIRECTORIES = project.include;
 
 /** Directories and files that the build reads. */
 export const SOURCES = [
-  ...FOLDERS,
+  ...DIRECTORIES,
   'scripts',
   'tsconfig.json',
   'tsconfig.types.json',

@@ -20,14 +20,16 @@ const dist = join(root, 'dist');
 const { values, positionals: parts } = parseArgs({ allowPositionals: true, options: { scenario: { type: 'string' } } });
 
 /**
- * These networks saturate all cores, so they run one at a time. Running two at once is slower, because timed-out rounds add
- * work.
+ * These networks saturate all cores, so they run one at a time. Running two at once is slower, because timed-out rounds
+ * add work.
  */
 const BUSY = 'test/cluster';
 /** These tests run whole nodes but are idle half of the time, so three run at once. */
 const CALM = 'test/node';
 
-/** Cores and formats do no I/O, so their tests can share a process. Starting one takes longer than most of these tests. */
+/**
+ * Cores and formats do no I/O, so their tests can share a process. Starting one takes longer than most of these tests.
+ */
 const PURE = /\/(core|chain)\//;
 const SHARED_PROCESSES = 4;
 

@@ -42,8 +42,8 @@ export interface ChildSpec {
 }
 
 /**
- * A nested supervisor. When one of its actors crashes too often, `escalate` stops the whole node, and `rest` stops only
- * this group and starts it again after `cooldownMs`.
+ * A nested supervisor. When one of its actors crashes too often, `escalate` stops the whole node, and `cool-down` stops
+ * only this group and starts it again after `cooldownMs`.
  */
 export interface GroupSpec {
   readonly name: string;

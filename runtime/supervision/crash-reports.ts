@@ -1,5 +1,5 @@
 import type { DeclaredActor } from '../actor/control.ts';
-import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../actor/flight-recorder.ts';
+import { readBlamed, readMessages, readThreadStats, type RecordedMessage } from '../actor/flight-recorder.ts';
 import type { Clock } from '../clock.ts';
 import { fileTime, RetainedFiles } from '../files/retained-files.ts';
 import { OP } from '../messaging/wire.ts';
@@ -26,7 +26,7 @@ export function buildCrashReport(
   child: Child,
   { thread, death }: { thread: ActorThread; death: Death },
   { names, clock, software, decision }: CrashContext,
-): { report: CrashReport; killing: FatalRequest | null } {
+): { report: CrashReport; request: FatalRequest | null } {
   const nowMs = clock.monotonicMs();
   const figures = readThreadStats(thread.box);
   const blamed = readBlamed(thread.box, names, death.unforeseen);
@@ -60,10 +60,10 @@ export function buildCrashReport(
     decision,
   };
   const isKnown = blamed !== null && blamed.fingerprint !== 0;
-  const killing = isKnown
+  const request = isKnown
     ? { actor, from: blamed.from, message: blamedName, fingerprint: blamed.fingerprint, code }
     : null;
-  return { report, killing };
+  return { report, request };
 }
 
 /** The crash reports of a node. */

@@ -35,7 +35,7 @@ export interface FatalRequest {
 }
 
 interface Suspect {
-  readonly killing: FatalRequest;
+  readonly request: FatalRequest;
   /** Oldest first. */
   deaths: { timeMs: number; code: string }[];
   letter: DeadLetter | null;
@@ -54,15 +54,15 @@ export class DeadLetters {
   }
 
   /** Counts a crash. Returns the dead letter if the request is now quarantined. @throws file system errors */
-  count(killing: FatalRequest, clock: Clock): DeadLetter | null {
+  count(request: FatalRequest, clock: Clock): DeadLetter | null {
     const nowMs = clock.now();
     this.#forget(clock.monotonicMs());
-    const key = keyOf(killing.actor, killing.fingerprint);
-    const suspect = this.#suspects.get(key) ?? { killing, deaths: [], letter: null, untilMs: 0 };
+    const key = keyOf(request.actor, request.fingerprint);
+    const suspect = this.#suspects.get(key) ?? { request, deaths: [], letter: null, untilMs: 0 };
     this.#suspects.delete(key);
     this.#suspects.set(key, suspect);
     suspect.untilMs = clock.monotonicMs() + MEMORY_MS;
-    suspect.deaths.push({ timeMs: nowMs, code: killing.code });
+    suspect.deaths.push({ timeMs: nowMs, code: request.code });
     if (suspect.deaths.length < DEATHS) return null;
     suspect.letter = letterOf(suspect, nowMs);
     this.#write(suspect.letter);
@@ -73,8 +73,8 @@ export class DeadLetters {
   quarantine(actor: string, nowMs: number): Quarantined[] {
     this.#forget(nowMs);
     return [...this.#suspects.values()]
-      .filter(({ killing, letter }) => killing.actor === actor && letter !== null)
-      .map(({ killing, untilMs }) => ({ fingerprint: killing.fingerprint, untilMs }));
+      .filter(({ request, letter }) => request.actor === actor && letter !== null)
+      .map(({ request, untilMs }) => ({ fingerprint: request.fingerprint, untilMs }));
   }
 
   /** Stores the body of a quarantined request that arrived again. @throws file system errors */
@@ -96,8 +96,8 @@ export class DeadLetters {
   }
 }
 
-function letterOf({ killing, deaths, letter }: Suspect, nowMs: number): DeadLetter {
-  const { actor, from, message, fingerprint } = killing;
+function letterOf({ request, deaths, letter }: Suspect, nowMs: number): DeadLetter {
+  const { actor, from, message, fingerprint } = request;
   return {
     version: 1,
     id: letter?.id ?? `${fileTime(nowMs)}-${actor}-${fingerprint.toString(16)}`,

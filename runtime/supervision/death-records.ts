@@ -37,16 +37,16 @@ export class DeathRecords {
   record({ child, thread }: Incarnation, death: Death, decision: string): LastDeath {
     const { clock } = this.#options;
     const { code, message } = death.reason;
-    const facts = { at_ms: clock.now(), code, message, selfInflicted: death.selfInflicted };
-    if (!death.selfInflicted) return { ...facts, report: null };
+    const fields = { at_ms: clock.now(), code, message, selfInflicted: death.selfInflicted };
+    if (!death.selfInflicted) return { ...fields, report: null };
     this.#metrics.crashes.inc({ actor: child.spec.name });
     const { software } = this.#options;
     const report = this.#kept('crash report', () => {
       const found = buildCrashReport(child, { thread, death }, { names: this.#names, clock, software, decision });
-      if (found.killing) this.#count(found.killing);
+      if (found.request) this.#count(found.request);
       return this.#crashes.write(found.report);
     });
-    return { ...facts, report: report ?? null };
+    return { ...fields, report: report ?? null };
   }
 
   /** The requests that the actor's next incarnation must refuse. */
@@ -59,8 +59,8 @@ export class DeathRecords {
     this.#kept('dead letter', () => this.#deadLetters.complete(actor, notice));
   }
 
-  #count(killing: FatalRequest): void {
-    const letter = this.#kept('dead letter', () => this.#deadLetters.count(killing, this.#options.clock));
+  #count(request: FatalRequest): void {
+    const letter = this.#kept('dead letter', () => this.#deadLetters.count(request, this.#options.clock));
     if (!letter) return;
     const { id, actor, from, message } = letter;
     this.#metrics.deadLetters.inc({ actor });

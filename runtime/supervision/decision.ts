@@ -4,31 +4,35 @@ import type { RestartPolicy } from './child-spec.ts';
 import type { Death } from './thread.ts';
 
 /** The response to a death, with a description for logs and reports. */
-export type Decision = { readonly words: string } & (
+export type Decision = { readonly description: string } & (
   | { readonly action: 'replace'; readonly waitMs: number }
   | { readonly action: 'cool-down'; readonly cooldownMs: number }
   | { readonly action: 'leave' }
-  | { readonly action: 'surrender'; readonly reason: CodedError }
+  | { readonly action: 'give-up'; readonly reason: CodedError }
 );
 
 /** Applies the restart policy of the actor and its group. Only crashes count towards the restart intensity. */
 export function decide(child: Child, death: Death, nowMs: number): Decision {
   const { spec, group, budget } = child;
-  if (!isRestarted(spec.restart, death)) return { action: 'leave', words: `not restarted (${spec.restart})` };
-  if (!death.selfInflicted) return { action: 'replace', waitMs: 0, words: 'restarted immediately' };
+  if (!isRestarted(spec.restart, death)) return { action: 'leave', description: `not restarted (${spec.restart})` };
+  if (!death.selfInflicted) return { action: 'replace', waitMs: 0, description: 'restarted immediately' };
   const { deaths, exceeded, waitMs } = budget.count(nowMs);
   if (!exceeded) {
     const when = waitMs === 0 ? 'immediately' : `after ${waitMs} ms`;
-    return { action: 'replace', waitMs, words: `restarted ${when}: crash ${deaths} within the period` };
+    return { action: 'replace', waitMs, description: `restarted ${when}: crash ${deaths} within the period` };
   }
   if (group.exceeded.action === 'escalate') {
-    return { action: 'surrender', reason: tooMany(child, deaths, death), words: `the node exits: ${deaths} crashes` };
+    return {
+      action: 'give-up',
+      reason: tooMany(child, deaths, death),
+      description: `the node exits: ${deaths} crashes`,
+    };
   }
   const { cooldownMs } = group.exceeded;
   return {
     action: 'cool-down',
     cooldownMs,
-    words: `group ${group.name} backs off for ${cooldownMs} ms: ${deaths} crashes`,
+    description: `group ${group.name} backs off for ${cooldownMs} ms: ${deaths} crashes`,
   };
 }
 

@@ -12,12 +12,12 @@ import { type Child, createChild, detach, markRunning, statusOf } from './child.
 import type { ActorStatus, Fault, GroupSpec } from './child-spec.ts';
 import { BindFailure, ConnectionManager } from './connections.ts';
 import { DeathRecords } from './death-records.ts';
-import { type Decision, decide } from './decision.ts';
+import { decide, type Decision } from './decision.ts';
 import { attributeFailure, failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import { MainActor, type MainPart } from './main-actor.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
 import { restartSet } from './restart-set.ts';
-import { type ActorThread, type Death, type ThreadFactory, WorkerThread, whileStarting } from './thread.ts';
+import { type ActorThread, type Death, type ThreadFactory, whileStarting, WorkerThread } from './thread.ts';
 import { WATCH_MS, Watchdog, watchIntervalMs } from './watchdog.ts';
 
 export interface SupervisorOptions {
@@ -104,7 +104,7 @@ export class Supervisor {
       random,
       log,
       status: () => this.status(),
-      fail: (error) => this.#surrender(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message)),
+      fail: (error) => this.#fail(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message)),
     });
     this.#metrics = supervisorMetrics(this.#main.host.registry);
     this.#records = new DeathRecords(options, this.#names, this.#metrics);
@@ -231,7 +231,7 @@ export class Supervisor {
     this.#interrupt(reason);
   }
 
-  #surrender(reason: CodedError): void {
+  #fail(reason: CodedError): void {
     this.#cease(reason);
     this.#giveUp(reason);
   }
@@ -239,7 +239,7 @@ export class Supervisor {
   /** Queues a change that no caller awaits. An unexpected error is fatal, so that actors never stay down unnoticed. */
   #change(work: () => Promise<void>): void {
     this.#changes.run(work).catch((error: unknown) => {
-      if (!this.#stopping) this.#surrender(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message));
+      if (!this.#stopping) this.#fail(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message));
     });
   }
 
@@ -386,7 +386,7 @@ export class Supervisor {
         terminateMs: TERMINATE_SHUTDOWNS * spec.shutdownMs,
         onStuck: (reason) => {
           this.#stuck = reason;
-          this.#surrender(reason);
+          this.#fail(reason);
         },
         onNotice: (notice) => {
           // A thread's last log lines can arrive after it was detached.
@@ -454,12 +454,12 @@ export class Supervisor {
     const { child } = incarnation;
     const { log } = this.#options;
     const decision = decide(child, death, this.#options.clock.monotonicMs());
-    child.lastDeath = this.#records.record(incarnation, death, decision.words);
+    child.lastDeath = this.#records.record(incarnation, death, decision.description);
     const { code, message } = death.reason;
     const { report } = child.lastDeath;
-    const facts = { child: child.spec.name, code, reason: message, report, decision: decision.words };
-    if (death.selfInflicted) log.error(facts, 'actor died');
-    else log.warn(facts, 'actor was terminated');
+    const fields = { child: child.spec.name, code, reason: message, report, decision: decision.description };
+    if (death.selfInflicted) log.error(fields, 'actor died');
+    else log.warn(fields, 'actor was terminated');
     this.#carryOut(child, decision, code);
     this.#main.emitChanges(this.#active());
   }
@@ -475,8 +475,8 @@ export class Supervisor {
       case 'leave':
         child.phase = 'ended';
         return;
-      case 'surrender':
-        this.#surrender(decision.reason);
+      case 'give-up':
+        this.#fail(decision.reason);
     }
   }
 

@@ -1,17 +1,12 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
+import { program } from '../../cli/program.ts';
 import { GENERATED } from './modules.ts';
 
 /** The help width is fixed, so that the output does not depend on the terminal. */
 const COLUMNS = 100;
 
-/** Generates the help of every command. Returns null if the CLI is not built. */
-export async function cliReference(built: string): Promise<string | null> {
-  const path = join(built, 'cli', 'program.js');
-  if (!existsSync(path)) return null;
-  const { program } = (await import(pathToFileURL(path).href)) as { program: () => Promise<Command> };
+/** Generates the help of every command. */
+export async function cliReference(): Promise<string> {
   const sections = commands(await program(), '').map(
     ({ title, help }) => `## ${title}\n\n\`\`\`\n${help.trimEnd()}\n\`\`\`\n`,
   );

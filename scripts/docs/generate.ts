@@ -13,14 +13,14 @@ import { openapiReference } from './openapi.ts';
 import { sqlReference } from './sql.ts';
 
 /**
- * Generates docs/reference, the dashboards and parts of the Helm chart from the code (`npm run docs`). With --check it writes nothing and exits
- * with 1 if any file is out of date.
+ * Generates docs/reference, the dashboards and parts of the Helm chart from the code (`npm run docs`). With --check it
+ * writes nothing and exits with 1 if any file is out of date.
  */
 
 const BUILT = join(dirname(fileURLToPath(import.meta.url)), '../..');
 const ROOT = join(BUILT, '..');
 
-type Generator = (built: string) => string | null | Promise<string | null>;
+type Generator = (built: string) => string | Promise<string>;
 
 /** The generated files, by path in the repository. */
 const GENERATED: Readonly<Record<string, Generator>> = {
@@ -55,7 +55,7 @@ async function main(check: boolean): Promise<number> {
   for (const [name, generate] of Object.entries(GENERATED)) {
     const path = join(ROOT, name);
     const text = await generate(BUILT);
-    if (text === null || (existsSync(path) && readFileSync(path, 'utf8') === text)) continue;
+    if (existsSync(path) && readFileSync(path, 'utf8') === text) continue;
     stale.push(name);
     if (check) continue;
     mkdirSync(dirname(path), { recursive: true });

@@ -54,8 +54,8 @@ const node = role.extend({ storage: name, databaseSecret: z.string() });
 const relayRole = role.extend({ enabled, readinessService: z.union([z.string(), z.number()]) });
 
 /**
- * values.yaml documents the fields. templates/validate.yaml checks formats and combinations. Fields that came after 0.5.0 are
- * optional, because `helm upgrade --reuse-values` keeps the defaults of the earlier chart.
+ * values.yaml documents the fields. templates/validate.yaml checks formats and combinations. Fields that came after
+ * 0.5.0 are optional, because `helm upgrade --reuse-values` keeps the defaults of the earlier chart.
  */
 const valuesSchema = z.strictObject({
   /** Helm adds it when the chart is a dependency of another. */
@@ -106,7 +106,9 @@ const valuesSchema = z.strictObject({
   }),
 });
 
-/** In draft 7, which Helm 3 also reads. It includes the schema of config.json, so a bad key fails before a pod starts. */
+/**
+ * In draft 7, which Helm 3 also reads. It includes the schema of config.json, so a bad key fails before a pod starts.
+ */
 export function chartValuesSchema(): string {
   const options = { io: 'input', target: 'draft-7' } as const;
   const { $schema: _, ...configSchema } = z.toJSONSchema(nodeConfigSchema, options);
@@ -119,8 +121,8 @@ export function chartValuesSchema(): string {
 }
 
 /**
- * The alerts of deploy/prometheus for the pods of one namespace, whose name the chart fills in. The chart knows its pods,
- * so it has exact rules in place of PotorooTargetMissing.
+ * The alerts of deploy/prometheus for the pods of one namespace, whose name the chart fills in. The chart knows its
+ * pods, so it has exact rules in place of PotorooTargetMissing.
  */
 export function chartRules(shipped: string): string {
   const { groups } = parse(shipped) as { groups: { name: string; rules: { alert: string; expr: string }[] }[] };

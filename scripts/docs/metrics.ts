@@ -10,7 +10,7 @@ const ANYTHING: unknown = new Proxy(() => 0, { get: () => () => 0 });
 /** Lists every metric, grouped by the module that creates it. */
 export async function metricsReference(built: string): Promise<string> {
   const sections: string[] = [];
-  for (const { folder, exports } of await findModules(built, /metrics\.js$/)) {
+  for (const { directory, exports } of await findModules(built, /metrics\.js$/)) {
     const registry = new Registry();
     for (const [name, factory] of Object.entries(exports)) {
       if (name.endsWith('Metrics') && typeof factory === 'function') (factory as Factory)(registry, ANYTHING);
@@ -20,7 +20,7 @@ export async function metricsReference(built: string): Promise<string> {
       return [`\`${name}\``, type ?? metric.constructor.name.toLowerCase(), labelNames.join(', '), help];
     });
     if (rows.length > 0)
-      sections.push(`## ${folder}\n\n${markdownTable(['name', 'type', 'labels', 'meaning'], rows)}\n`);
+      sections.push(`## ${directory}\n\n${markdownTable(['name', 'type', 'labels', 'meaning'], rows)}\n`);
   }
   return `${GENERATED}# Metrics
 

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 /** A compiled module of the node and what it exports. */
 export interface FoundModule {
   /** The directory relative to the root, such as `actors/pocket/rpc`. */
-  readonly folder: string;
+  readonly directory: string;
   readonly exports: Readonly<Record<string, unknown>>;
 }
 
@@ -20,15 +20,15 @@ export async function findModules(built: string, name: RegExp): Promise<FoundMod
   const found: FoundModule[] = [];
   for (const file of files.sort()) {
     const exports = (await import(pathToFileURL(file).href)) as Record<string, unknown>;
-    found.push({ folder: relative(built, join(file, '..')), exports });
+    found.push({ directory: relative(built, join(file, '..')), exports });
   }
   return found;
 }
 
-function filesUnder(folder: string): string[] {
+function filesUnder(directory: string): string[] {
   try {
-    return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-      .map((file) => join(folder, file).replaceAll('\\', '/'))
+    return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+      .map((file) => join(directory, file).replaceAll('\\', '/'))
       .filter((file) => file.endsWith('.js') && !file.endsWith('.test.js'));
   } catch {
     // A source directory may not have been built.

@@ -1,7 +1,7 @@
 /**
- * `npm run release` writes release/: an archive that runs without Node.js or npm, OCI images of the node and the operator, the
- * client package, and their checksums. The archive and the images are for this machine's platform.
- * It needs no container engine and no registry.
+ * `npm run release` writes release/: an archive that runs without Node.js or npm, OCI images of the node and the
+ * operator, the client package, and their checksums. The archive and the images are for this machine's platform. It
+ * needs no container engine and no registry.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

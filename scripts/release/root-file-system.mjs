@@ -46,7 +46,10 @@ function librariesOf(binary) {
   return stdout.match(/\/\S+(?= \(0x)/g) ?? [];
 }
 
-/** On Debian and Ubuntu, adds the licences of the copied files, and their package versions where vulnerability scanners look. */
+/**
+ * On Debian and Ubuntu, adds the licences of the copied files, and their package versions where vulnerability scanners
+ * look.
+ */
 function recordPackages(files, paths) {
   const dpkg = (...words) => spawnSync('dpkg-query', words, { encoding: 'utf8' }).stdout ?? '';
   // The package database may know a file by its name with or without /usr.

@@ -10,7 +10,7 @@ export function eraName(index: number): string {
 }
 
 /**
- * The era of a stored block after Byron, judged by its first four bytes. Such a block has a kind of 2 or more and a
+ * The era of a stored block after Byron, recognized by its first four bytes. Such a block has a kind of 2 or more and a
  * header of two parts. A Byron header has five, so a Byron block with a corrupt kind is not mistaken for one.
  */
 export function laterEraOf([wrapper, kind = 0, block = 0, header]: Uint8Array): string | undefined {

@@ -21,7 +21,7 @@ export interface SignedTransaction extends ForgedBlock {
 }
 
 /** The inputs for forging a block. */
-export interface BlockParts {
+export interface BlockPlan {
   readonly magic: number;
   /** Slots per epoch. */
   readonly slots: bigint;
@@ -41,7 +41,7 @@ export interface BlockParts {
 }
 
 /** Forges a main block. @param sign signs with the delegate key of the certificate */
-export function makeBlock(parts: BlockParts, sign: (message: Uint8Array) => Uint8Array): ForgedBlock {
+export function makeBlock(parts: BlockPlan, sign: (message: Uint8Array) => Uint8Array): ForgedBlock {
   const { magic, slots, slot, transactions, version, application, proposal, genesisKey } = parts;
   const payments = list(...transactions.map((one) => record(one.bytes, one.witnesses)));
   const certificates = list(...parts.certificates);

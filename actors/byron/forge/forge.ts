@@ -141,9 +141,9 @@ export class Forge {
     const { tip, refused } = await storage.ask('add', { blocks: [bytes] });
     const isAdopted = equalBytes(tip.point.hash, hash);
     this.#metrics[isAdopted ? 'adopted' : 'notAdopted'].inc();
-    const facts = { slot, number: template.number, hash: toHex(hash), items: template.items.length };
-    if (isAdopted) log.info(facts, 'forged a block');
-    else log.warn({ ...facts, refused }, 'forged a block that was not adopted');
+    const fields = { slot, number: template.number, hash: toHex(hash), items: template.items.length };
+    if (isAdopted) log.info(fields, 'forged a block');
+    else log.warn({ ...fields, refused }, 'forged a block that was not adopted');
   }
 
   /** The slot is synced to disk before the signature is made. */

@@ -4,8 +4,8 @@ const count = z.number().min(0);
 const position = z.int().min(0);
 
 /**
- * The checkpoint that telemetry saves for its next incarnation. Names repeat thousands of times, so rows refer to tables. A row
- * holds the actor index, the metric index, the series key, the earlier total and the current count.
+ * The checkpoint that telemetry saves for its next incarnation. Names repeat thousands of times, so rows refer to
+ * tables. A row holds the actor index, the metric index, the series key, the earlier total and the current count.
  */
 export const checkpointSchema = z.strictObject({
   version: z.literal(1),

@@ -2,8 +2,8 @@ import type { Observation } from '../../../runtime/actor/actor.ts';
 import type { TotalsCheckpoint } from './checkpoint.ts';
 
 /**
- * The maximum number of series that are preserved across actor restarts. A node has about 800. A series beyond the limit
- * shows only the count of the current incarnation.
+ * The maximum number of series that are preserved across actor restarts. A node has about 800. A series beyond the
+ * limit shows only the count of the current incarnation.
  */
 const MAX_SERIES = 10_000;
 

@@ -23,7 +23,9 @@ const TRACES = '/traces/';
 interface MetricsServerOptions {
   /** Text of /metrics. */
   collect(): Promise<string>;
-  /** Whether the process can serve one relay service, or all its clients if `service` is empty. A rejection means no. */
+  /**
+   * Whether the process can serve one relay service, or all its clients if `service` is empty. A rejection means no.
+   */
   isReady(service: string): Promise<boolean>;
   /** Undefined if tracing is off. */
   readonly traces: Traces | undefined;
@@ -38,7 +40,9 @@ export function createMetricsServer(options: MetricsServerOptions): Server {
   return createReadOnlyServer((path, response, query) => answer(path, response, query, options), options.log);
 }
 
-/** Serves the `cardano_` metrics as EKG's JSON. If the address is unusable, this logs why and the node runs without it. */
+/**
+ * Serves the `cardano_` metrics as EKG's JSON. If the address is unusable, this logs why and the node runs without it.
+ */
 export async function serveEkg(
   address: NonNullable<TelemetryStart['ekg']>,
   { collect, clock, log }: Pick<MetricsServerOptions, 'collect' | 'log'> & { readonly clock: Clock },
@@ -76,7 +80,8 @@ function createReadOnlyServer(route: Route, log: Logger): Server {
     },
   );
   server.maxConnections = MAX_CONNECTIONS;
-  // Closes a connection whose client stops reading. Node's default `clientError` handling closes malformed and stalled ones.
+  // Closes a connection whose client stops reading. Node's default `clientError` handling closes malformed and stalled
+  // ones.
   server.timeout = KEEP_ALIVE_MS;
   return server;
 }

@@ -10,7 +10,7 @@ export interface Message {
 
 /** A mini-protocol state: which side has agency, and the state that each allowed message leads to. */
 export interface State<M extends Message> {
-  readonly speaker: Role;
+  readonly agency: Role;
   readonly next: { readonly [type in M['type']]?: string };
   /** Size limit of a message in this state. */
   readonly maxBytes: number;
@@ -65,7 +65,7 @@ export class ProtocolStateMachine<M extends Message> {
   /** The state in which the peer sends next, or `undefined` while it has no agency. */
   get awaited(): State<M> | undefined {
     const state = this.#protocol.states[this.#state];
-    return state && state.speaker !== this.#role ? state : undefined;
+    return state && state.agency !== this.#role ? state : undefined;
   }
 
   /** Number of outstanding requests. */

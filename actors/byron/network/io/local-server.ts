@@ -79,11 +79,11 @@ export class LocalServer {
     try {
       const agreement = await respondToHandshake(connection, 'client', this.#offer);
       if (!agreement) return;
-      const dialect: PeerEncoding = { form: 'kind' };
+      const encoding: PeerEncoding = { form: 'kind' };
       serve(connection, localChainSync, (channel) => serveLocalChain(channel, shared));
-      serve(connection, localSubmission, (channel) => serveSubmission(channel, shared, dialect));
+      serve(connection, localSubmission, (channel) => serveSubmission(channel, shared, encoding));
       serve(connection, stateQuery, (channel) => serveState(channel, shared, agreement.version & ~CLIENT_BIT));
-      serve(connection, txMonitor, (channel) => serveMempool(channel, storage, dialect));
+      serve(connection, txMonitor, (channel) => serveMempool(channel, storage, encoding));
       connection.settled();
     } catch (error) {
       connection.close(error as Error);

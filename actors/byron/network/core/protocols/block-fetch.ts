@@ -21,15 +21,15 @@ export const blockFetch: MiniProtocol<BlockFetchMessage> = {
   first: 'idle',
   queueBytes: 23_068_694,
   states: {
-    idle: { speaker: 'client', next: { range: 'busy', done: DONE }, maxBytes: SMALL_BYTES, timeoutMs: FOREVER },
+    idle: { agency: 'client', next: { range: 'busy', done: DONE }, maxBytes: SMALL_BYTES, timeoutMs: FOREVER },
     busy: {
-      speaker: 'server',
+      agency: 'server',
       next: { start: 'streaming', none: 'idle' },
       maxBytes: SMALL_BYTES,
       timeoutMs: TIMEOUT_MS,
     },
     streaming: {
-      speaker: 'server',
+      agency: 'server',
       next: { block: 'streaming', end: 'idle' },
       maxBytes: BLOCK_BYTES,
       timeoutMs: TIMEOUT_MS,

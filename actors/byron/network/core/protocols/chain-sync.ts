@@ -29,10 +29,10 @@ interface Limits {
 /** The client sets the timeout for a new block, because it depends on the network's slot length. */
 function states({ maxBytes, idleMs, answerMs }: Limits): Record<string, State<ChainSyncMessage>> {
   const moved = { forward: 'idle', backward: 'idle' };
-  const answer = { speaker: 'server', maxBytes, timeoutMs: answerMs } as const;
+  const answer = { agency: 'server', maxBytes, timeoutMs: answerMs } as const;
   return {
     idle: {
-      speaker: 'client',
+      agency: 'client',
       next: { next: 'canAwait', find: 'intersect', done: DONE },
       maxBytes,
       timeoutMs: idleMs,

@@ -47,9 +47,9 @@ export const handshake: MiniProtocol<HandshakeMessage> = {
   first: 'propose',
   queueBytes: MAX_BYTES,
   states: {
-    propose: { speaker: 'client', next: { propose: 'confirm' }, maxBytes: MAX_BYTES, timeoutMs: TIMEOUT_MS },
+    propose: { agency: 'client', next: { propose: 'confirm' }, maxBytes: MAX_BYTES, timeoutMs: TIMEOUT_MS },
     confirm: {
-      speaker: 'server',
+      agency: 'server',
       next: { accept: DONE, refuse: DONE, versions: DONE },
       maxBytes: MAX_BYTES,
       timeoutMs: TIMEOUT_MS,

@@ -11,8 +11,8 @@ export const keepAlive: MiniProtocol<KeepAliveMessage> = {
   first: 'idle',
   queueBytes: MAX_BYTES,
   states: {
-    idle: { speaker: 'client', next: { ping: 'asked', done: DONE }, maxBytes: 97, timeoutMs: 97_000 },
-    asked: { speaker: 'server', next: { pong: 'idle' }, maxBytes: 97, timeoutMs: 60_000 },
+    idle: { agency: 'client', next: { ping: 'asked', done: DONE }, maxBytes: 97, timeoutMs: 97_000 },
+    asked: { agency: 'server', next: { pong: 'idle' }, maxBytes: 97, timeoutMs: 60_000 },
   },
   encode(message) {
     if (message.type === 'done') return record(uint(2));

@@ -16,8 +16,8 @@ export const localSubmission: MiniProtocol<LocalSubmissionMessage> = {
   first: 'idle',
   queueBytes: MAX_BYTES,
   states: {
-    idle: { speaker: 'client', next: { submit: 'busy', done: DONE }, maxBytes: MAX_BYTES, timeoutMs: FOREVER },
-    busy: { speaker: 'server', next: { accepted: 'idle', rejected: 'idle' }, maxBytes: MAX_BYTES, timeoutMs: FOREVER },
+    idle: { agency: 'client', next: { submit: 'busy', done: DONE }, maxBytes: MAX_BYTES, timeoutMs: FOREVER },
+    busy: { agency: 'server', next: { accepted: 'idle', rejected: 'idle' }, maxBytes: MAX_BYTES, timeoutMs: FOREVER },
   },
   encode(message) {
     switch (message.type) {

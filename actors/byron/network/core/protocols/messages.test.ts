@@ -53,12 +53,12 @@ test('a message is rejected in the wrong protocol state, or from the side withou
   let refused = 0;
   for (const protocol of protocols) {
     const types = new Set(Object.values(protocol.states).flatMap(({ next }) => Object.keys(next)));
-    for (const [state, { speaker, next }] of Object.entries(protocol.states)) {
+    for (const [state, { agency, next }] of Object.entries(protocol.states)) {
       const here = { ...protocol, first: state };
-      const other = speaker === 'client' ? 'server' : 'client';
+      const other = agency === 'client' ? 'server' : 'client';
       for (const type of types) {
         const receive = (role: 'client' | 'server') => () => new ProtocolStateMachine(here, role).received(type);
-        assert.throws(receive(speaker), { code: 'PEER_PROTOCOL' });
+        assert.throws(receive(agency), { code: 'PEER_PROTOCOL' });
         if (type in next) {
           assert.doesNotThrow(receive(other));
         } else {

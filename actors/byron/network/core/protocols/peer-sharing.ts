@@ -18,8 +18,8 @@ export const peerSharing: MiniProtocol<PeerSharingMessage> = {
   first: 'idle',
   queueBytes: MAX_BYTES,
   states: {
-    idle: { speaker: 'client', next: { ask: 'asked', done: DONE }, maxBytes: MAX_BYTES, timeoutMs: FOREVER },
-    asked: { speaker: 'server', next: { peers: 'idle' }, maxBytes: MAX_BYTES, timeoutMs: 60_000 },
+    idle: { agency: 'client', next: { ask: 'asked', done: DONE }, maxBytes: MAX_BYTES, timeoutMs: FOREVER },
+    asked: { agency: 'server', next: { peers: 'idle' }, maxBytes: MAX_BYTES, timeoutMs: 60_000 },
   },
   encode(message) {
     switch (message.type) {

@@ -22,10 +22,10 @@ export const stateQuery: MiniProtocol<StateQueryMessage> = {
   first: 'idle',
   queueBytes: MAX_BYTES,
   states: {
-    idle: { ...unlimited, speaker: 'client', next: { acquire: 'acquiring', done: DONE } },
-    acquiring: { ...unlimited, speaker: 'server', next: { acquired: 'acquired', failed: 'idle' } },
-    acquired: { ...unlimited, speaker: 'client', next: { query: 'querying', reacquire: 'acquiring', release: 'idle' } },
-    querying: { ...unlimited, speaker: 'server', next: { result: 'acquired' } },
+    idle: { ...unlimited, agency: 'client', next: { acquire: 'acquiring', done: DONE } },
+    acquiring: { ...unlimited, agency: 'server', next: { acquired: 'acquired', failed: 'idle' } },
+    acquired: { ...unlimited, agency: 'client', next: { query: 'querying', reacquire: 'acquiring', release: 'idle' } },
+    querying: { ...unlimited, agency: 'server', next: { result: 'acquired' } },
   },
   encode(message) {
     switch (message.type) {

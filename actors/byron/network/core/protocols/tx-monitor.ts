@@ -28,16 +28,16 @@ export const txMonitor: MiniProtocol<TxMonitorMessage> = {
   first: 'idle',
   queueBytes: MAX_BYTES,
   states: {
-    idle: { ...unlimited, speaker: 'client', next: { acquire: 'acquiring', done: DONE } },
-    acquiring: { ...unlimited, speaker: 'server', next: { acquired: 'acquired' } },
+    idle: { ...unlimited, agency: 'client', next: { acquire: 'acquiring', done: DONE } },
+    acquiring: { ...unlimited, agency: 'server', next: { acquired: 'acquired' } },
     acquired: {
       ...unlimited,
-      speaker: 'client',
+      agency: 'client',
       next: { acquire: 'acquiring', release: 'idle', next: 'asked next', has: 'asked has', sizes: 'asked sizes' },
     },
-    'asked next': { ...unlimited, speaker: 'server', next: { transaction: 'acquired' } },
-    'asked has': { ...unlimited, speaker: 'server', next: { hasIt: 'acquired' } },
-    'asked sizes': { ...unlimited, speaker: 'server', next: { sizesAre: 'acquired' } },
+    'asked next': { ...unlimited, agency: 'server', next: { transaction: 'acquired' } },
+    'asked has': { ...unlimited, agency: 'server', next: { hasIt: 'acquired' } },
+    'asked sizes': { ...unlimited, agency: 'server', next: { sizesAre: 'acquired' } },
   },
   encode(message) {
     switch (message.type) {

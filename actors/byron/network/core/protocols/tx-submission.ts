@@ -33,16 +33,16 @@ export const txSubmission: MiniProtocol<TxSubmissionMessage> = {
   first: 'init',
   queueBytes: 721_424,
   states: {
-    init: { speaker: 'client', next: { init: 'idle' }, maxBytes: SMALL_BYTES, timeoutMs: FOREVER },
+    init: { agency: 'client', next: { init: 'idle' }, maxBytes: SMALL_BYTES, timeoutMs: FOREVER },
     idle: {
-      speaker: 'server',
+      agency: 'server',
       next: { waitForIds: 'waiting', askForIds: 'asked', request: 'requested' },
       maxBytes: SMALL_BYTES,
       timeoutMs: FOREVER,
     },
-    waiting: { speaker: 'client', next: { ids: 'idle', done: DONE }, maxBytes: SMALL_BYTES, timeoutMs: FOREVER },
-    asked: { speaker: 'client', next: { ids: 'idle' }, maxBytes: SMALL_BYTES, timeoutMs: TIMEOUT_MS },
-    requested: { speaker: 'client', next: { items: 'idle' }, maxBytes: ITEMS_BYTES, timeoutMs: TIMEOUT_MS },
+    waiting: { agency: 'client', next: { ids: 'idle', done: DONE }, maxBytes: SMALL_BYTES, timeoutMs: FOREVER },
+    asked: { agency: 'client', next: { ids: 'idle' }, maxBytes: SMALL_BYTES, timeoutMs: TIMEOUT_MS },
+    requested: { agency: 'client', next: { items: 'idle' }, maxBytes: ITEMS_BYTES, timeoutMs: TIMEOUT_MS },
   },
   encode(message) {
     switch (message.type) {

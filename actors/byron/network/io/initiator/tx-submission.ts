@@ -14,14 +14,14 @@ const WRAPPER_BYTES = 4;
 export async function offerTransactions(
   channel: Channel<TxSubmissionMessage>,
   { storage, transactions, metrics, traces }: NetworkContext,
-  dialect: PeerEncoding,
+  encoding: PeerEncoding,
 ): Promise<void> {
   await channel.send({ type: 'init' });
   const cursor = { ticket: 0n, incarnation: storage.incarnations };
   let offered: readonly MempoolEntry[] = [];
   for (;;) {
     const message = await channel.receive();
-    if (dialect.offer === 'sent') dialect.offer = 'understood';
+    if (encoding.offer === 'sent') encoding.offer = 'understood';
     if (message.type === 'request') {
       const ids = message.ids.map((id) => decodeId(id).id);
       const isOffered = (id: Uint8Array): boolean => offered.some((one) => equalBytes(one.id, id));
@@ -30,14 +30,14 @@ export async function offerTransactions(
       const present = items.filter((item): item is MempoolItem => item !== null);
       metrics.transactions.inc({ direction: 'out' }, present.length);
       traces['TxSubmission.TxOutbound']?.info({ ids: ids.map(toHex), found: present.length }, 'sent transactions');
-      await channel.send({ type: 'items', items: present.map((item) => encodeItem(item, dialect.form)) });
+      await channel.send({ type: 'items', items: present.map((item) => encodeItem(item, encoding.form)) });
     } else if (message.type === 'waitForIds' || message.type === 'askForIds') {
       offered = acknowledge(offered, message);
-      const fresh = await pending(storage, cursor, message.wanted, message.type === 'waitForIds', dialect);
-      if (fresh.length > 0) dialect.offer ??= 'sent';
+      const fresh = await pending(storage, cursor, message.wanted, message.type === 'waitForIds', encoding);
+      if (fresh.length > 0) encoding.offer ??= 'sent';
       offered = [...offered, ...fresh];
       for (const { id } of fresh) transactions.add(id);
-      const ids = fresh.map((one) => ({ id: encodeId(one, dialect.form), size: one.size + WRAPPER_BYTES }));
+      const ids = fresh.map((one) => ({ id: encodeId(one, encoding.form), size: one.size + WRAPPER_BYTES }));
       await channel.send({ type: 'ids', ids });
     }
   }
@@ -68,7 +68,7 @@ async function pending(
   cursor: { ticket: bigint; incarnation: number },
   limit: number,
   isBlocking: boolean,
-  dialect: PeerEncoding,
+  encoding: PeerEncoding,
 ): Promise<readonly MempoolEntry[]> {
   for (;;) {
     const { count } = storage.mempool;
@@ -77,7 +77,7 @@ async function pending(
     const { entries } = await storage.ask('pendingAfter', { ticket: cursor.ticket, limit });
     cursor.ticket = entries.at(-1)?.ticket ?? cursor.ticket;
     // The embedded encoding has no form for certificates, proposals and votes.
-    const sendable = entries.filter(({ kind }) => kind === 0 || dialect.form === 'kind');
+    const sendable = entries.filter(({ kind }) => kind === 0 || encoding.form === 'kind');
     if (sendable.length > 0 || !isBlocking) return sendable;
     if (entries.length === 0) await storage.mempool.after(count);
   }

@@ -17,7 +17,7 @@ const EARLY_BYTES = 65_535;
 /** A buffered frame costs far more memory than a payload of one byte. */
 const EARLY_FRAMES = 256;
 /** Time to flush the final messages to a peer that does not read. */
-const LAST_WORDS_MS = 2_000;
+const FLUSH_MS = 2_000;
 
 /** Traffic counters shared by all connections. */
 export interface Traffic {
@@ -42,7 +42,7 @@ export class Connection {
   #early: Frame[] | undefined = [];
   #earlyBytes = 0;
   #isPumping = false;
-  #lastWords: Error | undefined;
+  #finishReason: Error | undefined;
   #room: (() => void)[] = [];
   #cancelFrame: (() => void) | undefined;
   #cancelWrite: (() => void) | undefined;
@@ -109,7 +109,7 @@ export class Connection {
     const fault = hasCode(reason, 'BYRON_MALFORMED')
       ? protocolViolation(`an undecodable message. ${reason.message}`)
       : reason;
-    this.#reason = this.#lastWords ?? fault;
+    this.#reason = this.#finishReason ?? fault;
     this.#cancelFrame?.();
     this.#cancelWrite?.();
     this.#cancelUnused?.();
@@ -121,8 +121,8 @@ export class Connection {
 
   /** Closes the connection after flushing. */
   finish(reason: Error): void {
-    this.#lastWords = reason;
-    this.#clock.after(LAST_WORDS_MS, () => this.close(reason));
+    this.#finishReason = reason;
+    this.#clock.after(FLUSH_MS, () => this.close(reason));
     this.#schedule();
   }
 
@@ -197,7 +197,7 @@ export class Connection {
     this.#isPumping = false;
     this.#freeRoom();
     // Half-close and let the peer close: destroying the socket now could lose the final message.
-    if (this.#lastWords) this.#socket.end();
+    if (this.#finishReason) this.#socket.end();
   }
 
   #drained(): void {

@@ -7,7 +7,7 @@ import { blockFetch } from '../../core/protocols/block-fetch.ts';
 import { chainSync } from '../../core/protocols/chain-sync.ts';
 import type { NegotiatedVersion } from '../../core/protocols/handshake.ts';
 import { keepAlive } from '../../core/protocols/keep-alive.ts';
-import { type PeerSharingMessage, peerSharing } from '../../core/protocols/peer-sharing.ts';
+import { peerSharing, type PeerSharingMessage } from '../../core/protocols/peer-sharing.ts';
 import type { PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
 import { txSubmission } from '../../core/protocols/tx-submission.ts';
 import type { NetworkContext } from '../context.ts';
@@ -43,7 +43,7 @@ export class PeerSession {
   readonly peer: PeerAddress;
   readonly #connection: Connection;
   readonly #shared: NetworkContext;
-  readonly #dialect: PeerEncoding;
+  readonly #encoding: PeerEncoding;
   readonly #sharing: Channel<PeerSharingMessage> | undefined;
   #followed: ChainSyncState | undefined;
   /** Round-trip time of the last keep-alive. */
@@ -53,8 +53,8 @@ export class PeerSession {
     this.peer = peer;
     this.#connection = connection;
     this.#shared = { ...shared, traces: tracesForPeer(shared.traces, formatAddress(peer)) };
-    this.#dialect = shared.encodings.open(peer);
-    void connection.closed.then(() => shared.encodings.close(peer, this.#dialect));
+    this.#encoding = shared.encodings.open(peer);
+    void connection.closed.then(() => shared.encodings.close(peer, this.#encoding));
     const isDuplex = !agreement.initiatorOnly;
     if (isInbound || isDuplex) this.#serve(agreement, knownPeers);
     if (!isInbound || isDuplex) {
@@ -71,7 +71,7 @@ export class PeerSession {
   promoteToHot(): void {
     const connection = this.#connection;
     connection.run(this.#follow());
-    connection.run(offerTransactions(connection.open(txSubmission, 'client'), this.#shared, this.#dialect));
+    connection.run(offerTransactions(connection.open(txSubmission, 'client'), this.#shared, this.#encoding));
   }
 
   /** True if a peer-sharing request can be sent now. */
@@ -126,7 +126,7 @@ export class PeerSession {
     const shared = this.#shared;
     serve(connection, chainSync, (channel) => serveHeaders(channel, shared));
     serve(connection, blockFetch, (channel) => serveBlocks(channel, shared));
-    serve(connection, txSubmission, (channel) => receiveTransactions(channel, shared, this.#dialect));
+    serve(connection, txSubmission, (channel) => receiveTransactions(channel, shared, this.#encoding));
     serve(connection, keepAlive, serveKeepAlive);
     if (agreement.peerSharing) serve(connection, peerSharing, (channel) => servePeers(channel, knownPeers));
   }

@@ -9,7 +9,7 @@ import type { Channel } from '../mux/channel.ts';
 export async function serveSubmission(
   channel: Channel<LocalSubmissionMessage>,
   { storage, traces }: NetworkContext,
-  dialect: PeerEncoding,
+  encoding: PeerEncoding,
 ): Promise<void> {
   for (;;) {
     const message = await channel.receive();
@@ -19,7 +19,7 @@ export async function serveSubmission(
       await channel.send({ type: 'rejected', reason: eraMismatch(sent) });
       continue;
     }
-    dialect.form = sent.form;
+    encoding.form = sent.form;
     const [verdict] = await storage.submit([sent.item], () => channel.isOpen);
     const { id = new Uint8Array(), code = '', message: why = '', reason = new Uint8Array() } = verdict ?? {};
     traces['TxSubmission.LocalServer']?.info(

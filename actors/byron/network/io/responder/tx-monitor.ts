@@ -20,7 +20,7 @@ interface Snapshot {
 export async function serveMempool(
   channel: Channel<TxMonitorMessage>,
   storage: StorageClient,
-  dialect: PeerEncoding,
+  encoding: PeerEncoding,
 ): Promise<void> {
   let snapshot: Snapshot | undefined;
   let seen = storage.mempool.count;
@@ -36,7 +36,7 @@ export async function serveMempool(
     } else if (message.type === 'release') {
       snapshot = undefined;
     } else if (snapshot) {
-      await channel.send(await answer(message, snapshot, storage, dialect));
+      await channel.send(await answer(message, snapshot, storage, encoding));
     }
   }
 }
@@ -57,19 +57,19 @@ async function answer(
   message: TxMonitorMessage,
   snapshot: Snapshot,
   storage: StorageClient,
-  dialect: PeerEncoding,
+  encoding: PeerEncoding,
 ): Promise<TxMonitorMessage> {
   if (message.type === 'sizes') return { type: 'sizesAre', sizes: snapshot.sizes };
   if (message.type === 'has') {
     const { id, form } = decodeId(message.id);
-    dialect.form = form;
+    encoding.form = form;
     return { type: 'hasIt', has: snapshot.entries.some((entry) => equalBytes(entry.id, id)) };
   }
   // Skip transactions that have left the mempool since.
   while (snapshot.given < snapshot.entries.length) {
     const { id } = snapshot.entries[snapshot.given++] as MempoolEntry;
     const { items } = await storage.ask('pendingItems', { ids: [id] });
-    if (items[0]) return { type: 'transaction', content: encodeItem(items[0], dialect.form) };
+    if (items[0]) return { type: 'transaction', content: encodeItem(items[0], encoding.form) };
   }
   return { type: 'transaction', content: undefined };
 }

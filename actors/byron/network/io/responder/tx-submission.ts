@@ -12,7 +12,7 @@ import type { Channel } from '../mux/channel.ts';
 export async function receiveTransactions(
   channel: Channel<TxSubmissionMessage>,
   shared: NetworkContext,
-  dialect: PeerEncoding,
+  encoding: PeerEncoding,
 ): Promise<void> {
   await channel.receive();
   for (let acknowledged = 0; ; ) {
@@ -23,7 +23,7 @@ export async function receiveTransactions(
     if (acknowledged === 0 || acknowledged > UNACKNOWLEDGED_MAX) {
       throw protocolViolation(`${acknowledged} transaction ids; expected 1 to ${UNACKNOWLEDGED_MAX}`);
     }
-    await take(answer.ids, channel, shared, dialect);
+    await take(answer.ids, channel, shared, encoding);
   }
 }
 
@@ -31,11 +31,11 @@ async function take(
   offered: readonly OfferedId[],
   channel: Channel<TxSubmissionMessage>,
   { storage, transactions, metrics, traces }: NetworkContext,
-  dialect: PeerEncoding,
+  encoding: PeerEncoding,
 ): Promise<void> {
   const ids = offered.map(({ id }) => decodeId(id));
-  dialect.form = ids[0]?.form ?? dialect.form;
-  dialect.offer = 'understood';
+  encoding.form = ids[0]?.form ?? encoding.form;
+  encoding.offer = 'understood';
   const { items: pending } = await storage.ask('pendingItems', { ids: ids.map(({ id }) => id) });
   // Request the ids in their original bytes, because clients encode them differently.
   const absent = ids.flatMap(({ id }, i) => (pending[i] ? [] : [{ id, sent: (offered[i] as OfferedId).id }]));
